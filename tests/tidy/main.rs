@@ -4,6 +4,8 @@
 mod circles;
 mod dependencies;
 mod documents;
+mod imports;
+mod layers;
 mod migrations;
 mod monitoring;
 mod names;

@@ -1,15 +1,16 @@
 //! API keys: authentication, creation, rotation and revocation.
 
+use crate::commit::{ChangeResult, CommitMode, Committer};
 use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::{Freshness, KeyMint};
-use crate::{
-    AtRevision, ChangeResult, CommitMode, Core, Error, Page, PageRequest, RequestContext, ResourceKind,
-};
+use crate::replica::LocalReplica;
+use crate::request::{AtRevision, Page, PageRequest, RequestContext};
 use domain::access::Denial;
 use domain::limits::API_KEY_SCOPES_MAX;
 use domain::{
     Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyLabel, KeyRef, KeyRotation, NewApiKey,
-    Permission, ProjectName, Receipt, Resource, Timestamp,
+    Permission, ProjectName, Receipt, Resource, ResourceKind, Timestamp,
 };
 use std::collections::BTreeSet;
 use std::fmt;
@@ -18,8 +19,9 @@ use std::sync::Arc;
 /// Use cases for API keys.
 #[derive(Clone)]
 pub struct Access {
-    core: Core,
-    mint: Arc<dyn KeyMint>,
+    pub(crate) replica: LocalReplica,
+    pub(crate) committer: Committer,
+    pub(crate) mint: Arc<dyn KeyMint>,
 }
 
 debug_by_name!(Access);
@@ -56,18 +58,14 @@ impl fmt::Debug for CreatedApiKey {
 }
 
 impl Access {
-    pub(crate) fn new(core: Core, mint: Arc<dyn KeyMint>) -> Self {
-        Self { core, mint }
-    }
-
     /// Authenticates a secret; returns the actor and the secret's digest. This node may not have applied a new key yet,
     /// so an unknown key is looked up again with a linearizable read before it is refused.
     pub async fn identify(&self, secret: &str) -> Result<(Actor, Digest), Error> {
         let refused = || Error::Unauthenticated("the API key is unknown or revoked".to_owned());
         let hash = self.mint.digest(secret).ok_or_else(refused)?;
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
-            let view = self.core.state.view(freshness).await?;
+            let view = self.replica.view(freshness).await?;
             if let Some(key) = view.state.api_key_by_secret(&hash, now) {
                 if key.expires_at.is_some_and(|expiry| expiry <= now) {
                     return Err(Error::Unauthenticated("the API key has expired".to_owned()));
@@ -81,9 +79,9 @@ impl Access {
     /// Authenticates the owner of a certificate that maps to this API key. As in [`Self::identify`], an unknown key is
     /// looked up again with a linearizable read.
     pub async fn identify_key(&self, key: &KeyRef) -> Result<Actor, Error> {
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
-            let view = self.core.state.view(freshness).await?;
+            let view = self.replica.view(freshness).await?;
             if let Some(key) = view.state.api_key(key) {
                 if key.expires_at.is_some_and(|expiry| expiry <= now) {
                     return Err(Error::Unauthenticated("the API key has expired".to_owned()));
@@ -101,12 +99,12 @@ impl Access {
         request: CreateApiKey,
     ) -> Result<ChangeResult<CreatedApiKey>, Error> {
         check_scope(&request)?;
-        if request.expires_at.is_some_and(|expiry| expiry <= self.core.env.clock.now()) {
+        if request.expires_at.is_some_and(|expiry| expiry <= self.replica.now()) {
             return Err(Error::Invalid { field: "expires_at", message: "must be in the future".to_owned() });
         }
         let minted = self.mint.mint();
         let key = NewApiKey {
-            id: self.core.env.ids.api_key_id(),
+            id: self.replica.env.ids.api_key_id(),
             name: request.name,
             hash: minted.hash,
             prefix: minted.prefix,
@@ -131,7 +129,7 @@ impl Access {
         let resource = key.project.as_ref().map_or(Resource::Platform, Resource::Project);
         // Every API key may read itself.
         let is_readable = ctx.actor == Actor::ApiKey(key.clone())
-            || self.core.permits(ctx, Permission::KeyRead, resource).await?;
+            || self.replica.permits(ctx, Permission::KeyRead, resource).await?;
         let minted = self.mint.mint();
         let (hash, prefix) = (minted.hash, minted.prefix);
         let command = Command::RotateApiKey(KeyRotation { key, hash, prefix, overlap_ms });
@@ -154,10 +152,10 @@ impl Access {
     /// survives a rotation, so applying it does not check the secret.
     async fn commit(&self, ctx: &RequestContext, command: Command) -> Result<ChangeResult<Receipt>, Error> {
         if ctx.credential.is_some() {
-            let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
-            ctx.check_credential(&view, self.core.env.clock.now())?;
+            let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+            ctx.check_credential(&view, self.replica.now())?;
         }
-        self.core.commit(ctx, command).await
+        self.committer.commit(ctx, command).await
     }
 
     /// An API key without its secret.
@@ -169,10 +167,10 @@ impl Access {
         freshness: Freshness,
     ) -> Result<AtRevision<ApiKey>, Error> {
         let resource = Resource::Project(project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::KeyRead, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::KeyRead, resource).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         let key = KeyRef { project: Some(project.clone()), id: id.clone() };
-        let key = view.state.api_key(&key).filter(|_| view.state.entry_rule(&key).is_none());
+        let key = view.state.api_key(&key).filter(|_| view.state.enrolment_rule(&key).is_none());
         let key = key.ok_or_else(|| Error::not_found(ResourceKind::ApiKey, id))?;
         Ok(AtRevision::new(key.clone(), &view))
     }
@@ -181,9 +179,9 @@ impl Access {
     pub async fn own(&self, ctx: &RequestContext) -> Result<AtRevision<ApiKey>, Error> {
         let Actor::ApiKey(key) = &ctx.actor else { return Err(Error::Forbidden(Denial::OutOfScope)) };
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
-            let view = self.core.state.view(freshness).await?;
+            let view = self.replica.view(freshness).await?;
             if let (Ok(()), Some(own)) =
-                (ctx.check_credential(&view, self.core.env.clock.now()), view.state.api_key(key))
+                (ctx.check_credential(&view, self.replica.now()), view.state.api_key(key))
             {
                 return Ok(AtRevision::new(own.clone(), &view));
             }
@@ -202,7 +200,7 @@ impl Access {
         freshness: Freshness,
     ) -> Result<Page<ApiKey, ApiKeyId>, Error> {
         let resource = Resource::Project(project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::KeyRead, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::KeyRead, resource).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         let keys = view
             .state

@@ -3,19 +3,22 @@
 //! A watch holds its position and a few changes; everything else is read when the next part is requested. A slow
 //! watcher therefore costs little, and affects no other watcher.
 
-use crate::commit::core::require_environment;
-use crate::configs::history::{self, Instant, PageCost};
-use crate::fleet::WatcherMark;
-use crate::layers::{is_based, is_relinked, layered_changes, list_resolved};
+use crate::candidates::{Candidates, PageSelection, StagedConfigs};
+use crate::documents::history::{self, Instant, PageCost};
+use crate::documents::{ConfigList, Moment};
+use crate::error::Error;
+use crate::fleet::{FleetTable, WatcherMark};
+use crate::key_filter::KeyFilter;
+use crate::layers::{ConfigTag, is_based, is_relinked, layered_changes, list_resolved};
 use crate::ports::{
     ChangePosition, ChangeQuery, ChangeSignal, Changes, ConfigChange, Consistency, Freshness, View,
 };
-use crate::rollouts::staged::StagedConfigs;
-use crate::{
-    ConfigList, ConfigTag, Core, Error, KeyFilter, Moment, PageRequest, RequestContext, ResourceKind,
-};
+use crate::replica::{LocalReplica, require_environment};
+use crate::request::{PageRequest, RequestContext, yield_now};
+use crate::secrets::SecretValues;
 use domain::{
-    ConfigId, ConfigKey, ConfigRevision, EnvironmentId, Permission, ProjectName, Resource, Revision,
+    ConfigId, ConfigKey, ConfigRevision, EnvironmentId, Permission, ProjectName, Resource, ResourceKind,
+    Revision, Timestamp,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -28,7 +31,10 @@ const RESET_COST: PageCost = PageCost { content_bytes_max: 256 * 1024, reads_max
 /// Use cases of watchers.
 #[derive(Clone, Debug)]
 pub struct Watches {
-    core: Core,
+    pub(crate) replica: LocalReplica,
+    pub(crate) secrets: Arc<SecretValues>,
+    pub(crate) candidates: Arc<Candidates>,
+    pub(crate) fleet: Arc<FleetTable>,
 }
 
 /// A watch to open.
@@ -59,7 +65,9 @@ pub enum WatchPart {
 /// An open watch.
 #[derive(Debug)]
 pub struct ActiveWatch {
-    core: Core,
+    replica: LocalReplica,
+    secrets: Arc<SecretValues>,
+    candidates: Arc<Candidates>,
     ctx: RequestContext,
     environment: EnvironmentId,
     filter: KeyFilter,
@@ -89,10 +97,6 @@ enum Stage {
 }
 
 impl Watches {
-    pub(crate) fn new(core: Core) -> Self {
-        Self { core }
-    }
-
     /// Opens a watch. Fails with [`Error::Behind`] if this node does not reach `after` in time.
     pub async fn open(&self, ctx: &RequestContext, request: OpenWatch) -> Result<ActiveWatch, Error> {
         let OpenWatch { environment, filter, after, consistency } = request;
@@ -100,8 +104,8 @@ impl Watches {
         let mut freshness =
             if after.is_some() { resumed } else { Freshness { consistency, min_revision: None } };
         let view = loop {
-            let view = self.core.state.view(freshness).await?;
-            match self.core.watchable(ctx, &view, &environment, &filter) {
+            let view = self.replica.view(freshness).await?;
+            match require_watchable(ctx, &view, &environment, &filter, self.replica.now()) {
                 Ok(()) => break view,
                 // The error may be caused by this node lagging behind, so retry on a view of the requested consistency.
                 Err(_)
@@ -114,7 +118,7 @@ impl Watches {
         };
         // If the project or environment was recreated since `after`, the watch cannot resume and starts with a reset.
         let resume_after = after.filter(|after| history::belongs(&view, &environment, after.next()));
-        let takes_part = self.core.takes_part(ctx, &view, &environment);
+        let takes_part = self.candidates.takes_part(ctx, &view, &environment);
         // Only the connection that sent a snapshot knows which candidates the client has.
         let resume_after =
             resume_after.filter(|_| !takes_part || view.state.rollouts_in(&environment).next().is_none());
@@ -122,11 +126,13 @@ impl Watches {
             view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
         let created_at = present.revision;
         let mut watch = ActiveWatch {
-            core: self.core.clone(),
+            replica: self.replica.clone(),
+            secrets: self.secrets.clone(),
+            candidates: self.candidates.clone(),
             ctx: ctx.clone(),
-            signal: self.core.state.follow(&environment),
+            signal: self.replica.state.follow(&environment),
             staged: None,
-            silent: (!takes_part).then(|| self.core.fleet.watching(&environment)),
+            silent: (!takes_part).then(|| self.fleet.watching(&environment)),
             environment,
             filter,
             stage: resume_after
@@ -144,12 +150,12 @@ impl Watches {
     /// Returns a signal that fires when the environment changes. Use [`Self::tag`] or [`crate::Configs::fingerprint`]
     /// to find out whether the change concerns the caller.
     pub fn follow(&self, environment: &EnvironmentId) -> Box<dyn ChangeSignal> {
-        self.core.state.follow(environment)
+        self.replica.state.follow(environment)
     }
 
     /// The project's quota of watchers on each node; `None` if it is not set.
     pub async fn watchers_max(&self, project: &ProjectName) -> Result<Option<u64>, Error> {
-        let view = self.core.state.view(Freshness::STALE).await?;
+        let view = self.replica.view(Freshness::STALE).await?;
         let project =
             view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         Ok(project.quotas.watchers)
@@ -159,11 +165,11 @@ impl Watches {
     pub async fn tag(&self, ctx: &RequestContext, id: &ConfigId) -> Result<Option<ConfigTag>, Error> {
         let resource = Resource::Config(id);
         let view =
-            self.core.authorized_view(ctx, Freshness::STALE, Permission::DocumentRead, resource).await?;
+            self.replica.authorized_view(ctx, Freshness::STALE, Permission::DocumentRead, resource).await?;
         require_environment(&view, &id.environment_id())?;
         if ctx.instance.is_some()
             && let Some(candidate) =
-                self.core.staged(ctx, &view, &id.environment_id(), |key| *key == id.key).await?.first()
+                self.candidates.staged(ctx, &view, &id.environment_id(), |key| *key == id.key).await?.first()
         {
             let version = view.state.config(id).map(|config| config.version).unwrap_or_default();
             let tag = ConfigTag { version, revision: Some(candidate.start), is_candidate: true };
@@ -208,14 +214,21 @@ impl ActiveWatch {
             return Ok(StagedConfigs::default());
         }
         let filter = &self.filter;
-        Box::pin(self.core.staged(&self.ctx, view, &self.environment, |key| filter.covers(key))).await
+        Box::pin(self.candidates.staged(&self.ctx, view, &self.environment, |key| filter.covers(key))).await
     }
 
     /// As [`Self::staged_in`], but fails if a snapshot would meet a secret that the watcher cannot get.
     async fn servable_in(&mut self, view: &View) -> Result<StagedConfigs, Error> {
         let staged = self.staged_in(view).await?;
-        Box::pin(self.core.require_servable(&self.ctx, view, &self.environment, &self.filter, &staged))
-            .await?;
+        Box::pin(self.secrets.require_servable(
+            &self.ctx,
+            &self.replica,
+            view,
+            &self.environment,
+            &self.filter,
+            &staged,
+        ))
+        .await?;
         Ok(staged)
     }
 
@@ -269,8 +282,8 @@ impl ActiveWatch {
     /// The next part, if there is one. Checks the permission of the caller each time.
     async fn ready(&mut self) -> Result<Option<WatchPart>, Error> {
         loop {
-            let view = self.core.state.view(Freshness::STALE).await?;
-            self.core.watchable(&self.ctx, &view, &self.environment, &self.filter)?;
+            let view = self.replica.view(Freshness::STALE).await?;
+            require_watchable(&self.ctx, &view, &self.environment, &self.filter, self.replica.now())?;
             if let Some(change) = self.pending.pop_front() {
                 return Ok(Some(WatchPart::Changed(change)));
             }
@@ -300,21 +313,17 @@ impl ActiveWatch {
                         &request,
                         instant,
                         RESET_COST,
-                        self.core.merger(&self.ctx),
+                        self.replica.merger(&self.ctx),
                     )
                     .await?;
                     if let Some(staged) = &self.staged {
-                        let limits = (&request, RESET_COST.content_bytes_max);
-                        Box::pin(staged.overlay(
-                            (&self.ctx, &view),
-                            (environment, &self.filter),
-                            limits,
-                            &mut page,
-                        ))
-                        .await?;
+                        let bytes_max = RESET_COST.content_bytes_max;
+                        let selection =
+                            PageSelection { environment, filter: &self.filter, asked: &request, bytes_max };
+                        Box::pin(staged.overlay(&self.ctx, &view, selection, &mut page)).await?;
                     }
                     for item in &mut page.items {
-                        self.core.serve(&self.ctx, &view, &mut item.config).await?;
+                        self.secrets.serve(&self.ctx, &view, &mut item.config).await?;
                     }
                     self.stage = match page.next {
                         Some(key) => Stage::Resetting(*at, Some(key)),
@@ -346,7 +355,7 @@ impl ActiveWatch {
                     }
                     self.read(&view, after, through).await?;
                     if !matches!(self.stage, Stage::Following(at) if at >= ChangePosition::end_of(through)) {
-                        crate::yield_now().await;
+                        yield_now().await;
                     }
                 }
             }
@@ -360,7 +369,7 @@ impl ActiveWatch {
         }
         let wanted = ChangeQuery { environment: &self.environment, filter: &self.filter, after, through };
         let found = if is_based(view, &self.environment) {
-            layered_changes(view, &wanted, self.core.merger(&self.ctx)).await?
+            layered_changes(view, &wanted, self.replica.merger(&self.ctx)).await?
         } else {
             view.archive.config_changes(&wanted)?
         };
@@ -368,7 +377,7 @@ impl ActiveWatch {
             Changes::Retained { mut changes, up_to } => {
                 for change in &mut changes {
                     if change.config.content.as_ref().is_some_and(domain::Content::has_secrets)
-                        && Box::pin(self.core.serve(&self.ctx, view, Arc::make_mut(&mut change.config)))
+                        && Box::pin(self.secrets.serve(&self.ctx, view, Arc::make_mut(&mut change.config)))
                             .await
                             .is_err()
                     {
@@ -384,4 +393,19 @@ impl ActiveWatch {
         }
         Ok(())
     }
+}
+
+/// Checks that the environment exists and that the caller may watch the keys of the filter.
+fn require_watchable(
+    ctx: &RequestContext,
+    view: &View,
+    environment: &EnvironmentId,
+    filter: &KeyFilter,
+    now: Timestamp,
+) -> Result<(), Error> {
+    ctx.require_keys(filter, view, Permission::DocumentRead, environment, now)?;
+    if ctx.reveal == Some(true) {
+        ctx.require_keys(filter, view, Permission::SecretRead, environment, now)?;
+    }
+    require_environment(view, environment)
 }

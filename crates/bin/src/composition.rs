@@ -20,7 +20,7 @@ use application::backups::ScheduledBackups;
 use application::fleet::Fleet;
 use application::jobs::Job;
 use application::ports::{KeyReport, RootKeys as _};
-use application::{Application, Env, Housekeeping, Ports, WebhookPorts};
+use application::{Application, Env, Housekeeping, OptionalPorts, Ports, WebhookPorts};
 use guardian_monitoring::metrics_page::{MetricSources, MetricsPage};
 use guardian_monitoring::observers::{HttpMetrics, ProcessLog, RaftMetrics, count_attempt};
 use guardian_monitoring::probes::NodeProbes;
@@ -57,8 +57,10 @@ pub struct RunningServer {
 /// Builds and starts a node. `on_fatal` is called on a fatal error.
 pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Result<RunningServer> {
     log_warnings(&settings);
-    let (enrolment, checks) = (crate::enrolment::ports(&settings)?, settings.metric_source());
-    let (origin, values) = (settings.link_origin(), settings.values);
+    let enrolment = crate::enrolment::ports(&settings)?;
+    let checks = settings.metric_source();
+    let origin = settings.link_origin();
+    let values = settings.values;
     let unbound = || format!("{} (http.listen) cannot be bound", values.http.listen);
     let socket = server::bind(values.http.listen).with_context(unbound)?;
     let metrics = Arc::new(Metrics::new(env!("CARGO_PKG_VERSION"), COMMIT.unwrap_or_default())?);
@@ -91,9 +93,17 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         Some(identity) => Some(Arc::new(IdentityRuntime::open(identity, &ports, metrics.clone()).await?)),
         None => None,
     };
-    let app = application(&ports, identity.as_deref(), &values, origin, metrics.clone());
-    let app = with_keys(app, &settings.root_keys, &node).with_metrics(checks).with_enrolments(enrolment);
-    node.exchange_fleet(app.fleet.table().clone());
+    let keyring = keyring(&settings.root_keys, &node);
+    let optional = OptionalPorts {
+        identity: identity.as_ref().map(|identity| identity.services.clone()),
+        keyring: Some(keyring.clone()),
+        root_keys: Some(keyring),
+        metrics: Some(checks),
+        webhooks: Some(webhook_ports(identity.as_deref(), &values, origin, metrics.clone())),
+        enrolment,
+    };
+    let app = Application::new(&ports, optional);
+    node.exchange_fleet(app.exchange.clone());
     let backups = settings
         .backups
         .map(|schedule| ScheduledBackups::new(schedule, node.clone(), node.clone(), node.clone()));
@@ -142,7 +152,8 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     let port = http.addr().port();
     let redirects = settings.redirect_listen.map(|from| redirects(&values, from, port)).transpose()?;
     let certificates = tls.map(|tls| tokio::spawn(tls.follow_files()));
-    let (own, peers) = (&values.node.name, values.peer.listen);
+    let own = &values.node.name;
+    let peers = values.peer.listen;
     tracing::info!(node = own, node_id = settings.node_id, http = %http.addr(), %peers, "node started");
     Ok(RunningServer {
         node,
@@ -171,34 +182,29 @@ fn ports(node: &Arc<RaftNode>, schemas: &JsonSchemaEngine) -> Ports {
     }
 }
 
-/// The use cases. `origin` is the start of links to the console.
-fn application(
-    ports: &Ports,
+/// `origin` is the start of links to the console.
+fn webhook_ports(
     identity: Option<&IdentityRuntime>,
     values: &Settings,
     origin: String,
     metrics: Arc<Metrics>,
-) -> Application {
-    let mut app = Application::new(ports);
-    if let Some(identity) = identity {
-        app = app.with_identity(identity.services.clone());
-    }
-    app.with_webhooks(WebhookPorts {
+) -> WebhookPorts {
+    WebhookPorts {
         egress: Arc::new(GuardedEgress::new(values.egress.allowed())),
         attempts: identity.map(IdentityRuntime::webhook_attempts),
         origin,
         observe: Arc::new(move |attempt| count_attempt(&metrics, attempt)),
-    })
+    }
 }
 
-fn with_keys(app: Application, settings: &RootKeySettings, node: &Arc<RaftNode>) -> Application {
+fn keyring(settings: &RootKeySettings, node: &Arc<RaftNode>) -> Arc<NodeKeyring> {
     let keyring = Arc::new(NodeKeyring::new(settings.sources(), Some(node.clone())));
     if let Some(current) = keyring.names().current {
         tracing::info!(current, "root key for secrets configured");
     } else {
         tracing::info!(folder = %settings.folder.display(), "no root key: secret values cannot be used");
     }
-    app.with_keyring(keyring.clone()).with_root_keys(keyring)
+    keyring
 }
 
 fn watch_rules(values: &Settings, stopping: &watch::Sender<bool>) -> WatchRules {
@@ -218,7 +224,7 @@ fn log_warnings(settings: &ServerSettings) {
 /// The background jobs that the settings turn on, except those of backups and of the identity services.
 fn jobs(node: &Arc<RaftNode>, app: &Application, values: &Settings) -> Vec<Box<dyn Job>> {
     let mut jobs = app.housekeeping.jobs(Housekeeping::INTERVAL);
-    jobs.extend([app.changes.job(), app.changes.rollout_job(), app.contracts.job(), app.fleet.job()]);
+    jobs.extend(app.jobs());
     jobs.extend(app.webhooks.as_ref().map(|webhooks| webhooks.job(node.clone())));
     jobs.extend(app.secret_keys.job());
     jobs.extend(values.upgrade.soak().map(|soak| app.cluster.activation_job(soak)));
@@ -313,7 +319,8 @@ mod tests {
             .map(|(key, value)| (key.to_owned(), value.to_owned()));
         let settings = load_with(&files.join("a").join(SETTINGS_FILE), Some(BTreeMap::new()), &overrides);
         let settings = settings.expect("settings");
-        let (peer_tls, own) = (settings.peer_tls.clone(), settings.members[0].clone());
+        let peer_tls = settings.peer_tls.clone();
+        let own = settings.members[0].clone();
         let server = Box::pin(start(settings, Arc::new(|error| panic!("{error}")))).await.expect("a server");
         let url = format!("http://{}/readyz", server.http_addr());
         let ready = async {

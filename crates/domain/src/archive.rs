@@ -76,8 +76,8 @@ pub struct ConfigRevision {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inherits_binding: bool,
     /// The change request or the emergency change that made the version.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub passage: Option<Box<crate::Passage>>,
+    #[serde(default, skip_serializing_if = "Option::is_none", rename = "passage")]
+    pub review_outcome: Option<Box<crate::ReviewOutcome>>,
 }
 
 /// One version of a schema with its body. Immutable.
@@ -103,6 +103,10 @@ pub struct SchemaRevision {
 impl ConfigRevision {
     /// The number of the change request, if this is a candidate and no version.
     pub fn candidate(&self) -> Option<u64> {
-        if let crate::Passage::Candidate { number } = self.passage.as_deref()? { Some(*number) } else { None }
+        if let crate::ReviewOutcome::Candidate { number } = self.review_outcome.as_deref()? {
+            Some(*number)
+        } else {
+            None
+        }
     }
 }

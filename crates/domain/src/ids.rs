@@ -98,23 +98,54 @@ impl fmt::Display for KeyRef {
     }
 }
 
-/// A number within a project. Like a version, it is not reused after a restore.
-#[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
-pub struct NumberedId {
-    pub project: ProjectName,
-    pub number: u64,
+/// Declares ids that are a number within a project, each with the name of its collection in the audit chain. Like a
+/// version, such a number is not reused after a restore.
+macro_rules! numbered_ids {
+    ($($name:ident in $collection:literal;)*) => {$(
+        #[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
+        pub struct $name {
+            pub project: ProjectName,
+            pub number: u64,
+        }
+
+        impl $name {
+            /// All ids of a project.
+            pub(crate) fn all(project: &ProjectName) -> std::ops::RangeInclusive<Self> {
+                let id = |number| Self { project: project.clone(), number };
+                id(0)..=id(u64::MAX)
+            }
+
+            /// The name in the audit chain, such as `demo/changes/7`.
+            pub(crate) fn path(&self) -> String {
+                format!("{}/{}/{}", self.project, $collection, self.number)
+            }
+        }
+    )*};
 }
 
-impl NumberedId {
-    /// All ids of a project.
-    pub(crate) fn all(project: &ProjectName) -> std::ops::RangeInclusive<Self> {
-        Self { project: project.clone(), number: 0 }..=Self { project: project.clone(), number: u64::MAX }
+numbered_ids! {
+    ChangeRequestId in "changes";
+    AlertId in "alerts";
+    WebhookId in "webhooks";
+}
+
+impl ChangeRequestId {
+    /// What the stored events of an emergency change have in place of a request. No request has this number.
+    pub(crate) fn of_emergency(project: ProjectName) -> Self {
+        Self { project, number: 0 }
     }
 
-    /// The name in the audit chain, such as `demo/changes/7`.
-    pub(crate) fn path(&self, collection: &str) -> String {
-        format!("{}/{collection}/{}", self.project, self.number)
+    /// The id of the request's command in the archive.
+    pub fn body(&self) -> ChangeBodyId {
+        ChangeBodyId { project: self.project.clone(), number: self.number }
     }
+}
+
+/// The id of a [command in the archive](crate::ChangeBody).
+#[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
+pub struct ChangeBodyId {
+    pub project: ProjectName,
+    pub number: u64,
 }
 
 /// The last numbers that a project has used.

@@ -46,6 +46,7 @@ pub use access::{Actor, Authority, Permission, Resource};
 pub use anchor::{AuditAnchor, AuditPosition};
 pub use archive::{ChangeKind, ConfigRevision, SchemaRevision};
 pub use audit::AuditEntry;
+pub use audit::reader::{RecordedChange, RecordedCommand, RecordedSubject};
 pub use chain_anchor::ChainAnchor;
 pub use digest::Digest;
 pub use document::{Content, ContentError};
@@ -56,7 +57,7 @@ pub use entities::change::refusal::ReviewRefusal;
 pub use entities::change::target::{ChangeSubject, ChangeTarget};
 pub use entities::change::{
     Approval, ChangeBody, ChangeCommand, ChangeComment, ChangeEnd, ChangeEvent, ChangeLabel, ChangeRequest,
-    ChangeWindow, Ending, Passage, RequestTerms, Submission,
+    ChangeWindow, Ending, RequestTerms, ReviewOutcome, Submission,
 };
 pub use entities::cluster::ClusterBootstrap;
 pub use entities::config::write::{
@@ -99,7 +100,9 @@ pub use entities::{ChangeAction, Command, Event, ResourceKind};
 pub use format_version::supported::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
 pub use gaps::NumberGaps;
 pub use idempotency::Idempotency;
-pub use ids::{ConfigId, EnvironmentId, KeyRef, LastNumbers, NumberedId, SchemaId};
+pub use ids::{
+    AlertId, ChangeBodyId, ChangeRequestId, ConfigId, EnvironmentId, KeyRef, LastNumbers, SchemaId, WebhookId,
+};
 pub use incarnation::{Incarnation, IncarnationId};
 pub use large_transaction::LARGE_TRANSACTIONS_VERSION;
 pub use layer::{LayerMode, LayerTag, LayersHold};

@@ -64,9 +64,9 @@ pub enum Receipt {
         updated_at: Timestamp,
     },
     /// A new change request.
-    ChangeRequest(crate::NumberedId),
+    ChangeRequest(crate::ChangeRequestId),
     /// A new webhook.
-    Webhook(crate::NumberedId),
+    Webhook(crate::WebhookId),
     /// A contract that was registered.
     Contract(Box<crate::Contract>),
 }

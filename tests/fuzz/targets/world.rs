@@ -6,8 +6,8 @@ use adapter_http::{
     EdgeRules, FinishedRequest, HttpObserver, HttpPorts, Probes, Readiness, Traffic, WatchRules, router,
 };
 use adapter_schema::JsonSchemaEngine;
-use application::Application;
 use application::testing::{PlainPasses, SeededIds, TestApplication, application_with};
+use application::{Application, OptionalPorts};
 use axum::Router;
 use axum::body::Body;
 use domain::{Row, State};
@@ -90,9 +90,12 @@ impl World {
         let test = application_with(Arc::new(JsonSchemaEngine::new()));
         let swap = ReplaceablePorts::new(test.ports.clone());
         let endpoints = Arc::new(application::testing::FakeEndpoints::default());
-        let application = Application::new(&swap.ports())
-            .with_webhooks(endpoints.ports())
-            .with_enrolments(Some(PlainPasses::ports()));
+        let optional = OptionalPorts {
+            webhooks: Some(endpoints.ports()),
+            enrolment: Some(PlainPasses::ports()),
+            ..OptionalPorts::default()
+        };
+        let application = Application::new(&swap.ports(), optional);
         let seen = Arc::new(LastRoute::default());
         let ports = HttpPorts {
             probes: seen.clone(),

@@ -20,7 +20,7 @@ use adapter_system::{JobRunner, RandomIds};
 use anyhow::Context as _;
 use application::ports::KeyMint as _;
 use application::testing::FakeKeyring;
-use application::{Application, Env, Ports};
+use application::{Application, Env, OptionalPorts, Ports};
 use axum::Router;
 use domain::{ApiKeyId, ClusterId, KeyLabel, NewApiKey, Permission, Timestamp};
 use futures::FutureExt as _;
@@ -223,11 +223,11 @@ impl Machine {
         *self.node.lock().unwrap_or_else(PoisonError::into_inner) = Arc::downgrade(&node);
         let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, HTTP_PORT)).await?;
         let app = self.application(&node);
-        node.exchange_fleet(app.fleet.table().clone());
+        node.exchange_fleet(app.exchange.clone());
         let pruning = app.housekeeping.clone().with_audit_copy(self.plan.audit.clone());
         let mut jobs = pruning.jobs(self.plan.housekeeping);
         jobs.push(app.cluster.activation_job(Duration::ZERO));
-        jobs.extend([app.changes.job(), app.changes.rollout_job(), app.contracts.job(), app.fleet.job()]);
+        jobs.extend(app.jobs());
         jobs.extend(self.plan.backups.of(self.plan.cluster_id.clone(), &node).jobs());
         let jobs =
             JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &(Arc::new(self.clock.clone()) as _));
@@ -279,7 +279,7 @@ impl Machine {
     }
 
     fn application(&self, node: &Arc<RaftNode>) -> Application {
-        Application::new(&Ports {
+        let ports = Ports {
             consensus: node.clone(),
             state: node.clone(),
             schemas: Arc::new(JsonSchemaEngine::default()),
@@ -288,9 +288,13 @@ impl Machine {
             membership: node.clone(),
             backups: node.clone(),
             env: Env { clock: Arc::new(self.clock.clone()), ids: Arc::new(RandomIds) },
-        })
-        .with_metrics(self.plan.metrics.clone())
-        .with_keyring(Arc::new(FakeKeyring::default()))
+        };
+        let optional = OptionalPorts {
+            metrics: Some(self.plan.metrics.clone()),
+            keyring: Some(Arc::new(FakeKeyring::default())),
+            ..OptionalPorts::default()
+        };
+        Application::new(&ports, optional)
     }
 
     fn router(node: &Arc<RaftNode>, app: Application) -> Router {

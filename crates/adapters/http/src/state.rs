@@ -52,7 +52,7 @@ impl ApiState {
             transfer_slots: TransferSlots::new(shares),
             document_threads: DocumentThreads::new(ports.edge.large_bytes_per_second, shares),
             response_budget: ResponseBudget::new(ports.edge.response_budget, shares),
-            limits: RateLimits::of_member(&ports.edge.limits, app.fleet.table()),
+            limits: RateLimits::of_member(&ports.edge.limits, &app.exchange),
             request_slots: RequestSlots::new(ports.edge.requests_max, shares),
             operations,
             description,

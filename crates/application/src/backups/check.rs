@@ -1,10 +1,12 @@
 //! Checks the documents of a backup before a restore: no effective document may break its schema.
 
+use crate::checks::EffectiveArchive;
 use crate::debug::debug_by_name;
-use crate::layers::EffectiveArchive;
+use crate::documents::stored_numbers::survey;
+use crate::error::{DocumentFailure, Error, SecretError};
+use crate::layer_ref::LayerRef;
 use crate::ports::{Archive, ArchiveError, ChangeQuery, Changes, Keyring, SchemaEngine, View, Violation};
-use crate::secrets::opener::Opener;
-use crate::{DocumentFailure, Error, LayerRef, SecretError};
+use crate::secrets::Opener;
 use domain::{
     AuditEntry, Config, ConfigId, ConfigRevision, Revision, SchemaId, SchemaMode, SchemaRef, SchemaRevision,
     SchemaVersion, SecretForm, State, Version,
@@ -194,7 +196,7 @@ impl BackupCheck {
             }
             let validator = self.engine.committed(&schema, version, &**archive).await?;
             for batch in documents.chunks(BATCH_DOCUMENTS) {
-                let found = crate::configs::stored_numbers::survey(&*validator, archive, batch).await?;
+                let found = survey(&*validator, archive, batch).await?;
                 for ((id, version), violations) in batch.iter().zip(found) {
                     let violations = effective.redacted(id, violations.unwrap_or_default());
                     if !violations.is_empty() {
@@ -271,7 +273,7 @@ impl Archive for BackupArchive {
         Ok(self.schemas.get(&(id.clone(), version)).cloned())
     }
 
-    fn change_body(&self, _: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
+    fn change_body(&self, _: &domain::ChangeBodyId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
         Ok(None)
     }
 

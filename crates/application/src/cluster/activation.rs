@@ -1,9 +1,9 @@
 //! The job that activates the newest format version after all members are upgraded and a soak time has passed.
 
 use super::Cluster;
-use crate::RequestContext;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
+use crate::request::RequestContext;
 use async_trait::async_trait;
 use domain::{Actor, FORMAT_VERSION_MAX, RequestId};
 use std::time::Duration;
@@ -57,7 +57,7 @@ impl Job for Activation {
     }
 
     async fn due(&self, _: JobTime) -> Option<Duration> {
-        let view = self.cluster.core.state.view(Freshness::STALE).await.ok()?;
+        let view = self.cluster.replica.view(Freshness::STALE).await.ok()?;
         (view.state.header().active_version < FORMAT_VERSION_MAX).then_some(Duration::ZERO)
     }
 

@@ -1,9 +1,14 @@
 //! The result of a change: committed, replayed, or a dry run.
 
+use super::effects::Effect;
 use crate::commit::effects::LayerEffects;
-use crate::{Effect, Error, ResourceKind};
-use domain::{ConfigId, Receipt, Revision};
+use crate::error::Error;
+use crate::ports::Freshness;
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
+use domain::{ConfigId, Outcome, Receipt, ResourceKind, Revision, State};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 #[derive(Clone, Debug)]
 pub struct ChangeResult<T> {
@@ -19,7 +24,7 @@ pub struct ChangeResult<T> {
     /// In the dry run of a change that a policy can concern: what the policies demand.
     pub impact: Option<Box<domain::Impact>>,
     /// In a dry run: the copy of the state that it changed.
-    pub(crate) after: Option<std::sync::Arc<domain::State>>,
+    pub(crate) after: Option<Arc<State>>,
 }
 
 /// How a change was made.
@@ -44,6 +49,14 @@ impl<T> ChangeResult<T> {
         Ok(ChangeResult { item: form(item)?, revision, mode, unbound, impact, after })
     }
 
+    /// A state that contains the change; after a dry run, the copy that it changed.
+    pub(crate) async fn state_after(&self, replica: &LocalReplica) -> Result<Arc<State>, Error> {
+        if let Some(after) = &self.after {
+            return Ok(after.clone());
+        }
+        Ok(replica.view(Freshness { min_revision: Some(self.revision), ..Freshness::STALE }).await?.state)
+    }
+
     /// Adds the effects on effective documents to the result.
     pub(crate) fn with_layers(mut self, found: LayerEffects) -> Self {
         self.unbound = found.unbound;
@@ -64,16 +77,24 @@ impl<T> ChangeResult<T> {
 }
 
 impl ChangeResult<Receipt> {
+    /// The result of an outcome. A rejection becomes an error that the caller may read.
+    pub(crate) async fn of(
+        replica: &LocalReplica,
+        ctx: &RequestContext,
+        outcome: Outcome,
+    ) -> Result<Self, Error> {
+        match outcome {
+            Outcome::Accepted { revision, receipt } => {
+                Ok(Self::new(receipt, revision, CommitMode::Committed))
+            }
+            Outcome::Replayed { revision, receipt } => Ok(Self::new(receipt, revision, CommitMode::Replayed)),
+            Outcome::Rejected { rejection, .. } => Err(replica.refusal(ctx, rejection).await),
+        }
+    }
+
     /// The same result without the entity.
     pub(crate) fn done(self) -> ChangeResult<()> {
         let Self { revision, mode, unbound, impact, after, .. } = self;
         ChangeResult { item: (), revision, mode, unbound, impact, after }
-    }
-}
-
-impl From<crate::ProposedChange> for ChangeResult<crate::ChangeSummary> {
-    fn from(proposed: crate::ProposedChange) -> Self {
-        let mode = if proposed.is_replay { CommitMode::Replayed } else { CommitMode::Committed };
-        Self::new(proposed.summary, proposed.revision, mode)
     }
 }

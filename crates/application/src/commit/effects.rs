@@ -1,10 +1,11 @@
 //! The effects of a dry run, limited to what the caller may read.
 
+use crate::documents::{Difference, Versions, difference};
+use crate::error::Error;
 use crate::ports::View;
-use crate::{Difference, Error, ResourceKind, Versions, difference};
 use domain::{
     ArchivedContent, Command, Commit, ConfigId, Content, EffectAction, NamedEffects, Permission, Resource,
-    Version,
+    ResourceKind, Version,
 };
 
 /// Maximum total size of the contents that a dry run compares, in bytes. Comparing more would take too long.
@@ -58,7 +59,9 @@ pub(crate) fn effects(
     committed: Option<&Commit>,
     may_read: &MayRead<'_>,
 ) -> Result<Vec<Effect>, Error> {
-    let (command, mut effects, mut bytes) = (command.properties(), Vec::new(), 0);
+    let command = command.properties();
+    let mut effects = Vec::new();
+    let mut bytes = 0;
     let events = committed.into_iter().flat_map(|committed| &committed.events);
     for found in events.filter_map(|event| event.effect(&view.state)) {
         let is_readable = found.needs.is_none_or(|(permission, resource)| may_read(permission, resource));

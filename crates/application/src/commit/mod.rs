@@ -1,11 +1,15 @@
-//! The way of a command into the replicated state, which all use cases share: attempts, dry runs and commits.
+//! The last step of every change: a command goes into the replicated log, or in a dry run into a copy of the state.
+//! Nothing here knows change requests, contracts or secrets.
 
-pub(crate) mod attempts;
-pub(crate) mod change_result;
-pub(crate) mod checks;
-pub(crate) mod core;
-pub(crate) mod effects;
-mod routes;
-pub(crate) mod trial;
-pub(crate) mod trial_archive;
-pub(crate) mod write_queues;
+mod change_result;
+mod committer;
+mod effects;
+mod preview;
+mod trial_archive;
+
+pub use change_result::{ChangeResult, CommitMode};
+pub(crate) use committer::{CommitFuture, Committer, checked_size, with_digests};
+pub use effects::Effect;
+pub(crate) use effects::{LayerEffects, add_differences};
+pub(crate) use preview::{ChangePreview, apply_to_copy};
+pub(crate) use trial_archive::{PlannedConfigs, PlannedSchemas, TrialArchive, planned_configs};

@@ -75,7 +75,7 @@ impl Archive for TrialArchive {
         }
     }
 
-    fn change_body(&self, id: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
+    fn change_body(&self, id: &domain::ChangeBodyId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
         self.base.change_body(id)
     }
 

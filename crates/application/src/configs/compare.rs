@@ -1,11 +1,14 @@
 //! Comparing the configs of two environments.
 
 use super::Configs;
-use crate::commit::core::require_environment;
-use crate::configs::history::{LIST_CONTENT_BYTES_MAX, PageCost};
-use crate::layers::{content_bytes, list_resolved};
+use crate::documents::history::{LIST_CONTENT_BYTES_MAX, PageCost};
+use crate::documents::{ConfigList, Moment};
+use crate::error::Error;
+use crate::key_filter::KeyFilter;
+use crate::layers::{ResolvedConfig, content_bytes, list_resolved};
 use crate::ports::Freshness;
-use crate::{ConfigList, Error, KeyFilter, Moment, Page, PageRequest, RequestContext, ResolvedConfig};
+use crate::replica::require_environment;
+use crate::request::{Page, PageRequest, RequestContext};
 use domain::{ConfigKey, EnvironmentId, Permission};
 use std::collections::BTreeMap;
 
@@ -77,19 +80,26 @@ impl Configs {
     ) -> Result<DifferingConfigs, Error> {
         let freshness = request.moment.freshness(freshness);
         let freshness = Freshness { min_revision: freshness.min_revision.max(page.at), ..freshness };
-        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
         for environment in [&request.from, &request.to] {
             ctx.require_keys(&request.filter, &view, Permission::DocumentRead, environment, now)?;
             require_environment(&view, environment)?;
         }
         let mut instant = request.moment.seen(&view, now)?;
         instant.revision = instant.revision.min(page.at.unwrap_or(instant.revision));
-        let (filter, own, moment) = (request.filter.clone(), request.own, request.moment);
+        let filter = request.filter.clone();
+        let own = request.own;
+        let moment = request.moment;
         let listed = ConfigList { filter, with_content: true, moment, deleted: false, own };
-        let (revision, stale_for_ms) = (instant.revision, view.stale_for_ms);
+        let revision = instant.revision;
+        let stale_for_ms = view.stale_for_ms;
         let empty = Page { items: Vec::new(), next: None, revision, stale_for_ms };
-        let (mut found, mut last, mut bytes) = (DifferingConfigs { page: empty, equal: 0 }, page.after, 0);
-        let (merger, mut examined) = (self.core.merger(ctx), 0);
+        let mut found = DifferingConfigs { page: empty, equal: 0 };
+        let mut last = page.after;
+        let mut bytes = 0;
+        let merger = self.replica.merger(ctx);
+        let mut examined = 0;
         for _ in 0..BATCHES_MAX {
             let wanted = PageRequest { size: BATCH_CONFIGS, after: last.clone(), at: Some(revision) };
             let from =

@@ -2,8 +2,10 @@
 
 use super::Configs;
 use crate::configs::history;
+use crate::documents::Versions;
+use crate::error::Error;
 use crate::ports::Freshness;
-use crate::{AtRevision, Error, RequestContext, Versions};
+use crate::request::{AtRevision, RequestContext};
 use domain::{ConfigId, Version};
 
 impl Configs {

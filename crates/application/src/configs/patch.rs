@@ -2,13 +2,13 @@
 
 use super::write::PreparedPut;
 use super::{Configs, PutConfig, WrittenConfig};
-use crate::commit::attempts::Attempts;
-use crate::commit::core::require_environment;
-use crate::configs::document::{DocumentFault, compact};
+use crate::documents::compact;
+use crate::error::{DocumentFault, Error};
 use crate::layers::is_based;
-use crate::ports::{Freshness, INLINE_BYTES_MAX, View};
-use crate::yield_now;
-use crate::{ChangeResult, Error, RequestContext};
+use crate::ports::{Freshness, View};
+use crate::replica::require_environment;
+use crate::request::{INLINE_BYTES_MAX, RequestContext, yield_now};
+use crate::write::{Attempts, Preparation, WriteOutcome};
 use domain::limits::{DOCUMENT_BYTES_MAX, NESTING_MAX};
 use domain::{
     BindingChange, ChangeKind, ConfigId, Content, LayerMode, Message, Permission, Precondition, Rejection,
@@ -67,12 +67,15 @@ impl Patch {
     /// Applies the patch to a document, in as many turns as it takes.
     pub async fn apply(&self, ctx: &RequestContext, document: &Content) -> Result<Content, Error> {
         let (Self::Merge(text) | Self::Operations(text)) = self;
-        let (mut document, mut from) = (document.clone(), 0);
+        let mut document = document.clone();
+        let mut from = 0;
         loop {
-            let (bytes, patch) = (document.as_str().len() + text.as_str().len(), self.clone());
+            let bytes = document.as_str().len() + text.as_str().len();
+            let patch = self.clone();
             let (patched, next) = ctx.work(bytes, move || patch.turn(&document, from)).await??;
             let Some(next) = next else { return Ok(patched) };
-            (document, from) = (patched, next);
+            document = patched;
+            from = next;
             yield_now().await;
         }
     }
@@ -80,7 +83,8 @@ impl Patch {
     /// Applies operations, starting at `from`. Returns the document, and the next operation if any is left. A turn also
     /// ends once the document is much larger than the turn was taken for.
     fn turn(&self, document: &Content, from: usize) -> Result<(Content, Option<usize>), Error> {
-        let (target, mut next) = (parse(document.as_str()).ok_or_else(unreadable)?, None);
+        let target = parse(document.as_str()).ok_or_else(unreadable)?;
+        let mut next = None;
         let after = match self {
             Self::Merge(patch) => merge(target, parse(patch.as_str()).ok_or_else(unreadable)?),
             Self::Operations(patch) => {
@@ -132,10 +136,10 @@ impl Configs {
         &self,
         ctx: &RequestContext,
         request: PatchConfig,
-    ) -> Result<ChangeResult<WrittenConfig>, Error> {
-        if let Some(earlier) = self.core.replayed(ctx).await? {
-            self.may_see(ctx, &request.id).await?;
-            return self.read_back(ctx, request.expected, earlier).await;
+    ) -> Result<WriteOutcome<WrittenConfig>, Error> {
+        if let Some(earlier) = self.writer.replayed(ctx).await? {
+            let answer = |earlier| self.answer_replay(ctx, &request.id, request.expected, earlier);
+            return earlier.and_then_async(answer).await;
         }
         // With `Present`, the patch applies to whichever version is current, so a concurrent change causes a retry.
         let is_outdated = match request.expected {
@@ -145,10 +149,10 @@ impl Configs {
             _ => |_: &Rejection| false,
         };
         let prepare = |freshness| self.prepare_patch(ctx, &request, freshness);
-        let attempts = Attempts::stale_first(&self.core, ctx);
-        let ((put, prepared), changed) =
+        let attempts = Attempts::stale_first(&self.writer, ctx);
+        let ((put, prepared), outcome) =
             attempts.commit(prepare, |(_, put)| &put.command, is_outdated).await?;
-        self.finish(ctx, &put, prepared, changed).await
+        outcome.and_then_async(|changed| self.answer(ctx, &put, prepared, changed)).await
     }
 
     /// Patches the document in a view, and checks the result.
@@ -157,12 +161,12 @@ impl Configs {
         ctx: &RequestContext,
         request: &PatchConfig,
         freshness: Freshness,
-    ) -> Result<(PutConfig, PreparedPut), Error> {
+    ) -> Result<Preparation<(PutConfig, PreparedPut)>, Error> {
         let id = &request.id;
         let resource = Resource::Config(id);
-        let view = self.core.authorized_view(ctx, freshness, Permission::DocumentWrite, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentWrite, resource).await?;
         // The response contains the document, and a `test` operation reveals its values.
-        ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
+        ctx.require(&view, Permission::DocumentRead, resource, self.replica.now())?;
         require_environment(&view, &id.environment_id())?;
         let mut put = if is_based(&view, &id.environment_id()) {
             patched_layer(ctx, &view, request).await?
@@ -176,8 +180,8 @@ impl Configs {
         let (Patch::Merge(patch) | Patch::Operations(patch)) = &request.patch;
         put.content = put.content.with_secrets(patch.secrets().to_vec());
         // Use the same view for the check as for the patch, so that the commit detects any later change.
-        let prepared = self.prepare_in(ctx, &view, &put, &ChangeKind::Patch).await?;
-        Ok((put, prepared))
+        let prepared = self.prepare(ctx, &view, &put, &ChangeKind::Patch).await?;
+        Ok(prepared.map(|prepared| (put, prepared)))
     }
 }
 
@@ -187,7 +191,8 @@ fn put_of(
     mode: Option<LayerMode>,
     expected: Precondition,
 ) -> PutConfig {
-    let (id, message) = (request.id.clone(), request.message.clone());
+    let id = request.id.clone();
+    let message = request.message.clone();
     PutConfig { id, content, mode, binding: BindingChange::Keep, expected, message }
 }
 
@@ -208,7 +213,8 @@ async fn patched_layer(ctx: &RequestContext, view: &View, request: &PatchConfig)
     let content = match (&request.patch, layer) {
         (Patch::Merge(patch), None) => patch.clone(),
         (Patch::Merge(patch), Some(_)) if mode == LayerMode::Merge => {
-            let (bytes, patch) = (current.as_str().len() + patch.as_str().len(), patch.clone());
+            let bytes = current.as_str().len() + patch.as_str().len();
+            let patch = patch.clone();
             ctx.work(bytes, move || composed(&current, &patch)).await??
         }
         (Patch::Operations(_), None) => return Err(Error::LayerModeRequired(id.clone())),

@@ -1,22 +1,28 @@
-//! Reading configs, current and at an earlier moment.
+//! Reading configs, current and at an earlier moment. Secrets stay sealed unless the request asks to reveal them.
 
 use super::Configs;
-use crate::commit::core::require_environment;
-use crate::configs::history::{self, PageCost};
-use crate::configs::list_request::require_retained;
+use crate::candidates::PageSelection;
+use crate::configs::history;
+use crate::documents::history::PageCost;
+use crate::documents::{ConfigList, Moment, require_retained};
+use crate::error::Error;
 use crate::layers::{
-    effective_history, fingerprint_layered, is_based, list_resolved, past, present, read_error,
+    EffectiveChange, ResolvedConfig, effective_history, fingerprint_layered, is_based, list_resolved, past,
+    present, read_error,
 };
 use crate::ports::{Freshness, View};
-use crate::{
-    AtRevision, ConfigList, EffectiveChange, Error, Moment, Page, PageRequest, RequestContext,
-    ResolvedConfig, ResourceKind,
+use crate::replica::require_environment;
+use crate::request::{AtRevision, Page, PageRequest, RequestContext};
+use domain::{
+    ChangeKind, ConfigId, ConfigKey, Digest, EnvironmentId, Permission, ResourceKind, Revision, Version,
 };
-use domain::{ChangeKind, ConfigId, ConfigKey, Digest, EnvironmentId, Permission, Revision, Version};
 
 /// Maximum number of attempts to read a page. A read is retried if the listed revision is pruned while the page is
 /// being read.
 const PRESENT_ATTEMPTS_MAX: usize = 4;
+
+/// Whether the client has a page with the candidates of these change requests.
+type IsCached<'a> = dyn Fn(&Page<ResolvedConfig, ConfigKey>, &[u64]) -> bool + Sync + 'a;
 
 impl Configs {
     /// A config at a moment, with its effective document.
@@ -28,24 +34,25 @@ impl Configs {
         freshness: Freshness,
     ) -> Result<AtRevision<ResolvedConfig>, Error> {
         let view = self.readable(ctx, id, moment.freshness(freshness)).await?;
-        let instant = moment.seen(&view, self.core.env.clock.now())?;
-        let environment = id.environment_id();
-        if moment == Moment::Now {
-            if ctx.instance.is_some()
-                && let Some(candidate) = Box::pin(self.staged_config(ctx, &view, id)).await?
-            {
-                return Ok(AtRevision::new(candidate, &view));
-            }
-            if !is_based(&view, &environment) {
-                return own_now(&view, id);
-            }
-            let found =
-                present(&view, id, self.core.merger(ctx)).await.map_err(|error| read_error(&view, error))?;
-            return Ok(AtRevision::new(found.ok_or_else(|| Error::no_config(id))?, &view));
-        }
-        let found = past(&view, id, instant, Some(self.core.merger(ctx)), &mut 0).await?;
-        let config = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
-        Ok(AtRevision { item: config, revision: instant.revision, stale_for_ms: view.stale_for_ms })
+        let instant = moment.seen(&view, self.replica.now())?;
+        let mut found = if moment != Moment::Now {
+            let found = past(&view, id, instant, Some(self.replica.merger(ctx)), &mut 0).await?;
+            let item = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+            AtRevision { item, revision: instant.revision, stale_for_ms: view.stale_for_ms }
+        } else if ctx.instance.is_some()
+            && let Some(candidate) = Box::pin(self.staged_config(ctx, &view, id)).await?
+        {
+            AtRevision::new(candidate, &view)
+        } else if is_based(&view, &id.environment_id()) {
+            let found = present(&view, id, self.replica.merger(ctx))
+                .await
+                .map_err(|error| read_error(&view, error))?;
+            AtRevision::new(found.ok_or_else(|| Error::no_config(id))?, &view)
+        } else {
+            own_now(&view, id)?
+        };
+        self.secrets.reveal_if_asked(ctx, &view, &mut found.item.config).await?;
+        Ok(found)
     }
 
     /// The candidate that the caller's instance reads instead of the config, if it has one.
@@ -55,7 +62,7 @@ impl Configs {
         view: &View,
         id: &ConfigId,
     ) -> Result<Option<ResolvedConfig>, Error> {
-        let staged = self.core.staged(ctx, view, &id.environment_id(), |key| *key == id.key).await?;
+        let staged = self.candidates.staged(ctx, view, &id.environment_id(), |key| *key == id.key).await?;
         let Some(candidate) = staged.first() else { return Ok(None) };
         let absent = || Error::CandidateAbsent { id: id.clone(), number: candidate.number };
         candidate.config(ctx, view, id).await?.ok_or_else(absent).map(Some)
@@ -70,14 +77,16 @@ impl Configs {
         freshness: Freshness,
     ) -> Result<AtRevision<ResolvedConfig>, Error> {
         let view = self.readable(ctx, id, moment.freshness(freshness)).await?;
-        let instant = moment.seen(&view, self.core.env.clock.now())?;
-        if moment == Moment::Now {
-            return own_now(&view, id);
-        }
-        let found = history::as_of(&view, id, instant).await?;
-        let config = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
-        let (item, revision) = (ResolvedConfig::from(config), instant.revision);
-        Ok(AtRevision { item, revision, stale_for_ms: view.stale_for_ms })
+        let instant = moment.seen(&view, self.replica.now())?;
+        let mut found = if moment == Moment::Now {
+            own_now(&view, id)?
+        } else {
+            let found = history::as_of(&view, id, instant).await?;
+            let config = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+            AtRevision { item: config.into(), revision: instant.revision, stale_for_ms: view.stale_for_ms }
+        };
+        self.secrets.reveal_if_asked(ctx, &view, &mut found.item.config).await?;
+        Ok(found)
     }
 
     /// The changes to the effective document of a config, the newest first.
@@ -89,7 +98,7 @@ impl Configs {
         freshness: Freshness,
     ) -> Result<Page<EffectiveChange, Revision>, Error> {
         let view = self.readable(ctx, id, freshness).await?;
-        let found = effective_history(&view, id, &page, self.core.merger(ctx)).await?;
+        let found = effective_history(&view, id, &page, self.replica.merger(ctx)).await?;
         if page.after.is_none() && found.items.is_empty() && found.next.is_none() {
             return Err(Error::no_config(id));
         }
@@ -104,12 +113,13 @@ impl Configs {
         version: Version,
         freshness: Freshness,
     ) -> Result<AtRevision<ResolvedConfig>, Error> {
-        let found = self.version(ctx, id, version, freshness).await?;
-        if found.item.kind == ChangeKind::Delete {
+        let view = self.readable(ctx, id, freshness).await?;
+        let mut config = Self::read_version(&view, id, version)?.item;
+        if config.kind == ChangeKind::Delete {
             return Err(Error::VersionIsDeletion { id: id.clone(), version });
         }
-        let AtRevision { item, revision, stale_for_ms } = found;
-        Ok(AtRevision { item: item.into(), revision, stale_for_ms })
+        self.secrets.reveal_if_asked(ctx, &view, &mut config).await?;
+        Ok(AtRevision::new(config.into(), &view))
     }
 
     /// The configs of an environment at a moment, sorted by key. All pages show the same moment.
@@ -121,11 +131,34 @@ impl Configs {
         page: PageRequest<ConfigKey>,
         freshness: Freshness,
     ) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
-        Ok(self.list_staged(ctx, environment, list, page, freshness).await?.0)
+        Ok(self.list_staged(ctx, environment, list, page, freshness, &|_, _| false).await?.0)
     }
 
-    /// As [`Self::list`], with the change requests whose candidates the list includes.
+    /// As [`Self::list`], with the change requests whose candidates the list includes. Secrets are not
+    /// revealed in a page for which `is_cached` says that the client already has it.
     pub async fn list_staged(
+        &self,
+        ctx: &RequestContext,
+        environment: &EnvironmentId,
+        list: &ConfigList,
+        page: PageRequest<ConfigKey>,
+        freshness: Freshness,
+        is_cached: &IsCached<'_>,
+    ) -> Result<(Page<ResolvedConfig, ConfigKey>, Vec<u64>), Error> {
+        let (mut found, candidates) = self.list_sealed(ctx, environment, list, page, freshness).await?;
+        if ctx.reveal == Some(true) {
+            let view = self.replica.view(Freshness::STALE).await?;
+            ctx.require_keys(&list.filter, &view, Permission::SecretRead, environment, self.replica.now())?;
+            if list.with_content && !is_cached(&found, &candidates) {
+                for item in &mut found.items {
+                    self.secrets.serve(ctx, &view, &mut item.config).await?;
+                }
+            }
+        }
+        Ok((found, candidates))
+    }
+
+    async fn list_sealed(
         &self,
         ctx: &RequestContext,
         environment: &EnvironmentId,
@@ -138,11 +171,11 @@ impl Configs {
         let permission = Permission::DocumentRead;
         let mut attempts = PRESENT_ATTEMPTS_MAX;
         loop {
-            let view = self.core.state.view(freshness).await?;
-            ctx.require_keys(&list.filter, &view, permission, environment, self.core.env.clock.now())?;
+            let view = self.replica.view(freshness).await?;
+            ctx.require_keys(&list.filter, &view, permission, environment, self.replica.now())?;
             require_environment(&view, environment)?;
             page.at.map_or(Ok(()), |first| require_retained(&view, first))?;
-            let mut instant = list.moment.seen(&view, self.core.env.clock.now())?;
+            let mut instant = list.moment.seen(&view, self.replica.now())?;
             instant.revision = instant.revision.min(page.at.unwrap_or(instant.revision));
             let listed = list_resolved(
                 &view,
@@ -151,28 +184,24 @@ impl Configs {
                 &page,
                 instant,
                 PageCost::LIST,
-                self.core.merger(ctx),
+                self.replica.merger(ctx),
             )
             .await;
             attempts -= 1;
             let passed = matches!(listed, Err(Error::HistoryPruned { .. }));
             if !passed || attempts == 0 || page.at.is_some() || list.moment != Moment::Now {
                 let mut listed = listed?;
-                if !is_present(list) || !self.core.takes_part(ctx, &view, environment) {
+                if !is_present(list) || !self.candidates.takes_part(ctx, &view, environment) {
                     return Ok((listed, Vec::new()));
                 }
                 if view.state.rollout_mark(environment) > instant.revision {
                     return Err(Error::CandidatesChanged);
                 }
-                let staged = self.core.staged(ctx, &view, environment, |key| list.filter.covers(key)).await?;
+                let staged =
+                    self.candidates.staged(ctx, &view, environment, |key| list.filter.covers(key)).await?;
                 let bytes_max = if list.with_content { PageCost::LIST.content_bytes_max } else { usize::MAX };
-                Box::pin(staged.overlay(
-                    (ctx, &view),
-                    (environment, &list.filter),
-                    (&page, bytes_max),
-                    &mut listed,
-                ))
-                .await?;
+                let selection = PageSelection { environment, filter: &list.filter, asked: &page, bytes_max };
+                Box::pin(staged.overlay(ctx, &view, selection, &mut listed)).await?;
                 return Ok((listed, staged.numbers()));
             }
         }
@@ -187,9 +216,9 @@ impl Configs {
         list: &ConfigList,
         size: usize,
     ) -> Result<Digest, Error> {
-        let view = self.core.state.view(Freshness::STALE).await?;
+        let view = self.replica.view(Freshness::STALE).await?;
         let permission = Permission::DocumentRead;
-        ctx.require_keys(&list.filter, &view, permission, environment, self.core.env.clock.now())?;
+        ctx.require_keys(&list.filter, &view, permission, environment, self.replica.now())?;
         require_environment(&view, environment)?;
         let stable = if is_based(&view, environment) && !list.own && !list.deleted {
             fingerprint_layered(&view, environment, list, size)

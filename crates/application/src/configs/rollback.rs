@@ -2,12 +2,13 @@
 
 use super::write::PreparedPut;
 use super::{Configs, PutConfig, WrittenConfig};
-use crate::commit::attempts::Attempts;
-use crate::commit::core::require_environment;
 use crate::configs::history;
+use crate::error::Error;
 use crate::layers::is_based;
 use crate::ports::Freshness;
-use crate::{ChangeResult, Error, RequestContext};
+use crate::replica::require_environment;
+use crate::request::RequestContext;
+use crate::write::{Attempts, Preparation, WriteOutcome};
 use domain::{
     Binding, BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Message,
     Permission, Precondition, Resource, Version,
@@ -30,15 +31,15 @@ impl Configs {
         &self,
         ctx: &RequestContext,
         request: Rollback,
-    ) -> Result<ChangeResult<WrittenConfig>, Error> {
-        if let Some(earlier) = self.core.replayed(ctx).await? {
-            self.may_see(ctx, &request.id).await?;
-            return self.read_back(ctx, request.expected, earlier).await;
+    ) -> Result<WriteOutcome<WrittenConfig>, Error> {
+        if let Some(earlier) = self.writer.replayed(ctx).await? {
+            let answer = |earlier| self.answer_replay(ctx, &request.id, request.expected, earlier);
+            return earlier.and_then_async(answer).await;
         }
         let prepare = |freshness| self.prepare_rollback(ctx, &request, freshness);
-        let attempts = Attempts::linearizable(&self.core, ctx);
-        let ((put, prepared), changed) = attempts.commit(prepare, |(_, put)| &put.command, |_| false).await?;
-        self.finish(ctx, &put, prepared, changed).await
+        let attempts = Attempts::linearizable(&self.writer, ctx);
+        let ((put, prepared), outcome) = attempts.commit(prepare, |(_, put)| &put.command, |_| false).await?;
+        outcome.and_then_async(|changed| self.answer(ctx, &put, prepared, changed)).await
     }
 
     /// Builds and checks the write in one view. The binding depends on the current layer, so every attempt must
@@ -48,12 +49,12 @@ impl Configs {
         ctx: &RequestContext,
         request: &Rollback,
         freshness: Freshness,
-    ) -> Result<(PutConfig, PreparedPut), Error> {
+    ) -> Result<Preparation<(PutConfig, PreparedPut)>, Error> {
         let Rollback { id, to_version: from, expected, message } = request.clone();
         let resource = Resource::Config(&id);
-        let view = self.core.authorized_view(ctx, freshness, Permission::DocumentWrite, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentWrite, resource).await?;
         // The response contains the earlier document, so read permission is needed.
-        ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
+        ctx.require(&view, Permission::DocumentRead, resource, self.replica.now())?;
         require_environment(&view, &id.environment_id())?;
         // In an environment with a base, the precondition treats an inherited config as existing.
         let has_base = is_based(&view, &id.environment_id());
@@ -69,21 +70,22 @@ impl Configs {
             return Err(Error::Invalid { field: "to_version", message });
         }
         if earlier.mode == LayerMode::Hide {
-            ctx.require(&view, Permission::DocumentDelete, resource, self.core.env.clock.now())?;
+            ctx.require(&view, Permission::DocumentDelete, resource, self.replica.now())?;
         }
         let kind =
             if current.is_some() { ChangeKind::Rollback { from } } else { ChangeKind::Undelete { from } };
         let binding = restored_binding(current, Some(&earlier));
-        let (mode, content) = (Some(earlier.mode), earlier.content.unwrap_or_else(Content::empty));
+        let mode = Some(earlier.mode);
+        let content = earlier.content.unwrap_or_else(Content::empty);
         let put = PutConfig { id, content, mode, binding, expected, message };
-        let prepared = self.prepare_in(ctx, &view, &put, &kind).await?;
-        Ok((put, prepared))
+        let prepared = self.prepare(ctx, &view, &put, &kind).await?;
+        Ok(prepared.map(|prepared| (put, prepared)))
     }
 }
 
 /// The change to the binding when an earlier version is restored. A live config keeps its binding. A config that is now
 /// deleted or hidden is bound to the schema of the restored version, without a pin.
-pub(super) fn restored_binding(current: Option<&Config>, earlier: Option<&ConfigRevision>) -> BindingChange {
+pub(crate) fn restored_binding(current: Option<&Config>, earlier: Option<&ConfigRevision>) -> BindingChange {
     if current.is_some_and(|layer| layer.mode != LayerMode::Hide) {
         return BindingChange::Keep;
     }

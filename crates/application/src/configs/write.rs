@@ -1,15 +1,16 @@
-//! Writes a document: checks it in a view (a snapshot of the state), then commits it. The commit is rejected if the
-//! checked state has changed in the meantime.
+//! Writes a document: authorise, prepare, seal, check, commit, answer. The first four steps use one view (a snapshot of
+//! the state). If the checked state has changed by the time of the commit, they are repeated.
 
 use super::{Configs, PutConfig, WrittenConfig};
-use crate::commit::attempts::Attempts;
-use crate::commit::core::require_environment;
-use crate::commit::effects::LayerEffects;
-use crate::configs::schema_check::{check_document, keeps_same, resulting_binding};
-use crate::layers::{CheckedChange, Merger, is_based, present};
+use crate::checks::{CheckedChange, keeps_same, resulting_binding};
+use crate::commit::{ChangeResult, CommitMode, LayerEffects};
+use crate::error::Error;
+use crate::layers::{Merger, ResolvedConfig, is_based, present};
 use crate::ports::{Freshness, View};
-use crate::secrets::seal::WriteSealer;
-use crate::{AtRevision, ChangeResult, CommitMode, Error, RequestContext, ResolvedConfig};
+use crate::replica::require_environment;
+use crate::request::{AtRevision, RequestContext};
+use crate::secrets::SealOutcome;
+use crate::write::{Attempts, Preparation, WriteOutcome};
 use domain::{
     ChangeKind, Command, Config, ConfigId, ConfigRevision, ConfigWrite, Content, Environment, LayerMode,
     Permission, Precondition, Receipt, Rejection, Resource, SchemaRef, SealTerms,
@@ -40,41 +41,48 @@ struct WriteDetails {
 }
 
 impl Configs {
-    /// Checks the document and commits it with the versions that it was checked against.
-    pub(super) async fn commit_checked(
+    /// Writes a whole document.
+    pub async fn put(
         &self,
         ctx: &RequestContext,
         request: PutConfig,
-    ) -> Result<ChangeResult<WrittenConfig>, Error> {
-        let prepare = |freshness| self.prepare(ctx, &request, freshness);
-        let attempts = Attempts::stale_first(&self.core, ctx);
-        let (put, changed) = attempts.commit(prepare, |put| &put.command, |_| false).await?;
-        self.finish(ctx, &request, put, changed).await
+    ) -> Result<WriteOutcome<WrittenConfig>, Error> {
+        let request = &request;
+        if let Some(earlier) = self.writer.replayed(ctx).await? {
+            return earlier.and_then_async(|earlier| self.answer_stored(ctx, request, earlier)).await;
+        }
+        let prepare = |freshness| async move {
+            let view = self.authorize(ctx, request, freshness).await?;
+            self.prepare(ctx, &view, request, &ChangeKind::Update).await
+        };
+        let attempts = Attempts::stale_first(&self.writer, ctx);
+        let (put, outcome) = attempts.commit(prepare, |put| &put.command, |_| false).await?;
+        outcome.and_then_async(|changed| self.answer(ctx, request, put, changed)).await
     }
 
-    /// Checks the document in a view, and builds the command.
-    async fn prepare(
+    /// A view in which the caller may make the write.
+    async fn authorize(
         &self,
         ctx: &RequestContext,
         request: &PutConfig,
         freshness: Freshness,
-    ) -> Result<PreparedPut, Error> {
+    ) -> Result<View, Error> {
         let id = &request.id;
         let hides = request.mode == Some(LayerMode::Hide);
         let permission = if hides { Permission::DocumentDelete } else { Permission::DocumentWrite };
-        let view = self.core.authorized_view(ctx, freshness, permission, Resource::Config(id)).await?;
+        let view = self.replica.authorized_view(ctx, freshness, permission, Resource::Config(id)).await?;
         require_environment(&view, &id.environment_id())?;
-        self.prepare_in(ctx, &view, request, &ChangeKind::Update).await
+        Ok(view)
     }
 
-    /// Like [`Self::prepare`], for a view in which the caller's write permission is already checked.
-    pub(super) async fn prepare_in(
+    /// Builds the write, seals its secrets and checks it, in a view in which the caller may make it.
+    pub(super) async fn prepare(
         &self,
         ctx: &RequestContext,
         view: &View,
         request: &PutConfig,
         kind: &ChangeKind,
-    ) -> Result<PreparedPut, Error> {
+    ) -> Result<Preparation<PreparedPut>, Error> {
         let id = &request.id;
         let mut write = ConfigWrite {
             id: id.clone(),
@@ -83,28 +91,43 @@ impl Configs {
             checked: None,
             expected: request.expected,
             kind: kind.clone(),
-            keep_same: keeps_same(ctx, view, id, kind, self.core.env.clock.now()),
+            keep_same: keeps_same(ctx, view, id, kind, self.replica.now()),
             mode: layer_mode(view, id, request.mode)?,
             digest: None,
             sealing: SealTerms::default(),
         };
-        let sealer = WriteSealer { core: &self.core, engine: &*self.engine, ctx, view };
-        sealer.seal(&mut write, &[]).await?;
+        if self.writer.sealer(ctx, view).seal(&mut write, &[]).await? == SealOutcome::NeedsSeed {
+            self.writer.create_seed(ctx, view, &id.project).await?;
+            return Ok(Preparation::SeedCreated);
+        }
+        self.check(ctx, view, request, write).await.map(Preparation::Ready)
+    }
+
+    /// Checks a sealed write against the schemas, and builds its command.
+    async fn check(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &PutConfig,
+        mut write: ConfigWrite,
+    ) -> Result<PreparedPut, Error> {
+        let id = &request.id;
         // In a layered environment, a later step checks the effective documents instead.
         let is_layered = view.state.is_layered(&id.environment_id());
         let schema = if is_layered {
             let binding = resulting_binding(view, id, &request.binding);
             view.state.effective_schema(id, binding.as_ref()).map_err(Error::Rejected)?
         } else {
-            write.checked = check_document(sealer, &write).await?;
+            write.checked = self.writer.checks.check_document(ctx, view, &write).await?;
             write.checked.clone()
         };
         let content = write.content.clone();
+        let kind = write.kind.clone();
         let command = Command::PutConfig { write, message: request.message.clone() };
         let is_new =
             if is_layered { !view.state.stack(id).exists() } else { view.state.config(id).is_none() };
         let CheckedChange { command, after, effects } = if is_layered {
-            Box::pin(self.layers.check(ctx, view, command, None)).await?
+            Box::pin(self.writer.checks.check_layers(ctx, view, command, None)).await?
         } else {
             CheckedChange::without_effects(command)
         };
@@ -112,7 +135,7 @@ impl Configs {
             Some(after) => Box::pin(self.effective(ctx, view, &after, id)).await?,
             None => None,
         };
-        Ok(PreparedPut { command, content, schema, kind: kind.clone(), is_new, effective, effects })
+        Ok(PreparedPut { command, content, schema, kind, is_new, effective, effects })
     }
 
     /// The effective document after a change. A caller that may not read it gets only the environment's own layer.
@@ -126,7 +149,8 @@ impl Configs {
         if !is_based(after, &id.environment_id()) {
             return Ok(None);
         }
-        let (now, resource) = (self.core.env.clock.now(), Resource::Config(id));
+        let now = self.replica.now();
+        let resource = Resource::Config(id);
         // The versions of `after` are not committed, so they must stay out of the cache of the node.
         let cache = Arc::default();
         if ctx.require(before, Permission::DocumentRead, resource, now).is_ok()
@@ -139,7 +163,7 @@ impl Configs {
     }
 
     /// Builds the response to a committed put.
-    pub(super) async fn finish(
+    pub(super) async fn answer(
         &self,
         ctx: &RequestContext,
         request: &PutConfig,
@@ -148,8 +172,7 @@ impl Configs {
     ) -> Result<ChangeResult<WrittenConfig>, Error> {
         if matches!(changed.mode, CommitMode::Replayed) || matches!(changed.item, Receipt::ConfigUnchanged(_))
         {
-            self.may_see_unchanged(ctx, &request.id, &changed).await?;
-            return self.read_back(ctx, request.expected, changed).await;
+            return self.answer_stored(ctx, request, changed).await;
         }
         let (revision, Receipt::Config(config)) = (changed.revision, &changed.item) else {
             return Err(Error::unexpected_receipt());
@@ -172,7 +195,8 @@ impl Configs {
                 {
                     layer.version = own.version;
                 }
-                let (schema, content) = (effective.schema, effective.content);
+                let schema = effective.schema;
+                let content = effective.content;
                 ResolvedConfig { config: ConfigRevision { schema, content, ..own }, layers }
             }
             None => own.into(),
@@ -184,7 +208,7 @@ impl Configs {
     /// Whether this version, which was just written, created the config.
     async fn is_first(&self, config: &Config) -> Result<bool, Error> {
         let freshness = Freshness { min_revision: Some(config.revision), ..Freshness::STALE };
-        let view = self.core.state.view(freshness).await?;
+        let view = self.replica.view(freshness).await?;
         let found = view.archive.config_revision(&config.id, config.version)?;
         Ok(found.is_some_and(|found| found.kind == ChangeKind::Create))
     }
@@ -223,6 +247,6 @@ fn written(request: &PutConfig, config: Config, made: &WriteDetails) -> ConfigRe
         by: config.updated_by,
         mode: config.mode,
         inherits_binding: config.inherits_binding,
-        passage: None,
+        review_outcome: None,
     }
 }

@@ -1,5 +1,6 @@
 //! Contracts: what the consumers of a config can read.
 
-mod check;
-pub(crate) mod service;
+mod service;
 mod upkeep;
+
+pub use service::Contracts;

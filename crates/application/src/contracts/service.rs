@@ -1,19 +1,32 @@
 //! Use cases for contracts.
 
-use super::check::{absent, schema_of};
-use crate::commit::attempts::Attempts;
-use crate::commit::core::require_environment;
+use crate::candidates::Candidates;
+use crate::checks::{ContractChecks, absence_violation, contract_schema};
+use crate::commit::{ChangeResult, CommitMode, Committer};
+use crate::error::Error;
+use crate::fleet::FleetTable;
 use crate::layers::present;
 use crate::ports::{Freshness, SchemaWarnings, Validator, View};
-use crate::{AtRevision, ChangeResult, CommitMode, Core, Error, RequestContext};
+use crate::replica::{LocalReplica, require_environment};
+use crate::request::{AtRevision, RequestContext};
+use crate::secrets::SecretValues;
+use crate::write::{Attempts, Writer};
 use domain::{
     Command, ConfigKey, Content, Contract, ContractCommand, ContractId, ContractRegistration, EnvironmentId,
     Permission, Receipt, Resource, ReviewRefusal,
 };
+use std::sync::Arc;
 
 #[derive(Clone, Debug)]
 pub struct Contracts {
-    pub(crate) core: Core,
+    pub(crate) replica: LocalReplica,
+    pub(crate) committer: Committer,
+    pub(crate) writer: Arc<Writer>,
+    pub(crate) checks: Arc<ContractChecks>,
+    pub(crate) candidates: Arc<Candidates>,
+    pub(crate) secrets: Arc<SecretValues>,
+    /// Tells which contracts still have an instance.
+    pub(crate) fleet: Arc<FleetTable>,
 }
 
 impl Contracts {
@@ -29,13 +42,13 @@ impl Contracts {
         let attempt = || async {
             let resource = Resource::Config(&id.config);
             let view = self
-                .core
+                .replica
                 .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::ContractWrite, resource)
                 .await?;
-            ctx.require(&view, Permission::DocumentRead, resource, self.core.env.clock.now())?;
+            ctx.require(&view, Permission::DocumentRead, resource, self.replica.now())?;
             require_environment(&view, &id.config.environment_id())?;
-            if let Some(earlier) = self.core.replayed(ctx).await? {
-                return Ok(earlier);
+            if let Some(earlier) = self.writer.replayed(ctx).await? {
+                return earlier.changed();
             }
             let is_same = |old: &&Contract| {
                 (old.digest, old.is_permanent, old.is_suspended) == (schema.digest(), is_permanent, false)
@@ -49,7 +62,7 @@ impl Contracts {
                     CommitMode::Committed,
                 ));
             }
-            let validator = self.core.compile_contract(&view, &id, &schema).await?;
+            let validator = self.checks.compile_contract(&view, &id, &schema).await?;
             self.require_satisfied(ctx, &view, &id, &*validator).await?;
             let new = ContractRegistration {
                 id: id.clone(),
@@ -57,9 +70,9 @@ impl Contracts {
                 is_permanent,
                 checked: view.state.revision(),
             };
-            self.core.commit(ctx, Command::Contract(ContractCommand::Register(new))).await
+            self.committer.commit(ctx, Command::Contract(ContractCommand::Register(new))).await
         };
-        Attempts::repeat(&self.core, ctx, attempt, |_| false).await?.map(|receipt| match receipt {
+        Attempts::repeat(&self.writer, ctx, attempt, |_| false).await?.map(|receipt| match receipt {
             Receipt::Contract(contract) => Ok(*contract),
             _ => Err(Error::unexpected_receipt()),
         })
@@ -67,8 +80,8 @@ impl Contracts {
 
     /// The keywords of a contract's schema that check nothing. For a caller who has just registered it.
     pub async fn warnings(&self, id: &ContractId, schema: &Content) -> Result<SchemaWarnings, Error> {
-        let view = self.core.state.view(Freshness::STALE).await?;
-        Ok(self.core.compile_contract(&view, id, schema).await?.warnings())
+        let view = self.replica.view(Freshness::STALE).await?;
+        Ok(self.checks.compile_contract(&view, id, schema).await?.warnings())
     }
 
     /// Fails unless every document that is served for the config satisfies the validator.
@@ -79,11 +92,12 @@ impl Contracts {
         id: &ContractId,
         validator: &dyn Validator,
     ) -> Result<(), Error> {
-        let (config, environment) = (&id.config, id.config.environment_id());
-        let mut served = vec![(present(view, config, self.core.merger(ctx)).await?, None)];
+        let config = &id.config;
+        let environment = id.config.environment_id();
+        let mut served = vec![(present(view, config, self.replica.merger(ctx)).await?, None)];
         let requests: Vec<_> = view.state.rollouts_in(&environment).collect();
         for request in requests {
-            let candidate = self.core.candidate(ctx, view, request).await?;
+            let candidate = self.candidates.candidate(ctx, view, request).await?;
             if candidate.keys.get(&config.environment).is_some_and(|keys| keys.contains(&config.key)) {
                 served.push((candidate.config(ctx, view, config).await?, Some(candidate.number)));
             }
@@ -91,13 +105,13 @@ impl Contracts {
         for (found, candidate) in served {
             let violations = match found.and_then(|found| found.config.content) {
                 Some(document) => {
-                    self.core.require_secrets(ctx, view, document.has_secrets().then_some(config))?;
-                    self.core.stored_violations(ctx, view, config, &document, validator).await?
+                    self.secrets.require_secrets(ctx, view, document.has_secrets().then_some(config))?;
+                    self.secrets.stored_violations(ctx, view, config, &document, validator).await?
                 }
-                None => candidate.map(|_| absent()).into_iter().collect(),
+                None => candidate.map(|_| absence_violation()).into_iter().collect(),
             };
             if !violations.is_empty() {
-                return Err(self.core.violated(ctx, view, id, violations, candidate));
+                return Err(self.checks.violated(ctx, view, id, violations, candidate));
             }
         }
         Ok(())
@@ -105,7 +119,7 @@ impl Contracts {
 
     pub async fn delete(&self, ctx: &RequestContext, id: ContractId) -> Result<ChangeResult<()>, Error> {
         Ok(self
-            .core
+            .committer
             .commit(ctx, Command::Contract(ContractCommand::Delete { id, expected: None }))
             .await?
             .done())
@@ -119,13 +133,13 @@ impl Contracts {
         freshness: Freshness,
     ) -> Result<AtRevision<(Contract, Content)>, Error> {
         let view = self
-            .core
+            .replica
             .authorized_view(ctx, freshness, Permission::DocumentRead, Resource::Config(&id.config))
             .await?;
         require_environment(&view, &id.config.environment_id())?;
         let missing = || Error::Rejected(ReviewRefusal::NoContract(id.consumer.clone()).into());
         let contract = view.state.contract(id).ok_or_else(missing)?;
-        Ok(AtRevision::new((contract.clone(), schema_of(&view, contract)?), &view))
+        Ok(AtRevision::new((contract.clone(), contract_schema(&view, contract)?), &view))
     }
 
     /// The contracts of one key, or of all configs of the environment that the caller may read.
@@ -136,7 +150,8 @@ impl Contracts {
         key: Option<&ConfigKey>,
         freshness: Freshness,
     ) -> Result<AtRevision<Vec<Contract>>, Error> {
-        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
         let reads =
             |id: &domain::ConfigId| ctx.require(&view, Permission::DocumentRead, Resource::Config(id), now);
         match key {

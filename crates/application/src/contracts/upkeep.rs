@@ -2,12 +2,13 @@
 //! broke them is aborted. Every node watches the instances, so that a new leader knows how long a consumer has been away.
 
 use super::service::Contracts;
+use crate::error::Error;
 use crate::fleet::LOST_AFTER;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
-use crate::{Error, RequestContext};
+use crate::request::RequestContext;
 use async_trait::async_trait;
-use domain::{Actor, Command, Contract, ContractCommand, ContractId, Rejection, Revision, State};
+use domain::{Command, Contract, ContractCommand, ContractId, Rejection, Revision, State};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -49,14 +50,16 @@ impl ContractJob {
 
     /// Notes which contracts have a live instance, and returns those to retire.
     fn sweep<'a>(&mut self, state: &'a State, time: JobTime) -> Vec<&'a Contract> {
-        let (mut before, mut live, mut unused) = (std::mem::take(&mut self.seen), None, Vec::new());
+        let mut before = std::mem::take(&mut self.seen);
+        let mut live = None;
+        let mut unused = Vec::new();
         for contract in state.all_contracts().filter(|one| !one.is_permanent) {
-            let (id, environment) = (&contract.id, contract.id.config.environment_id());
+            let id = &contract.id;
+            let environment = contract.id.config.environment_id();
             live.take_if(|(loaded, _)| *loaded != environment);
-            let (_, sightings) = live.get_or_insert_with(|| {
-                (environment.clone(), self.own.core.fleet.sightings(state, &environment))
-            });
-            let is_used = sightings.iter().filter(|one| one.silent < LOST_AFTER).any(|one| {
+            let (_, instances) = live
+                .get_or_insert_with(|| (environment.clone(), self.own.fleet.instances(state, &environment)));
+            let is_used = instances.iter().filter(|one| one.silent < LOST_AFTER).any(|one| {
                 let consumers = &one.report.consumers;
                 one.report.reads.covers(&id.config.key)
                     && (consumers.is_empty() || consumers.contains(&id.consumer))
@@ -72,11 +75,15 @@ impl ContractJob {
     }
 
     async fn resume(&self, ctx: &RequestContext, view: &View, contract: &Contract) -> Result<(), Error> {
-        let (id, checked) = (contract.id.clone(), view.state.revision());
+        let id = contract.id.clone();
+        let checked = view.state.revision();
         if view.state.stack(&id.config).exists() {
-            let validator = self.own.core.validator_of(view, contract).await?;
+            let validator = self.own.checks.validator_of(view, contract).await?;
             self.own.require_satisfied(ctx, view, &id, &*validator).await?;
-            self.own.core.commit(ctx, Command::Contract(ContractCommand::Resume { id, checked })).await?;
+            self.own
+                .committer
+                .commit(ctx, Command::Contract(ContractCommand::Resume { id, checked }))
+                .await?;
         }
         Ok(())
     }
@@ -94,9 +101,8 @@ impl Job for ContractJob {
     }
 
     async fn due(&self, time: JobTime) -> Option<Duration> {
-        let state = self.own.core.state.view(Freshness::STALE).await.ok()?.state;
-        // No other job runs this often on every node.
-        self.own.core.checks.candidates.prune(&state);
+        let state = self.own.replica.view(Freshness::STALE).await.ok()?.state;
+
         state.all_contracts().next()?;
         let has_work = time.term.is_some() && !state.header().read_only && !self.untried(&state).is_empty();
         Some(if has_work {
@@ -108,9 +114,9 @@ impl Job for ContractJob {
 
     fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(async move {
-            let view = self.own.core.state.view(Freshness::STALE).await?;
-            let system = || RequestContext::new(Actor::System, self.own.core.env.ids.request_id());
-            let (ctx, state) = (system(), &view.state);
+            let view = self.own.replica.view(Freshness::STALE).await?;
+            let ctx = self.own.replica.system_context();
+            let state = &view.state;
             let unused = if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
                 self.sweep(state, time)
             } else {
@@ -136,7 +142,7 @@ impl Job for ContractJob {
             }
             for Contract { id, revision, .. } in &unused {
                 let retire = ContractCommand::Delete { id: id.clone(), expected: Some(*revision) };
-                failure = self.own.core.commit(&ctx, Command::Contract(retire)).await.err().or(failure);
+                failure = self.own.committer.commit(&ctx, Command::Contract(retire)).await.err().or(failure);
             }
             failure.map_or(
                 Ok((!unused.is_empty()).then(|| format!("contracts retired: {}", unused.len()))),

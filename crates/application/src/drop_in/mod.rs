@@ -9,27 +9,35 @@ pub use parts::LayerPart;
 pub use secrets::{FlagConfig, RefusedFlag};
 pub use selection::{KeySelection, SELECTED_BYTES_MAX, SELECTED_KEYS_MAX, SelectedKey};
 
-use crate::commit::core::require_environment;
-use crate::fleet::WatcherMark;
-use crate::layers::{past, present, read_error};
+use crate::documents::Moment;
+use crate::error::Error;
+use crate::fleet::{FleetTable, WatcherMark};
+use crate::layers::{ResolvedConfig, past, present, read_error};
 use crate::ports::{ChangeSignal, Consistency, Freshness, View};
-use crate::{Core, Error, Moment, RequestContext, ResolvedConfig, ResourceKind};
+use crate::replica::{LocalReplica, require_environment};
+use crate::request::RequestContext;
+use crate::secrets::SecretValues;
 use domain::access::{Denial, authorize_somewhere};
 use domain::{
-    Actor, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource, Revision,
-    SchemaRef, Timestamp,
+    Actor, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource,
+    ResourceKind, Revision, SchemaRef, Timestamp,
 };
+use std::sync::Arc;
 
 /// The use cases of the drop-in endpoints.
 #[derive(Clone, Debug)]
 pub struct DropInReads {
-    core: Core,
+    pub(crate) replica: LocalReplica,
+    pub(crate) secrets: Arc<SecretValues>,
+    pub(crate) fleet: Arc<FleetTable>,
 }
 
 /// A project at one revision, as one caller may read it. Drop it before a wait: it keeps a state alive.
 #[derive(Debug)]
 pub struct ProjectReading<'a> {
-    core: &'a Core,
+    replica: &'a LocalReplica,
+    secrets: &'a SecretValues,
+    fleet: &'a FleetTable,
     ctx: &'a RequestContext,
     /// The name under which the fleet lists the reader.
     dialect: &'static str,
@@ -46,10 +54,6 @@ pub struct EnvironmentFollower {
 }
 
 impl DropInReads {
-    pub(crate) fn new(core: Core) -> Self {
-        Self { core }
-    }
-
     /// Begins to read a project. The caller must be allowed to read documents or to evaluate flags in a part of it.
     pub async fn open<'a>(
         &'a self,
@@ -58,8 +62,8 @@ impl DropInReads {
         project: &'a ProjectName,
         consistency: Consistency,
     ) -> Result<ProjectReading<'a>, Error> {
-        let view = self.core.state.view(Freshness { consistency, min_revision: None }).await?;
-        let now = self.core.env.clock.now();
+        let view = self.replica.view(Freshness { consistency, min_revision: None }).await?;
+        let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         if matches!(&ctx.actor, Actor::ApiKey(key) if key.project.as_ref().is_some_and(|own| own != project))
         {
@@ -68,13 +72,14 @@ impl DropInReads {
         let either = [Permission::DocumentRead, Permission::FlagEvaluate];
         authorize_somewhere(&view.state, ctx.principal(), &either, project, now)?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
-        Ok(ProjectReading { core: &self.core, ctx, dialect, project, view, now })
+        let Self { replica, secrets, fleet } = self;
+        Ok(ProjectReading { replica, secrets, fleet, ctx, dialect, project, view, now })
     }
 
     /// The scope of the caller's API key in words, for a refusal. Such clients have no other way to look it up.
     pub async fn scope_of(&self, ctx: &RequestContext) -> Option<String> {
         let Actor::ApiKey(id) = &ctx.actor else { return None };
-        let view = self.core.state.view(Freshness::STALE).await.ok()?;
+        let view = self.replica.view(Freshness::STALE).await.ok()?;
         let key = view.state.api_key(id)?;
         let environments = key.environments.iter().map(|names| {
             format!(
@@ -93,8 +98,8 @@ impl DropInReads {
     /// Follows an environment that the caller was allowed to read. A reading that is opened after this call has all
     /// earlier changes; the signal reports all later ones.
     pub fn follow(&self, environment: &EnvironmentId) -> EnvironmentFollower {
-        let signal = self.core.state.follow(environment);
-        EnvironmentFollower { signal, _mark: self.core.fleet.watching(environment) }
+        let signal = self.replica.state.follow(environment);
+        EnvironmentFollower { signal, _mark: self.fleet.watching(environment) }
     }
 }
 
@@ -155,7 +160,7 @@ impl ProjectReading<'_> {
         let id = self.readable(environment, key)?;
         let mut found = if let Some(revision) = at {
             let instant = Moment::Revision(revision).seen(&self.view, self.now)?;
-            past(&self.view, &id, instant, Some(self.core.merger(self.ctx)), &mut 0).await?
+            past(&self.view, &id, instant, Some(self.replica.merger(self.ctx)), &mut 0).await?
         } else {
             self.present(&id).await?
         };
@@ -213,13 +218,13 @@ impl ProjectReading<'_> {
     fn enter(&self, environment: &EnvironmentId) -> Result<(), Error> {
         require_environment(&self.view, environment)?;
         if matches!(self.ctx.actor, Actor::ApiKey(_)) {
-            self.core.fleet.note_reader(environment, self.dialect, &self.ctx.actor, self.now);
+            self.fleet.note_reader(environment, self.dialect, &self.ctx.actor, self.now);
         }
         Ok(())
     }
 
     async fn present(&self, id: &ConfigId) -> Result<Option<ResolvedConfig>, Error> {
-        let found = present(&self.view, id, self.core.merger(self.ctx)).await;
+        let found = present(&self.view, id, self.replica.merger(self.ctx)).await;
         found.map_err(|fault| read_error(&self.view, fault))
     }
 }

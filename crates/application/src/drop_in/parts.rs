@@ -2,7 +2,8 @@
 //! are in no part, so the parts show nothing that the effective document does not show.
 
 use super::ProjectReading;
-use crate::{Error, ResolvedConfig};
+use crate::error::Error;
+use crate::layers::ResolvedConfig;
 use domain::{ConfigId, ConfigKey, Content, EnvironmentName, Revision};
 use exact_json::{JsonMember, JsonNode, parse};
 use std::collections::BTreeMap;

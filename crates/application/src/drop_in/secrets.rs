@@ -2,7 +2,9 @@
 //! value, so every document leaves a reading as plaintext or not at all.
 
 use super::{KeySelection, ProjectReading};
-use crate::{Error, ResolvedConfig, yield_now};
+use crate::error::Error;
+use crate::layers::ResolvedConfig;
+use crate::request::yield_now;
 use domain::ConfigKey;
 
 /// A config to evaluate as a flag.
@@ -60,7 +62,8 @@ impl ProjectReading<'_> {
     pub(super) async fn reveal(&self, found: &mut ResolvedConfig) -> Result<bool, Error> {
         let config = &mut found.config;
         let Some(sealed) = config.content.take_if(|content| content.has_secrets()) else { return Ok(false) };
-        config.content = Some(Box::pin(self.core.revealed(self.ctx, &self.view, &config.id, &sealed)).await?);
+        config.content =
+            Some(Box::pin(self.secrets.revealed(self.ctx, &self.view, &config.id, &sealed)).await?);
         Ok(true)
     }
 }

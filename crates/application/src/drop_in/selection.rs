@@ -1,7 +1,9 @@
 //! The configs of one response, chosen from the state alone, and the last revision that changed any of them.
 
 use super::ProjectReading;
-use crate::{Error, ResolvedConfig, yield_now};
+use crate::error::Error;
+use crate::layers::ResolvedConfig;
+use crate::request::yield_now;
 use domain::{
     Actor, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, FLAG_SCHEMA, Permission, Resource, Revision,
     SchemaName,

@@ -3,11 +3,12 @@
 use super::claims::{check_assertion, check_foreign};
 use super::rules::invalid;
 use super::{EnrolledDetail, Enrolments, ForeignFault, Pass};
+use crate::error::Error;
 use crate::identity::AnonymousCaller;
 use crate::ports::Freshness;
-use crate::{EnrolledCaller, Error, RequestContext};
+use crate::request::{EnrolledCaller, RequestContext};
 use domain::{
-    Actor, Command, EnrolledId, EnrolmentCommand, EnrolmentRefusal, EntryRule, InstanceName, ProjectName,
+    Actor, Command, EnrolledId, EnrolmentCommand, EnrolmentRefusal, EnrolmentRule, InstanceName, ProjectName,
     Rejection, State, Timestamp,
 };
 
@@ -51,15 +52,15 @@ impl Enrolments {
         let public_key = public_key
             .ok_or_else(|| invalid("public_key", "must be an Ed25519 or P-256 public key in PEM"))?;
         let hash = self.ports.mint.join_digest(token).ok_or_else(unknown)?;
-        let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
         let key = view.state.api_key_by_hash(&hash).ok_or_else(unknown)?.key.clone();
         let project = key.project.clone().ok_or_else(unknown)?;
         let id = EnrolledId { key: key.clone(), name: name.clone() };
         let ctx = context(caller, Actor::ApiKey(key));
         let command = Command::Enrolment(EnrolmentCommand::Enrol { project, name, public_key });
         // Refusals stay out of the log.
-        let result = match view.state.would_accept(&self.core.env.proposal(&ctx, command.clone())) {
-            Ok(()) => self.core.commit(&ctx, command).await.map(drop),
+        let result = match view.state.would_accept(&self.replica.env.proposal(&ctx, command.clone())) {
+            Ok(()) => self.committer.commit(&ctx, command).await.map(drop),
             Err(rejection) => Err(Error::Rejected(rejection)),
         };
         match result.as_ref().err().and_then(refusal_in) {
@@ -70,7 +71,7 @@ impl Enrolments {
             }
             _ => result?,
         }
-        let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
         view.state.enrolled(&id).and_then(|one| EnrolledDetail::of(&view.state, one)).ok_or_else(unknown)
     }
 
@@ -80,12 +81,12 @@ impl Enrolments {
         state: &State,
         id: EnrolledId,
     ) -> Result<(), Error> {
-        let terms = state.entry_rule(&id.key).and_then(EntryRule::join);
-        if !terms.is_some_and(|terms| terms.is_alert_due(self.core.env.clock.now())) {
+        let terms = state.enrolment_rule(&id.key).and_then(EnrolmentRule::join);
+        if !terms.is_some_and(|terms| terms.is_alert_due(self.replica.now())) {
             return Ok(());
         }
         let command = Command::Enrolment(EnrolmentCommand::ReportReuse { key: id.key, name: id.name });
-        match self.core.commit(&context(caller, Actor::System), command).await {
+        match self.committer.commit(&context(caller, Actor::System), command).await {
             // A concurrent request has raised the alert.
             Ok(_) | Err(Error::Rejected(_)) => Ok(()),
             Err(error) => Err(error),
@@ -108,7 +109,7 @@ impl Enrolments {
 
     /// The pass of the instance that has signed the assertion, and its public key.
     async fn prove(&self, assertion: &str, lifetime_ms: i64) -> Result<(Pass, String), Error> {
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         let malformed =
             || refused("the assertion must be a signed JWT whose claim sub is the subject of an enrolment");
         let assertion = self.ports.mint.assertion(assertion).ok_or_else(malformed)?;
@@ -147,7 +148,7 @@ impl Enrolments {
             ForeignFault::Refused(_) => Error::Unauthenticated(fault.to_string()),
             ForeignFault::Unavailable(_) => Error::ProviderUnavailable(Box::new(fault)),
         })?;
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         check_foreign(&claims, &terms, now).map_err(Error::Unauthenticated)?;
         check_access(access_ends_at, now)?;
         Ok(self.issue(&Pass { key, instance: None, expires_at: Timestamp(now.0 + TOKEN_LIFETIME_MS) }))
@@ -165,7 +166,7 @@ impl Enrolments {
 
     /// Authenticates the holder of a token or a certificate.
     pub async fn identify(&self, pass: &Pass) -> Result<EnrolledCaller, Error> {
-        if pass.expires_at <= self.core.env.clock.now() {
+        if pass.expires_at <= self.replica.now() {
             return Err(refused("the short-lived credential has expired; get a new one"));
         }
         let found = self.look_up(|state| pass.caller(state)).await?;
@@ -174,10 +175,10 @@ impl Enrolments {
 
     /// Looks in this node's state, which needs no leader. The node may be behind, so a miss is confirmed.
     async fn look_up<T>(&self, find: impl Fn(&State) -> Option<T>) -> Result<Option<T>, Error> {
-        if let Some(found) = find(&self.core.state.view(Freshness::STALE).await?.state) {
+        if let Some(found) = find(&self.replica.view(Freshness::STALE).await?.state) {
             return Ok(Some(found));
         }
-        Ok(find(&self.core.state.view(Freshness::LINEARIZABLE).await?.state))
+        Ok(find(&self.replica.view(Freshness::LINEARIZABLE).await?.state))
     }
 }
 

@@ -10,25 +10,18 @@ mod rules;
 pub use admission::{IssuedCertificate, IssuedPass};
 pub use pass::Pass;
 pub use ports::{CertificateIssuer, EnrolmentPorts, ForeignFault, ForeignTokens, PassMint, SignedAssertion};
-pub use rules::{CreateEntryRule, EnrolledDetail, EntryRuleDetail};
+pub use rules::{CreateEnrolmentRule, EnrolledDetail, EnrolmentRuleDetail};
 
+use crate::commit::Committer;
 use crate::debug::debug_by_name;
-use crate::{Application, Core};
+use crate::replica::LocalReplica;
 
 /// Use cases for join tokens, trust rules and enrolled instances.
 #[derive(Clone)]
 pub struct Enrolments {
-    core: Core,
-    ports: EnrolmentPorts,
+    pub(crate) replica: LocalReplica,
+    pub(crate) committer: Committer,
+    pub(crate) ports: EnrolmentPorts,
 }
 
 debug_by_name!(Enrolments);
-
-impl Application {
-    /// Adds enrolment. A node without the secrets of its cluster has no ports for it.
-    #[must_use]
-    pub fn with_enrolments(self, ports: Option<EnrolmentPorts>) -> Self {
-        let enrolments = ports.map(|ports| Box::new(Enrolments { core: self.core().clone(), ports }));
-        Self { enrolments, ..self }
-    }
-}

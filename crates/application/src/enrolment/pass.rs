@@ -1,7 +1,7 @@
 //! What a short-lived token or a client certificate says about its holder.
 
-use crate::EnrolledCaller;
-use domain::{ApiKeyId, EnrolledId, InstanceName, KeyRef, ProjectName, Revision, State, Timestamp};
+use crate::request::EnrolledCaller;
+use domain::{ApiKeyId, InstanceName, KeyRef, ProjectName, Revision, State, Timestamp};
 
 /// The content of a short-lived credential.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -36,20 +36,11 @@ impl Pass {
 
     /// The holder, if its enrolment or its trust rule exists in this state.
     pub(super) fn caller(&self, state: &State) -> Option<EnrolledCaller> {
-        let rule =
-            state.entry_rule(&self.key).filter(|rule| rule.join().is_some() == self.instance.is_some())?;
+        let rule = state
+            .enrolment_rule(&self.key)
+            .filter(|rule| rule.join().is_some() == self.instance.is_some())?;
         let (name, revision) = self.instance.clone().unzip();
         Some(EnrolledCaller { name, labels: rule.labels.clone(), revision })
             .filter(|caller| caller.exists(state, &self.key))
-    }
-}
-
-impl EnrolledCaller {
-    /// Whether the enrolment that the credential was issued for still exists. Under a trust rule there is only the key.
-    pub(crate) fn exists(&self, state: &State, key: &KeyRef) -> bool {
-        self.name.as_ref().is_none_or(|name| {
-            let found = state.enrolled(&EnrolledId { key: key.clone(), name: name.clone() });
-            found.is_some_and(|found| Some(found.revision) == self.revision)
-        })
     }
 }

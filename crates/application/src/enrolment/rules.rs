@@ -1,16 +1,15 @@
 //! What an administrator does: creating, reading and deleting join tokens and trust rules, and deregistering.
 
 use super::{Enrolments, Pass};
-use crate::api_keys::check_scope;
+use crate::api_keys::{CreateApiKey, check_scope};
+use crate::commit::{ChangeResult, CommitMode};
+use crate::error::Error;
 use crate::ports::{Freshness, View};
-use crate::{
-    AtRevision, ChangeResult, CommitMode, CreateApiKey, Error, Page, PageRequest, RequestContext,
-    ResourceKind,
-};
+use crate::request::{AtRevision, Page, PageRequest, RequestContext};
 use domain::{
-    ApiKey, ApiKeyId, Command, EnrolledInstance, EnrolmentCommand, EntryRule, EntryTerms, InstanceName,
-    JoinTerms, KeyRef, Labels, NewApiKey, Permission, ProjectName, Receipt, Resource, State, Timestamp,
-    TrustTerms,
+    ApiKey, ApiKeyId, Command, EnrolledInstance, EnrolmentCommand, EnrolmentRule, EnrolmentTerms,
+    InstanceName, JoinTerms, KeyRef, Labels, NewApiKey, Permission, ProjectName, Receipt, Resource,
+    ResourceKind, State, Timestamp, TrustTerms,
 };
 
 /// Maximum number of claims that a trust rule demands.
@@ -26,7 +25,7 @@ const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 /// What join tokens and trust rules have in common.
 #[derive(Clone, Debug)]
-pub struct CreateEntryRule {
+pub struct CreateEnrolmentRule {
     /// The name, and the rights of its credentials.
     pub key: CreateApiKey,
     pub labels: Labels,
@@ -34,8 +33,8 @@ pub struct CreateEntryRule {
 
 /// A join token or a trust rule, with the API key that has its name and rights.
 #[derive(Clone, Debug)]
-pub struct EntryRuleDetail {
-    pub rule: EntryRule,
+pub struct EnrolmentRuleDetail {
+    pub rule: EnrolmentRule,
     pub key: ApiKey,
     /// The instances that it has enrolled and that are not deregistered.
     pub enrolled: u64,
@@ -49,8 +48,8 @@ pub struct EnrolledDetail {
     pub labels: Labels,
 }
 
-impl EntryRuleDetail {
-    fn of(state: &State, rule: &EntryRule) -> Option<Self> {
+impl EnrolmentRuleDetail {
+    fn of(state: &State, rule: &EnrolmentRule) -> Option<Self> {
         let enrolled = state.enrolled_by(&rule.key).count() as u64;
         Some(Self { rule: rule.clone(), key: state.api_key(&rule.key)?.clone(), enrolled })
     }
@@ -58,7 +57,7 @@ impl EntryRuleDetail {
 
 impl EnrolledDetail {
     pub(super) fn of(state: &State, instance: &EnrolledInstance) -> Option<Self> {
-        let labels = state.entry_rule(&instance.id.key)?.labels.clone();
+        let labels = state.enrolment_rule(&instance.id.key)?.labels.clone();
         Some(Self { instance: instance.clone(), key: state.api_key(&instance.id.key)?.clone(), labels })
     }
 
@@ -75,13 +74,13 @@ impl Enrolments {
     pub async fn create_join_token(
         &self,
         ctx: &RequestContext,
-        request: CreateEntryRule,
+        request: CreateEnrolmentRule,
         uses: u32,
         expires_at: Option<Timestamp>,
-    ) -> Result<ChangeResult<(EntryRuleDetail, String)>, Error> {
-        let now = self.core.env.clock.now();
-        if !(1..=EntryRule::ENROLLED_MAX).contains(&(uses as usize)) {
-            return Err(invalid("uses", &format!("must be 1 to {}", EntryRule::ENROLLED_MAX)));
+    ) -> Result<ChangeResult<(EnrolmentRuleDetail, String)>, Error> {
+        let now = self.replica.now();
+        if !(1..=EnrolmentRule::ENROLLED_MAX).contains(&(uses as usize)) {
+            return Err(invalid("uses", &format!("must be 1 to {}", EnrolmentRule::ENROLLED_MAX)));
         }
         let expires_at = expires_at.unwrap_or(Timestamp(now.0 + JOIN_LIFETIME_MS_DEFAULT));
         if expires_at <= now || expires_at.0 > now.0 + JOIN_LIFETIME_DAYS_MAX * DAY_MS {
@@ -89,7 +88,7 @@ impl Enrolments {
             return Err(invalid("expires_at", &rule));
         }
         let (created, text) =
-            self.create(ctx, request, EntryTerms::Join(JoinTerms::new(uses, expires_at))).await?;
+            self.create(ctx, request, EnrolmentTerms::Join(JoinTerms::new(uses, expires_at))).await?;
         let text = match created.mode {
             CommitMode::Committed => text,
             CommitMode::DryRun(_) => String::new(),
@@ -101,30 +100,30 @@ impl Enrolments {
     pub async fn create_trust_rule(
         &self,
         ctx: &RequestContext,
-        request: CreateEntryRule,
+        request: CreateEnrolmentRule,
         terms: TrustTerms,
-    ) -> Result<ChangeResult<EntryRuleDetail>, Error> {
+    ) -> Result<ChangeResult<EnrolmentRuleDetail>, Error> {
         check_terms(&terms)?;
         self.ports.foreign.check(&terms).map_err(|(field, rule)| invalid(field, &rule))?;
-        Ok(self.create(ctx, request, EntryTerms::Trust(terms)).await?.0)
+        Ok(self.create(ctx, request, EnrolmentTerms::Trust(terms)).await?.0)
     }
 
     /// Also returns the text whose digest the new API key has. For a trust rule, nobody learns it.
     async fn create(
         &self,
         ctx: &RequestContext,
-        CreateEntryRule { key, labels }: CreateEntryRule,
-        terms: EntryTerms,
-    ) -> Result<(ChangeResult<EntryRuleDetail>, String), Error> {
+        CreateEnrolmentRule { key, labels }: CreateEnrolmentRule,
+        terms: EnrolmentTerms,
+    ) -> Result<(ChangeResult<EnrolmentRuleDetail>, String), Error> {
         check_scope(&key)?;
-        if key.expires_at.is_some_and(|expiry| expiry <= self.core.env.clock.now()) {
+        if key.expires_at.is_some_and(|expiry| expiry <= self.replica.now()) {
             return Err(invalid("access_ends_at", "must be in the future"));
         }
         // The command names only the caller's key, and its secret may have been rotated since.
         self.managed(ctx, &key.project, Freshness::LINEARIZABLE).await?;
         let minted = self.ports.mint.join_token();
         let CreateApiKey { project, name, permissions, environments, key_prefixes, expires_at } = key;
-        let (id, hash, prefix) = (self.core.env.ids.api_key_id(), minted.hash, String::new());
+        let (id, hash, prefix) = (self.replica.env.ids.api_key_id(), minted.hash, String::new());
         let key = Box::new(NewApiKey {
             id,
             name,
@@ -137,9 +136,13 @@ impl Enrolments {
         });
         let command =
             EnrolmentCommand::Create { project, key, labels: labels.clone(), terms: Box::new(terms.clone()) };
-        let created = self.core.commit(ctx, Command::Enrolment(command)).await?.map(|receipt| {
+        let created = self.committer.commit(ctx, Command::Enrolment(command)).await?.map(|receipt| {
             let Receipt::ApiKey(key) = receipt else { return Err(Error::unexpected_receipt()) };
-            Ok(EntryRuleDetail { rule: EntryRule { key: key.key.clone(), labels, terms }, key, enrolled: 0 })
+            Ok(EnrolmentRuleDetail {
+                rule: EnrolmentRule { key: key.key.clone(), labels, terms },
+                key,
+                enrolled: 0,
+            })
         })?;
         Ok((created, minted.secret))
     }
@@ -180,7 +183,7 @@ impl Enrolments {
         ctx: &RequestContext,
         command: EnrolmentCommand,
     ) -> Result<ChangeResult<()>, Error> {
-        Ok(self.core.commit(ctx, Command::Enrolment(command)).await?.done())
+        Ok(self.committer.commit(ctx, Command::Enrolment(command)).await?.done())
     }
 
     pub async fn join_token(
@@ -189,11 +192,12 @@ impl Enrolments {
         project: &ProjectName,
         id: &ApiKeyId,
         freshness: Freshness,
-    ) -> Result<AtRevision<EntryRuleDetail>, Error> {
+    ) -> Result<AtRevision<EnrolmentRuleDetail>, Error> {
         let view = self.managed(ctx, project, freshness).await?;
-        let rule = view.state.entry_rule(&KeyRef { project: Some(project.clone()), id: id.clone() });
-        let found =
-            rule.filter(|rule| is_listed_token(rule)).and_then(|rule| EntryRuleDetail::of(&view.state, rule));
+        let rule = view.state.enrolment_rule(&KeyRef { project: Some(project.clone()), id: id.clone() });
+        let found = rule
+            .filter(|rule| is_listed_token(rule))
+            .and_then(|rule| EnrolmentRuleDetail::of(&view.state, rule));
         Ok(AtRevision::new(found.ok_or_else(|| Error::not_found(ResourceKind::JoinToken, id))?, &view))
     }
 
@@ -203,10 +207,12 @@ impl Enrolments {
         project: &ProjectName,
         name: &str,
         freshness: Freshness,
-    ) -> Result<AtRevision<EntryRuleDetail>, Error> {
+    ) -> Result<AtRevision<EnrolmentRuleDetail>, Error> {
         let view = self.managed(ctx, project, freshness).await?;
-        let found =
-            view.state.trust_rule(project, name).and_then(|(rule, _)| EntryRuleDetail::of(&view.state, rule));
+        let found = view
+            .state
+            .trust_rule(project, name)
+            .and_then(|(rule, _)| EnrolmentRuleDetail::of(&view.state, rule));
         Ok(AtRevision::new(found.ok_or_else(|| Error::not_found(ResourceKind::TrustRule, name))?, &view))
     }
 
@@ -217,7 +223,7 @@ impl Enrolments {
         project: &ProjectName,
         page: PageRequest<ApiKeyId>,
         freshness: Freshness,
-    ) -> Result<Page<EntryRuleDetail, ApiKeyId>, Error> {
+    ) -> Result<Page<EnrolmentRuleDetail, ApiKeyId>, Error> {
         self.list(ctx, project, page, freshness, is_listed_token).await
     }
 
@@ -228,7 +234,7 @@ impl Enrolments {
         project: &ProjectName,
         page: PageRequest<ApiKeyId>,
         freshness: Freshness,
-    ) -> Result<Page<EntryRuleDetail, ApiKeyId>, Error> {
+    ) -> Result<Page<EnrolmentRuleDetail, ApiKeyId>, Error> {
         self.list(ctx, project, page, freshness, |rule| rule.trust().is_some()).await
     }
 
@@ -238,14 +244,14 @@ impl Enrolments {
         project: &ProjectName,
         page: PageRequest<ApiKeyId>,
         freshness: Freshness,
-        is_wanted: fn(&EntryRule) -> bool,
-    ) -> Result<Page<EntryRuleDetail, ApiKeyId>, Error> {
+        is_wanted: fn(&EnrolmentRule) -> bool,
+    ) -> Result<Page<EnrolmentRuleDetail, ApiKeyId>, Error> {
         let view = self.managed(ctx, project, freshness).await?;
         let rules = view
             .state
-            .entry_rules(project)
+            .enrolment_rules(project)
             .filter(|rule| is_wanted(rule) && page.after.as_ref().is_none_or(|after| rule.key.id > *after))
-            .filter_map(|rule| EntryRuleDetail::of(&view.state, rule));
+            .filter_map(|rule| EnrolmentRuleDetail::of(&view.state, rule));
         Ok(Page::take(rules, page.size, &view, |one| one.rule.key.id.clone()))
     }
 
@@ -273,13 +279,13 @@ impl Enrolments {
         freshness: Freshness,
     ) -> Result<View, Error> {
         let resource = Resource::Project(project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::EnrolmentWrite, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::EnrolmentWrite, resource).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         Ok(view)
     }
 }
 
-fn is_listed_token(rule: &EntryRule) -> bool {
+fn is_listed_token(rule: &EnrolmentRule) -> bool {
     rule.join().is_some_and(|terms| !terms.is_deleted)
 }
 

@@ -1,8 +1,11 @@
 //! Documents that break their schemas, and changes that conflict.
 
-use crate::LayerRef;
+use crate::layer_ref::LayerRef;
 use crate::ports::Violation;
 use domain::{ConfigId, ConfigKey, Version};
+
+/// Maximum number of failing documents that are listed when a new version is refused. The total counts all failures.
+pub const FAILURES_LISTED_MAX: usize = 100;
 
 /// A document that does not satisfy its schema after a change.
 #[derive(Clone, Debug)]

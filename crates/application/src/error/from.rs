@@ -1,8 +1,9 @@
 //! Converts errors of the ports to errors of the use cases.
 
+use super::Error;
 use crate::ports::identity::{IdentityError, PasswordError, ProviderError};
-use crate::ports::{ArchiveError, CheckFault, ConsensusError, MembershipError, SchemaFault};
-use crate::{Error, Overload, ResourceKind};
+use crate::ports::{ArchiveError, CheckFault, ConsensusError, MembershipError, Overload, SchemaFault};
+use domain::ResourceKind;
 
 impl From<ConsensusError> for Error {
     fn from(error: ConsensusError) -> Self {

@@ -4,7 +4,6 @@
 use super::instances::Fleet;
 use super::report::LOST_AFTER;
 use super::standing::InstanceJudge;
-use crate::RequestContext;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
@@ -60,7 +59,7 @@ impl FleetAlertJob {
         let [mut rejecting, mut lost, mut lagging] = [const { Vec::new() }; 3];
         let (mut judge, mut behind) = (InstanceJudge::new(state, environment), MissedChanges::new());
         let before = self.memory.behind.remove(environment).unwrap_or_default();
-        for one in self.fleet.table().sightings(state, environment).into_iter().filter(|one| !one.has_left) {
+        for one in self.fleet.table().instances(state, environment).into_iter().filter(|one| !one.has_left) {
             let name = one.report.identity.name.clone();
             if one.silent >= LOST_AFTER {
                 // During an election, reports may not have reached this node.
@@ -148,8 +147,8 @@ impl Job for FleetAlertJob {
                 self.memory =
                     FleetAlertMemory { term: time.term, began: time.uptime, ..FleetAlertMemory::default() };
             }
-            let core = self.fleet.core.clone();
-            let state = core.state.view(Freshness::STALE).await?.state;
+            let replica = self.fleet.replica.clone();
+            let state = replica.view(Freshness::STALE).await?.state;
             let mut environments: BTreeSet<_> = self.fleet.table().environments().into_iter().collect();
             environments.extend(self.memory.seen.keys().chain(self.memory.behind.keys()).cloned());
             if self.memory.searched.is_none_or(|at| time.left(at, SEARCH_INTERVAL).is_zero()) {
@@ -161,9 +160,10 @@ impl Job for FleetAlertJob {
             commands.retain(|_| !state.header().read_only);
             let (count, mut failure) = (commands.len(), None);
             for command in commands {
-                let system = RequestContext::new(Actor::System, core.env.ids.request_id());
+                let system = replica.system_context();
                 // One project that fails must not hold up the others.
-                failure = core.commit(&system, Command::Alert(command)).await.err().or(failure);
+                failure =
+                    self.fleet.committer.commit(&system, Command::Alert(command)).await.err().or(failure);
             }
             let done = (count > 0).then(|| format!("alerts opened or resolved: {count}"));
             failure.map_or(Ok(done), |error| Err(error.into()))

@@ -4,16 +4,23 @@ use super::quota::FleetQuota;
 use super::report::InstanceReport;
 use super::rows::InstanceKey;
 use super::table::FleetTable;
+use crate::commit::Committer;
+use crate::error::Error;
+use crate::key_filter::KeyFilter;
 use crate::ports::{Freshness, View};
-use crate::{Core, Error, KeyFilter, RequestContext, ResourceKind};
-use domain::{Actor, EnvironmentId, InstanceName, Labels, Permission, Resource, Revision};
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
+use domain::{Actor, EnvironmentId, InstanceName, Labels, Permission, Resource, ResourceKind, Revision};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The use cases of the fleet.
 #[derive(Clone, Debug)]
 pub struct Fleet {
-    pub(super) core: Core,
+    pub(crate) replica: LocalReplica,
+    /// For the alerts on instances.
+    pub(crate) committer: Committer,
+    pub(crate) table: Arc<FleetTable>,
 }
 
 /// Why a report was not stored.
@@ -26,12 +33,8 @@ pub enum ReportRefusal {
 }
 
 impl Fleet {
-    pub(crate) fn new(core: Core) -> Self {
-        Self { core }
-    }
-
     pub fn table(&self) -> &Arc<FleetTable> {
-        &self.core.fleet
+        &self.table
     }
 
     /// Stores the report of an instance. Needs the permissions to report and to read, on all keys that it names. A
@@ -42,7 +45,7 @@ impl Fleet {
         environment: &EnvironmentId,
         mut report: InstanceReport,
     ) -> Result<(), ReportRefusal> {
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         let check = |view: &View| {
             let scope = report.reads.is_everything().then(|| scope_of(ctx, view));
             for permission in [Permission::InstanceReport, Permission::DocumentRead] {
@@ -77,7 +80,7 @@ impl Fleet {
         name: &InstanceName,
     ) -> Result<(), Error> {
         ctx.identity(name.clone(), Labels::new())?;
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         let check = |view: &View| {
             let manages = ctx
                 .require(view, Permission::EnrolmentWrite, Resource::Environment(environment), now)
@@ -101,11 +104,11 @@ impl Fleet {
     /// Runs a check on a stale view. A refusal is confirmed on a linearizable view if there is a leader, because this
     /// node may lag.
     async fn checked<T>(&self, check: impl Fn(&View) -> Result<T, Error>) -> Result<T, Error> {
-        let refusal = match check(&self.core.state.view(Freshness::STALE).await?) {
+        let refusal = match check(&self.replica.view(Freshness::STALE).await?) {
             Ok(found) => return Ok(found),
             Err(refusal) => refusal,
         };
-        self.core.state.view(Freshness::LINEARIZABLE).await.map_or(Err(refusal), |view| check(&view))
+        self.replica.view(Freshness::LINEARIZABLE).await.map_or(Err(refusal), |view| check(&view))
     }
 }
 

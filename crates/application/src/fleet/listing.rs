@@ -1,15 +1,17 @@
 //! Reads of the fleet. Keys and reasons in a report are shown only to a caller who may read those configs.
 
 use super::instances::Fleet;
-use super::report::{CandidateVerdict, InstanceReport, Sighting};
+use super::report::{CandidateVerdict, InstanceReport, KnownInstance};
 use super::standing::{InstanceCounts, InstanceJudge, InstanceState};
-use crate::commit::core::require_environment;
-use crate::configs::history::Instant;
+use crate::documents::history::Instant;
+use crate::error::Error;
+use crate::key_filter::KeyFilter;
 use crate::layers::past;
 use crate::ports::{Freshness, View};
-use crate::{AtRevision, Error, KeyFilter, Page, PageRequest, RequestContext};
+use crate::replica::require_environment;
+use crate::request::{AtRevision, Page, PageRequest, RequestContext};
 use domain::{
-    ChangeSubject, ConfigId, ConfigKey, EnvironmentId, InstanceName, Labels, NumberedId, Permission,
+    ChangeRequestId, ChangeSubject, ConfigId, ConfigKey, EnvironmentId, InstanceName, Labels, Permission,
     Resource, Revision, State, Timestamp, Version,
 };
 use std::collections::BTreeMap;
@@ -31,7 +33,7 @@ pub type InstancePosition = (InstanceName, String);
 #[derive(Clone, Debug)]
 pub struct ListedInstance {
     /// Without what the caller may not read.
-    pub sighting: Sighting,
+    pub instance: KnownInstance,
     pub state: InstanceState,
     /// The time of its last report, on the wall clock of this node.
     pub last_contact: Timestamp,
@@ -81,7 +83,7 @@ impl Fleet {
                 .as_ref()
                 .is_none_or(|after| *name > after.0 || (*name == after.0 && position(one) > *after))
         });
-        let reader = FleetReader { ctx, view: &view, environment, now: self.core.env.clock.now() };
+        let reader = FleetReader { ctx, view: &view, environment, now: self.replica.now() };
         let selected = Page::take(found.into_iter(), page.size, &view, |(one, _)| position(one));
         let mut runs = Vec::new();
         if let Some(id) = &config {
@@ -91,7 +93,7 @@ impl Fleet {
             }
         }
         let mut runs = runs.into_iter();
-        let page = selected.map(|(sighting, state)| reader.listed(sighting, state, runs.next()));
+        let page = selected.map(|(instance, state)| reader.listed(instance, state, runs.next()));
         Ok(InstanceList {
             page,
             counts,
@@ -111,12 +113,12 @@ impl Fleet {
         freshness: Freshness,
     ) -> Result<AtRevision<Option<ListedInstance>>, Error> {
         let view = self.readable(ctx, environment, None, freshness).await?;
-        let all = self.table().sightings(&view.state, environment).into_iter();
+        let all = self.table().instances(&view.state, environment).into_iter();
         let named = all.filter(|one| !one.has_left && one.report.identity.name == *name);
-        let reader = FleetReader { ctx, view: &view, environment, now: self.core.env.clock.now() };
-        let found = named.min_by_key(|one| (one.credential != ctx.actor, one.silent)).map(|sighting| {
-            let state = InstanceJudge::new(&view.state, environment).state_of(&sighting);
-            reader.listed(sighting, state, None)
+        let reader = FleetReader { ctx, view: &view, environment, now: self.replica.now() };
+        let found = named.min_by_key(|one| (one.credential != ctx.actor, one.silent)).map(|instance| {
+            let state = InstanceJudge::new(&view.state, environment).state_of(&instance);
+            reader.listed(instance, state, None)
         });
         Ok(AtRevision::new(found, &view))
     }
@@ -126,8 +128,8 @@ impl Fleet {
         let mut counts = InstanceCounts::default();
         for environment in self.table().environments() {
             let mut judge = InstanceJudge::new(state, &environment);
-            for sighting in self.table().sightings(state, &environment).iter().filter(|one| !one.has_left) {
-                counts.add(judge.state_of(sighting));
+            for instance in self.table().instances(state, &environment).iter().filter(|one| !one.has_left) {
+                counts.add(judge.state_of(instance));
             }
         }
         counts
@@ -141,7 +143,7 @@ impl Fleet {
         config: Option<&ConfigId>,
         freshness: Freshness,
     ) -> Result<View, Error> {
-        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let (view, now) = (self.replica.view(freshness).await?, self.replica.now());
         let configs = config.map_or(Resource::Configs(environment, ""), Resource::Config);
         match ctx.require(&view, Permission::DocumentRead, configs, now) {
             Err(Error::Forbidden(_)) if config.is_none() => {
@@ -158,9 +160,9 @@ impl Fleet {
         state: &State,
         environment: &EnvironmentId,
         filter: &InstanceFilter,
-    ) -> (Vec<(Sighting, InstanceState)>, InstanceCounts) {
-        let mut all = self.table().sightings(state, environment);
-        all.retain(|Sighting { report, has_left, .. }| {
+    ) -> (Vec<(KnownInstance, InstanceState)>, InstanceCounts) {
+        let mut all = self.table().instances(state, environment);
+        all.retain(|KnownInstance { report, has_left, .. }| {
             !has_left
                 && filter.labels.iter().all(|(name, value)| report.identity.labels.get(name) == Some(value))
                 && filter.key.as_ref().is_none_or(|key| report.reads.covers(key))
@@ -169,17 +171,17 @@ impl Fleet {
             a.report.identity.name.cmp(&b.report.identity.name).then_with(|| position(a).cmp(&position(b)))
         });
         let (mut judge, mut counts) = (InstanceJudge::new(state, environment), InstanceCounts::default());
-        let found = all.into_iter().filter_map(|sighting| {
-            let state = judge.state_of(&sighting);
+        let found = all.into_iter().filter_map(|instance| {
+            let state = judge.state_of(&instance);
             counts.add(state);
-            filter.state.is_none_or(|wanted| wanted == state).then_some((sighting, state))
+            filter.state.is_none_or(|wanted| wanted == state).then_some((instance, state))
         });
         (found.collect(), counts)
     }
 }
 
-fn position(sighting: &Sighting) -> InstancePosition {
-    (sighting.report.identity.name.clone(), sighting.credential.to_string())
+fn position(instance: &KnownInstance) -> InstancePosition {
+    (instance.report.identity.name.clone(), instance.credential.to_string())
 }
 
 /// The configs that a change request changes; `None` if the request is unknown.
@@ -188,7 +190,7 @@ fn changed_configs<'a>(
     environment: &EnvironmentId,
     number: u64,
 ) -> Option<impl Iterator<Item = &'a ConfigId> + use<'a>> {
-    let request = state.change(&NumberedId { project: environment.project.clone(), number })?;
+    let request = state.change(&ChangeRequestId { project: environment.project.clone(), number })?;
     Some(
         request.targets.iter().filter(|target| !target.is_check()).filter_map(|target| {
             if let ChangeSubject::Config(id) = &target.subject { Some(id) } else { None }
@@ -236,16 +238,16 @@ struct FleetReader<'a> {
 impl FleetReader<'_> {
     fn listed(
         &self,
-        mut sighting: Sighting,
+        mut instance: KnownInstance,
         state: InstanceState,
         runs: Option<RunningVersion>,
     ) -> ListedInstance {
         if !self.may_read(Resource::Configs(self.environment, "")) {
-            self.withhold(Arc::make_mut(&mut sighting.report));
+            self.withhold(Arc::make_mut(&mut instance.report));
         }
-        let silent_ms = i64::try_from(sighting.silent.as_millis()).unwrap_or(i64::MAX);
+        let silent_ms = i64::try_from(instance.silent.as_millis()).unwrap_or(i64::MAX);
         ListedInstance {
-            sighting,
+            instance,
             state,
             last_contact: Timestamp(self.now.0.saturating_sub(silent_ms)),
             runs,

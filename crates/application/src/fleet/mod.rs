@@ -1,10 +1,9 @@
 //! The fleet: the instances that read configs, and what they report.
 //!
-//! Reports are not part of the replicated state. Each node keeps them in a table in memory, and pulls the changes of the
-//! other members' tables. The table decides what is sent; an adapter moves the messages.
+//! Reports are not part of the replicated state. Each node keeps them in a table in memory. The module `exchange` brings
+//! it the changes of the other members' tables.
 
 mod alerts;
-mod exchange;
 mod instances;
 mod listing;
 mod peers;
@@ -15,14 +14,16 @@ mod report;
 mod rows;
 mod standing;
 mod table;
-mod usage;
 
-pub use exchange::{FleetPull, PullReadiness};
 pub use instances::{Fleet, ReportRefusal};
 pub use listing::{InstanceFilter, InstanceList, InstancePosition, ListedInstance, RunningVersion};
+pub(crate) use peers::{FleetPeer, PullCursor};
 pub use quota::FleetQuota;
+pub(crate) use readers::ReaderNews;
 pub use readers::SilentReader;
-pub use report::{CandidateVerdict, InstanceReport, LOST_AFTER, Sighting};
+pub(crate) use record::{Arrival, InstanceRecord, Micros, age};
+pub use report::{CandidateVerdict, InstanceReport, KnownInstance, LOST_AFTER};
+pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
 pub use standing::{InstanceCounts, InstanceState};
+pub(crate) use table::locked;
 pub use table::{FleetTable, ReportCounts, WatcherMark};
-pub use usage::UsageBucket;

@@ -11,26 +11,26 @@ const OFFSET_SAMPLES: usize = 16;
 
 /// How far a node has read the table of a peer.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
-pub(super) struct PullCursor {
+pub(crate) struct PullCursor {
     /// The process that the positions belong to; 0 before the first message.
-    pub(super) origin: u64,
+    pub(crate) origin: u64,
     /// The last position that was read.
-    pub(super) position: u64,
+    pub(crate) position: u64,
     /// The position at which the node last had read everything.
-    pub(super) complete: u64,
+    pub(crate) complete: u64,
     /// The last batch of usage that was read.
-    pub(super) usage: u64,
+    pub(crate) usage: u64,
 }
 
 #[derive(Debug, Default)]
-pub(super) struct FleetPeer {
-    pub(super) cursor: PullCursor,
+pub(crate) struct FleetPeer {
+    pub(crate) cursor: PullCursor,
     /// Whether this node has read the peer's whole table, and the last pull has succeeded.
-    pub(super) is_heard: bool,
+    pub(crate) is_heard: bool,
     /// Instances whose report the peer has left out, but this node lacks.
-    pub(super) wanted: Vec<InstanceKey>,
+    pub(crate) wanted: Vec<InstanceKey>,
     /// The peer's watchers that do not report.
-    pub(super) watchers: BTreeMap<EnvironmentId, u64>,
+    pub(crate) watchers: BTreeMap<EnvironmentId, u64>,
     /// For the last messages: the time of receipt on this node's clock, less the time of sending on the peer's.
     offsets: VecDeque<Micros>,
 }
@@ -38,7 +38,7 @@ pub(super) struct FleetPeer {
 impl FleetPeer {
     /// What converts the peer's times to this node's. The quickest recent message gives the estimate, so a delayed
     /// message does not make old reports look new.
-    pub(super) fn offset(&mut self, sent: Micros, received: Micros) -> Micros {
+    pub(crate) fn offset(&mut self, sent: Micros, received: Micros) -> Micros {
         let offset = received.saturating_sub(sent);
         self.offsets.truncate(OFFSET_SAMPLES - 1);
         self.offsets.push_front(offset);

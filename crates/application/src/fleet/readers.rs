@@ -25,7 +25,7 @@ pub struct SilentReader {
 }
 
 /// A reader in a message between members.
-pub(super) type ReaderNews = (EnvironmentId, SilentReader);
+pub(crate) type ReaderNews = (EnvironmentId, SilentReader);
 
 #[derive(Debug)]
 struct ReaderRow {
@@ -36,7 +36,7 @@ struct ReaderRow {
 
 /// The readers by project, and then by environment and credential.
 #[derive(Debug, Default)]
-pub(super) struct ReaderRows {
+pub(crate) struct ReaderRows {
     projects: BTreeMap<ProjectName, BTreeMap<(EnvironmentId, Actor), Vec<ReaderRow>>>,
     /// The highest position of a row.
     newest: u64,
@@ -88,7 +88,7 @@ impl FleetTable {
 
 impl ReaderRows {
     /// The readers that this node has served after the position. A peer that starts anew gets all.
-    pub(super) fn after(&self, position: u64) -> Vec<ReaderNews> {
+    pub(crate) fn after(&self, position: u64) -> Vec<ReaderNews> {
         if position > 0 && self.newest <= position {
             return Vec::new();
         }
@@ -98,7 +98,7 @@ impl ReaderRows {
         new.map(|(environment, row)| (environment.clone(), row.reader.clone())).collect()
     }
 
-    pub(super) fn merge(&mut self, news: Vec<ReaderNews>) {
+    pub(crate) fn merge(&mut self, news: Vec<ReaderNews>) {
         for (environment, reader) in news {
             self.insert(&environment, ReaderRow { reader, position: 0 });
         }

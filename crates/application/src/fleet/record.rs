@@ -3,7 +3,7 @@
 //! Restarts and duplicates are derived from the boots and goodbyes, not counted as they arrive. So nodes that learn the
 //! same facts in different orders agree.
 
-use super::report::{InstanceReport, LOST_AFTER, Sighting};
+use super::report::{InstanceReport, KnownInstance, LOST_AFTER};
 use domain::{Actor, Revision};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -19,25 +19,25 @@ const GOODBYES_MAX: usize = BOOTS_MAX + 1;
 const RECORD_BYTES: usize = 1280;
 
 /// A time on the steady clock of one node, in microseconds. Negative if it is before the start of that clock.
-pub(super) type Micros = i64;
+pub(crate) type Micros = i64;
 
 pub(super) fn micros(duration: Duration) -> Micros {
     Micros::try_from(duration.as_micros()).unwrap_or(Micros::MAX)
 }
 
 /// The time from `then` to `now`; zero if `then` is later.
-pub(super) fn age(then: Micros, now: Micros) -> Duration {
+pub(crate) fn age(then: Micros, now: Micros) -> Duration {
     Duration::from_micros(u64::try_from(now.saturating_sub(then)).unwrap_or_default())
 }
 
 /// The arrival of a report or a goodbye at a node.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
-pub(super) struct Arrival {
+pub(crate) struct Arrival {
     /// The process that received it.
-    pub(super) origin: u64,
+    pub(crate) origin: u64,
     /// Its position among the arrivals of that process.
-    pub(super) sequence: u64,
-    pub(super) at: Micros,
+    pub(crate) sequence: u64,
+    pub(crate) at: Micros,
 }
 
 impl Arrival {
@@ -45,7 +45,7 @@ impl Arrival {
         (self.origin, self.sequence)
     }
 
-    pub(super) fn is_after(self, other: Self) -> bool {
+    pub(crate) fn is_after(self, other: Self) -> bool {
         if self.origin == other.origin {
             self.sequence > other.sequence
         } else {
@@ -64,13 +64,13 @@ pub(super) enum RecordChange {
 }
 
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(super) struct LastReport {
+pub(crate) struct LastReport {
     pub(super) report: Arc<InstanceReport>,
     /// The revision of the instance's enrolment.
     pub(super) enrolment: Option<Revision>,
     /// The id of the arrival that first had this content.
-    pub(super) edition: (u64, u64),
-    pub(super) arrival: Arrival,
+    pub(crate) edition: (u64, u64),
+    pub(crate) arrival: Arrival,
 }
 
 /// The first and the last report with one boot id.
@@ -82,11 +82,11 @@ struct BootSpan {
 }
 
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(super) struct InstanceRecord {
+pub(crate) struct InstanceRecord {
     /// The revision that created the environment.
     pub(super) created: Revision,
     /// `None` if this node has only seen a goodbye.
-    pub(super) last: Option<LastReport>,
+    pub(crate) last: Option<LastReport>,
     /// The oldest first.
     boots: Vec<BootSpan>,
     /// The oldest first.
@@ -116,7 +116,7 @@ impl InstanceRecord {
         if self.has_left() { goodbye } else { self.last.as_ref().map(|last| last.arrival) }
     }
 
-    pub(super) fn silent(&self, now: Micros) -> Duration {
+    pub(crate) fn silent(&self, now: Micros) -> Duration {
         self.newest().map_or(Duration::MAX, |newest| age(newest.at, now))
     }
 
@@ -126,7 +126,7 @@ impl InstanceRecord {
     }
 
     /// Converts all times to another clock.
-    pub(super) fn shift(&mut self, by: Micros) {
+    pub(crate) fn shift(&mut self, by: Micros) {
         let boots = self.boots.iter_mut().flat_map(|boot| [&mut boot.first, &mut boot.last]);
         for arrival in boots.chain(&mut self.goodbyes).chain(self.last.as_mut().map(|last| &mut last.arrival))
         {
@@ -225,7 +225,7 @@ impl InstanceRecord {
     }
 
     /// `None` without a report.
-    pub(super) fn sighting(&self, credential: &Actor, now: Micros) -> Option<Sighting> {
+    pub(super) fn instance(&self, credential: &Actor, now: Micros) -> Option<KnownInstance> {
         let (mut restarted, mut restarts) = (None, self.earlier_restarts);
         for pair in self.boots.windows(2) {
             let since = age(pair[1].first.at, now);
@@ -233,7 +233,7 @@ impl InstanceRecord {
                 (restarted, restarts) = (Some(since), restarts.saturating_add(1));
             }
         }
-        Some(Sighting {
+        Some(KnownInstance {
             credential: credential.clone(),
             report: self.last.as_ref()?.report.clone(),
             silent: self.silent(now),

@@ -1,6 +1,7 @@
 //! What an instance reports, and what a node knows about an instance.
 
-use crate::{InstanceIdentity, KeyFilter};
+use crate::key_filter::KeyFilter;
+use crate::request::InstanceIdentity;
 use domain::{Actor, ConfigKey, ConsumerName, Revision};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,7 +41,7 @@ pub enum CandidateVerdict {
 
 /// What a node knows about an instance at one moment.
 #[derive(Clone, Debug)]
-pub struct Sighting {
+pub struct KnownInstance {
     pub credential: Actor,
     pub report: Arc<InstanceReport>,
     /// The time since its last report or goodbye.

@@ -3,16 +3,13 @@
 
 use super::quota::{FleetLoads, FleetQuota, QuotaScope};
 use super::record::{Arrival, InstanceRecord, Micros, RecordChange, age};
-use domain::{Actor, EnvironmentId, InstanceName, NumberedId, ProjectName};
+use domain::{Actor, EnvironmentId, InstanceName, ProjectName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
 /// An instance that is silent for this long is removed.
-pub(super) const FORGOTTEN_AFTER: Duration = Duration::from_hours(1);
-/// A note is dropped this long after it was last published.
-pub(super) const NOTE_LIFETIME: Duration = Duration::from_secs(10);
+pub(crate) const FORGOTTEN_AFTER: Duration = Duration::from_hours(1);
 /// An instance that is silent for this long makes room for others when a quota is reached.
 const EVICTABLE_AFTER: Duration = Duration::from_mins(5);
 const SWEEP_INTERVAL: Duration = Duration::from_mins(1);
@@ -21,49 +18,32 @@ const EVICTION_PAUSE: Duration = Duration::from_secs(1);
 
 /// Identifies an instance.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(super) struct InstanceKey(pub(super) EnvironmentId, pub(super) (InstanceName, Actor));
+pub(crate) struct InstanceKey(pub(super) EnvironmentId, pub(super) (InstanceName, Actor));
 
 #[derive(Debug)]
-pub(super) struct InstanceRow {
-    pub(super) record: InstanceRecord,
-    pub(super) bytes: usize,
+pub(crate) struct InstanceRow {
+    pub(crate) record: InstanceRecord,
+    pub(crate) bytes: usize,
     /// Its position in the log.
     position: u64,
     /// The position that it got when more than its last contact changed.
-    pub(super) changed: u64,
-}
-
-#[derive(Debug)]
-pub(super) struct NoteRow {
-    pub(super) text: Arc<str>,
-    pub(super) published: Micros,
-    /// When it got its position in the log.
-    pub(super) logged: Micros,
-    position: u64,
-    /// The process that published it; `None` for this one.
-    origin: Option<u64>,
-}
-
-#[derive(Debug)]
-pub(super) enum LoggedRow {
-    Instance(InstanceKey),
-    Note(NumberedId),
+    pub(crate) changed: u64,
 }
 
 #[derive(Debug, Default)]
-pub(super) struct FleetRows {
+pub(crate) struct FleetRows {
     pub(super) instances: BTreeMap<EnvironmentId, BTreeMap<(InstanceName, Actor), InstanceRow>>,
-    pub(super) notes: BTreeMap<NumberedId, NoteRow>,
+
     /// The watchers of this node that do not report.
-    pub(super) watchers: BTreeMap<EnvironmentId, u64>,
+    pub(crate) watchers: BTreeMap<EnvironmentId, u64>,
     /// The position of the last change to `watchers`.
-    pub(super) watchers_changed: u64,
-    /// Every instance and every own note, once.
-    pub(super) log: BTreeMap<u64, LoggedRow>,
+    pub(crate) watchers_changed: u64,
+    /// Every instance, once.
+    pub(crate) log: BTreeMap<u64, InstanceKey>,
     /// The last position that was given out.
-    pub(super) position: u64,
+    pub(crate) position: u64,
     /// The last position that peers should learn at once.
-    pub(super) urgent: u64,
+    pub(crate) urgent: u64,
     loads: FleetLoads,
     swept: Option<Micros>,
     /// When a search for room last found nothing for a project, unless an instance of it has left since.
@@ -71,7 +51,7 @@ pub(super) struct FleetRows {
 }
 
 impl FleetRows {
-    pub(super) fn row(&self, key: &InstanceKey) -> Option<&InstanceRow> {
+    pub(crate) fn row(&self, key: &InstanceKey) -> Option<&InstanceRow> {
         self.instances.get(&key.0)?.get(&key.1)
     }
 
@@ -79,7 +59,7 @@ impl FleetRows {
         self.instances.get_mut(&key.0)?.get_mut(&key.1)
     }
 
-    pub(super) fn next_position(&mut self) -> u64 {
+    pub(crate) fn next_position(&mut self) -> u64 {
         self.position += 1;
         self.position
     }
@@ -93,13 +73,13 @@ impl FleetRows {
     }
 
     /// Records that the last report of a known instance arrived again.
-    pub(super) fn repeat(&mut self, key: InstanceKey, arrival: Arrival) {
+    pub(crate) fn repeat(&mut self, key: InstanceKey, arrival: Arrival) {
         let change = self.row_mut(&key).map_or(RecordChange::None, |row| row.record.repeat(arrival));
         self.append(key, change);
     }
 
     /// Merges a record into the table. `is_of_peer`: another node has admitted the instance.
-    pub(super) fn merge(
+    pub(crate) fn merge(
         &mut self,
         key: InstanceKey,
         record: InstanceRecord,
@@ -146,29 +126,7 @@ impl FleetRows {
             self.urgent = position;
         }
         self.log.remove(&before);
-        self.log.insert(position, LoggedRow::Instance(key));
-    }
-
-    /// Stores a note, and returns its new position in the log.
-    pub(super) fn put_note(&mut self, id: &NumberedId, text: Arc<str>, published: Micros) -> u64 {
-        let position = self.next_position();
-        let note = NoteRow { text, published, logged: published, position, origin: None };
-        if let Some(old) = self.notes.insert(id.clone(), note) {
-            self.log.remove(&old.position);
-        }
-        self.log.insert(position, LoggedRow::Note(id.clone()));
-        position
-    }
-
-    /// Stores the note of a peer if it is newer. It stays out of the log: only its publisher sends a note.
-    pub(super) fn merge_note(&mut self, id: &NumberedId, text: Arc<str>, published: Micros, origin: u64) {
-        if self.notes.get(id).is_none_or(|known| known.origin == Some(origin) || known.published <= published)
-        {
-            let note = NoteRow { text, published, logged: published, position: 0, origin: Some(origin) };
-            if let Some(old) = self.notes.insert(id.clone(), note) {
-                self.log.remove(&old.position);
-            }
-        }
+        self.log.insert(position, key);
     }
 
     /// Removes expired rows, at most once in [`SWEEP_INTERVAL`].
@@ -179,9 +137,6 @@ impl FleetRows {
         self.swept = Some(now);
         self.searched.clear();
         self.remove(|_| true, |_, record| record.silent(now) >= FORGOTTEN_AFTER);
-        for (_, note) in self.notes.extract_if(.., |_, note| age(note.published, now) >= NOTE_LIFETIME) {
-            self.log.remove(&note.position);
-        }
     }
 
     /// Removes the instances in the scope of a quota that have left or are long lost.

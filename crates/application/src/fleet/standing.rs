@@ -1,6 +1,6 @@
 //! The state of an instance, judged from its report and the replicated state.
 
-use super::report::{CandidateVerdict, InstanceReport, LOST_AFTER, Sighting};
+use super::report::{CandidateVerdict, InstanceReport, KnownInstance, LOST_AFTER};
 use domain::{ConfigKey, EnvironmentId, Revision, State};
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -65,10 +65,10 @@ impl<'a> InstanceJudge<'a> {
         Self { state, environment, chain, newest, linked, prefixes: BTreeMap::new() }
     }
 
-    pub(super) fn state_of(&mut self, sighting: &Sighting) -> InstanceState {
-        let report = &sighting.report;
+    pub(super) fn state_of(&mut self, instance: &KnownInstance) -> InstanceState {
+        let report = &instance.report;
         let is_rejection = |verdict| matches!(verdict, &CandidateVerdict::Rejected(_));
-        if sighting.silent >= LOST_AFTER {
+        if instance.silent >= LOST_AFTER {
             InstanceState::Lost
         } else if !report.rejected.is_empty() || report.changes.values().any(is_rejection) {
             InstanceState::Rejected
@@ -86,7 +86,10 @@ impl<'a> InstanceJudge<'a> {
             report.changes.iter().filter(|(_, verdict)| matches!(verdict, CandidateVerdict::Applied));
         let end = |(number, _): (&u64, _)| {
             self.state
-                .change(&domain::NumberedId { project: self.environment.project.clone(), number: *number })?
+                .change(&domain::ChangeRequestId {
+                    project: self.environment.project.clone(),
+                    number: *number,
+                })?
                 .end
                 .as_ref()
         };

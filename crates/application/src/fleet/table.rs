@@ -1,43 +1,32 @@
-//! The table of instances on one node. It also holds the leader's progress notes and the number of silent watchers. All
-//! ages are measured on the steady clock.
+//! The table of instances on one node, with the number of silent watchers. All ages are measured on the steady clock.
 
 use super::peers::FleetPeer;
 use super::quota::FleetQuota;
-use super::record::{InstanceRecord, LastReport, Micros, age, micros};
-use super::report::{InstanceReport, Sighting};
-use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey, NOTE_LIFETIME};
-use super::usage::{UsageBucket, UsageLog};
-use crate::Env;
+use super::record::{InstanceRecord, LastReport, Micros, micros};
+use super::report::{InstanceReport, KnownInstance};
+use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
 use crate::debug::debug_by_name;
-use domain::{Actor, EnrolledId, EnvironmentId, InstanceName, NumberedId, Revision, State, Timestamp};
+use crate::request::Env;
+use domain::{Actor, EnrolledId, EnvironmentId, InstanceName, Revision, State, Timestamp};
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 /// After this time, a node no longer waits for the tables of its peers.
 const WARM_AFTER: Duration = Duration::from_secs(3);
-/// Maximum size of a note, in bytes.
-const NOTE_BYTES_MAX: usize = 16 * 1024;
-/// An unchanged note is sent again after this time, so that it does not expire on other nodes.
-const NOTE_REFRESH: Duration = Duration::from_secs(1);
-
-type UsageListener = Box<dyn Fn(UsageBucket, u32) + Send + Sync>;
 
 /// The instances of all environments, as far as this node knows them.
 pub struct FleetTable {
     env: Env,
     started: Duration,
     origin: OnceLock<u64>,
-    pub(super) rows: Mutex<FleetRows>,
+    pub(crate) rows: Mutex<FleetRows>,
     /// The other members, by node id.
-    pub(super) peers: Mutex<BTreeMap<u64, FleetPeer>>,
-    pub(super) has_peers: AtomicBool,
-    pub(super) readers: Mutex<super::readers::ReaderRows>,
-    pub(super) usage: Mutex<UsageLog>,
-    pub(super) usage_listener: OnceLock<UsageListener>,
-    pub(super) urgency_listener: OnceLock<Box<dyn Fn() + Send + Sync>>,
+    pub(crate) peers: Mutex<BTreeMap<u64, FleetPeer>>,
+    pub(crate) readers: Mutex<super::readers::ReaderRows>,
+    /// Called after a change that the other members should learn at once.
+    pub(crate) subscribers: Mutex<Vec<Box<dyn Fn() + Send>>>,
     reports: Mutex<ReportCounts>,
 }
 
@@ -59,7 +48,7 @@ pub struct WatcherMark {
     environment: EnvironmentId,
 }
 
-pub(super) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -71,26 +60,25 @@ impl FleetTable {
             origin: OnceLock::new(),
             rows: Mutex::default(),
             peers: Mutex::default(),
-            has_peers: AtomicBool::new(false),
             readers: Mutex::default(),
-            usage: Mutex::default(),
-            usage_listener: OnceLock::new(),
-            urgency_listener: OnceLock::new(),
+            subscribers: Mutex::default(),
             reports: Mutex::default(),
         }
     }
 
     /// The instances of the environment, sorted by id, with those that left in the last hour. An instance whose API key
     /// or enrolment is no longer valid counts as left.
-    pub fn sightings(&self, state: &State, environment: &EnvironmentId) -> Vec<Sighting> {
+    pub fn instances(&self, state: &State, environment: &EnvironmentId) -> Vec<KnownInstance> {
         let Some(created) = state.environment(environment).map(|found| found.revision) else {
             return Vec::new();
         };
-        let (now, time, rows) = (self.now(), self.env.clock.now(), locked(&self.rows));
+        let now = self.now();
+        let time = self.env.clock.now();
+        let rows = locked(&self.rows);
         let found = rows.instances.get(environment).into_iter().flatten().filter_map(|(key, row)| {
-            let mut sighting = row.record.sighting(&key.1, now)?;
-            sighting.has_left |= !is_admitted(state, key, row.record.last.as_ref()?.enrolment, time);
-            (row.record.created == created && sighting.silent < FORGOTTEN_AFTER).then_some(sighting)
+            let mut instance = row.record.instance(&key.1, now)?;
+            instance.has_left |= !is_admitted(state, key, row.record.last.as_ref()?.enrolment, time);
+            (row.record.created == created && instance.silent < FORGOTTEN_AFTER).then_some(instance)
         });
         found.collect()
     }
@@ -126,53 +114,8 @@ impl FleetTable {
         own + heard.filter_map(|peer| peer.watchers.get(environment)).sum::<u64>()
     }
 
-    /// Publishes the leader's note on the progress of a rollout. It is dropped after 10 seconds, unless it is published
-    /// again. A note of more than 16 KiB is ignored.
-    pub fn publish(&self, id: &NumberedId, note: Arc<str>) {
-        if note.len() > NOTE_BYTES_MAX {
-            tracing::warn!(bytes = note.len(), "the progress of a rollout is too large to publish");
-            return;
-        }
-        let (now, mut rows) = (self.now(), locked(&self.rows));
-        rows.sweep(now);
-        match rows.notes.get_mut(id).filter(|known| known.text == note) {
-            Some(known) if age(known.logged, now) < NOTE_REFRESH => known.published = now,
-            Some(_) => _ = rows.put_note(id, note, now),
-            None => {
-                rows.urgent = rows.put_note(id, note, now);
-                drop(rows);
-                self.wake();
-            }
-        }
-    }
-
-    /// The newest note on a rollout that any node has published.
-    pub fn note(&self, id: &NumberedId) -> Option<Arc<str>> {
-        let (now, rows) = (self.now(), locked(&self.rows));
-        rows.notes
-            .get(id)
-            .filter(|note| age(note.published, now) < NOTE_LIFETIME)
-            .map(|note| note.text.clone())
-    }
-
     pub fn report_counts(&self) -> ReportCounts {
         *locked(&self.reports)
-    }
-
-    /// Tells the other members of one request under a rate limit: within a second, or at once when the bucket has
-    /// `urgent_at` requests that they do not know.
-    pub fn share_usage(&self, bucket: UsageBucket, urgent_at: u32) {
-        if self.has_peers.load(Ordering::Relaxed)
-            && locked(&self.usage).count(bucket, urgent_at, || self.now())
-        {
-            self.wake();
-        }
-    }
-
-    /// Sets the function that receives the numbers of requests that other members have admitted. Only the first call
-    /// has an effect.
-    pub fn on_usage(&self, listener: impl Fn(UsageBucket, u32) + Send + Sync + 'static) {
-        self.usage_listener.get_or_init(|| Box::new(listener));
     }
 
     /// The environments that have instances.
@@ -190,8 +133,10 @@ impl FleetTable {
         report: InstanceReport,
         enrolment: Option<Revision>,
     ) -> Result<(), FleetQuota> {
-        let (origin, mut rows) = (self.origin(), locked(&self.rows));
-        let (now, urgent) = (self.now(), rows.urgent);
+        let origin = self.origin();
+        let mut rows = locked(&self.rows);
+        let now = self.now();
+        let urgent = rows.urgent;
         let arrival = rows.arrival(&key, origin, now);
         let known = rows.row(&key).filter(|row| row.record.created == created);
         let last = known.and_then(|row| row.record.last.as_ref());
@@ -219,7 +164,8 @@ impl FleetTable {
 
     /// Records a goodbye, even of an unknown instance: its report may be on the way from another node.
     pub(super) fn leave(&self, key: InstanceKey, created: Revision) {
-        let (origin, mut rows) = (self.origin(), locked(&self.rows));
+        let origin = self.origin();
+        let mut rows = locked(&self.rows);
         let now = self.now();
         let record = InstanceRecord::of_goodbye(created, rows.arrival(&key, origin, now));
         // At a quota, the goodbye of an unknown instance is dropped.
@@ -236,12 +182,12 @@ impl FleetTable {
         named.filter(|(_, row)| row.record.last.is_some()).map(|(key, _)| key.1.clone()).collect()
     }
 
-    pub(super) fn now(&self) -> Micros {
+    pub(crate) fn now(&self) -> Micros {
         micros(self.uptime())
     }
 
     /// Identifies this process among all that ever were members. Never 0.
-    pub(super) fn origin(&self) -> u64 {
+    pub(crate) fn origin(&self) -> u64 {
         *self.origin.get_or_init(|| {
             let mut hasher = DefaultHasher::new();
             (self.env.ids.request_id(), self.env.clock.now().0, self.started).hash(&mut hasher);
@@ -249,9 +195,9 @@ impl FleetTable {
         })
     }
 
-    pub(super) fn wake(&self) {
-        if let Some(listener) = self.urgency_listener.get() {
-            listener();
+    pub(crate) fn wake(&self) {
+        for notify in &*locked(&self.subscribers) {
+            notify();
         }
     }
 }

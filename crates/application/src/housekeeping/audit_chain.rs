@@ -4,10 +4,12 @@
 //! The entries are verified before they are pruned, so pruning never hides that the chain was altered.
 
 use super::Housekeeping;
+use crate::error::Error;
+use crate::identity::Projector;
 use crate::ports::{Freshness, View};
-use crate::{Error, RequestContext, yield_now};
+use crate::request::yield_now;
 use async_trait::async_trait;
-use domain::{Actor, AuditEntry, ChainAnchor, Command, Rejection, Revision, Timestamp};
+use domain::{AuditEntry, ChainAnchor, Command, Rejection, Revision, Timestamp};
 use std::fmt;
 use std::sync::Arc;
 
@@ -28,6 +30,13 @@ const ENTRIES_PER_READ: usize = 64;
 pub trait AuditCopy: Send + Sync + fmt::Debug {
     /// The revision up to which the copy is complete. Fails if the copy is unavailable.
     async fn copied(&self) -> Result<Revision, Error>;
+}
+
+#[async_trait]
+impl AuditCopy for Projector {
+    async fn copied(&self) -> Result<Revision, Error> {
+        self.projected().await
+    }
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -61,9 +70,9 @@ impl Housekeeping {
     pub async fn prune_audit(&self) -> Result<u64, Error> {
         let mut pruned = 0;
         for _ in 0..COMMANDS_MAX {
-            let view = self.core.state.view(Freshness::STALE).await?;
+            let view = self.replica.view(Freshness::STALE).await?;
             let Some(age_ms) = view.state.header().audit_retention_ms else { break };
-            let until = Timestamp(self.core.env.clock.now().0.saturating_sub(age_ms));
+            let until = Timestamp(self.replica.now().0.saturating_sub(age_ms));
             if pruned == 0 && !has_entry(&view, Timestamp(until.0.saturating_sub(age_ms.min(DELAY_MS_MAX))))?
             {
                 break;
@@ -76,8 +85,8 @@ impl Housekeeping {
             if found.entries == 0 {
                 break;
             }
-            let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
-            match self.core.commit(&ctx, Command::PruneAudit { through: found.through }).await {
+            let ctx = self.replica.system_context();
+            match self.committer.commit(&ctx, Command::PruneAudit { through: found.through }).await {
                 Ok(_) => pruned += found.entries,
                 Err(Error::Rejected(Rejection::NothingToPrune)) => break,
                 Err(error) => return Err(error),

@@ -39,7 +39,7 @@ impl Housekeeping {
 
 impl ChoreJob {
     async fn revision(&self) -> Option<Revision> {
-        Some(self.own.core.state.view(Freshness::STALE).await.ok()?.state.revision())
+        Some(self.own.replica.view(Freshness::STALE).await.ok()?.state.revision())
     }
 }
 

@@ -1,14 +1,17 @@
 //! Use cases that purge deleted configs: on request, or when they are older than the policy of their project allows.
 
-use crate::commit::core::require_environment;
+use crate::error::Error;
 use crate::ports::{Freshness, View};
-use crate::{AtRevision, ChangeResult, Core, Error, RequestContext, ResourceKind, yield_now};
+use crate::replica::{LocalReplica, require_environment};
+use crate::request::{AtRevision, RequestContext, yield_now};
+use crate::write::{WriteOutcome, Writer};
 use domain::limits::{PRUNED_VERSIONS_MAX, PURGED_CONFIGS_MAX};
 use domain::{
-    Actor, Command, ConfigId, DeletedConfig, EnvironmentId, EnvironmentName, Permission, ProjectName,
-    PurgeRequest, PurgeTarget, Receipt, Resource, Revision, Timestamp,
+    Command, ConfigId, DeletedConfig, EnvironmentId, EnvironmentName, Permission, ProjectName, PurgeRequest,
+    PurgeTarget, Receipt, Resource, ResourceKind, Revision, Timestamp,
 };
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// How long after its deletion a config of a deleted project is purged, in milliseconds. Nobody can read it.
 const DELETED_PROJECT_MS: i64 = 30 * 24 * 60 * 60 * 1000;
@@ -18,7 +21,8 @@ const TOMBSTONES_PER_YIELD: usize = 256;
 /// Use cases that purge deleted configs.
 #[derive(Clone, Debug)]
 pub struct Purges {
-    core: Core,
+    pub(crate) replica: LocalReplica,
+    pub(crate) writer: Arc<Writer>,
 }
 
 /// The deleted configs to purge.
@@ -42,19 +46,15 @@ pub struct PurgeReport {
 }
 
 impl Purges {
-    pub(crate) fn new(core: Core) -> Self {
-        Self { core }
-    }
-
     /// Purges as many of the selected configs as fit into one revision.
     pub async fn purge(
         &self,
         ctx: &RequestContext,
         selection: &PurgeSelection,
-    ) -> Result<ChangeResult<PurgeReport>, Error> {
+    ) -> Result<WriteOutcome<PurgeReport>, Error> {
         let (project, freshness) = (&selection.project, Freshness::LINEARIZABLE);
         let resource = Resource::Project(project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::ProjectWrite, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::ProjectWrite, resource).await?;
         for name in &selection.environments {
             require_environment(&view, &EnvironmentId { project: project.clone(), name: name.clone() })?;
         }
@@ -73,7 +73,7 @@ impl Purges {
         freshness: Freshness,
     ) -> Result<AtRevision<Option<i64>>, Error> {
         let resource = Resource::Project(project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::ProjectRead, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::ProjectRead, resource).await?;
         let found =
             view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         Ok(AtRevision::new(found.purge_after_ms, &view))
@@ -85,19 +85,19 @@ impl Purges {
         ctx: &RequestContext,
         project: ProjectName,
         after_ms: Option<i64>,
-    ) -> Result<ChangeResult<()>, Error> {
-        Ok(self.core.commit(ctx, Command::SetPurgePolicy { project, after_ms }).await?.done())
+    ) -> Result<WriteOutcome<()>, Error> {
+        self.writer.commit(ctx, Command::SetPurgePolicy { project, after_ms }).await?.map(|_| Ok(()))
     }
 
     /// Purges what the policies of all projects select, and returns the number of configs. Does nothing while the
     /// cluster is read-only. The leader must call this regularly; it is safe on any node.
     pub async fn expire(&self) -> Result<u64, Error> {
-        let view = self.core.state.view(Freshness::STALE).await?;
+        let view = self.replica.view(Freshness::STALE).await?;
         let state = &view.state;
         let chosen =
             state.projects_after(None).filter_map(|one| Some((one.name.clone(), one.purge_after_ms?)));
         let deleted = state.deleted_projects().map(|name| (name.clone(), DELETED_PROJECT_MS));
-        let (policies, now): (Vec<_>, _) = (chosen.chain(deleted).collect(), self.core.env.clock.now());
+        let (policies, now): (Vec<_>, _) = (chosen.chain(deleted).collect(), self.replica.now());
         let mut purged = 0;
         for (project, after_ms) in policies {
             let command =
@@ -114,8 +114,8 @@ impl Purges {
                 if configs.is_empty() {
                     break;
                 }
-                let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
-                purged += self.commit(&ctx, &selection.project, configs).await?.item;
+                let ctx = self.replica.system_context();
+                purged += self.commit(&ctx, &selection.project, configs).await?.changed()?.item;
             }
         }
         Ok(purged)
@@ -126,9 +126,9 @@ impl Purges {
         ctx: &RequestContext,
         project: &ProjectName,
         configs: Vec<PurgeTarget>,
-    ) -> Result<ChangeResult<u64>, Error> {
+    ) -> Result<WriteOutcome<u64>, Error> {
         let command = Command::PurgeDeleted(PurgeRequest { project: project.clone(), configs });
-        self.core.commit(ctx, command).await?.map(|receipt| match receipt {
+        self.writer.commit(ctx, command).await?.map(|receipt| match receipt {
             Receipt::Purged(count) => Ok(count),
             Receipt::Nothing => Ok(0),
             _ => Err(Error::unexpected_receipt()),

@@ -6,9 +6,11 @@ use super::cache::GrantCache;
 use super::callers::newest_view;
 use super::durations::{later, millis};
 use super::rights::{ResolvedRights, Rights};
-use super::{AuthenticatedUser, IdentityRules, debug_by_name};
+use super::{AuthenticatedUser, IdentityRules};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{AccessClaims, AccessTokens, Session};
-use crate::{Core, Error};
+use crate::replica::LocalReplica;
 use domain::{Timestamp, UserRights};
 use secrecy::SecretString;
 use std::sync::Arc;
@@ -16,7 +18,7 @@ use std::sync::Arc;
 /// Issues and verifies access tokens.
 #[derive(Clone)]
 pub(super) struct AccessTokenIssuer {
-    pub(super) core: Core,
+    pub(super) replica: LocalReplica,
     pub(super) access: Arc<dyn AccessTokens>,
     pub(super) rights: Rights,
     pub(super) cache: Arc<GrantCache>,
@@ -41,9 +43,9 @@ impl AccessTokenIssuer {
     /// refused. So a token never grants too many rights. Checks the lock after both, in case the database was replaced.
     pub(super) async fn issue(&self, session: &Session, trace_id: &str) -> Result<IssuedAccess, Error> {
         let user = &session.user;
-        let (view, unconfirmed) = newest_view(&self.core).await?;
+        let (view, unconfirmed) = newest_view(&self.replica).await?;
         let epoch = view.state.epoch(user);
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         let ResolvedRights { rights, must_enrol } = self.rights.resolve(user, epoch).await?;
         self.rights.locks.admit_in(&view, unconfirmed, Some(user)).await?;
         let issued_at = Timestamp(now.0 - now.0.rem_euclid(1000));
@@ -58,7 +60,7 @@ impl AccessTokenIssuer {
             trace_id: trace_id.to_owned(),
             issued_at,
             expires_at,
-            id: self.core.env.ids.request_id().to_string(),
+            id: self.replica.env.ids.request_id().to_string(),
         };
         if let Some(token) = self.access.sign(&claims) {
             return Ok(IssuedAccess { token, expires_in_s, must_enrol });
@@ -76,7 +78,7 @@ impl AccessTokenIssuer {
     /// Verifies an access token. Rights that are too old are looked up again. Only that lookup needs the database. Does
     /// not check the epoch.
     pub(super) async fn authenticate(&self, token: &str) -> Result<AuthenticatedUser, Error> {
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         let claims = self.access.verify(token, now);
         let claims = claims.map_err(|fault| Error::Unauthenticated(fault.to_string()))?;
         let since = Timestamp(now.0 - millis(self.rules.roles_fresh));

@@ -1,17 +1,17 @@
 //! Use cases for a user's own account.
 
-use super::AuditAction;
 use super::audit_trail::AuditedAction;
 use super::callers::Callers;
 use super::changes::Changes;
 use super::password::{Reauthentication, SetPassword};
 use super::password_reset::PasswordResets;
 use super::throttle::TokenGuess;
-use super::{AnonymousCaller, debug_by_name};
-use crate::ResourceKind;
+use super::{AnonymousCaller, AuditAction};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{SecondFactorStore, Session, SessionStore, User};
-use crate::{Error, RequestContext};
-use domain::{SessionId, UserRights};
+use crate::request::RequestContext;
+use domain::{ResourceKind, SessionId, UserRights};
 use secrecy::SecretString;
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
 //! The context of requests to operations that need no credential.
 
-use crate::Origin;
+use crate::request::Origin;
 use domain::RequestId;
 
 /// The context of a request without a credential.

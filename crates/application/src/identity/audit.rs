@@ -1,16 +1,17 @@
 //! Use cases for the audit log.
 
-use super::AuditAction;
 use super::audit_trail::{AuditTrail, AuditedAction, cut};
 use super::callers::{Callers, newest_view};
 use super::chain::{ChainVerification, verify_audit};
 use super::refusals::{RefusalKind, Refusals};
-use super::{AnonymousCaller, UnversionedPage};
-use crate::ResourceKind;
+use super::{AnonymousCaller, AuditAction, UnversionedPage};
+use crate::error::Error;
 use crate::ports::Freshness;
 use crate::ports::identity::{AuditCursor, AuditOutcome, AuditQuery, AuditRecord, Observation};
-use crate::{Error, RequestContext};
-use domain::{Actor, AuditAnchor, EnvironmentId, MemberId, Permission, ProjectName, Resource, Revision};
+use crate::request::RequestContext;
+use domain::{
+    Actor, AuditAnchor, EnvironmentId, MemberId, Permission, ProjectName, Resource, ResourceKind, Revision,
+};
 use std::sync::Arc;
 
 /// Maximum number of records that are written in one transaction.
@@ -106,12 +107,12 @@ impl Audit {
     /// The audit anchor: the checkpoint of the audit log in the replicated state. Reads this node's state, without
     /// contacting the leader.
     pub async fn anchor_here(&self) -> Result<Option<AuditAnchor>, Error> {
-        Ok(self.callers.core.state.view(Freshness::STALE).await?.state.header().audit_anchor)
+        Ok(self.callers.replica.view(Freshness::STALE).await?.state.header().audit_anchor)
     }
 
     /// The current audit anchor.
     pub async fn anchor(&self) -> Result<Option<AuditAnchor>, Error> {
-        Ok(newest_view(&self.callers.core).await?.0.state.header().audit_anchor)
+        Ok(newest_view(&self.callers.replica).await?.0.state.header().audit_anchor)
     }
 
     /// Writes the pending refusals and returns their number. Must be called about every second.

@@ -1,7 +1,7 @@
 //! How far the audit log of the database has the changes to the replicated state.
 
-use super::debug_by_name;
-use crate::Error;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::AuditLog;
 use domain::Revision;
 use std::sync::Arc;

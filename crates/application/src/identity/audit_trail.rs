@@ -1,12 +1,13 @@
 //! Writes audit records for actions that concern users.
 
-use super::AuditAction;
 use super::queue::AuditQueue;
-use super::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX, debug_by_name};
+use super::{AnonymousCaller, AuditAction, CLIENT_TEXT_BYTES_MAX};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     ActorName, AuditLog, AuditOutcome, IdentityObserver, NewAuditRecord, Observation,
 };
-use crate::{Env, Error, RequestContext};
+use crate::request::{Env, RequestContext};
 use domain::{Actor, ProjectName, UserId};
 use serde_json::{Map, Value};
 use std::sync::Arc;

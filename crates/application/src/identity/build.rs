@@ -22,12 +22,15 @@ use super::{
     Account, Audit, Emails, Epochs, ExternalSignIn, Factors, Groups, Identity, IdentityPorts, IdentityRules,
     Invitations, KeyUses, Members, Organisations, Projector, Pruner, Roles, SignIn, UserLocks, Users,
 };
-use crate::{Core, Ports};
+use crate::commit::Committer;
+use crate::node_ports::Ports;
+use crate::replica::LocalReplica;
 use std::sync::Arc;
 
 /// The parts that several services use.
 struct Parts {
-    core: Core,
+    replica: LocalReplica,
+    committer: Committer,
     ports: IdentityPorts,
     rules: Arc<IdentityRules>,
     callers: Callers,
@@ -36,16 +39,17 @@ struct Parts {
 }
 
 impl Parts {
-    fn new(core: &Ports, ports: IdentityPorts, rules: IdentityRules) -> Self {
-        let core = Core::new(core);
+    fn new(node: &Ports, ports: IdentityPorts, rules: IdentityRules) -> Self {
+        let replica = LocalReplica::new(node.state.clone(), node.env.clone());
+        let committer = Committer::new(replica.clone(), node.consensus.clone());
         let audit = AuditTrail {
-            env: core.env.clone(),
+            env: replica.env.clone(),
             log: ports.audit.clone(),
             observer: ports.observer.clone(),
             queue: Arc::default(),
         };
         let locks = UserLocks {
-            core: core.clone(),
+            replica: replica.clone(),
             store: ports.locks.clone(),
             audit: audit.clone(),
             seen: Arc::default(),
@@ -53,23 +57,29 @@ impl Parts {
         let progress = AuditProgress { log: ports.audit.clone(), reached: Arc::default() };
         let rights = Rights { roles: ports.roles.clone(), factors: ports.factors.clone(), progress, locks };
         let callers = Callers {
-            core: core.clone(),
+            committer: committer.clone(),
+            replica: replica.clone(),
             users: ports.users.clone(),
             sessions: ports.sessions.clone(),
             rights,
         };
         let throttling = Throttling {
-            env: core.env.clone(),
+            env: replica.env.clone(),
             store: ports.throttle.clone(),
             sessions: ports.sessions.clone(),
             observer: ports.observer.clone(),
             suspicious_failures: rules.suspicious_failures,
         };
-        let epochs =
-            Epochs::new(core.clone(), ports.outbox.clone(), callers.rights.clone(), ports.observer.clone());
+        let epochs = Epochs::new(
+            replica.clone(),
+            committer.clone(),
+            ports.outbox.clone(),
+            callers.rights.clone(),
+            ports.observer.clone(),
+        );
         let guard = SignInGuard { throttling, audit: audit.clone() };
         let changes = Changes { epochs, audit };
-        Self { core, ports, rules: Arc::new(rules), callers, guard, changes }
+        Self { replica, committer, ports, rules: Arc::new(rules), callers, guard, changes }
     }
 
     fn role_checks(&self) -> RoleChecks {
@@ -82,10 +92,10 @@ impl Parts {
 
     fn projector(&self) -> Projector {
         Projector {
-            core: self.core.clone(),
+            replica: self.replica.clone(),
             progress: self.callers.rights.progress.clone(),
             gaps: AuditGaps {
-                env: self.core.env.clone(),
+                env: self.replica.env.clone(),
                 roles: self.ports.roles.clone(),
                 organisations: self.ports.organisations.clone(),
                 observer: self.ports.observer.clone(),
@@ -97,7 +107,7 @@ impl Parts {
 
     fn passwords(&self) -> Passwords {
         Passwords {
-            env: self.core.env.clone(),
+            env: self.replica.env.clone(),
             users: self.ports.users.clone(),
             hasher: self.ports.passwords.clone(),
             blocklist: self.ports.password_rules.clone(),
@@ -111,7 +121,7 @@ impl Parts {
 
     fn resets(&self) -> PasswordResets {
         PasswordResets {
-            env: self.core.env.clone(),
+            env: self.replica.env.clone(),
             sealer: self.ports.sealer.clone(),
             users: self.ports.users.clone(),
             issuers: self.issuers(),
@@ -129,11 +139,11 @@ impl Parts {
 
     fn factor_checks(&self) -> FactorChecks {
         FactorChecks {
-            env: self.core.env.clone(),
+            env: self.replica.env.clone(),
             factors: self.ports.factors.clone(),
             keys: self.ports.security_keys.clone(),
             relying_party: self.ports.relying_party.clone(),
-            pending: PendingSteps { env: self.core.env.clone(), store: self.ports.pending_steps.clone() },
+            pending: PendingSteps { env: self.replica.env.clone(), store: self.ports.pending_steps.clone() },
             totp: self.ports.totp.clone(),
             opaque: self.ports.opaque.clone(),
         }
@@ -141,14 +151,14 @@ impl Parts {
 
     fn steps(&self) -> SignInSteps {
         let tokens = AccessTokenIssuer {
-            core: self.core.clone(),
+            replica: self.replica.clone(),
             access: self.ports.access.clone(),
             rights: self.callers.rights.clone(),
             cache: Arc::default(),
             rules: self.rules.clone(),
         };
         let challenges = Challenges {
-            env: self.core.env.clone(),
+            env: self.replica.env.clone(),
             sealer: self.ports.sealer.clone(),
             users: self.ports.users.clone(),
             factors: self.ports.factors.clone(),
@@ -177,7 +187,7 @@ impl Parts {
 
     fn external(&self, steps: SignInSteps) -> ExternalSignIn {
         let client = ProviderClient {
-            env: self.core.env.clone(),
+            env: self.replica.env.clone(),
             providers: self.ports.providers.clone(),
             external: self.ports.external.clone(),
             opaque: self.ports.opaque.clone(),
@@ -241,7 +251,8 @@ impl Parts {
 
     fn pruner(&self) -> Pruner {
         Pruner {
-            core: self.core.clone(),
+            committer: self.committer.clone(),
+            replica: self.replica.clone(),
             sessions: self.ports.sessions.clone(),
             throttle: self.ports.throttle.clone(),
             key_uses: self.ports.key_uses.clone(),
@@ -253,8 +264,8 @@ impl Parts {
 
 impl Identity {
     /// Builds all services on the given ports.
-    pub fn new(core: &Ports, ports: IdentityPorts, rules: IdentityRules) -> Box<Self> {
-        let build = Parts::new(core, ports, rules);
+    pub fn new(node: &Ports, ports: IdentityPorts, rules: IdentityRules) -> Box<Self> {
+        let build = Parts::new(node, ports, rules);
         let steps = build.steps();
         let (callers, changes) = (&build.callers, &build.changes);
         Box::new(Self {
@@ -285,7 +296,7 @@ impl Identity {
                 changes: changes.clone(),
             },
             organisations: build.organisations(),
-            key_uses: KeyUses::new(build.core.env.clone(), build.ports.key_uses.clone()),
+            key_uses: KeyUses::new(build.replica.env.clone(), build.ports.key_uses.clone()),
             audit: Audit { callers: callers.clone(), trail: changes.audit.clone(), refusals: Arc::default() },
             emails: Emails { callers: callers.clone(), emails: build.ports.emails.clone() },
             projector: build.projector(),

@@ -1,15 +1,16 @@
 //! Authentication of callers, and checks of their rights.
 
-use super::debug_by_name;
 use super::durations::later;
 use super::rights::Rights;
 pub(super) use super::views::newest_view;
-use crate::ResourceKind;
-use crate::ports::View;
-use crate::ports::identity as port;
-use crate::{Core, Error, RequestContext};
+use crate::commit::Committer;
+use crate::debug::debug_by_name;
+use crate::error::Error;
+use crate::ports::{View, identity as port};
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
 use domain::access::{Denial, Scope, holds};
-use domain::{Actor, Permission, Resource, Timestamp, UserId};
+use domain::{Actor, Permission, Resource, ResourceKind, Timestamp, UserId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,7 +29,8 @@ pub(super) struct AuthorizedCaller {
 /// Authenticates callers and checks their rights.
 #[derive(Clone)]
 pub(super) struct Callers {
-    pub(super) core: Core,
+    pub(super) replica: LocalReplica,
+    pub(super) committer: Committer,
     pub(super) users: Arc<dyn port::UserStore>,
     pub(super) sessions: Arc<dyn port::SessionStore>,
     pub(super) rights: Rights,
@@ -38,13 +40,13 @@ debug_by_name!(Callers);
 
 impl Callers {
     pub(super) fn now(&self) -> Timestamp {
-        self.core.env.clock.now()
+        self.replica.now()
     }
 
     /// Authenticates the caller. Without a leader, this node may not know that an access token was revoked. In that
     /// case the node looks up the user's session and rights in the database.
     pub(super) async fn authenticate(&self, ctx: &RequestContext) -> Result<AuthorizedCaller, Error> {
-        let (view, unconfirmed) = newest_view(&self.core).await?;
+        let (view, unconfirmed) = newest_view(&self.replica).await?;
         let mut ctx = ctx.clone();
         ctx.check_credential(&view, self.now())?;
         if let (Actor::User(user), true) = (&ctx.actor, unconfirmed) {

@@ -7,12 +7,13 @@
 //! recovery codes, so each challenge is single-use. Any password change invalidates the challenge. A security key changes
 //! neither value: its responses are single-use instead.
 
-use super::debug_by_name;
 use super::durations::later;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     PasswordHash, SealedFor, Sealer, SecondFactor, SecondFactorStore, User, UserStatus, UserStore,
 };
-use crate::{Env, Error};
+use crate::request::Env;
 use domain::{Digest, Timestamp, UserId};
 use secrecy::{ExposeSecret, SecretString};
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 
 use super::audit_trail::{AuditTrail, AuditedAction};
 use super::epochs::Epochs;
-use crate::RequestContext;
+use crate::request::RequestContext;
 
 /// The steps after every change to users and their rights: invalidating the users' access tokens (by raising their
 /// epochs) and auditing the change.

@@ -1,10 +1,10 @@
 //! API keys created by a user. They stay valid after the user is deactivated, unless they are revoked.
 
-use super::AuditAction;
-use super::Users;
 use super::audit_trail::AuditedAction;
 use super::callers::AuthorizedCaller;
-use crate::{Error, RequestContext};
+use super::{AuditAction, Users};
+use crate::error::Error;
+use crate::request::RequestContext;
 use domain::{ApiKey, Command, KeyRef, Permission, Resource, UserId};
 
 /// Maximum number of API keys that one request lists or revokes.
@@ -45,7 +45,7 @@ impl Users {
             let made = caller.view.state.api_keys_made_by(user).into_iter().rev();
             let keys: Vec<KeyRef> = made.map(|key| key.key.clone()).take(CREATED_KEYS_MAX).collect();
             for key in keys {
-                match self.callers.core.commit(ctx, Command::RevokeApiKey { key }).await {
+                match self.callers.committer.commit(ctx, Command::RevokeApiKey { key }).await {
                     Ok(_) => revoked += 1,
                     // The key is already revoked, or stays valid because the caller may not revoke it.
                     Err(Error::Rejected(_) | Error::Forbidden(_)) => {}

@@ -1,10 +1,11 @@
 //! Adds e-mail addresses and names to the ids of actors, in the history and in the audit log.
 
 use super::callers::{AuthorizedCaller, Callers};
-use super::debug_by_name;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::Freshness;
 use crate::ports::identity::{EmailStore, VisibleEmails};
-use crate::{Error, RequestContext};
+use crate::request::RequestContext;
 use domain::{Actor, Email, Permission, ProjectName, Resource, UserId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -81,10 +82,8 @@ impl Emails {
             own || (!users.is_empty() && (others || visible.project.is_some()))
         };
         // Check this node's local state first. If the caller may see no address there, nothing more is read.
-        let here = AuthorizedCaller {
-            ctx: ctx.clone(),
-            view: self.callers.core.state.view(Freshness::STALE).await?,
-        };
+        let here =
+            AuthorizedCaller { ctx: ctx.clone(), view: self.callers.replica.view(Freshness::STALE).await? };
         if !is_one_visible(&self.callers.visible_emails(&here, project)) {
             return Ok(BTreeMap::new());
         }

@@ -3,11 +3,13 @@
 //! The epoch is a counter in the replicated state; tokens with an older epoch are refused. The outbox is a queue in the
 //! identity database. It lists the users whose epochs must still be raised.
 
-use super::debug_by_name;
 use super::rights::Rights;
+use crate::commit::Committer;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::Freshness;
 use crate::ports::identity::{EpochOutbox, IdentityObserver, Observation};
-use crate::{Core, Error, RequestContext};
+use crate::replica::LocalReplica;
 use domain::limits::EPOCHS_RAISED_MAX;
 use domain::{Actor, ChangeCommand, Command, UserId};
 use std::sync::Arc;
@@ -19,7 +21,8 @@ const FLUSH_BATCHES_MAX: usize = 2;
 /// Raises the epochs of users whose rights changed.
 #[derive(Clone)]
 pub struct Epochs {
-    core: Core,
+    replica: LocalReplica,
+    committer: Committer,
     outbox: Arc<dyn EpochOutbox>,
     rights: Arc<Rights>,
     observer: Arc<dyn IdentityObserver>,
@@ -29,24 +32,25 @@ debug_by_name!(Epochs);
 
 impl Epochs {
     pub(super) fn new(
-        core: Core,
+        replica: LocalReplica,
+        committer: Committer,
         outbox: Arc<dyn EpochOutbox>,
         rights: Rights,
         observer: Arc<dyn IdentityObserver>,
     ) -> Self {
-        Self { core, outbox, rights: Arc::new(rights), observer }
+        Self { replica, committer, outbox, rights: Arc::new(rights), observer }
     }
 
     /// Raises the epochs of at most 1000 users directly, bypassing the outbox. Also records the change in the
     /// cluster, so that a database without it is noticed.
     pub async fn raise(&self, users: &[UserId]) -> Result<(), Error> {
-        let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
+        let ctx = self.replica.system_context();
         let command = match self.rights.locks.advance().await? {
             Some(version) => Command::RecordRightsChange { users: users.to_vec(), version },
             None if users.is_empty() => return Ok(()),
             None => Command::RaiseEpochs { users: users.to_vec() },
         };
-        self.core.commit(&ctx, command).await.map(drop)
+        self.committer.commit(&ctx, command).await.map(drop)
     }
 
     /// Records in the cluster that an invitation was revoked or replaced. Errors do not undo the change.
@@ -81,7 +85,7 @@ impl Epochs {
     /// Withdraws the change requests and approvals for which these users no longer have the rights. Their epochs must be
     /// raised first, so that no further approval can come with the old rights.
     async fn reassess(&self, users: &[UserId]) -> Result<(), Error> {
-        let state = self.core.state.view(Freshness::LINEARIZABLE).await?.state;
+        let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
         let mut involved = std::collections::BTreeSet::new();
         for request in state.open_changes() {
             let author = if let Actor::User(user) = &request.author { Some(user) } else { None };
@@ -91,11 +95,11 @@ impl Epochs {
         for (user, project) in involved {
             let mut rights = self.rights.without_enrolment(user, state.epoch(user)).await?;
             rights.grants.retain(|grant| grant.project.as_ref().is_none_or(|own| own == project));
-            if !state.reassessment(project, user, &rights, self.core.env.clock.now()).is_empty() {
-                let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
+            if !state.reassessment(project, user, &rights, self.replica.now()).is_empty() {
+                let ctx = self.replica.system_context();
                 let command =
                     ChangeCommand::Reassess { project: project.clone(), user: user.clone(), rights };
-                self.core.commit(&ctx, Command::Change(command)).await?;
+                self.committer.commit(&ctx, Command::Change(command)).await?;
             }
         }
         Ok(())

@@ -1,6 +1,5 @@
 //! Sign-in through identity providers.
 
-use super::AuditAction;
 use super::audit_trail::{AuditTrail, AuditedAction};
 use super::challenge::FirstStep;
 use super::epochs::Epochs;
@@ -8,14 +7,15 @@ use super::issuer_rights::Registrations;
 use super::sign_in::SignInSteps;
 use super::sign_in_guard::SignInGuard;
 use super::throttle::TokenGuess;
-use super::{AnonymousCaller, INVITATIONS_MAX, RegistrationMode, SignInResult, debug_by_name};
-use crate::ResourceKind;
+use super::{AnonymousCaller, AuditAction, INVITATIONS_MAX, RegistrationMode, SignInResult};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     EmailFault, ExternalIdentityStore, ExternalProfile, GroupChanges, GroupStore, IdentityProviders, NewUser,
     OpaqueTokens, PendingSignIn, ProviderError, RegisterBy, TokenKind, User, UserStatus, UserStore,
 };
-use crate::{Env, Error};
-use domain::{GroupName, KeyLabel, ProviderName, UserId};
+use crate::request::Env;
+use domain::{GroupName, KeyLabel, ProviderName, ResourceKind, UserId};
 use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 

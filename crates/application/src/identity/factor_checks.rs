@@ -1,12 +1,14 @@
 //! Checks of one-time passwords, security keys and recovery codes.
 
+use super::FactorAnswer;
 use super::pending_steps::{PendingSteps, StepId};
-use super::{FactorAnswer, debug_by_name};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     OpaqueTokens, PendingStep, RelyingParty, SecondFactor, SecondFactorStore, SecurityKeyStore, TokenKind,
     Totp, User,
 };
-use crate::{Env, Error};
+use crate::request::Env;
 use secrecy::ExposeSecret;
 use std::sync::Arc;
 

@@ -1,7 +1,5 @@
 //! Setting up and removing second factors.
 
-use super::AuditAction;
-use super::RECOVERY_CODES;
 use super::audit_trail::AuditedAction;
 use super::callers::{Callers, refuse_dry_run, refuse_own_account};
 use super::challenge::text;
@@ -9,10 +7,11 @@ use super::changes::Changes;
 use super::factor_checks::FactorChecks;
 use super::password::Reauthentication;
 use super::security_keys::own_step;
-use crate::ResourceKind;
+use super::{AuditAction, RECOVERY_CODES};
+use crate::error::Error;
 use crate::ports::identity::{PendingStep, TokenKind, User};
-use crate::{Error, RequestContext};
-use domain::{Digest, Permission, Resource, UserId};
+use crate::request::RequestContext;
+use domain::{Digest, Permission, Resource, ResourceKind, UserId};
 use secrecy::{ExposeSecret, SecretString};
 
 /// Use cases for second factors.

@@ -3,12 +3,14 @@
 //! Entries are pruned only after they were copied. A gap therefore means that the database was put back to an older
 //! dump, or is new to the cluster. The log gets one record that names the gap, and continues after it.
 
-use super::{AuditAction, debug_by_name};
+use super::AuditAction;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     ActorName, AuditOutcome, DeletedResource, IdentityObserver, NewAuditRecord, OrganisationStore, RoleScope,
     RoleStore,
 };
-use crate::{Env, Error};
+use crate::request::Env;
 use domain::{Actor, ChainAnchor, EnvironmentId, EnvironmentName, ProjectName, Revision, State};
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,14 +1,14 @@
 //! Use cases for groups of users.
 
-use super::AuditAction;
 use super::audit_trail::AuditedAction;
 use super::callers::{AuthorizedCaller, Callers};
 use super::changes::Changes;
-use super::{UnversionedPage, debug_by_name};
-use crate::ResourceKind;
+use super::{AuditAction, UnversionedPage};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{Group, GroupStore, IdentityError};
-use crate::{Error, RequestContext};
-use domain::{GroupName, KeyLabel, Permission, Resource, UserId};
+use crate::request::RequestContext;
+use domain::{GroupName, KeyLabel, Permission, Resource, ResourceKind, UserId};
 use std::sync::Arc;
 
 /// Use cases for groups.

@@ -1,17 +1,17 @@
 //! Use cases for administering invitations.
 
-use super::AuditAction;
 use super::audit_trail::{AuditTrail, AuditedAction};
 use super::callers::AuthorizedCaller;
 use super::durations::later;
 use super::projector::Projector;
 use super::role_checks::{RoleChecks, project_of, scope_text};
-use super::{INVITATIONS_MAX, IdentityRules, RegistrationMode, debug_by_name};
-use crate::ports::identity::{AdmissionStore, Invitation, OpaqueTokens, RoleScope, TokenKind};
-use crate::{Error, RequestContext};
-use crate::{ResourceKind, UniqueField};
+use super::{AuditAction, INVITATIONS_MAX, IdentityRules, RegistrationMode};
+use crate::debug::debug_by_name;
+use crate::error::Error;
+use crate::ports::identity::{AdmissionStore, Invitation, OpaqueTokens, RoleScope, TokenKind, UniqueField};
+use crate::request::RequestContext;
 use domain::access::Scope;
-use domain::{Digest, Email, Permission, Resource, RoleName};
+use domain::{Digest, Email, Permission, Resource, ResourceKind, RoleName};
 use secrecy::SecretString;
 use std::sync::Arc;
 

@@ -1,16 +1,17 @@
 //! Checks the issuer of an invitation or a password reset when the token is used. The issuer must still have the right
 //! to issue such a token.
 
+use super::RegistrationMode;
 use super::callers::{AuthorizedCaller, Callers, newest_view};
 use super::epochs::Epochs;
 use super::role_checks::{RoleChecks, grant_permission};
-use super::{RegistrationMode, debug_by_name};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
-    AdmissionStore, IdentityError, Invitation, NewUser, RegisterBy, RoleScope, User,
+    AdmissionStore, IdentityError, Invitation, NewUser, RegisterBy, RoleScope, UniqueField, User,
 };
-use crate::{Error, RequestContext};
-use crate::{ResourceKind, UniqueField};
-use domain::{Actor, KeyRef, Permission, Resource};
+use crate::request::RequestContext;
+use domain::{Actor, KeyRef, Permission, Resource, ResourceKind};
 use std::sync::Arc;
 
 /// Checks the current rights of issuers.
@@ -49,7 +50,7 @@ impl IssuerRights {
     async fn inviter(&self, invitation: &Invitation) -> Result<Actor, Error> {
         if let Actor::ApiKey(key @ KeyRef { project: None, id }) = &invitation.invited_by
             && let Some((_, RoleScope::Project(project))) = &invitation.role
-            && newest_view(&self.callers.core).await?.0.state.api_key(key).is_none()
+            && newest_view(&self.callers.replica).await?.0.state.api_key(key).is_none()
         {
             return Ok(Actor::ApiKey(KeyRef { project: Some(project.clone()), id: id.clone() }));
         }
@@ -58,8 +59,8 @@ impl IssuerRights {
 
     /// The issuer with its current rights. Fails if the issuer is an API key that no longer exists.
     async fn issuer(&self, actor: Actor) -> Result<AuthorizedCaller, Error> {
-        let (view, _) = newest_view(&self.callers.core).await?;
-        let mut ctx = RequestContext::new(actor, self.callers.core.env.ids.request_id());
+        let (view, _) = newest_view(&self.callers.replica).await?;
+        let mut ctx = RequestContext::new(actor, self.callers.replica.env.ids.request_id());
         if let Actor::User(user) = &ctx.actor {
             let rights = self.callers.rights.without_enrolment(user, view.state.epoch(user)).await?;
             ctx.user_rights = Some(Arc::new(rights));

@@ -1,8 +1,9 @@
 //! The last use of each API key. Uses are recorded in memory, accurate to five minutes, and saved in the background.
 
-use super::debug_by_name;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::KeyUseStore;
-use crate::{Env, Error};
+use crate::request::Env;
 use domain::{ApiKey, KeyRef, Timestamp};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;

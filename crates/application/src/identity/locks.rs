@@ -7,10 +7,13 @@
 use super::audit_trail::{AuditTrail, AuditedAction};
 use super::restore_check::has_record;
 use super::views::newest_view;
-use super::{AnonymousCaller, AuditAction, debug_by_name};
+use super::{AnonymousCaller, AuditAction};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{LockStore, LostRightsChanges, Observation, UserStanding};
-use crate::ports::{Freshness, View};
-use crate::{Core, Error, Origin};
+use crate::ports::{Freshness, Overload, View};
+use crate::replica::LocalReplica;
+use crate::request::Origin;
 use domain::{Actor, Epoch, RightsVersion, UserId};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -23,7 +26,7 @@ const RECORDS_MAX: usize = 500;
 /// Compares the identity database with the replicated state.
 #[derive(Clone)]
 pub struct UserLocks {
-    pub(super) core: Core,
+    pub(super) replica: LocalReplica,
     pub(super) store: Arc<dyn LockStore>,
     pub(super) audit: AuditTrail,
     /// The highest version of the database since this process last compared it with a view that a leader confirmed.
@@ -39,9 +42,9 @@ impl UserLocks {
     pub async fn watch(&self) -> Result<(), Error> {
         let is_first = self.seen().is_none();
         let (view, unconfirmed) = if is_first {
-            newest_view(&self.core).await?
+            newest_view(&self.replica).await?
         } else {
-            (self.core.state.view(Freshness::STALE).await?, true)
+            (self.replica.view(Freshness::STALE).await?, true)
         };
         let standing = self.compare(&view, None).await?;
         self.remember(standing.version, unconfirmed);
@@ -55,7 +58,7 @@ impl UserLocks {
     /// A view that no leader confirmed may lack the changes that the database has lost. The call then fails with
     /// `NoLeader`, unless this process has seen for itself that the database did not go back.
     pub(super) async fn admit(&self, user: Option<&UserId>) -> Result<(), Error> {
-        let (view, unconfirmed) = newest_view(&self.core).await?;
+        let (view, unconfirmed) = newest_view(&self.replica).await?;
         self.admit_in(&view, unconfirmed, user).await
     }
 
@@ -79,9 +82,9 @@ impl UserLocks {
     /// may be replaced between any two reads.
     pub(super) async fn is_locked(&self, user: &UserId, epoch: Epoch) -> Result<bool, Error> {
         // A state with this epoch has all changes that matter. A later change ends the epoch.
-        let mut view = self.core.state.view(Freshness::STALE).await?;
+        let mut view = self.replica.view(Freshness::STALE).await?;
         if view.state.epoch(user) < epoch {
-            view = newest_view(&self.core).await?.0;
+            view = newest_view(&self.replica).await?.0;
         }
         Ok(self.compare(&view, Some(user)).await?.is_locked)
     }
@@ -89,7 +92,7 @@ impl UserLocks {
     /// Raises the version of the database and returns it; `None` until the cluster can record versions.
     pub(super) async fn advance(&self) -> Result<Option<RightsVersion>, Error> {
         // With a stale view, an older database could count up to the version of the state, and so pass as current.
-        let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
         if !is_recorded(&view) {
             return Ok(None);
         }
@@ -100,7 +103,7 @@ impl UserLocks {
             }
             self.compare(&view, None).await?;
         }
-        Err(Error::Overloaded(crate::Overload::IdentityDatabase))
+        Err(Error::Overloaded(Overload::IdentityDatabase))
     }
 
     /// The standing of a user, in a database that has at least the version of the view.
@@ -112,12 +115,12 @@ impl UserLocks {
                 return Ok(standing);
             }
             let users = view.state.users_changed_after(standing.version).cloned().collect();
-            let lost = LostRightsChanges { from: standing.version, to, users, at: self.core.env.clock.now() };
+            let lost = LostRightsChanges { from: standing.version, to, users, at: self.replica.now() };
             if let Some(locked) = self.store.lock(&lost).await? {
                 self.report(&lost, &locked).await;
             }
         }
-        Err(Error::Overloaded(crate::Overload::IdentityDatabase))
+        Err(Error::Overloaded(Overload::IdentityDatabase))
     }
 
     async fn report(&self, lost: &LostRightsChanges, locked: &[UserId]) {
@@ -142,7 +145,7 @@ impl UserLocks {
     /// Notices a database that has lost audit records, even if it has all changes of rights.
     async fn compare_anchor(&self, view: &View) -> Result<(), Error> {
         let Some(anchor) = view.state.header().audit_anchor else { return Ok(()) };
-        let (record, now) = (anchor.end.number, self.core.env.clock.now());
+        let (record, now) = (anchor.end.number, self.replica.now());
         if has_record(&*self.audit.log, anchor.end).await?
             || !self.store.note_lost_record(record, now).await?
         {
@@ -162,7 +165,7 @@ impl UserLocks {
     /// Audits actions of the system. Records that cannot be written are queued.
     async fn record(&self, acts: &[AuditedAction]) {
         let caller =
-            AnonymousCaller { request_id: self.core.env.ids.request_id(), origin: Origin::default() };
+            AnonymousCaller { request_id: self.replica.env.ids.request_id(), origin: Origin::default() };
         for acts in acts.chunks(RECORDS_MAX) {
             let record = |act: &AuditedAction| self.audit.record(&caller, Some(&Actor::System), act.clone());
             let records: Vec<_> = acts.iter().map(record).collect();

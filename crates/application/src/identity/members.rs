@@ -1,15 +1,14 @@
 //! Use cases for role bindings.
 
-use super::AuditAction;
-use super::UnversionedPage;
 use super::audit_trail::AuditedAction;
 use super::changes::Changes;
 use super::projector::Projector;
 use super::role_checks::{RoleChecks, project_of, scope_text, subject_text};
-use crate::ResourceKind;
+use super::{AuditAction, UnversionedPage};
+use crate::error::Error;
 use crate::ports::identity::{RoleBinding, RoleMember, RoleScope, Subject};
-use crate::{Error, RequestContext};
-use domain::{EnvironmentName, RoleName};
+use crate::request::RequestContext;
+use domain::{EnvironmentName, ResourceKind, RoleName};
 use std::collections::BTreeSet;
 
 /// Use cases for role bindings.

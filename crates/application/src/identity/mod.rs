@@ -48,15 +48,12 @@ mod role_checks;
 mod roles;
 mod rules;
 mod security_keys;
-pub(crate) mod side_effects;
 mod sign_in;
 mod sign_in_guard;
 mod throttle;
 mod upkeep;
 mod users;
 mod views;
-
-use crate::debug::debug_by_name;
 
 pub use account::{Account, ChangePassword, Me, ResetPassword};
 pub use actions::AuditAction;

@@ -1,18 +1,18 @@
 //! Use cases for organisations and the projects that they own.
 
-use super::AuditAction;
 use super::audit_trail::AuditedAction;
 use super::callers::{AuthorizedCaller, newest_view};
 use super::changes::Changes;
 use super::projector::Projector;
 use super::role_checks::RoleChecks;
-use super::{UnversionedPage, debug_by_name};
-use crate::ResourceKind;
+use super::{AuditAction, UnversionedPage};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     DeletedResource, IdentityError, Organisation, OrganisationStore, OwnerChange, RoleScope,
 };
-use crate::{Error, RequestContext};
-use domain::{KeyLabel, OrganisationName, Permission, ProjectName, Resource};
+use crate::request::RequestContext;
+use domain::{KeyLabel, OrganisationName, Permission, ProjectName, Resource, ResourceKind};
 use std::sync::Arc;
 
 /// Maximum number of attempts to change the owner of a project when there are concurrent changes.
@@ -180,7 +180,7 @@ impl Organisations {
     /// Removes the owner and all roles of a deleted project. Does nothing if the project still exists. Checks
     /// no permission: the caller of this method has checked the right to delete the project.
     pub async fn forget_project(&self, project: &ProjectName) -> Result<(), Error> {
-        let (view, _) = newest_view(&self.checks.callers.core).await?;
+        let (view, _) = newest_view(&self.checks.callers.replica).await?;
         if view.state.project(project).is_some() {
             return Ok(());
         }

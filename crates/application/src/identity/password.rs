@@ -1,15 +1,16 @@
 //! Checking and setting passwords (NIST SP 800-63B-4 section 3.1.1): a minimum length and a blocklist, with no
 //! composition rules.
 
-use super::AuditAction;
 use super::audit_trail::AuditedAction;
 use super::sign_in_guard::SignInGuard;
-use super::{IdentityRules, debug_by_name};
+use super::{AuditAction, IdentityRules};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     NewUser, PasswordError, PasswordHash, PasswordHasher, PasswordRules, PasswordVerdict, SessionsOnPassword,
     User, UserStore,
 };
-use crate::{Env, Error, RequestContext};
+use crate::request::{Env, RequestContext};
 use domain::{Email, KeyLabel, SessionId};
 use secrecy::SecretString;
 use std::sync::Arc;

@@ -3,11 +3,12 @@
 //! A token contains a digest of the stored password, so the token is single-use and any password change invalidates it.
 
 use super::challenge::{bound_to, text};
-use super::debug_by_name;
 use super::durations::later;
 use super::issuer_rights::IssuerRights;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{PasswordHash, SealedFor, Sealer, User, UserStatus, UserStore};
-use crate::{Env, Error};
+use crate::request::Env;
 use domain::{Actor, Digest, Timestamp, UserId};
 use secrecy::{ExposeSecret, SecretString};
 use serde::{Deserialize, Serialize};

@@ -1,10 +1,11 @@
 //! Pending steps with an expiry, each bound to the session or the sign-in that began it.
 
 use super::challenge::text;
-use super::debug_by_name;
 use super::durations::later;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{PendingStep, PendingStepStore};
-use crate::{Env, Error};
+use crate::request::Env;
 use domain::{Timestamp, UserId};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

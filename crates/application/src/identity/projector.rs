@@ -6,18 +6,18 @@
 
 use super::audit_progress::AuditProgress;
 use super::callers::AuthorizedCaller;
-use super::debug_by_name;
 use super::epochs::Epochs;
 use super::gap::AuditGaps;
-use crate::ResourceKind;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     ActionName, ActorName, AuditOutcome, DeletedResource, NewAuditRecord, Observation, OrganisationStore,
 };
-use crate::{AuditCopy, Core, Error};
-use async_trait::async_trait;
+use crate::ports::{Freshness, Overload};
+use crate::replica::LocalReplica;
 use domain::{
-    AuditEntry, ChainAnchor, ChangeAction, EnvironmentId, EnvironmentName, ProjectName, Revision, State,
-    Timestamp,
+    AuditEntry, ChainAnchor, ChangeAction, EnvironmentId, EnvironmentName, ProjectName, ResourceKind,
+    Revision, State, Timestamp,
 };
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -33,7 +33,7 @@ const PROJECTION_BATCHES_MAX: usize = 50;
 /// Copies the replicated audit chain into the audit log.
 #[derive(Clone)]
 pub struct Projector {
-    pub(super) core: Core,
+    pub(super) replica: LocalReplica,
     pub(super) progress: AuditProgress,
     pub(super) gaps: AuditGaps,
     pub(super) organisations: Arc<dyn OrganisationStore>,
@@ -41,13 +41,6 @@ pub struct Projector {
 }
 
 debug_by_name!(Projector);
-
-#[async_trait]
-impl AuditCopy for Projector {
-    async fn copied(&self) -> Result<Revision, Error> {
-        self.progress.read().await
-    }
-}
 
 /// An entry of the replicated chain is missing or has an unknown form.
 #[derive(Debug, thiserror::Error)]
@@ -59,6 +52,11 @@ enum BadEntry {
 }
 
 impl Projector {
+    /// The revision up to which the audit log has the chain.
+    pub(crate) async fn projected(&self) -> Result<Revision, Error> {
+        self.progress.read().await
+    }
+
     /// Copies missing revisions, at most one batch of 500, and returns whether there may be more. Must be
     /// called on some node after each commit or about every second; concurrent calls are harmless.
     pub async fn run(&self) -> Result<bool, Error> {
@@ -77,7 +75,7 @@ impl Projector {
     }
 
     async fn project(&self) -> Result<bool, Error> {
-        let view = self.core.state.view(crate::ports::Freshness::STALE).await?;
+        let view = self.replica.view(Freshness::STALE).await?;
         let from = self.progress.read().await?;
         if let Some(anchor) = view.state.header().chain_anchor.filter(|anchor| anchor.revision > from) {
             return self.skip_gap(from, anchor, &view.state).await.map(|()| true);
@@ -163,7 +161,7 @@ impl Projector {
             }
             self.project().await?;
         }
-        Err(Error::Overloaded(crate::Overload::IdentityDatabase))
+        Err(Error::Overloaded(Overload::IdentityDatabase))
     }
 }
 
@@ -207,7 +205,8 @@ fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
             actor: ActorName::stored(&record.actor),
             address: record.address.clone(),
             user_agent: String::new(),
-            project: ChangeAction::parse(&action).and_then(|action| project(action, &resource)),
+            project: ChangeAction::parse(&action)
+                .and_then(|action| action.project_of(&resource).map(str::to_owned)),
             action: ActionName::stored(action),
             resource,
             outcome: AuditOutcome::Success,
@@ -218,84 +217,4 @@ fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
         }
     });
     Ok(rows.collect())
-}
-
-/// The project that a change concerns: the whole resource, or its part before the first slash.
-fn project(action: ChangeAction, resource: &str) -> Option<String> {
-    use ChangeAction as A;
-    match action {
-        A::ChangeEmergency
-        | A::ProjectBound
-        | A::ProjectCreate
-        | A::ProjectDelete
-        | A::ProjectPurgePolicy
-        | A::ProjectUpdate
-        | A::SeedCreate
-        | A::SeedReplace
-        | A::SeedRewrap => Some(resource.to_owned()),
-        // A hold is on a project or on a config.
-        A::LayersHold | A::LayersRelease => resource.split('/').next().map(str::to_owned),
-        // The resource of a platform API key contains no slash.
-        A::ApiKeyCreate
-        | A::ApiKeyNarrow
-        | A::ApiKeyRevoke
-        | A::ApiKeyRotate
-        | A::ConfigDelete
-        | A::ConfigPrune
-        | A::ConfigPurge
-        | A::ConfigPut
-        | A::EnvironmentCreate
-        | A::EnvironmentDelete
-        | A::EnvironmentUpdate
-        | A::AlertAcknowledge
-        | A::AlertOpen
-        | A::AlertResolve
-        | A::ChangeAbort
-        | A::ContractDelete
-        | A::ContractRegister
-        | A::ContractResume
-        | A::ContractSuspend
-        | A::InstanceDeregister
-        | A::InstanceEnrol
-        | A::JoinTokenCreate
-        | A::JoinTokenDelete
-        | A::RolloutPause
-        | A::RolloutRelease
-        | A::RolloutResume
-        | A::RolloutStage
-        | A::RolloutStart
-        | A::TrustRuleCreate
-        | A::TrustRuleDelete
-        | A::ChangeApply
-        | A::ChangeApprove
-        | A::ChangeComment
-        | A::ChangeExpire
-        | A::ChangePropose
-        | A::ChangeReject
-        | A::ChangeUnapprove
-        | A::ChangeWithdraw
-        | A::PolicyDelete
-        | A::PolicySet
-        | A::WebhookCreate
-        | A::WebhookDelete
-        | A::WebhookDisable
-        | A::WebhookRotate
-        | A::WebhookUpdate
-        | A::SchemaDelete
-        | A::SchemaHold
-        | A::SchemaRegister
-        | A::SchemaRelease => resource.split_once('/').map(|(project, _)| project.to_owned()),
-        A::AuditAnchor
-        | A::AuditPrune
-        | A::AuditRetention
-        | A::ClusterActivate
-        | A::ClusterName
-        | A::ClusterReadOnly
-        | A::ClusterRestore
-        | A::MemberAdmit
-        | A::MemberRetire
-        | A::MemberUpdate
-        | A::RightsVersion
-        | A::UserEpoch => None,
-    }
 }

@@ -3,12 +3,14 @@
 use super::KEY_USE_RETENTION_DAYS;
 use super::callers::newest_view;
 use super::chain::{follows, holds};
-use super::debug_by_name;
 use super::durations::millis;
 use super::throttle::WINDOW_LONGEST_MS;
+use crate::commit::Committer;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{AuditLog, ChainPosition, KeyUseStore, SessionStore, ThrottleStore};
-use crate::{Core, Error, RequestContext};
-use domain::{Actor, AuditAnchor, Command, Timestamp};
+use crate::replica::LocalReplica;
+use domain::{AuditAnchor, Command, Timestamp};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -32,7 +34,8 @@ struct AnchorMismatch;
 /// Prunes expired records.
 #[derive(Clone)]
 pub struct Pruner {
-    pub(super) core: Core,
+    pub(super) replica: LocalReplica,
+    pub(super) committer: Committer,
     pub(super) sessions: Arc<dyn SessionStore>,
     pub(super) throttle: Arc<dyn ThrottleStore>,
     pub(super) key_uses: Arc<dyn KeyUseStore>,
@@ -74,19 +77,19 @@ impl Pruner {
     }
 
     async fn prune_kind(&self, kind: RecordKind) -> Result<u64, Error> {
-        let until = Timestamp(self.core.env.clock.now().0 + PRUNE_TIME_MAX_MS);
+        let until = Timestamp(self.replica.now().0 + PRUNE_TIME_MAX_MS);
         let mut pruned = 0;
         loop {
             let batch = self.batch(kind).await?;
             pruned += batch;
-            if batch < u64::from(PRUNE_BATCH_MAX) || self.core.env.clock.now() >= until {
+            if batch < u64::from(PRUNE_BATCH_MAX) || self.replica.now() >= until {
                 return Ok(pruned);
             }
         }
     }
 
     async fn batch(&self, kind: RecordKind) -> Result<u64, Error> {
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         let before = |retention_ms: i64| Timestamp(now.0 - retention_ms);
         Ok(match kind {
             RecordKind::Sessions => {
@@ -107,17 +110,16 @@ impl Pruner {
     /// Anchors the audit log in the replicated state, and prunes expired records. The new start of the log is stored in
     /// the anchor first, and only then are the records before it pruned. Prunes nothing if the chain was altered.
     async fn prune_records(&self) -> Result<u64, Error> {
-        let before = Timestamp(self.core.env.clock.now().0 - millis(self.audit_retention));
-        let anchor = newest_view(&self.core).await?.0.state.header().audit_anchor;
+        let before = Timestamp(self.replica.now().0 - millis(self.audit_retention));
+        let anchor = newest_view(&self.replica).await?.0.state.header().audit_anchor;
         // Ignore an anchor that is older than the audit retention period. It may belong to a database that was lost,
         // and would then block pruning forever.
         let mut anchor = anchor.filter(|anchor| anchor.at >= before);
-        let is_recent =
-            anchor.is_some_and(|anchor| self.core.env.clock.now().0 < anchor.at.0 + ANCHOR_EVERY_MS);
+        let is_recent = anchor.is_some_and(|anchor| self.replica.now().0 < anchor.at.0 + ANCHOR_EVERY_MS);
         if is_recent && !self.is_behind(before).await? {
             return Ok(0);
         }
-        let until = Timestamp(self.core.env.clock.now().0 + PRUNE_TIME_MAX_MS);
+        let until = Timestamp(self.replica.now().0 + PRUNE_TIME_MAX_MS);
         let mut pruned = 0;
         loop {
             let page = self.audit.chain(1, PRUNE_BATCH_MAX).await?;
@@ -131,14 +133,14 @@ impl Pruner {
                 }
                 cut = ChainPosition { number: record.number, head: record.head };
             }
-            let ctx = RequestContext::new(Actor::System, self.core.env.ids.request_id());
-            self.core.commit(&ctx, Command::AnchorAudit { cut, end: page.end }).await?;
-            anchor = Some(AuditAnchor { cut, end: page.end, at: self.core.env.clock.now() });
+            let ctx = self.replica.system_context();
+            self.committer.commit(&ctx, Command::AnchorAudit { cut, end: page.end }).await?;
+            anchor = Some(AuditAnchor { cut, end: page.end, at: self.replica.now() });
             if cut == page.pruned {
                 return Ok(pruned);
             }
             pruned += self.audit.prune(cut).await?;
-            if page.records.len() < PRUNE_BATCH_MAX as usize || self.core.env.clock.now() >= until {
+            if page.records.len() < PRUNE_BATCH_MAX as usize || self.replica.now() >= until {
                 return Ok(pruned);
             }
         }

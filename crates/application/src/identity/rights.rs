@@ -1,9 +1,10 @@
 //! Resolving the rights of a user. Rights are tagged with the user's epoch, a counter that is raised to invalidate
 //! previously resolved rights.
 
+use super::UserLocks;
 use super::audit_progress::AuditProgress;
-use super::{UserLocks, debug_by_name};
-use crate::Error;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{GrantHorizon, RoleStore, SecondFactorStore};
 use domain::{Epoch, Grant, UserId, UserRights};
 use std::sync::Arc;

@@ -1,12 +1,12 @@
 //! Checks of the rights to grant and revoke roles.
 
 use super::callers::{AuthorizedCaller, Callers};
-use super::debug_by_name;
-use crate::ResourceKind;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{RoleBinding, RoleMember, RoleScope, RoleStore, Subject};
-use crate::{Error, RequestContext};
+use crate::request::RequestContext;
 use domain::access::Scope;
-use domain::{BuiltInRole, EnvironmentName, Permission, ProjectName, Resource, RoleName};
+use domain::{BuiltInRole, EnvironmentName, Permission, ProjectName, Resource, ResourceKind, RoleName};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -4,11 +4,11 @@ use super::AuditAction;
 use super::audit_trail::AuditedAction;
 use super::callers::{Callers, EVERYWHERE};
 use super::changes::Changes;
-use super::debug_by_name;
-use crate::ResourceKind;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{CustomRole, RoleStore};
-use crate::{Error, RequestContext};
-use domain::{BuiltInRole, Permission, Resource, RoleName};
+use crate::request::RequestContext;
+use domain::{BuiltInRole, Permission, Resource, ResourceKind, RoleName};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -71,7 +71,7 @@ impl Roles {
             let message = format!("must be at most {DESCRIPTION_BYTES_MAX} bytes without control characters");
             return invalid("description", message);
         }
-        self.callers.core.require_version(Permission::format_version_of(&request.permissions)).await?;
+        self.callers.replica.require_version(Permission::format_version_of(&request.permissions)).await?;
         self.callers.check_holds(&caller, &request.permissions, EVERYWHERE)?;
         // The caller must also have the role's old permissions, because the change may revoke them from all holders of
         // the role.

@@ -4,9 +4,10 @@ use super::audit_trail::AuditedAction;
 use super::callers::refuse_dry_run;
 use super::pending_steps::StepId;
 use super::{AuditAction, Factors};
+use crate::error::Error;
 use crate::ports::identity::{KeyRemoval, PendingStep, RelyingParty, SecurityKey, VerifiedKey};
-use crate::{Error, RequestContext, ResourceKind};
-use domain::{Digest, KeyLabel, SessionId, UserId};
+use crate::request::RequestContext;
+use domain::{Digest, KeyLabel, ResourceKind, SessionId, UserId};
 use secrecy::SecretString;
 
 /// Maximum number of security keys of a user.

@@ -1,10 +1,9 @@
 //! Throttling and auditing of attempts to sign in.
 
-use super::AnonymousCaller;
-use super::AuditAction;
 use super::audit_trail::{AuditTrail, AuditedAction};
 use super::throttle::Throttling;
-use crate::Error;
+use super::{AnonymousCaller, AuditAction};
+use crate::error::Error;
 use crate::ports::identity::Observation;
 use domain::{Actor, UserId};
 

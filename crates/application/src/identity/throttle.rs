@@ -7,12 +7,13 @@
 //!   across accounts.
 //! - Random tokens cannot be guessed, so they are looked up first and only failures are counted, per network.
 
-use super::debug_by_name;
 use super::network::{network, source};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     IdentityObserver, Observation, SessionStore, ThrottleRule, ThrottleStore, ThrottledAttempt, User,
 };
-use crate::{Env, Error, RequestContext};
+use crate::request::{Env, RequestContext};
 use domain::{Digest, SessionId, Timestamp, UserId};
 use std::sync::Arc;
 

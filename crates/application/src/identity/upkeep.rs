@@ -2,8 +2,8 @@
 //! writes audit records of changes and refusals, and removes expired records.
 
 use super::Identity;
-use crate::Error;
-use crate::jobs::{Job, JobError, JobFuture, JobHandle, JobPlan, JobTime};
+use crate::error::Error;
+use crate::jobs::{Job, JobError, JobFuture, JobHandle, JobPlan, JobTime, with_causes};
 use async_trait::async_trait;
 use domain::AuditAnchor;
 use std::time::Duration;
@@ -117,8 +117,7 @@ impl Job for IdentityUpkeep {
                 self.tidied = time.uptime;
                 steps.push(step("expired identity records not deleted", identity.pruner.prune().await));
             }
-            let failed =
-                steps.into_iter().filter_map(Result::err).map(|step| crate::jobs::with_causes(&step));
+            let failed = steps.into_iter().filter_map(Result::err).map(|step| with_causes(&step));
             let failed: Vec<String> = failed.collect();
             if failed.is_empty() { Ok(None) } else { Err(failed.join("; ").into()) }
         })

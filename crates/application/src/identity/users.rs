@@ -5,15 +5,15 @@ use super::callers::{AuthorizedCaller, Callers, refuse_own_account};
 use super::changes::Changes;
 use super::password::Passwords;
 use super::password_reset::PasswordResets;
-use super::{AuditAction, CreatedKeys};
-use super::{UnversionedPage, debug_by_name};
-use crate::ResourceKind;
+use super::{AuditAction, CreatedKeys, UnversionedPage};
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::identity::{
     IdentityError, NewUser, Session, SessionStore, User, UserChange, UserStatus, UserStore,
 };
-use crate::{Error, RequestContext};
+use crate::request::RequestContext;
 use domain::access::Denial;
-use domain::{Actor, Email, KeyLabel, Permission, Resource, SessionId, Timestamp, UserId};
+use domain::{Actor, Email, KeyLabel, Permission, Resource, ResourceKind, SessionId, Timestamp, UserId};
 use secrecy::SecretString;
 use std::sync::Arc;
 
@@ -64,7 +64,7 @@ impl Users {
         let new = if let Some(password) = &password {
             self.passwords.new_user(email, name, password).await?
         } else {
-            let (id, at) = (self.callers.core.env.ids.user_id(), self.callers.now());
+            let (id, at) = (self.callers.replica.env.ids.user_id(), self.callers.now());
             NewUser { id, email, name, password: None, identity: None, second_factor_required, at }
         };
         let user = self.store.create(&NewUser { second_factor_required, ..new }).await?;

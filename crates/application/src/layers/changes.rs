@@ -5,9 +5,10 @@
 
 use super::derived::{ChangeKey, Derivation, DerivedChange, PendingChange};
 use super::{Merger, ResolvedConfig, past};
-use crate::configs::history::Instant;
+use crate::documents::history::Instant;
+use crate::error::Error;
 use crate::ports::{ChangePosition, ChangeQuery, Changes, ConfigChange, View};
-use crate::{Error, yield_now};
+use crate::request::yield_now;
 use domain::{ChangeKind, ConfigId, ConfigRevision, EnvironmentId, Revision};
 use std::collections::BTreeMap;
 use std::sync::Arc;

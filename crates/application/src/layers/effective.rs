@@ -1,6 +1,7 @@
 //! Builds the metadata of an effective document from the layers of a config.
 
-use super::{LayerRef, ResolvedConfig};
+use super::ResolvedConfig;
+use crate::layer_ref::LayerRef;
 use domain::{ConfigId, ConfigRevision, Digest, Revision};
 
 /// The layers of a config at one moment, with their documents.

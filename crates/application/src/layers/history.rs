@@ -5,9 +5,10 @@
 
 use super::past::{LayerCause, PastLayers, layers_at};
 use super::{Merger, ResolvedConfig, content_bytes};
-use crate::configs::history::{Instant, PageCost};
+use crate::documents::history::{Instant, PageCost};
+use crate::error::Error;
 use crate::ports::View;
-use crate::{Error, Page, PageRequest};
+use crate::request::{Page, PageRequest};
 use domain::{BaseLink, ConfigId, ConfigRevision, Content, EnvironmentId, Revision, SchemaRef};
 
 /// A page ends early once layers of this size were merged for it, in bytes.

@@ -1,9 +1,11 @@
 //! Lists the configs of environments with a base.
 
 use super::{Merger, ResolvedConfig, base_at, past};
-use crate::configs::history::{self, Instant, PageCost};
+use crate::documents::ConfigList;
+use crate::documents::history::{self, Instant, PageCost};
+use crate::error::Error;
 use crate::ports::View;
-use crate::{ConfigList, Error, Page, PageRequest};
+use crate::request::{Page, PageRequest};
 use domain::{ConfigId, ConfigKey, Digest, EnvironmentId};
 use std::collections::BTreeSet;
 

@@ -3,8 +3,9 @@
 
 use super::effective::{LayerRevisions, effective};
 use super::{MergeCache, ResolvedConfig};
+use crate::error::Error;
 use crate::ports::ArchiveError;
-use crate::{Core, Error, RequestContext};
+use crate::request::RequestContext;
 use domain::{ConfigId, ConfigRevision, Content};
 use std::sync::Arc;
 
@@ -30,13 +31,6 @@ impl From<EffectiveFault> for Error {
             EffectiveFault::Layers(error) => error.into(),
             EffectiveFault::Threads(error) => error,
         }
-    }
-}
-
-impl Core {
-    /// The merger for committed layers, which uses the cache of the node.
-    pub(crate) fn merger<'a>(&'a self, ctx: &'a RequestContext) -> Merger<'a> {
-        Merger { cache: &self.merged, ctx }
     }
 }
 

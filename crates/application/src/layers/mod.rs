@@ -2,11 +2,8 @@
 //! its own part of a document, called a layer. The effective document is the environment's own layer merged with the
 //! layers of the bases below it.
 
-mod archive;
 mod cache;
 mod changes;
-mod check;
-mod compare;
 mod derived;
 mod effective;
 mod history;
@@ -16,19 +13,18 @@ mod merger;
 mod past;
 mod present;
 
-pub(crate) use archive::EffectiveArchive;
 pub(crate) use cache::MergeCache;
 pub(crate) use changes::{is_relinked, layered_changes};
-pub(crate) use check::{CheckedChange, LayerChecks};
 pub use history::EffectiveChange;
 pub(crate) use history::effective_history;
 pub(crate) use list::{candidate_keys, fingerprint_layered, list_resolved};
 pub(crate) use merge::MergeFault;
 pub(crate) use merger::{EffectiveFault, Merger, content_bytes};
 pub(crate) use past::{base_at, last_cause, past};
-pub(crate) use present::{is_based, present, read_error};
+pub(crate) use present::{is_based, present, present_blocking, read_error};
 
-use domain::{Config, ConfigRevision, EnvironmentName, LayerMode, Revision, Version};
+use crate::layer_ref::LayerRef;
+use domain::{ConfigRevision, Revision, Version};
 use std::fmt;
 use std::ops::Deref;
 
@@ -44,16 +40,6 @@ pub struct ResolvedConfig {
     /// The layers of the document, from the environment itself down through its bases; `None` in an environment without
     /// a base.
     pub layers: Option<Vec<LayerRef>>,
-}
-
-/// A layer of an effective document.
-#[derive(Clone, Debug, Eq, PartialEq)]
-pub struct LayerRef {
-    /// The environment that owns the layer.
-    pub environment: EnvironmentName,
-    pub version: Version,
-    /// How the layer combines with the layers below.
-    pub mode: LayerMode,
 }
 
 /// The entity tag of a config: the version (`7`), or version and revision (`7.1042`) in an environment with a base.
@@ -93,18 +79,6 @@ impl ResolvedConfig {
     pub fn is_inherited(&self) -> bool {
         let first = self.layers.as_ref().and_then(|layers| layers.first());
         first.is_some_and(|layer| layer.environment != self.config.id.environment)
-    }
-}
-
-impl From<&Config> for LayerRef {
-    fn from(layer: &Config) -> Self {
-        Self { environment: layer.id.environment.clone(), version: layer.version, mode: layer.mode }
-    }
-}
-
-impl From<&ConfigRevision> for LayerRef {
-    fn from(layer: &ConfigRevision) -> Self {
-        Self { environment: layer.id.environment.clone(), version: layer.version, mode: layer.mode }
     }
 }
 

@@ -2,8 +2,8 @@
 
 use super::effective::{LayerRevisions, effective};
 use super::{Merger, ResolvedConfig};
-use crate::Error;
-use crate::configs::history::{self, Instant};
+use crate::documents::history::{self, Instant};
+use crate::error::Error;
 use crate::ports::View;
 use domain::limits::ENVIRONMENTS_PER_CHAIN_MAX;
 use domain::{BaseLink, ChangeKind, ConfigId, ConfigRevision, EnvironmentId, LayerMode, Revision};

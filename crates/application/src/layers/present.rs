@@ -3,7 +3,7 @@
 
 use super::effective::{LayerRevisions, effective};
 use super::{EffectiveFault, MergeCache, Merger, ResolvedConfig};
-use crate::Error;
+use crate::error::Error;
 use crate::ports::{ArchiveError, View};
 use domain::{Config, ConfigId, ConfigRevision, EnvironmentId};
 
@@ -31,7 +31,7 @@ pub(crate) async fn present(
 }
 
 /// As [`present`], but merges on this thread, which must not serve requests.
-pub(super) fn present_blocking(
+pub(crate) fn present_blocking(
     view: &View,
     id: &ConfigId,
     cache: &MergeCache,

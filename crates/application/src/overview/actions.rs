@@ -1,8 +1,9 @@
 //! What a caller may do with a resource, and why not.
 
 use super::Overview;
+use crate::error::Error;
 use crate::ports::Freshness;
-use crate::{AtRevision, Error, RequestContext};
+use crate::request::{AtRevision, RequestContext};
 use domain::access::Denial;
 use domain::{ConfigId, EnvironmentId, Permission, ProjectName, Resource};
 
@@ -81,7 +82,7 @@ impl Overview {
         target: &ActionTarget,
         freshness: Freshness,
     ) -> Result<AtRevision<Vec<AllowedAction>>, Error> {
-        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let (view, now) = (self.replica.view(freshness).await?, self.replica.now());
         ctx.check_credential(&view, now)?;
         let (project, environment, config) = match target {
             ActionTarget::Platform => (None, None, None),

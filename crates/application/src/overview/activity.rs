@@ -5,10 +5,12 @@
 
 use super::reach::Reach;
 use super::{Overview, ProjectPart};
-use crate::configs::history::{self, Instant};
-use crate::layers::last_cause;
+use crate::documents::ConfigList;
+use crate::documents::history::{self, Instant};
+use crate::error::Error;
+use crate::layers::{EffectiveChange, last_cause};
 use crate::ports::{Freshness, View};
-use crate::{ConfigList, EffectiveChange, Error, Page, PageRequest, RequestContext, yield_now};
+use crate::request::{Page, PageRequest, RequestContext, yield_now};
 use domain::{ConfigId, ConfigKey, ConfigRevision, EnvironmentId, EnvironmentName, Revision, Version};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -35,13 +37,13 @@ impl ActivityPosition {
 }
 
 /// The first changes after a position, each with its version. It keeps one more than a page.
-struct Candidates {
+struct NewestChanges {
     after: Option<ActivityPosition>,
     size: usize,
     first: BTreeMap<ActivityPosition, Version>,
 }
 
-impl Candidates {
+impl NewestChanges {
     fn is_listed(&self, position: &ActivityPosition) -> bool {
         self.after.as_ref().is_some_and(|after| position <= after)
     }
@@ -113,10 +115,10 @@ impl Overview {
         page: PageRequest<ActivityPosition>,
         freshness: Freshness,
     ) -> Result<Activity, Error> {
-        let view = self.core.state.view(freshness).await?;
-        let reaches = part.reaches(ctx, &view, self.core.env.clock.now())?;
+        let view = self.replica.view(freshness).await?;
+        let reaches = part.reaches(ctx, &view, self.replica.now())?;
         let viewer = reaches.first().filter(|_| part.environments.len() == 1).map(|reach| &reach.id);
-        let mut candidates = Candidates { after: page.after, size: page.size, first: BTreeMap::new() };
+        let mut candidates = NewestChanges { after: page.after, size: page.size, first: BTreeMap::new() };
         for reach in &reaches {
             let sources = if viewer.is_some() { view.state.chain(&reach.id) } else { vec![reach.id.clone()] };
             for source in &sources {

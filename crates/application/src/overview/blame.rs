@@ -1,11 +1,12 @@
 //! The origin of each value of an effective document: its layer, and the change that set it.
 
 use super::{Overview, compute, preview};
-use crate::commit::core::require_environment;
-use crate::configs::history::Instant;
-use crate::layers::{effective_history, past};
+use crate::documents::history::Instant;
+use crate::error::Error;
+use crate::layers::{EffectiveChange, ResolvedConfig, effective_history, past};
 use crate::ports::{Freshness, View};
-use crate::{AtRevision, EffectiveChange, Error, PageRequest, RequestContext, ResolvedConfig};
+use crate::replica::require_environment;
+use crate::request::{AtRevision, PageRequest, RequestContext};
 use domain::{ConfigId, Content, EnvironmentName, Permission, Resource, Revision};
 use exact_json::{JsonPlace, parse, visit};
 
@@ -87,8 +88,10 @@ impl Overview {
         pointer: &str,
         freshness: Freshness,
     ) -> Result<AtRevision<Blame>, Error> {
-        let view =
-            self.core.authorized_view(ctx, freshness, Permission::DocumentRead, Resource::Config(id)).await?;
+        let view = self
+            .replica
+            .authorized_view(ctx, freshness, Permission::DocumentRead, Resource::Config(id))
+            .await?;
         require_environment(&view, &id.environment_id())?;
         let config = self.document_at(ctx, &view, id, view.state.revision()).await?;
         let Some(ResolvedConfig { config, layers }) = config else { return Err(Error::no_config(id)) };
@@ -135,7 +138,7 @@ impl Overview {
         let (mut after, mut bytes) = (None, 0);
         for _ in 0..CHANGES_MAX / BATCH_CHANGES {
             let request = PageRequest { size: BATCH_CHANGES, after, at: None };
-            let page = effective_history(view, id, &request, self.core.merger(ctx)).await?;
+            let page = effective_history(view, id, &request, self.replica.merger(ctx)).await?;
             for change in page.items {
                 let before = Revision(change.revision().0.saturating_sub(1));
                 let earlier = match self.document_at(ctx, view, id, before).await {
@@ -180,6 +183,6 @@ impl Overview {
         id: &ConfigId,
         revision: Revision,
     ) -> Result<Option<ResolvedConfig>, Error> {
-        past(view, id, Instant { revision, time: None }, Some(self.core.merger(ctx)), &mut 0).await
+        past(view, id, Instant { revision, time: None }, Some(self.replica.merger(ctx)), &mut 0).await
     }
 }

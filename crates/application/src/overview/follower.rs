@@ -4,9 +4,12 @@
 
 use super::reach::{Reach, require_reader};
 use super::{Overview, ProjectPart};
+use crate::error::Error;
+use crate::key_filter::KeyFilter;
 use crate::layers::is_relinked;
 use crate::ports::{CHANGES_READ_MAX, ChangePosition, ChangeQuery, Changes, Freshness, View};
-use crate::{Core, Error, KeyFilter, RequestContext};
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
 use domain::{ConfigKey, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource, Revision};
 use std::collections::BTreeSet;
 
@@ -38,7 +41,7 @@ pub struct ChangedKeys {
 /// An open stream of the changes of a project.
 #[derive(Debug)]
 pub struct ProjectFollower {
-    core: Core,
+    replica: LocalReplica,
     ctx: RequestContext,
     project: ProjectName,
     revision: Revision,
@@ -72,16 +75,16 @@ impl Overview {
         project: ProjectName,
         after: Option<Revision>,
     ) -> Result<ProjectFollower, Error> {
-        let mut view = self.core.state.view(Freshness { min_revision: after, ..Freshness::STALE }).await?;
-        let now = self.core.env.clock.now();
+        let mut view = self.replica.view(Freshness { min_revision: after, ..Freshness::STALE }).await?;
+        let now = self.replica.now();
         if require_reader(ctx, &view, &project, now).is_err() {
             // This node may lag behind the change that gives the permission.
-            view = self.core.state.view(Freshness::LINEARIZABLE).await?;
+            view = self.replica.view(Freshness::LINEARIZABLE).await?;
             require_reader(ctx, &view, &project, now)?;
         }
         let revision = after.unwrap_or(view.state.revision());
         let marks = (revision == view.state.revision()).then(|| marks(&view, &project));
-        Ok(ProjectFollower { core: self.core.clone(), ctx: ctx.clone(), project, revision, marks })
+        Ok(ProjectFollower { replica: self.replica.clone(), ctx: ctx.clone(), project, revision, marks })
     }
 }
 
@@ -93,7 +96,7 @@ impl ProjectFollower {
 
     /// The changes since the last call that the caller may see. Fails if the caller may no longer read the project.
     pub async fn poll(&mut self) -> Result<Option<ProjectChanges>, Error> {
-        let (view, now) = (self.core.state.view(Freshness::STALE).await?, self.core.env.clock.now());
+        let (view, now) = (self.replica.view(Freshness::STALE).await?, self.replica.now());
         require_reader(&self.ctx, &view, &self.project, now)?;
         let revision = view.state.revision();
         if revision <= self.revision {

@@ -2,11 +2,13 @@
 
 use super::reach::Reach;
 use super::{Overview, ProjectPart};
-use crate::configs::history::Instant;
-use crate::configs::list_request::require_retained;
-use crate::layers::{candidate_keys, content_bytes, past};
+use crate::documents::history::Instant;
+use crate::documents::{ConfigList, require_retained};
+use crate::error::Error;
+use crate::layers::{ResolvedConfig, candidate_keys, content_bytes, past};
 use crate::ports::{Freshness, View};
-use crate::{ConfigList, Core, Error, Page, PageRequest, RequestContext, ResolvedConfig};
+use crate::replica::LocalReplica;
+use crate::request::{Page, PageRequest, RequestContext};
 use domain::ConfigKey;
 use std::collections::BTreeSet;
 
@@ -19,7 +21,7 @@ const EXAMINED_BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// The walk. It visits only keys that the caller may read, because the last key is in the token of the next page.
 pub(super) struct KeyWalk<'a> {
-    core: &'a Core,
+    replica: &'a LocalReplica,
     ctx: &'a RequestContext,
     pub(super) view: View,
     pub(super) instant: Instant,
@@ -42,13 +44,13 @@ impl Overview {
         freshness: Freshness,
     ) -> Result<KeyWalk<'a>, Error> {
         let freshness = Freshness { min_revision: freshness.min_revision.max(page.at), ..freshness };
-        let view = self.core.state.view(freshness).await?;
-        let mut reaches = part.reaches(ctx, &view, self.core.env.clock.now())?;
+        let view = self.replica.view(freshness).await?;
+        let mut reaches = part.reaches(ctx, &view, self.replica.now())?;
         let revision = page.at.unwrap_or(view.state.revision());
         require_retained(&view, revision)?;
         reaches.retain(|reach| view.state.environment(&reach.id).is_some_and(|one| one.revision <= revision));
         Ok(KeyWalk {
-            core: &self.core,
+            replica: &self.replica,
             ctx,
             view,
             instant: Instant { revision, time: None },
@@ -100,7 +102,7 @@ impl KeyWalk<'_> {
         for reach in &self.reaches {
             self.reads += 1;
             let config = if reach.covers(key) {
-                let (id, merger) = (reach.id.config(key), self.core.merger(self.ctx));
+                let (id, merger) = (reach.id.config(key), self.replica.merger(self.ctx));
                 past(&self.view, &id, self.instant, Some(merger), &mut self.reads).await?
             } else {
                 None

@@ -2,9 +2,11 @@
 
 use super::key_walk::KeyWalk;
 use super::{Overview, ProjectPart, preview};
-use crate::configs::history;
+use crate::documents::history;
+use crate::error::Error;
+use crate::layers::ResolvedConfig;
 use crate::ports::Freshness;
-use crate::{Error, Page, PageRequest, RequestContext, ResolvedConfig};
+use crate::request::{Page, PageRequest, RequestContext};
 use domain::{ConfigKey, Content, EnvironmentName, LayerMode, Version};
 
 /// A page of the matrix.

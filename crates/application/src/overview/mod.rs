@@ -18,7 +18,9 @@ pub use matrix::{CellState, Matrix, MatrixCell, MatrixColumn, MatrixRow};
 pub use reach::ProjectPart;
 pub use search::{FoundConfig, FoundValue};
 
-use crate::{Core, Error, RequestContext};
+use crate::error::Error;
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
 
 /// Maximum length of the preview of a value, in characters.
 const PREVIEW_CHARS_MAX: usize = 200;
@@ -26,14 +28,10 @@ const PREVIEW_CHARS_MAX: usize = 200;
 /// Use cases that read across the environments of a project.
 #[derive(Clone, Debug)]
 pub struct Overview {
-    core: Core,
+    pub(crate) replica: LocalReplica,
 }
 
-impl Overview {
-    pub(crate) fn new(core: Core) -> Self {
-        Self { core }
-    }
-}
+impl Overview {}
 
 /// The start of a text, with an ellipsis if it is cut.
 fn preview(text: &str) -> String {

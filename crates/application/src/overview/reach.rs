@@ -1,11 +1,13 @@
 //! The keys that a caller may read in each environment of a project.
 
+use crate::error::Error;
+use crate::key_filter::KeyFilter;
 use crate::ports::View;
-use crate::{Error, KeyFilter, RequestContext, ResourceKind};
+use crate::request::RequestContext;
 use domain::access::authorize_somewhere;
 use domain::{
     Actor, ConfigKey, Environment, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource,
-    Timestamp,
+    ResourceKind, Timestamp,
 };
 use std::collections::BTreeSet;
 

@@ -1,8 +1,9 @@
 //! Finds text in the keys and the effective documents of a project.
 
 use super::{Overview, ProjectPart, compute, preview};
+use crate::error::Error;
 use crate::ports::Freshness;
-use crate::{Error, Page, PageRequest, RequestContext};
+use crate::request::{Page, PageRequest, RequestContext};
 use domain::{ConfigKey, Content, EnvironmentName};
 use exact_json::{parse, visit};
 

@@ -3,7 +3,7 @@
 //! Watchers have no queue. Each watcher keeps its position and continues from there, no matter how long it was
 //! disconnected.
 
-use crate::KeyFilter;
+use crate::key_filter::KeyFilter;
 use async_trait::async_trait;
 use domain::{ConfigId, ConfigRevision, EnvironmentId, Revision};
 use std::fmt;

@@ -1,6 +1,7 @@
 //! The status of the cluster, and changes to its membership.
 
 use super::ConsensusError;
+use crate::jobs::JobStatus;
 use async_trait::async_trait;
 use domain::{ClusterId, Command, MemberId, Proposal, Rejection, Revision};
 
@@ -39,7 +40,7 @@ pub struct ClusterMember {
     /// The newest format version that the member supports; `None` if it did not answer.
     pub format_version_max: Option<u32>,
     /// Its background jobs; `None` if it did not answer, or its release does not report them.
-    pub jobs: Option<Vec<crate::jobs::JobStatus>>,
+    pub jobs: Option<Vec<JobStatus>>,
 }
 
 /// The cluster as this node sees it.

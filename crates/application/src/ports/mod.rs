@@ -15,7 +15,6 @@ mod overload;
 mod root_keys;
 mod schema_engine;
 mod state_reader;
-mod threads;
 
 pub use backup::{
     Backup, BackupContent, BackupHead, BackupLog, BackupName, BackupSource, BackupStore, BackupTimes,
@@ -46,4 +45,3 @@ pub use schema_engine::{
     Violation,
 };
 pub use state_reader::{Archive, ArchiveError, Consistency, Freshness, StateReader, View};
-pub use threads::{BlockingThreads, DetachedWork, INLINE_BYTES_MAX};

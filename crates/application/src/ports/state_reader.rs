@@ -104,7 +104,7 @@ pub trait Archive: Send + Sync {
     ) -> Result<Option<SchemaRevision>, ArchiveError>;
 
     /// The command of a change request; `None` if the request does not exist.
-    fn change_body(&self, id: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError>;
+    fn change_body(&self, id: &domain::ChangeBodyId) -> Result<Option<domain::ChangeBody>, ArchiveError>;
 
     /// The retained entries of the audit chain after a revision, in order, at most `limit`. If later entries were
     /// pruned, the first entry is the one after the [anchor](domain::Header::chain_anchor).

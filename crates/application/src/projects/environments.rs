@@ -1,13 +1,14 @@
 //! Use cases for environments and their bases.
 
 use super::Projects;
-use crate::commit::attempts::Attempts;
-use crate::layers::CheckedChange;
+use crate::checks::CheckedChange;
+use crate::error::Error;
 use crate::ports::{Freshness, View};
-use crate::{AtRevision, ChangeResult, Error, Page, PageRequest, RequestContext, ResourceKind};
+use crate::request::{AtRevision, Page, PageRequest, RequestContext};
+use crate::write::{Attempts, WriteOutcome};
 use domain::{
     Command, ConfigId, Description, Environment, EnvironmentDefinition, EnvironmentId, EnvironmentName,
-    Permission, ProjectName, Receipt, Rejection, Resource, Revision, Version,
+    Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, Version,
 };
 use std::ops::Bound;
 
@@ -75,10 +76,10 @@ impl Projects {
         &self,
         ctx: &RequestContext,
         new: impl Into<CreateEnvironment>,
-    ) -> Result<ChangeResult<Environment>, Error> {
+    ) -> Result<WriteOutcome<Environment>, Error> {
         let CreateEnvironment { id, base, is_abstract, description } = new.into();
         if base.is_none() && !is_abstract && description.is_empty() {
-            return self.core.commit(ctx, Command::CreateEnvironment { id }).await?.map(environment);
+            return self.writer.commit(ctx, Command::CreateEnvironment { id }).await?.map(environment);
         }
         let expected = Version(0);
         let new = EnvironmentDefinition {
@@ -98,17 +99,19 @@ impl Projects {
         &self,
         ctx: &RequestContext,
         request: UpdateEnvironment,
-    ) -> Result<ChangeResult<Environment>, Error> {
+    ) -> Result<WriteOutcome<Environment>, Error> {
         let id = &request.id;
         // The response contains the whole environment, so read permission is needed.
-        let (permission, resource) = (Permission::EnvironmentRead, Resource::Environment(id));
-        self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
+        let permission = Permission::EnvironmentRead;
+        let resource = Resource::Environment(id);
+        self.replica.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         let current = |view: &View| {
             let found = view.state.environment(id).ok_or_else(|| Error::no_environment(id))?;
             // Compare the versions here, because the command would treat an expected version of 0 as a creation.
             match request.expected.filter(|expected| *expected != found.version) {
                 Some(expected) => {
-                    let (id, current) = (id.clone(), found.version);
+                    let id = id.clone();
+                    let current = found.version;
                     Err(Error::Rejected(Rejection::EnvironmentVersionConflict { id, expected, current }))
                 }
                 None if matches!(request.base, BaseChange::Keep) => Ok(request.of(found)),
@@ -131,7 +134,7 @@ impl Projects {
         mut new: EnvironmentDefinition,
     ) -> EnvironmentDefinition {
         if let Some(base) = new.base.as_ref().map(|base| new.id.sibling(base)) {
-            let now = self.core.env.clock.now();
+            let now = self.replica.now();
             new.inherits_secrets |=
                 ctx.require(view, Permission::SecretRead, Resource::Configs(&base, ""), now).is_ok();
         }
@@ -144,18 +147,19 @@ impl Projects {
         id: &EnvironmentId,
         is_outdated: fn(&Rejection) -> bool,
         wanted: impl Fn(&View) -> Result<EnvironmentDefinition, Error>,
-    ) -> Result<ChangeResult<Environment>, Error> {
-        if let Some(earlier) = self.core.replayed(ctx).await? {
+    ) -> Result<WriteOutcome<Environment>, Error> {
+        if let Some(earlier) = self.writer.replayed(ctx).await? {
             return earlier.map(environment);
         }
-        let (permission, resource) = (Permission::EnvironmentWrite, Resource::Environment(id));
-        let mut attempts = Attempts::linearizable(&self.core, ctx);
+        let permission = Permission::EnvironmentWrite;
+        let resource = Resource::Environment(id);
+        let mut attempts = Attempts::linearizable(&self.writer, ctx);
         let (mut checked, mut unbound): (Option<Revision>, Vec<ConfigId>) = (None, Vec::new());
         loop {
-            let view = self.core.authorized_view(ctx, attempts.start()?, permission, resource).await?;
+            let view = self.replica.authorized_view(ctx, attempts.start()?, permission, resource).await?;
             let since = checked.filter(|since| !is_reshaped(&view, &id.project, *since));
             let command = Command::DefineEnvironment(wanted(&view)?);
-            let prepared = self.layers.check(ctx, &view, command, since).await;
+            let prepared = self.writer.checks.check_layers(ctx, &view, command, since).await;
             let Some(CheckedChange { command, mut effects, .. }) = attempts.prepared(prepared).await? else {
                 continue;
             };
@@ -164,7 +168,7 @@ impl Projects {
                 effects.unbound.append(&mut unbound);
             }
             checked = Some(view.state.revision());
-            let changed = self.core.commit(ctx, command).await;
+            let changed = self.writer.commit(ctx, command).await;
             if let Some(changed) = attempts.committed(changed, is_outdated).await? {
                 return changed.with_layers(effects).map(environment);
             }
@@ -179,18 +183,19 @@ impl Projects {
         ctx: &RequestContext,
         id: EnvironmentId,
         inherited: bool,
-    ) -> Result<ChangeResult<()>, Error> {
+    ) -> Result<WriteOutcome<()>, Error> {
         // Use a linearizable view: a stale view may not show the environment's base yet.
-        let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
         if view.state.has_bases(&id.project) && !inherited {
-            let (resource, now) = (Resource::Environment(&id), self.core.env.clock.now());
+            let resource = Resource::Environment(&id);
+            let now = self.replica.now();
             ctx.require(&view, Permission::EnvironmentDelete, resource, now)?;
             let chain = view.state.chain(&id);
             if view.state.layer_keys(&chain[1..], Bound::Unbounded).next().is_some() {
                 return Err(Error::EnvironmentInherits(id));
             }
         }
-        Ok(self.core.commit(ctx, Command::DeleteEnvironment { id }).await?.done())
+        self.writer.commit(ctx, Command::DeleteEnvironment { id }).await?.map(|_| Ok(()))
     }
 
     pub async fn environment(
@@ -200,7 +205,8 @@ impl Projects {
         freshness: Freshness,
     ) -> Result<AtRevision<Environment>, Error> {
         let resource = Resource::Environment(id);
-        let view = self.core.authorized_view(ctx, freshness, Permission::EnvironmentRead, resource).await?;
+        let view =
+            self.replica.authorized_view(ctx, freshness, Permission::EnvironmentRead, resource).await?;
         view.state
             .project(&id.project)
             .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;
@@ -217,9 +223,10 @@ impl Projects {
         freshness: Freshness,
     ) -> Result<Page<Environment, EnvironmentName>, Error> {
         let resource = Resource::Project(project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::EnvironmentRead, resource).await?;
+        let view =
+            self.replica.authorized_view(ctx, freshness, Permission::EnvironmentRead, resource).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         let visible = view
             .state
             .environments(project)

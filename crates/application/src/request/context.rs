@@ -1,8 +1,11 @@
 //! The context of a request: the first parameter of every use case.
 
 use super::instance::{EnrolledCaller, InstanceIdentity};
-use crate::ports::{BlockingThreads, INLINE_BYTES_MAX, View};
-use crate::{Error, KeyFilter};
+use super::route::ChangeRoute;
+use super::threads::{BlockingThreads, INLINE_BYTES_MAX};
+use crate::error::Error;
+use crate::key_filter::KeyFilter;
+use crate::ports::View;
 use domain::access::{Denial, Principal, authorize, identify};
 use domain::{
     Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, Labels, Message, Permission,
@@ -41,7 +44,7 @@ pub struct RequestContext {
     pub request_id: RequestId,
     /// Whether a change is a dry run: all checks run, and nothing is committed.
     pub dry_run: bool,
-    pub route: crate::ChangeRoute,
+    pub route: ChangeRoute,
     /// The resolved rights of a user; `None` for other actors.
     pub user_rights: Option<Arc<UserRights>>,
     /// The session of a user; `None` for other actors.
@@ -70,7 +73,7 @@ impl RequestContext {
             actor,
             request_id,
             dry_run: false,
-            route: crate::ChangeRoute::Direct,
+            route: ChangeRoute::Direct,
             user_rights: None,
             session: None,
             origin: Origin::default(),

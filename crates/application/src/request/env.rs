@@ -1,6 +1,6 @@
 //! The clock and the id generator: the only sources of time and randomness.
 
-use crate::RequestContext;
+use super::context::RequestContext;
 use crate::debug::debug_by_name;
 use crate::ports::{Clock, IdGenerator};
 use domain::{Command, Proposal};

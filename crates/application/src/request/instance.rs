@@ -1,6 +1,6 @@
 //! The instance behind a request.
 
-use domain::{InstanceName, Labels, Revision};
+use domain::{EnrolledId, InstanceName, KeyRef, Labels, Revision, State};
 use serde::{Deserialize, Serialize};
 
 /// What places an instance in a cohort.
@@ -20,4 +20,14 @@ pub struct EnrolledCaller {
     pub labels: Labels,
     /// The revision of its enrolment; `None` under a trust rule.
     pub revision: Option<Revision>,
+}
+
+impl EnrolledCaller {
+    /// Whether the enrolment that the credential was issued for still exists. Under a trust rule there is only the key.
+    pub(crate) fn exists(&self, state: &State, key: &KeyRef) -> bool {
+        self.name.as_ref().is_none_or(|name| {
+            let found = state.enrolled(&EnrolledId { key: key.clone(), name: name.clone() });
+            found.is_some_and(|found| Some(found.revision) == self.revision)
+        })
+    }
 }

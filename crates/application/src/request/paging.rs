@@ -1,5 +1,6 @@
 //! Pages of a list.
 
+use crate::ports::View;
 use domain::Revision;
 
 /// The requested page of a list.
@@ -35,7 +36,7 @@ impl<T, K> Page<T, K> {
     pub(crate) fn take(
         items: impl Iterator<Item = T>,
         size: usize,
-        view: &crate::ports::View,
+        view: &View,
         key: impl Fn(&T) -> K,
     ) -> Self {
         let mut items: Vec<T> = items.take(size.saturating_add(1)).collect();

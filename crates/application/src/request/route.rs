@@ -1,22 +1,21 @@
-//! The way by which a change meets the policies. Use cases do not know it: [`Core::commit`](crate::Core) wraps their
-//! commands.
+//! The way by which a change meets the policies. Use cases do not know it: the module `write` wraps their commands.
 
-use domain::{Authority, NumberedId, Reason, RequestTerms, Revision};
+use domain::{Authority, ChangeRequestId, Reason, RequestTerms, Revision};
 
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub enum ChangeRoute {
     /// A plain change, which a policy may refuse.
     #[default]
     Direct,
-    /// The change becomes a change request, and the use case ends with [`Error::Proposed`](crate::Error::Proposed).
+    /// The change becomes a change request.
     Propose(Box<RequestTerms>),
     Emergency(Reason),
     /// The change is the command of this request.
-    Apply(NumberedId),
+    Apply(ChangeRequestId),
     /// As `Apply`, after the last stage of its rollout, whose last step has this revision.
-    Finish(NumberedId, Revision),
+    Finish(ChangeRequestId, Revision),
     /// The dry run of a request's command, for its reviewers.
-    Review(NumberedId),
+    Review(ChangeRequestId),
 }
 
 impl ChangeRoute {

@@ -1,13 +1,19 @@
 //! Use cases for alerts.
 
+use crate::commit::{ChangeResult, Committer};
 use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::Freshness;
-use crate::{ChangeResult, Core, Error, Page, PageRequest, RequestContext, ResourceKind};
-use domain::{Alert, AlertCommand, AlertState, Command, NumberedId, Permission, ProjectName, Resource};
+use crate::replica::LocalReplica;
+use crate::request::{Page, PageRequest, RequestContext};
+use domain::{
+    Alert, AlertCommand, AlertId, AlertState, Command, Permission, ProjectName, Resource, ResourceKind,
+};
 
 #[derive(Clone)]
 pub struct Alerts {
-    pub(crate) core: Core,
+    pub(crate) replica: LocalReplica,
+    pub(crate) committer: Committer,
 }
 debug_by_name!(Alerts);
 
@@ -21,8 +27,9 @@ impl Alerts {
         page: PageRequest<u64>,
         freshness: Freshness,
     ) -> Result<Page<Alert, u64>, Error> {
-        let (read, now) = (Permission::EnvironmentRead, self.core.env.clock.now());
-        let view = self.core.authorized_view(ctx, freshness, read, Resource::Project(project)).await?;
+        let read = Permission::EnvironmentRead;
+        let now = self.replica.now();
+        let view = self.replica.authorized_view(ctx, freshness, read, Resource::Project(project)).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         let is_listed = |alert: &&Alert| {
             page.after.is_none_or(|after| alert.id.number < after)
@@ -39,11 +46,11 @@ impl Alerts {
     pub async fn acknowledge(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &AlertId,
     ) -> Result<ChangeResult<Alert>, Error> {
         let changed =
-            self.core.commit(ctx, Command::Alert(AlertCommand::Acknowledge { id: id.clone() })).await?;
-        let state = self.core.state_after(&changed).await?;
+            self.committer.commit(ctx, Command::Alert(AlertCommand::Acknowledge { id: id.clone() })).await?;
+        let state = changed.state_after(&self.replica).await?;
         changed
             .map(|_| state.alert(id).cloned().ok_or_else(|| Error::not_found(ResourceKind::Alert, id.number)))
     }

@@ -1,15 +1,15 @@
 //! Applies a change request: repeats the checks of its command on the present state, and commits it.
 
-use super::{ChangeRequests, ChangeSummary};
-use crate::commit::attempts::Attempts;
-use crate::configs::schema_check::check_document;
-use crate::layers::CheckedChange;
+use super::ChangeRequests;
+use crate::checks::CheckedChange;
+use crate::commit::ChangeResult;
+use crate::error::{Error, SecretError};
 use crate::ports::{Freshness, View};
-use crate::secrets::seal::WriteSealer;
-use crate::{ChangeResult, ChangeRoute, Error, RequestContext, ResourceKind};
+use crate::request::{ChangeRoute, RequestContext, yield_now};
+use crate::write::{Attempts, ChangeSummary, Preparation};
 use domain::{
-    ChangeEnd, Command, ConfigWrite, Ending, Message, NumberedId, Operation, Receipt, Rejection,
-    ReviewRefusal, SchemaCreation, SchemaMode,
+    ChangeEnd, ChangeRequestId, Command, ConfigWrite, Ending, Message, Operation, Receipt, Rejection,
+    ResourceKind, ReviewRefusal, SchemaCreation, SchemaMode,
 };
 
 /// How long the start of a rollout waits for its first cohort, beside the time limit of one read.
@@ -20,21 +20,23 @@ impl ChangeRequests {
     pub async fn apply(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let ctx = RequestContext { route: ChangeRoute::Apply(id.clone()), ..ctx.clone() };
         let before = self.get(&ctx, id, Freshness::LINEARIZABLE).await?.item.request;
-        let changed = match self.core.replayed(&ctx).await? {
-            Some(earlier) => earlier,
-            None => self.run(&ctx, id).await?,
+        let changed = match self.writer.replayed(&ctx).await? {
+            Some(earlier) => earlier.changed()?,
+            None => self.check_and_commit(&ctx, id).await?,
         };
-        let (state, now) = (self.core.state_after(&changed).await?, self.core.env.clock.now());
+        let state = changed.state_after(&self.replica).await?;
+        let now = self.replica.now();
         // The request may have deleted its own project.
-        let (by, revision) = (ctx.actor.clone(), changed.revision);
+        let by = ctx.actor.clone();
+        let revision = changed.revision;
         let end =
             Some(ChangeEnd { ending: Ending::Applied, reason: Message::default(), by, at: now, revision });
         let applied = domain::ChangeRequest { end, ..before };
-        let mut view = View { state, ..self.core.state.view(Freshness::STALE).await? };
+        let mut view = View { state, ..self.replica.view(Freshness::STALE).await? };
         if !ctx.dry_run && ctx.actor != domain::Actor::System {
             view = self.placed(view, id).await;
         }
@@ -43,41 +45,42 @@ impl ChangeRequests {
     }
 
     /// Waits briefly until the leader has placed the first cohort of a rollout, so that the caller can read its size.
-    async fn placed(&self, mut view: View, id: &NumberedId) -> View {
+    async fn placed(&self, mut view: View, id: &ChangeRequestId) -> View {
         let is_unplaced = |one: &domain::ChangeRequest| {
             one.is_rolling() && one.rollout.as_ref().is_some_and(|rollout| rollout.stages.is_empty())
         };
-        let until = self.core.fleet.uptime() + PLACEMENT_WAIT;
-        while view.state.change(id).is_some_and(is_unplaced) && self.core.fleet.uptime() < until {
+        let until = self.replica.env.clock.steady() + PLACEMENT_WAIT;
+        while view.state.change(id).is_some_and(is_unplaced) && self.replica.env.clock.steady() < until {
             let next = Freshness { min_revision: Some(view.state.revision().next()), ..Freshness::STALE };
-            let Ok(later) = self.core.state.view(next).await else { break };
+            let Ok(later) = self.replica.view(next).await else { break };
             view = later;
         }
         view
     }
 
     /// Checks and commits the command of a request, on the route of the context.
-    pub(crate) async fn run(
+    pub(crate) async fn check_and_commit(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
     ) -> Result<ChangeResult<Receipt>, Error> {
-        let prepare = |freshness| self.prepare(ctx, id, freshness);
+        let prepare =
+            |freshness| async move { self.prepare(ctx, id, freshness).await.map(Preparation::Ready) };
         let is_outdated = |rejection: &Rejection| matches!(rejection, Rejection::BoundDocumentsChanged(_));
-        let attempts = Attempts::linearizable(&self.core, ctx);
-        let (checked, changed) = attempts.commit(prepare, |checked| &checked.command, is_outdated).await?;
-        Ok(changed.with_layers(checked.effects))
+        let attempts = Attempts::linearizable(&self.writer, ctx);
+        let (checked, outcome) = attempts.commit(prepare, |checked| &checked.command, is_outdated).await?;
+        outcome.with_layers(checked.effects).changed()
     }
 
     async fn prepare(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         freshness: Freshness,
     ) -> Result<CheckedChange, Error> {
-        let view = self.core.state.view(freshness).await?;
+        let view = self.replica.view(freshness).await?;
         if let Err(rejection) = self.admissible(ctx, &view, id) {
-            return Err(self.core.refusal(ctx, rejection).await);
+            return Err(self.replica.refusal(ctx, rejection).await);
         }
         let mut command = stored_command(&view, id)?;
         match &mut command {
@@ -88,7 +91,7 @@ impl ChangeRequests {
                         let valid = self.validate(ctx, &view, id, write).await;
                         valid.map_err(|error| Error::Step { step, error: Box::new(error) })?;
                     }
-                    crate::yield_now().await;
+                    yield_now().await;
                 }
             }
             Command::CreateSchema(SchemaCreation { id: schema_id, schema, uses, .. }) => {
@@ -115,12 +118,13 @@ impl ChangeRequests {
             // `decide` refuses a command whose check is missing or outdated.
             _ => {}
         }
-        self.layers.check(ctx, &view, command, None).await
+        self.writer.checks.check_layers(ctx, &view, command, None).await
     }
 
     /// The rules of `decide` that need no documents, so that their refusal comes before any validation.
-    fn admissible(&self, ctx: &RequestContext, view: &View, id: &NumberedId) -> Result<(), Rejection> {
-        let (state, now) = (&view.state, self.core.env.clock.now());
+    fn admissible(&self, ctx: &RequestContext, view: &View, id: &ChangeRequestId) -> Result<(), Rejection> {
+        let state = &view.state;
+        let now = self.replica.now();
         let request = state.visible_change(ctx.principal(), id, now)?;
         if matches!(ctx.route, ChangeRoute::Review(_)) {
             // A stale request may meet secrets that its author had no permission for.
@@ -143,10 +147,10 @@ impl ChangeRequests {
         &self,
         ctx: &RequestContext,
         view: &View,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         write: &mut ConfigWrite,
     ) -> Result<(), Error> {
-        let sealer = WriteSealer { core: &self.core, engine: &*self.engine, ctx, view };
+        let sealer = self.writer.sealer(ctx, view);
         // The schemas of a rollout are locked, and new contracts have met its candidates.
         if !Box::pin(sealer.restamp(write)).await?
             && !view.state.change(id).is_some_and(domain::ChangeRequest::is_rolling)
@@ -154,19 +158,20 @@ impl ChangeRequests {
             return Err(stale(id));
         }
         if !view.state.is_layered(&write.id.environment_id()) {
-            write.checked = check_document(sealer, write).await?;
+            write.checked = self.writer.checks.check_document(ctx, view, write).await?;
         }
         Ok(())
     }
 }
 
-pub(super) fn stored_command(view: &View, id: &NumberedId) -> Result<Command, Error> {
-    let body = view.archive.change_body(id)?;
+pub(super) fn stored_command(view: &View, id: &ChangeRequestId) -> Result<Command, Error> {
+    let body = view.archive.change_body(&id.body())?;
     Ok(body.ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?.command)
 }
 
-/// A reference of a proposed schema now resolves to another version than the approvers saw.
-fn stale(id: &NumberedId) -> Error {
+/// A reference of a proposed schema now resolves to another version than the approvers saw, or a
+/// document is no longer sealed as it must be.
+fn stale(id: &ChangeRequestId) -> Error {
     Error::Rejected(ReviewRefusal::Stale(id.number).into())
 }
 
@@ -177,7 +182,7 @@ pub(crate) fn is_about_change(error: &Error) -> bool {
         Error::Rejected(rejection) | Error::Withheld(rejection) => *rejection != Rejection::ReadOnly,
         Error::ValidationFailed { .. }
         | Error::StepsInvalid(_)
-        | Error::Secret(crate::SecretError::Lost(_))
+        | Error::Secret(SecretError::Lost(_))
         | Error::ContractViolated(_)
         | Error::CheckTooExpensive { .. }
         | Error::SchemaInvalid(_)

@@ -1,13 +1,16 @@
 //! Everything that a reviewer needs about one change request.
 
+use super::ChangeRequests;
 use super::apply::{is_about_change, stored_command};
-use super::{ChangeRequests, ChangeSummary};
-use crate::commit::effects::add_differences;
+use crate::commit::{CommitMode, Effect, add_differences};
+use crate::error::Error;
 use crate::ports::{Freshness, View};
-use crate::{AtRevision, ChangeRoute, CommitMode, Effect, EffectAction, Error, RequestContext, ResourceKind};
+use crate::request::{AtRevision, ChangeRoute, RequestContext};
+use crate::write::ChangeSummary;
 use domain::{
-    Actor, ChangeRequest, ChangeSubject, ChangeTarget, Command, Content, LayerMode, NumberedId, Operation,
-    SchemaCreation, SchemaUpdate, SchemaVersion, State, Timestamp, Version,
+    Actor, ChangeRequest, ChangeRequestId, ChangeSubject, ChangeTarget, Command, Content, EffectAction,
+    LayerMode, Operation, ResourceKind, SchemaCreation, SchemaUpdate, SchemaVersion, State, Timestamp,
+    Version,
 };
 use std::sync::Arc;
 
@@ -52,21 +55,23 @@ impl ChangeRequests {
     pub async fn detail(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         freshness: Freshness,
     ) -> Result<AtRevision<ChangeDetail>, Error> {
-        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
-        let (mut summary, command) =
-            (self.with_progress(ctx, &view, request).await?, stored_command(&view, id)?);
+        let mut summary = self.with_progress(ctx, &view, request).await?;
+        let command = stored_command(&view, id)?;
         let is_live = summary.ending.is_none() && !summary.is_stale;
-        let (mut effects, mut validation) = (None, None);
+        let mut effects = None;
+        let mut validation = None;
         // A dry run needs a leader, which a stale read does not wait for.
         if is_live && view.stale_for_ms.is_none() && !view.state.header().read_only {
             let review =
                 RequestContext { dry_run: true, route: ChangeRoute::Review(id.clone()), ..ctx.clone() };
-            validation = Some(match self.run(&review, id).await {
+            validation = Some(match self.check_and_commit(&review, id).await {
                 Ok(tried) => {
                     summary.impact.readers = tried.impact.and_then(|impact| impact.readers);
                     effects = if let CommitMode::DryRun(found) = tried.mode { Some(found) } else { None };
@@ -100,7 +105,9 @@ fn may_read(ctx: &RequestContext, view: &View, target: &ChangeTarget, now: Times
 }
 
 fn offers(ctx: &RequestContext, state: &State, summary: &ChangeSummary, now: Timestamp) -> Vec<ChangeOffer> {
-    let (who, request, is_open) = (ctx.principal(), &summary.request, summary.ending.is_none());
+    let who = ctx.principal();
+    let request = &summary.request;
+    let is_open = summary.ending.is_none();
     let adds_something = |new: domain::Approval| {
         request
             .approvals
@@ -138,7 +145,8 @@ fn written(
     command: &Command,
     now: Timestamp,
 ) -> Result<Vec<Effect>, Error> {
-    let (mut effects, mut bytes) = (Vec::new(), 0);
+    let mut effects = Vec::new();
+    let mut bytes = 0;
     for (number, target) in request.targets.iter().enumerate().filter(|(_, target)| !target.is_check()) {
         let is_shown = bytes < EARLIER_BYTES_MAX && may_read(ctx, view, target, now);
         let (kind, name, before) = match &target.subject {
@@ -159,7 +167,8 @@ fn written(
         };
         let from_version =
             (before.is_some() || (is_shown && target.version == 0)).then_some(Version(target.version));
-        let (before, after) = (before.flatten(), proposed(command, number).cloned());
+        let before = before.flatten();
+        let after = proposed(command, number).cloned();
         bytes += before.as_ref().map_or(0, |before| before.as_str().len());
         let action = match (&after, target.version) {
             (None, _) => EffectAction::Delete,

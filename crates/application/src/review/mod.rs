@@ -6,26 +6,25 @@ mod apply;
 mod detail;
 mod policies;
 mod schedule;
-mod standing;
-mod summary;
 
 pub use alerts::Alerts;
 pub(crate) use apply::is_about_change;
 pub use detail::{ChangeDetail, ChangeOffer};
 pub use policies::Policies;
-pub use standing::{ChangeSummary, ProposedChange};
-pub(crate) use summary::{summary, visible_impact};
 
+use crate::cohorts::Cohorts;
+use crate::commit::{ChangeResult, Committer};
 use crate::debug::debug_by_name;
-use crate::layers::LayerChecks;
+use crate::error::Error;
 use crate::ports::{Freshness, SchemaEngine, View};
-use crate::{
-    AtRevision, ChangeResult, ChangeRoute, Core, Error, Page, PageRequest, RequestContext, ResourceKind,
-    Schemas, Transact, Transactions,
-};
+use crate::replica::LocalReplica;
+use crate::request::{AtRevision, ChangeRoute, Page, PageRequest, RequestContext};
+use crate::schemas::Schemas;
+use crate::transactions::{StepKind, Transact, Transactions};
+use crate::write::{ChangeSummary, WriteOutcome, Writer, summary};
 use domain::{
-    Actor, ChangeCommand, ChangeRequest, Command, CommentText, Digest, Ending, EnvironmentName, NumberedId,
-    ProjectName, RequestTerms,
+    Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, Digest, Ending,
+    EnvironmentName, ProjectName, RequestTerms, ResourceKind,
 };
 use std::sync::Arc;
 
@@ -35,11 +34,14 @@ const INBOX_MAX: usize = 200;
 /// Use cases for change requests.
 #[derive(Clone)]
 pub struct ChangeRequests {
-    pub(crate) core: Core,
-    engine: Arc<dyn SchemaEngine>,
-    layers: LayerChecks,
-    schemas: Schemas,
-    transactions: Transactions,
+    pub(crate) replica: LocalReplica,
+    pub(crate) committer: Committer,
+    pub(crate) writer: Arc<Writer>,
+    pub(crate) cohorts: Cohorts,
+    pub(crate) engine: Arc<dyn SchemaEngine>,
+
+    pub(crate) schemas: Schemas,
+    pub(crate) transactions: Transactions,
 }
 debug_by_name!(ChangeRequests);
 
@@ -77,12 +79,6 @@ impl ChangeFilter {
 }
 
 impl ChangeRequests {
-    pub(crate) fn new(core: Core, engine: Arc<dyn SchemaEngine>, transactions: Transactions) -> Self {
-        let (layers, schemas) =
-            (LayerChecks::new(core.clone(), engine.clone()), Schemas::new(core.clone(), engine.clone()));
-        Self { core, engine, layers, schemas, transactions }
-    }
-
     /// Submits a transaction as a request. Fails if it would change nothing.
     pub async fn submit(
         &self,
@@ -91,12 +87,12 @@ impl ChangeRequests {
         terms: RequestTerms,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };
-        let tried = match self.transactions.transact(&ctx, transaction).await {
-            Err(Error::Proposed(proposed)) => return Ok((*proposed).into()),
-            other => other?,
+        let tried = match self.transactions.transact(&ctx, transaction).await? {
+            WriteOutcome::Proposed(request) => return Ok(*request),
+            // A dry run, or a transaction that changes nothing.
+            WriteOutcome::Changed(tried) => tried,
         };
-        let changed =
-            tried.item.results.iter().find(|one| one.step != crate::StepKind::Check && !one.unchanged);
+        let changed = tried.item.results.iter().find(|one| one.step != StepKind::Check && !one.unchanged);
         let (Some(changed), Some(after)) = (changed, tried.after.clone()) else {
             return Err(Error::Invalid {
                 field: "operations",
@@ -104,13 +100,13 @@ impl ChangeRequests {
             });
         };
         let request = after.changes(&changed.id.project).next_back().ok_or_else(Error::unexpected_receipt)?;
-        tried.map(|_| Ok(summary(&ctx, &after, request, self.core.env.clock.now())))
+        tried.map(|_| Ok(summary(&ctx, &after, request, self.replica.now())))
     }
 
     pub async fn approve(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         digest: Digest,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         self.commit(ctx, id, ChangeCommand::Approve { id: id.clone(), digest }).await
@@ -119,7 +115,7 @@ impl ChangeRequests {
     pub async fn comment(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         text: CommentText,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         self.commit(ctx, id, ChangeCommand::Comment { id: id.clone(), text }).await
@@ -129,7 +125,7 @@ impl ChangeRequests {
     pub async fn reject(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let reason = ctx.origin.message.clone().unwrap_or_default();
         self.commit(ctx, id, ChangeCommand::Reject { id: id.clone(), reason }).await
@@ -139,7 +135,7 @@ impl ChangeRequests {
     pub async fn withdraw(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let reason = ctx.origin.message.clone().unwrap_or_default();
         self.commit(ctx, id, ChangeCommand::Withdraw { id: id.clone(), reason }).await
@@ -148,7 +144,7 @@ impl ChangeRequests {
     async fn commit(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         command: ChangeCommand,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         self.commit_about(ctx, id, Command::Change(command)).await
@@ -158,14 +154,14 @@ impl ChangeRequests {
     pub(crate) async fn commit_about(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         command: Command,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let changed = self.core.commit(ctx, command).await?;
-        let state = self.core.state_after(&changed).await?;
+        let changed = self.committer.commit(ctx, command).await?;
+        let state = changed.state_after(&self.replica).await?;
         let request =
             state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
-        let view = View { state: state.clone(), ..self.core.state.view(Freshness::STALE).await? };
+        let view = View { state: state.clone(), ..self.replica.view(Freshness::STALE).await? };
         let found = self.with_progress(ctx, &view, request).await?;
         changed.map(|_| Ok(found))
     }
@@ -177,18 +173,19 @@ impl ChangeRequests {
         view: &View,
         request: &ChangeRequest,
     ) -> Result<ChangeSummary, Error> {
-        let progress = Box::pin(self.core.progress(ctx, view, request)).await?;
-        Ok(ChangeSummary { progress, ..summary(ctx, &view.state, request, self.core.env.clock.now()) })
+        let progress = Box::pin(self.cohorts.progress(ctx, view, request)).await?;
+        Ok(ChangeSummary { progress, ..summary(ctx, &view.state, request, self.replica.now()) })
     }
 
     /// A request without its diffs.
     pub async fn get(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         freshness: Freshness,
     ) -> Result<AtRevision<ChangeSummary>, Error> {
-        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
         Ok(AtRevision::new(self.with_progress(ctx, &view, request).await?, &view))
@@ -203,7 +200,8 @@ impl ChangeRequests {
         page: PageRequest<u64>,
         freshness: Freshness,
     ) -> Result<Page<ChangeSummary, u64>, Error> {
-        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         view.state.may_list_changes(ctx.principal(), project, now).map_err(Error::Rejected)?;
         let found = view
@@ -223,10 +221,12 @@ impl ChangeRequests {
         ctx: &RequestContext,
         freshness: Freshness,
     ) -> Result<AtRevision<Vec<ChangeSummary>>, Error> {
-        let (view, now) = (self.core.state.view(freshness).await?, self.core.env.clock.now());
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let Actor::User(user) = &ctx.actor else { return Ok(AtRevision::new(Vec::new(), &view)) };
-        let (state, who) = (&view.state, ctx.principal());
+        let state = &view.state;
+        let who = ctx.principal();
         let waits = |request: &&ChangeRequest| {
             let given = request.approvals.iter().find(|approval| approval.user == *user);
             let is_candidate =

@@ -1,19 +1,23 @@
 //! Use cases for the policies of environments.
 
-use crate::commit::core::require_environment;
 use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::identity::Emails;
 use crate::ports::Freshness;
-use crate::{AtRevision, ChangeResult, Core, Error, RequestContext, ResourceKind};
+use crate::replica::{LocalReplica, require_environment};
+use crate::request::{AtRevision, RequestContext};
+use crate::write::{WriteOutcome, Writer};
 use domain::{
     Command, EnvironmentId, Permission, Policy, PolicyCommand, PolicyRules, ProjectName, Receipt, Resource,
-    ReviewRefusal, Revision,
+    ResourceKind, ReviewRefusal, Revision,
 };
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 #[derive(Clone)]
 pub struct Policies {
-    pub(crate) core: Core,
+    pub(crate) replica: LocalReplica,
+    pub(crate) writer: Arc<Writer>,
     /// Knows which users exist; `None` on a node without an identity database.
     pub(crate) users: Option<std::sync::Arc<Emails>>,
 }
@@ -28,13 +32,13 @@ impl Policies {
         id: EnvironmentId,
         rules: PolicyRules,
         expected: Option<Revision>,
-    ) -> Result<ChangeResult<Policy>, Error> {
+    ) -> Result<WriteOutcome<Policy>, Error> {
         let resource = Resource::Environment(&id);
         let view = self
-            .core
+            .replica
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::PolicyWrite, resource)
             .await?;
-        self.core.require_servers(&id.project, rules.min_plan.as_ref())?;
+        self.writer.require_servers(&id.project, rules.min_plan.as_ref())?;
         let known =
             view.state.policy(&id).and_then(|policy| policy.rules.approvers.clone()).unwrap_or_default();
         let added: BTreeSet<_> =
@@ -47,13 +51,14 @@ impl Policies {
                 .await?;
         }
         let command = Command::Policy(PolicyCommand { id: id.clone(), rules: Some(rules.clone()), expected });
-        let changed = self.core.commit(ctx, command).await?;
-        let revision = changed.revision;
-        changed.map(|receipt| match receipt {
-            Receipt::Policy { updated_at } => {
-                Ok(Policy { id, rules, revision, updated_at, updated_by: ctx.actor.clone() })
-            }
-            _ => Err(Error::unexpected_receipt()),
+        self.writer.commit(ctx, command).await?.and_then(|changed| {
+            let revision = changed.revision;
+            changed.map(|receipt| match receipt {
+                Receipt::Policy { updated_at } => {
+                    Ok(Policy { id, rules, revision, updated_at, updated_by: ctx.actor.clone() })
+                }
+                _ => Err(Error::unexpected_receipt()),
+            })
         })
     }
 
@@ -62,8 +67,11 @@ impl Policies {
         ctx: &RequestContext,
         id: EnvironmentId,
         expected: Option<Revision>,
-    ) -> Result<ChangeResult<()>, Error> {
-        Ok(self.core.commit(ctx, Command::Policy(PolicyCommand { id, rules: None, expected })).await?.done())
+    ) -> Result<WriteOutcome<()>, Error> {
+        self.writer
+            .commit(ctx, Command::Policy(PolicyCommand { id, rules: None, expected }))
+            .await?
+            .map(|_| Ok(()))
     }
 
     pub async fn get(
@@ -73,7 +81,7 @@ impl Policies {
         freshness: Freshness,
     ) -> Result<AtRevision<Policy>, Error> {
         let view = self
-            .core
+            .replica
             .authorized_view(ctx, freshness, Permission::EnvironmentRead, Resource::Environment(id))
             .await?;
         require_environment(&view, id)?;
@@ -88,8 +96,9 @@ impl Policies {
         project: &ProjectName,
         freshness: Freshness,
     ) -> Result<AtRevision<Vec<Policy>>, Error> {
-        let (read, now) = (Permission::EnvironmentRead, self.core.env.clock.now());
-        let view = self.core.authorized_view(ctx, freshness, read, Resource::Project(project)).await?;
+        let read = Permission::EnvironmentRead;
+        let now = self.replica.now();
+        let view = self.replica.authorized_view(ctx, freshness, read, Resource::Project(project)).await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         let is_visible =
             |one: &&Policy| ctx.require(&view, read, Resource::Environment(&one.id), now).is_ok();

@@ -3,12 +3,12 @@
 
 use super::ChangeRequests;
 use super::apply::is_about_change;
+use crate::error::Error;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
-use crate::{Error, RequestContext};
 use async_trait::async_trait;
 use domain::{
-    Actor, ChangeCommand, ChangeRequest, Command, CommentText, NumberedId, ProjectName, Rejection,
+    Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, ProjectName, Rejection,
     ReviewRefusal, State, Timestamp,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,17 +23,13 @@ const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
 struct ScheduleJob {
     own: ChangeRequests,
     /// The uptime at which each open request was last refused.
-    refused: BTreeMap<NumberedId, Duration>,
+    refused: BTreeMap<ChangeRequestId, Duration>,
     swept: Duration,
 }
 
 impl ChangeRequests {
     pub fn job(&self) -> Box<dyn Job> {
         Box::new(ScheduleJob { own: self.clone(), refused: BTreeMap::new(), swept: Duration::ZERO })
-    }
-
-    pub(crate) fn system(&self) -> RequestContext {
-        RequestContext::new(Actor::System, self.core.env.ids.request_id())
     }
 
     /// Says in the discussion why a scheduled request was not applied, unless the system said the same last time.
@@ -60,7 +56,7 @@ impl ChangeRequests {
             return Ok(());
         }
         let text = CommentText::parse(&text).map_err(|error| Error::Internal(error.into()))?;
-        self.comment(&self.system(), &request.id, text).await.map(drop)
+        self.comment(&self.replica.system_context(), &request.id, text).await.map(drop)
     }
 }
 
@@ -85,11 +81,12 @@ impl ScheduleJob {
         due
     }
 
-    fn untidy_projects(&self, state: &State, time: JobTime) -> BTreeSet<ProjectName> {
+    fn projects_with_expiries(&self, state: &State, time: JobTime) -> BTreeSet<ProjectName> {
         let mut projects: BTreeSet<_> = expired(state, time.now).map(|one| one.id.project.clone()).collect();
         if time.left(self.swept, SWEEP_INTERVAL).is_zero() {
-            let old =
-                state.projects_with_changes().filter(|project| !state.tidying(project, time.now).is_empty());
+            let old = state
+                .projects_with_changes()
+                .filter(|project| !state.expiry_events(project, time.now).is_empty());
             projects.extend(old.cloned());
         }
         projects
@@ -108,7 +105,7 @@ impl Job for ScheduleJob {
     }
 
     async fn due(&self, time: JobTime) -> Option<Duration> {
-        let state = self.own.core.state.view(Freshness::STALE).await.ok()?.state;
+        let state = self.own.replica.view(Freshness::STALE).await.ok()?.state;
         let has_work =
             expired(&state, time.now).next().is_some() || !self.due_requests(&state, time).is_empty();
         let starts = state.open_changes().filter_map(|request| request.window.not_before);
@@ -120,13 +117,15 @@ impl Job for ScheduleJob {
 
     fn run<'a>(&'a mut self, time: JobTime, handle: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(async move {
-            let state = self.own.core.state.view(Freshness::STALE).await?.state;
+            let state = self.own.replica.view(Freshness::STALE).await?.state;
             self.refused.retain(|id, _| state.change(id).is_some_and(|request| request.end.is_none()));
-            let (due, mut applied, mut failure) = (self.due_requests(&state, time), 0, None);
+            let due = self.due_requests(&state, time);
+            let mut applied = 0;
+            let mut failure = None;
             for (request, done) in due.iter().zip(0..) {
                 handle.report(done, Some(due.len() as u64), "change requests");
                 // One request that fails must not hold up the others.
-                match self.own.apply(&self.own.system(), &request.id).await {
+                match self.own.apply(&self.own.replica.system_context(), &request.id).await {
                     Ok(_) => applied += 1,
                     Err(error) if is_about_change(&error) => {
                         self.refused.insert(request.id.clone(), time.uptime);
@@ -135,10 +134,13 @@ impl Job for ScheduleJob {
                     Err(error) => failure = Some(error),
                 }
             }
-            for project in self.untidy_projects(&state, time) {
+            for project in self.projects_with_expiries(&state, time) {
                 self.own
-                    .core
-                    .commit(&self.own.system(), Command::Change(ChangeCommand::Tidy { project }))
+                    .committer
+                    .commit(
+                        &self.own.replica.system_context(),
+                        Command::Change(ChangeCommand::Tidy { project }),
+                    )
                     .await?;
             }
             if time.left(self.swept, SWEEP_INTERVAL).is_zero() {

@@ -1,19 +1,22 @@
 //! The leader's job that drives rollouts. It observes and proposes; `decide` enforces the order and the minimum bake, so
 //! a step that a deposed leader repeats is refused.
 
-use super::checks::{RunningCheck, cut};
-use super::cohort::{KeyReader, Survey, SurveyBasis, cohorts, survey};
-use super::judge::{Judgement, RolloutPhase, StageClocks, judge};
-use super::progress::StageNote;
-use super::readers::{ages, findings};
+use super::judge::{Judgement, StageClocks, judge};
+use super::metric_checks::{RunningCheck, cut};
+use super::service::Rollouts;
+use crate::cohorts::{
+    CohortStatus, KeyReader, RolloutPhase, StageNote, StatusBasis, ages, cohort_status, findings,
+    place_cohorts,
+};
+use crate::error::Error;
 use crate::fleet::LOST_AFTER;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::{Freshness, View};
+use crate::request::{ChangeRoute, RequestContext};
 use crate::review::is_about_change;
-use crate::{ChangeRequests, ChangeRoute, Error, RequestContext};
 use async_trait::async_trait;
 use domain::{
-    ChangeRequest, CohortPlacement, Command, Message, NumberedId, Rejection, Revision, Rollout,
+    ChangeRequest, ChangeRequestId, CohortPlacement, Command, Message, Rejection, Revision, Rollout,
     RolloutAction, RolloutCommand, RolloutPlan, StageStart, Timestamp,
 };
 use std::collections::BTreeMap;
@@ -30,11 +33,11 @@ const SETTLING: Duration = Duration::from_millis(200);
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
 
 struct RolloutJob {
-    own: ChangeRequests,
+    rollouts: Rollouts,
     /// The term in which this node leads, and the uptime since which it does.
     leading: Mutex<(Option<u64>, Duration)>,
     term: Option<u64>,
-    watched: BTreeMap<(NumberedId, Revision), WatchedRollout>,
+    watched: BTreeMap<(ChangeRequestId, Revision), WatchedRollout>,
     /// The instances of the last run.
     instances: u32,
 }
@@ -59,10 +62,10 @@ enum Move {
     Finish(Revision),
 }
 
-impl ChangeRequests {
-    pub fn rollout_job(&self) -> Box<dyn Job> {
+impl Rollouts {
+    pub fn job(&self) -> Box<dyn Job> {
         Box::new(RolloutJob {
-            own: self.clone(),
+            rollouts: self.clone(),
             leading: Mutex::default(),
             term: None,
             watched: BTreeMap::new(),
@@ -82,7 +85,8 @@ impl WatchedRollout {
                 self.clocks.deadline.filter(|_| known == 0 && was_empty && rollout.stages[0].expected == 0);
             self.stages.truncate(known);
             self.stages.extend(rollout.stages[known..].iter().map(|begun| (*begun, time.uptime)));
-            (self.clocks, self.refused) = (StageClocks { bake_end: None, deadline }, None);
+            self.clocks = StageClocks { bake_end: None, deadline };
+            self.refused = None;
             self.checks = plan.checks.iter().map(RunningCheck::new).collect();
         }
         // The wall clock may have jumped back, or be another one than that of the leader before.
@@ -95,7 +99,8 @@ impl WatchedRollout {
         rollout: &Rollout,
         before: StageClocks,
         time: JobTime,
-        (phase, detail): (RolloutPhase, String),
+        phase: RolloutPhase,
+        detail: String,
     ) -> StageNote {
         let millis = |span: Duration| i64::try_from(span.as_millis()).unwrap_or(i64::MAX);
         let as_time = |at: Duration| Timestamp(time.now.0.saturating_add(millis(at) - millis(time.uptime)));
@@ -118,18 +123,24 @@ impl WatchedRollout {
     }
 }
 
-/// The instances that read a changed key, and whether others may not have reported yet.
-type KnownReaders<'a> = (&'a [KeyReader], bool);
+/// The instances that read a changed key.
+#[derive(Clone, Copy)]
+struct KnownReaders<'a> {
+    readers: &'a [KeyReader],
+    /// Whether others may not have reported yet.
+    is_partial: bool,
+}
 
 /// The placement of the stage with this index, for the live instances.
 fn placement(
     plan: &RolloutPlan,
     rollout: &Rollout,
     stage: usize,
-    (readers, is_partial): KnownReaders<'_>,
+    known: KnownReaders<'_>,
 ) -> CohortPlacement {
     let earlier: Vec<u64> = rollout.stages.iter().take(stage).map(|begun| begun.threshold).collect();
-    let (threshold, expected) = cohorts(plan, rollout.revision, &earlier, readers, is_partial)[stage];
+    let (threshold, expected) =
+        place_cohorts(plan, rollout.revision, &earlier, known.readers, known.is_partial)[stage];
     let threshold = threshold.max(rollout.stages.get(stage).map_or(0, |begun| begun.threshold));
     CohortPlacement { after: rollout.stepped, stage, threshold, expected }
 }
@@ -138,7 +149,7 @@ fn placement(
 fn repair(
     plan: &RolloutPlan,
     rollout: &Rollout,
-    found: &Survey,
+    found: &CohortStatus,
     readers: KnownReaders<'_>,
     now: Timestamp,
 ) -> Option<CohortPlacement> {
@@ -200,34 +211,40 @@ impl RolloutJob {
         request: &ChangeRequest,
         time: JobTime,
     ) -> Result<Option<Move>, Error> {
-        let (core, counts_losses) = (&self.own.core, self.led_for(time) >= LOST_AFTER);
+        let cohorts = &self.rollouts.cohorts;
+        let counts_losses = self.led_for(time) >= LOST_AFTER;
         let (plan, rollout) =
             request.require_rolling(time.now).map_err(|refusal| Error::Rejected(refusal.into()))?;
-        let candidate = core.candidate(&self.own.system(), view, request).await?;
-        let readers = core.readers_of(&view.state, &request.id.project, &candidate.keys);
+        let candidate =
+            cohorts.candidates.candidate(&self.rollouts.replica.system_context(), view, request).await?;
+        let readers = cohorts.readers_of(&view.state, &request.id.project, &candidate.keys);
         self.instances += u32::try_from(readers.len()).unwrap_or(0);
         let watched = self.watched.entry((request.id.clone(), rollout.revision));
         let watched = watched
             .or_insert_with(|| WatchedRollout { first_seen: time.uptime, ..WatchedRollout::default() });
         let ages = watched.follow(plan, rollout, time);
-        let found = survey(
-            SurveyBasis { number: request.id.number, plan, rollout, ages: &ages, counts_losses },
+        let found = cohort_status(
+            StatusBasis { number: request.id.number, plan, rollout, ages: &ages, counts_losses },
             &readers,
         );
-        let (results, before): (Vec<_>, _) =
-            (watched.checks.iter().map(RunningCheck::last).collect(), watched.clocks);
-        let judgement = judge((plan, rollout), &found, &results, time.uptime, &mut watched.clocks);
+        let results: Vec<_> = watched.checks.iter().map(RunningCheck::last).collect();
+        let before = watched.clocks;
+        let judgement = judge(plan, rollout, &found, &results, time.uptime, &mut watched.clocks);
         for (running, check) in watched.checks.iter().zip(&plan.checks) {
             running.poll(
-                core.checks.metrics.get(),
-                (request, check),
+                self.rollouts.metrics.as_ref(),
+                request,
+                check,
                 &found,
-                (time.uptime, watched.clocks.bake_end),
+                time.uptime,
+                watched.clocks.bake_end,
             );
         }
-        let is_settled =
-            core.fleet.is_warm() && time.left(watched.first_seen, SETTLING).is_zero() && !rollout.is_paused;
-        let known = (&readers[..], core.has_partial_fleet(&view.state, &request.id.project));
+        let is_settled = cohorts.fleet.is_warm()
+            && time.left(watched.first_seen, SETTLING).is_zero()
+            && !rollout.is_paused;
+        let is_partial = cohorts.has_partial_fleet(&view.state, &request.id.project);
+        let known = KnownReaders { readers: &readers, is_partial };
         let repaired = repair(plan, rollout, &found, known, time.now).filter(|_| is_settled);
         let (mut shown, next) = match judgement {
             Judgement::Abort(reason) => {
@@ -250,21 +267,23 @@ impl RolloutJob {
         if next.is_some() {
             let refused = watched.refused.as_ref().filter(|(at, _)| !time.left(*at, RETRY_PAUSE).is_zero());
             if let Some(why) = blocker(view, request, time.now).or(refused.map(|(_, why)| why.as_str())) {
-                (shown, next) = ((RolloutPhase::Blocked, why.to_owned()), None);
+                shown = (RolloutPhase::Blocked, why.to_owned());
+                next = None;
             }
         }
-        core.fleet.publish(&request.id, watched.note(rollout, before, time, shown).text());
+        let (phase, detail) = shown;
+        cohorts.exchange.publish(&request.id, watched.note(rollout, before, time, phase, detail).text());
         Ok(next)
     }
 
-    async fn act(&self, id: &NumberedId, next: Move) -> Result<(), Error> {
-        let ctx = self.own.system();
+    async fn act(&self, id: &ChangeRequestId, next: Move) -> Result<(), Error> {
+        let ctx = self.rollouts.replica.system_context();
         let action = match next {
             Move::Step(action) => action,
             Move::Finish(after) => {
                 let finishing =
                     RequestContext { route: ChangeRoute::Finish(id.clone(), after), ..ctx.clone() };
-                let cause = match self.own.run(&finishing, id).await {
+                let cause = match self.rollouts.requests.check_and_commit(&finishing, id).await {
                     Err(Error::Rejected(Rejection::QuotaExceeded { .. })) => {
                         "it would exceed a quota of the project"
                     }
@@ -280,8 +299,8 @@ impl RolloutJob {
                 )
             }
         };
-        self.own
-            .core
+        self.rollouts
+            .committer
             .commit(&ctx, Command::Rollout(RolloutCommand { id: id.clone(), action }))
             .await
             .map(drop)
@@ -301,19 +320,21 @@ impl Job for RolloutJob {
 
     async fn due(&self, time: JobTime) -> Option<Duration> {
         self.led_for(time);
-        let state = self.own.core.state.view(Freshness::STALE).await.ok()?.state;
+        let state = self.rollouts.replica.view(Freshness::STALE).await.ok()?.state;
         let pause = PAUSE + PAUSE_PER_THOUSAND * (self.instances / 1000);
         state.has_rollouts().then(|| pause.saturating_sub(time.rested))
     }
 
     fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(async move {
-            let view = self.own.core.state.view(Freshness::STALE).await?;
+            let view = self.rollouts.replica.view(Freshness::STALE).await?;
             let is_same_term = std::mem::replace(&mut self.term, time.term) == time.term;
             self.watched.retain(|(id, _), _| {
                 is_same_term && view.state.change(id).is_some_and(ChangeRequest::is_rolling)
             });
-            let (mut moves, mut failure, mut steps) = (Vec::new(), None, 0);
+            let mut moves = Vec::new();
+            let mut failure = None;
+            let mut steps = 0;
             self.instances = 0;
             for request in view.state.rollouts() {
                 match self.observe(&view, request, time).await {

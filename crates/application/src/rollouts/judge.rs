@@ -1,43 +1,13 @@
-//! The controller's decision about one stage: a pure function of the plan, the survey, the checks and the time.
+//! The controller's decision about one stage: a pure function of the plan, the cohort, the checks and the time.
 
-use super::cohort::Survey;
+use crate::cohorts::{CohortStatus, RolloutPhase};
 use domain::{CohortStanding, MetricResult, MetricVerdict, Rollout, RolloutPlan};
-use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// A check aborts the rollout when it fails this often in a row.
 const FAILURES_IN_A_ROW: u32 = 3;
 /// Maximum number of instances that a sentence names.
 const NAMED_MAX: usize = 3;
-
-/// What a rollout is doing.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum RolloutPhase {
-    /// For instances or for metrics.
-    Waiting,
-    Baking,
-    /// It waits to be released.
-    Manual,
-    Paused,
-    /// A policy or the cluster refuses the next step.
-    Blocked,
-    Ended,
-}
-
-impl RolloutPhase {
-    /// The name in the API.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Waiting => "waiting",
-            Self::Baking => "baking",
-            Self::Manual => "manual",
-            Self::Paused => "paused",
-            Self::Blocked => "blocked",
-            Self::Ended => "ended",
-        }
-    }
-}
 
 /// What this leader has seen of the present stage, as uptimes. A new leader starts without any of it.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
@@ -61,26 +31,27 @@ pub(super) enum Judgement {
 pub(super) type DatedResult = (MetricResult, Duration);
 
 pub(super) fn judge(
-    (plan, rollout): (&RolloutPlan, &Rollout),
-    survey: &Survey,
+    plan: &RolloutPlan,
+    rollout: &Rollout,
+    status: &CohortStatus,
     checks: &[DatedResult],
     now: Duration,
     clocks: &mut StageClocks,
 ) -> Judgement {
-    if let Some(reason) = failure(plan, survey, checks) {
+    if let Some(reason) = failure(plan, status, checks) {
         return Judgement::Abort(reason);
     }
     let present = rollout.stages.iter().zip(&plan.stages).next_back();
-    let missing = missing_instances(survey, present.map_or(0, |(begun, _)| begun.expected));
+    let missing = missing_instances(status, present.map_or(0, |(begun, _)| begun.expected));
     let bake = Duration::from_secs(present.map_or(0, |(_, stage)| stage.bake_seconds.into()));
-    if survey.counts.applied == 0 {
+    if status.counts.applied == 0 {
         clocks.bake_end = None;
     } else if missing.is_none() {
         clocks.bake_end.get_or_insert(now + bake);
     }
     let baked = clocks.bake_end.filter(|end| *end <= now);
     let awaited = missing.or_else(|| checks.iter().find_map(|check| missing_result(check, baked)));
-    let is_idle = rollout.is_paused && survey.counts.applied + survey.counts.pending == 0;
+    let is_idle = rollout.is_paused && status.counts.applied + status.counts.pending == 0;
     let timeout = Duration::from_secs(plan.timeout_seconds.into());
     clocks.deadline = (awaited.is_some() && !is_idle).then(|| clocks.deadline.unwrap_or(now + timeout));
     let hold = |phase, text: &str| Judgement::Hold(phase, text.to_owned());
@@ -101,8 +72,8 @@ pub(super) fn judge(
 }
 
 /// The number of instances with this standing, and the first few.
-fn named(survey: &Survey, standing: CohortStanding) -> Option<(String, String)> {
-    let all = || survey.members.iter().filter(|one| one.standing == standing);
+fn named(status: &CohortStatus, standing: CohortStanding) -> Option<(String, String)> {
+    let all = || status.members.iter().filter(|one| one.standing == standing);
     let names: Vec<&str> = all().take(NAMED_MAX).map(|one| one.name.as_str()).collect();
     let more = if all().count() > NAMED_MAX { ", …" } else { "" };
     (!names.is_empty()).then(|| (instances(all().count()), format!("{}{more}", names.join(", "))))
@@ -112,16 +83,16 @@ fn instances(count: usize) -> String {
     format!("{count} instance{}", if count == 1 { "" } else { "s" })
 }
 
-fn failure(plan: &RolloutPlan, survey: &Survey, checks: &[DatedResult]) -> Option<String> {
-    let excused = if survey.is_outage { survey.counts.lost } else { 0 };
-    if survey.counts.failed() - excused >= plan.abort_after_failures {
+fn failure(plan: &RolloutPlan, status: &CohortStatus, checks: &[DatedResult]) -> Option<String> {
+    let excused = if status.is_outage { status.counts.lost } else { 0 };
+    if status.counts.failed() - excused >= plan.abort_after_failures {
         let kinds = [
             (CohortStanding::Rejected, "rejected the change"),
             (CohortStanding::Restarted, "restarted without a goodbye"),
             (CohortStanding::Lost, "went silent"),
         ];
         let sentence = |(standing, did): (_, &str)| {
-            named(survey, standing).map(|(count, names)| format!("{count} {did}: {names}"))
+            named(status, standing).map(|(count, names)| format!("{count} {did}: {names}"))
         };
         return Some(kinds.into_iter().filter_map(sentence).collect::<Vec<_>>().join("; "));
     }
@@ -134,12 +105,12 @@ fn failure(plan: &RolloutPlan, survey: &Survey, checks: &[DatedResult]) -> Optio
 }
 
 /// The instances that the stage waits for. Silence is never success, and an empty cohort never passes.
-fn missing_instances(survey: &Survey, expected: u32) -> Option<String> {
-    let counts = survey.counts;
-    let unaccounted = expected.saturating_sub(counts.applied + counts.failed() + survey.gone);
-    if survey.is_outage && counts.lost > 0 {
+fn missing_instances(status: &CohortStatus, expected: u32) -> Option<String> {
+    let counts = status.counts;
+    let unaccounted = expected.saturating_sub(counts.applied + counts.failed() + status.gone);
+    if status.is_outage && counts.lost > 0 {
         Some("lost instances to return; instances outside the cohort are silent too".to_owned())
-    } else if let Some((count, names)) = named(survey, CohortStanding::Pending) {
+    } else if let Some((count, names)) = named(status, CohortStanding::Pending) {
         Some(format!("{count} to report the change as applied: {names}"))
     } else if counts.failed() >= counts.applied.max(1) {
         Some(format!(

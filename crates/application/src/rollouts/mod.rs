@@ -1,12 +1,9 @@
-//! Rollouts: the candidates that instances read, and the leader's controller that advances or aborts them. The rules of
-//! the steps are the domain's.
+//! Rollouts: the leader's controller, which advances or aborts them, and the use cases that steer them. The rules of the
+//! steps are the domain's. What instances read is in the module `candidates`, and how they stand in `cohorts`.
 
-pub(crate) mod cache;
-mod checks;
-mod cohort;
 mod controller;
-pub(crate) mod judge;
-pub(crate) mod progress;
-mod readers;
-pub(crate) mod staged;
-mod steering;
+mod judge;
+mod metric_checks;
+mod service;
+
+pub use service::Rollouts;

@@ -11,8 +11,10 @@ impl Schemas {
     /// The built-in schema, if the id means it. It counts as created with the project.
     pub(super) fn built_in(&self, view: &View, id: &SchemaId) -> Option<SchemaDetail> {
         let project = view.state.project(&id.project).filter(|_| view.state.is_built_in(id))?;
-        let (body, dialect) = (self.engine.flag_schema()?, Dialect::Draft202012);
-        let (at, revision) = (project.created_at, Revision::default());
+        let body = self.engine.flag_schema()?;
+        let dialect = Dialect::Draft202012;
+        let at = project.created_at;
+        let revision = Revision::default();
         let schema = Schema {
             id: id.clone(),
             latest: BUILT_IN_VERSION,

@@ -3,15 +3,18 @@
 //!
 //! In environments with a base, the effective documents are checked, including those that inherit their binding.
 
-use crate::layers::EffectiveArchive;
+use crate::checks::EffectiveArchive;
+use crate::documents::stored_numbers::survey;
+use crate::error::{BrokenDocuments, DocumentFailure, Error, FAILURES_LISTED_MAX};
+use crate::layer_ref::LayerRef;
 use crate::ports::{Archive, Validator, View};
-use crate::{BrokenDocuments, DocumentFailure, Error, LayerRef, yield_now};
+use crate::replica::LocalReplica;
+use crate::request::yield_now;
+use crate::secrets::SecretValues;
 use domain::{Config, ConfigId, ConfigKey, Revision, SchemaId, State, Version};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Maximum number of failing documents that are listed when a new version is refused. The total counts all failures.
-pub const FAILURES_LISTED_MAX: usize = 100;
 /// Maximum number of failing documents that a dry run lists. The total counts all failures.
 pub const PLAN_FAILURES_LISTED_MAX: usize = 10_000;
 /// Maximum number of violations reported per document, in a dry run and in the list of failing documents.
@@ -37,14 +40,15 @@ impl PlanBounds {
 }
 
 /// Checks the followers of one schema.
-pub(crate) struct Survey<'a> {
+pub(crate) struct FollowerCheck<'a> {
     pub(crate) view: &'a View,
     pub(crate) schema: &'a SchemaId,
     pub(crate) validator: &'a dyn Validator,
     /// Whether the caller may read a document. Failures of unreadable documents are counted but not listed, because
     /// violations quote the document.
     pub(crate) may_read: &'a (dyn Fn(&ConfigId) -> bool + Sync),
-    pub(crate) core: &'a crate::Core,
+    pub(crate) replica: &'a LocalReplica,
+    pub(crate) secrets: &'a SecretValues,
 }
 
 /// A document that follows the schema, and the version of its environment's own layer (0 if there is none).
@@ -60,7 +64,7 @@ pub(crate) struct Stretch {
     pub(crate) more_after: Option<ConfigId>,
 }
 
-impl Survey<'_> {
+impl FollowerCheck<'_> {
     /// Checks the documents that changed after `since`, counts the failing ones, and lists the first few. If `since` is
     /// `None`, checks all documents that follow the schema, sorted by id.
     pub(crate) async fn failing(
@@ -109,7 +113,8 @@ impl Survey<'_> {
     /// The keys whose layers changed after the revision. A repeated check visits only these keys. It must be fast,
     /// because writes may be blocked while it runs.
     async fn keys_changed_after(&self, since: Revision) -> BTreeSet<ConfigKey> {
-        let (state, project) = (&*self.view.state, &self.schema.project);
+        let state = &*self.view.state;
+        let project = &self.schema.project;
         let mut keys = BTreeSet::new();
         for environment in state.environments(project) {
             keys.extend(state.keys_changed_after(&environment.id, since).cloned());
@@ -152,7 +157,8 @@ impl Survey<'_> {
         most: usize,
     ) -> Result<Stretch, Error> {
         let mut stretch = Stretch { failures: Vec::new(), hidden: 0, more_after: None };
-        let (mut followers, mut seen) = (self.followers(after, None).await.peekable(), 0);
+        let mut followers = self.followers(after, None).await.peekable();
+        let mut seen = 0;
         loop {
             let batch: Vec<FollowingDocument> = followers.by_ref().take(BATCH_DOCUMENTS).collect();
             let Some(last) = batch.last().map(|(id, _)| id) else { return Ok(stretch) };
@@ -181,12 +187,13 @@ impl Survey<'_> {
 
     /// The failing documents of the batch, in batch order.
     async fn check(&self, batch: &[FollowingDocument]) -> Result<Vec<DocumentFailure>, Error> {
-        let (view, state) = (self.view, &self.view.state);
-        let opener = self.core.opener(state, &self.schema.project).await;
-        let effective = EffectiveArchive::new(view.clone(), self.core.merged.clone(), opener);
+        let view = self.view;
+        let state = &self.view.state;
+        let opener = self.secrets.opener(state, &self.schema.project).await;
+        let effective = EffectiveArchive::new(view.clone(), self.replica.merged.clone(), opener);
         let is_as_stored = !self.is_layered() && state.seed(&self.schema.project).is_none();
         let archive: Arc<dyn Archive> = if is_as_stored { view.archive.clone() } else { effective.clone() };
-        let found = crate::configs::stored_numbers::survey(self.validator, &archive, batch).await?;
+        let found = survey(self.validator, &archive, batch).await?;
         let mut failures = Vec::new();
         for ((id, version), violations) in batch.iter().zip(found) {
             let violations = effective.redacted(id, violations.ok_or(Error::Contended)?);

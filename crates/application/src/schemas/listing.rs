@@ -1,9 +1,12 @@
 //! Reads of one schema: its versions, and the configs that are bound to it.
 
 use super::{SchemaDetail, Schemas, detail};
+use crate::error::Error;
 use crate::ports::Freshness;
-use crate::{Error, Page, PageRequest, RequestContext, ResourceKind};
-use domain::{BUILT_IN_VERSION, Config, ConfigId, Permission, Resource, SchemaId, SchemaVersion};
+use crate::request::{Page, PageRequest, RequestContext};
+use domain::{
+    BUILT_IN_VERSION, Config, ConfigId, Permission, Resource, ResourceKind, SchemaId, SchemaVersion,
+};
 
 impl Schemas {
     /// A version of a schema; the newest if `version` is `None`.
@@ -15,7 +18,7 @@ impl Schemas {
         freshness: Freshness,
     ) -> Result<SchemaDetail, Error> {
         let resource = Resource::Project(&id.project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::SchemaRead, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::SchemaRead, resource).await?;
         view.state
             .project(&id.project)
             .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;
@@ -37,7 +40,7 @@ impl Schemas {
         freshness: Freshness,
     ) -> Result<Page<SchemaDetail, SchemaVersion>, Error> {
         let resource = Resource::Project(&id.project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::SchemaRead, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::SchemaRead, resource).await?;
         view.state
             .project(&id.project)
             .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;
@@ -63,7 +66,7 @@ impl Schemas {
         freshness: Freshness,
     ) -> Result<Page<Config, ConfigId>, Error> {
         let resource = Resource::Project(&id.project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::SchemaRead, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::SchemaRead, resource).await?;
         view.state
             .project(&id.project)
             .ok_or_else(|| Error::not_found(ResourceKind::Project, &id.project))?;

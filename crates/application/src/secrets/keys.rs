@@ -2,12 +2,16 @@
 //! every member must report the root key that will wrap it.
 
 use super::keys_job::{SeedJob, report};
+use crate::commit::Committer;
 use crate::debug::debug_by_name;
+use crate::error::{Error, SecretError};
 use crate::jobs::Job;
 use crate::ports::{ClusterView, Freshness, KeyReport, RootKeyNames, RootKeys, SeedState, View};
-use crate::{AtRevision, Core, Error, RequestContext, ResourceKind, SecretError};
+use crate::replica::LocalReplica;
+use crate::request::{AtRevision, RequestContext};
 use domain::{
-    Command, Permission, ProjectName, ProjectSeed, Resource, Revision, SeedChange, SeedCommand, State,
+    Command, Permission, ProjectName, ProjectSeed, Resource, ResourceKind, Revision, SeedChange, SeedCommand,
+    State,
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,7 +23,8 @@ const ROTATION_TIME_MAX: Duration = Duration::from_secs(2);
 /// Use cases for the root keys.
 #[derive(Clone)]
 pub struct SecretKeys {
-    pub(crate) core: Core,
+    pub(crate) replica: LocalReplica,
+    pub(crate) committer: Committer,
     pub(crate) members: Arc<dyn ClusterView>,
     pub(crate) roots: Option<Arc<dyn RootKeys>>,
 }
@@ -57,13 +62,13 @@ pub struct RootKeyRotation {
 impl SecretKeys {
     /// The job that unwraps seeds ahead of reads; `None` without the port.
     pub fn job(&self) -> Option<Box<dyn Job>> {
-        Some(Box::new(SeedJob { state: self.core.state.clone(), roots: self.roots.clone()? }))
+        Some(Box::new(SeedJob { state: self.replica.state.clone(), roots: self.roots.clone()? }))
     }
 
     /// Works without a leader.
     pub async fn status(&self, ctx: &RequestContext) -> Result<AtRevision<KeyStatus>, Error> {
         let view = self
-            .core
+            .replica
             .authorized_view(ctx, Freshness::STALE, Permission::ClusterRead, Resource::Platform)
             .await?;
         let members = self.member_keys(&view.state).await;
@@ -87,7 +92,8 @@ impl SecretKeys {
             SeedState::Unavailable(_) => false,
         };
         let is_unavailable = |row: &&ProjectSeed| matches!(roots.state(row), SeedState::Unavailable(_));
-        let (clock, mut proposed) = (&self.core.env.clock, BTreeMap::new());
+        let clock = &self.replica.env.clock;
+        let mut proposed = BTreeMap::new();
         let deadline = clock.steady() + ROTATION_TIME_MAX;
         let mut is_cut = false;
         for row in view.state.seeds() {
@@ -107,9 +113,9 @@ impl SecretKeys {
             };
             proposed.insert(&row.project, seed.clone());
             let change = SeedChange { project: row.project.clone(), expected: row.seed.clone(), seed };
-            self.core.commit(ctx, Command::Seed(SeedCommand::Rewrap(change))).await?;
+            self.committer.commit(ctx, Command::Seed(SeedCommand::Rewrap(change))).await?;
         }
-        let state = self.core.state.view(Freshness::LINEARIZABLE).await?.state;
+        let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
         let item = RootKeyRotation {
             rewrapped: state.seeds().filter(|row| proposed.get(&row.project) == Some(&row.seed)).count()
                 as u64,
@@ -148,9 +154,10 @@ impl SecretKeys {
             .await
             .map_err(SecretError::KeyUnavailable)?;
         let change = SeedChange { project: project.clone(), expected: row.seed.clone(), seed: seed.clone() };
-        let revision = self.core.commit(ctx, Command::Seed(SeedCommand::Replace(change))).await?.revision;
+        let revision =
+            self.committer.commit(ctx, Command::Seed(SeedCommand::Replace(change))).await?.revision;
         let state =
-            self.core.state.view(Freshness::LINEARIZABLE).await.map_err(|_| Error::OutcomeUnknown)?.state;
+            self.replica.view(Freshness::LINEARIZABLE).await.map_err(|_| Error::OutcomeUnknown)?.state;
         if state.seed(project).is_none_or(|now| now.seed.id != seed.id) {
             return refuse(format!("another request changed the seed of {project}"));
         }
@@ -159,8 +166,9 @@ impl SecretKeys {
 
     /// Checks the permission to change seeds, and reads the root keys again.
     async fn begin(&self, ctx: &RequestContext) -> Result<(View, &dyn RootKeys), Error> {
-        let (permission, resource) = (Permission::ClusterWrite, Resource::Platform);
-        let view = self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
+        let permission = Permission::ClusterWrite;
+        let resource = Resource::Platform;
+        let view = self.replica.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         let roots = self.roots.as_deref().ok_or(SecretError::NotConfigured)?;
         roots.reload().await;
         Ok((view, roots))

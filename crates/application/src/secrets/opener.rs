@@ -1,8 +1,7 @@
 //! Opens the secrets of documents, and keeps them out of what a schema check reports. Checks no permission.
 
-use super::error::SecretError;
-use crate::ports::{KeyFault, Keyring, Validator, ValueCipher, View, Violation};
-use crate::{Core, Error, RequestContext};
+use crate::error::SecretError;
+use crate::ports::{KeyFault, Keyring, ValueCipher, Violation};
 use domain::{
     CIPHERTEXT_PREFIX, ConfigId, Content, EnvironmentName, ProjectName, SecretForm, SecretPlace, State,
     is_within,
@@ -61,7 +60,8 @@ impl Opener {
         pointer: &str,
         ciphertext: &str,
     ) -> Result<Option<String>, SecretError> {
-        let (cipher, place) = (self.cipher()?, place(id, owner, pointer));
+        let cipher = self.cipher()?;
+        let place = place(id, owner, pointer);
         Ok(ciphertext
             .strip_prefix(CIPHERTEXT_PREFIX)
             .and_then(|sealed| cipher.open(place.as_bytes(), sealed)))
@@ -72,12 +72,14 @@ impl Opener {
         if !content.has_secrets() {
             return Ok(content.clone());
         }
-        let (lost, reader) = (|| SecretError::Lost(id.clone()), id.environment_id());
-        let (mut places, mut values) = (content.secrets().to_vec(), Vec::new());
+        let lost = || SecretError::Lost(id.clone());
+        let reader = id.environment_id();
+        let mut places = content.secrets().to_vec();
+        let mut values = Vec::new();
         let mut document = parse(content.as_str()).ok_or_else(lost)?;
         for SecretPlace { pointer, form } in &mut places {
             if let SecretForm::Sealed(owner) = form
-                && self.state.withholder(&reader, owner).is_none()
+                && self.state.withholding_environment(&reader, owner).is_none()
             {
                 let ciphertext = ciphertext_at(&document, pointer).ok_or_else(lost)?;
                 values.push((&**pointer, self.open_value(id, owner, pointer, ciphertext)?.ok_or_else(lost)?));
@@ -90,41 +92,6 @@ impl Opener {
         // A ciphertext is longer than its value, so the text fits.
         let opened = Content::from_compact(&document.text()).map_err(|_| lost())?;
         Ok(opened.with_secrets(places))
-    }
-}
-
-impl Core {
-    /// The violations of a document whose numbers are not limited, as anyone may see them who may read it.
-    pub(crate) async fn stored_violations(
-        &self,
-        ctx: &RequestContext,
-        view: &View,
-        id: &ConfigId,
-        content: &Content,
-        validator: &dyn Validator,
-    ) -> Result<Vec<Violation>, Error> {
-        let opened = self.opened(ctx, view, id, content).await?;
-        Ok(redacted(&opened, validator.violations_allowing(&opened, &opened).await?))
-    }
-
-    /// As [`Opener::open`]. The result must not leave the node.
-    pub(crate) async fn opened(
-        &self,
-        ctx: &RequestContext,
-        view: &View,
-        id: &ConfigId,
-        content: &Content,
-    ) -> Result<Content, Error> {
-        if !content.has_secrets() {
-            return Ok(content.clone());
-        }
-        let (id, content) = (id.clone(), content.clone());
-        // Boxed, so that the futures of plain documents stay small.
-        Box::pin(async move {
-            let opener = self.opener(&view.state, &id.project).await;
-            Ok(ctx.work(effort(&content), move || opener.open(&id, &content)).await??)
-        })
-        .await
     }
 }
 

@@ -1,52 +1,51 @@
 //! The one way by which plaintext leaves a node.
 
-use super::SecretValues;
-use super::error::SecretError;
+use super::service::SecretValues;
+use crate::candidates::StagedConfigs;
+use crate::error::{Error, SecretError};
+use crate::key_filter::KeyFilter;
 use crate::layers::present;
-use crate::ports::{Freshness, View};
-use crate::rollouts::staged::StagedConfigs;
-use crate::{Core, Error, KeyFilter, RequestContext, ResolvedConfig, yield_now};
+use crate::ports::View;
+use crate::replica::LocalReplica;
+use crate::request::{RequestContext, yield_now};
 use domain::{ConfigId, ConfigRevision, Content, EnvironmentId, Permission, Resource, SecretForm};
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
-impl SecretValues {
-    /// Puts the plaintext into a config that the caller has just read. Needs the permission even if it has no secret.
-    pub async fn reveal(&self, ctx: &RequestContext, config: &mut ConfigRevision) -> Result<(), Error> {
-        let view = self.core.state.view(Freshness::STALE).await?;
-        match config.content.as_mut().filter(|content| content.has_secrets()) {
-            Some(content) => *content = self.core.revealed(ctx, &view, &config.id, content).await?,
-            None => self.core.require_secrets(ctx, &view, [&config.id])?,
-        }
-        Ok(())
+/// Fails if the config has secrets, and the request asks neither for their plaintext nor for their ciphertext. For a
+/// response that cannot mark them, because an application would use the ciphertext as a value.
+pub fn require_reveal_choice(ctx: &RequestContext, config: &ConfigRevision) -> Result<(), Error> {
+    if ctx.reveal.is_none() && config.content.as_ref().is_some_and(Content::has_secrets) {
+        return Err(SecretError::RevealRequired(config.id.clone()).into());
     }
-
-    /// As [`Self::reveal`], for a page of the configs that the filter selects.
-    pub async fn reveal_list(
-        &self,
-        ctx: &RequestContext,
-        environment: &EnvironmentId,
-        filter: &KeyFilter,
-        items: &mut [ResolvedConfig],
-    ) -> Result<(), Error> {
-        let view = self.core.state.view(Freshness::STALE).await?;
-        ctx.require_keys(filter, &view, Permission::SecretRead, environment, self.core.env.clock.now())?;
-        for item in items {
-            self.core.serve(ctx, &view, &mut item.config).await?;
-        }
-        Ok(())
-    }
+    Ok(())
 }
 
-impl Core {
+impl SecretValues {
+    /// Puts the plaintext into a config if the request asks for it. That needs the permission even without a secret.
+    pub(crate) async fn reveal_if_asked(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        config: &mut ConfigRevision,
+    ) -> Result<(), Error> {
+        if ctx.reveal != Some(true) {
+            return Ok(());
+        }
+        match config.content.as_mut().filter(|content| content.has_secrets()) {
+            Some(content) => *content = Box::pin(self.revealed(ctx, view, &config.id, content)).await?,
+            None => self.require_secrets(ctx, view, [&config.id])?,
+        }
+        Ok(())
+    }
+
     pub(crate) fn require_secrets<'a>(
         &self,
         ctx: &RequestContext,
         view: &View,
         ids: impl IntoIterator<Item = &'a ConfigId>,
     ) -> Result<(), Error> {
-        let require =
-            |id| ctx.require(view, Permission::SecretRead, Resource::Config(id), self.env.clock.now());
+        let require = |id| ctx.require(view, Permission::SecretRead, Resource::Config(id), self.clock.now());
         ids.into_iter().try_for_each(require)
     }
 
@@ -63,8 +62,8 @@ impl Core {
         }
         self.require_secrets(ctx, view, [id])?;
         let opened = self.wholly_opened(ctx, view, id, content).await?;
-        self.secrets.revealed.fetch_add(1, Ordering::Relaxed);
-        self.secrets.reveals.note(ctx, id, self.env.clock.now());
+        self.revealed.fetch_add(1, Ordering::Relaxed);
+        self.reveals.note(ctx, id, self.clock.now());
         Ok(opened)
     }
 
@@ -75,16 +74,16 @@ impl Core {
         id: &ConfigId,
         content: &Content,
     ) -> Result<Content, Error> {
-        let withholder = content.secrets().iter().find_map(|place| match &place.form {
-            SecretForm::Sealed(owner) => view.state.withholder(&id.environment_id(), owner),
+        let withholding_environment = content.secrets().iter().find_map(|place| match &place.form {
+            SecretForm::Sealed(owner) => view.state.withholding_environment(&id.environment_id(), owner),
             SecretForm::Open | SecretForm::Unsealing => None,
         });
-        let opened = match withholder {
+        let opened = match withholding_environment {
             Some(environment) => Err(SecretError::NotInherited { config: id.clone(), environment }.into()),
             None => self.opened(ctx, view, id, content).await,
         };
         if opened.is_err() {
-            self.secrets.failed.fetch_add(1, Ordering::Relaxed);
+            self.failed.fetch_add(1, Ordering::Relaxed);
         }
         opened
     }
@@ -96,13 +95,12 @@ impl Core {
         view: &View,
         config: &mut ConfigRevision,
     ) -> Result<(), Error> {
-        match (config.content.as_mut().filter(|content| content.has_secrets()), ctx.reveal) {
-            (None, _) | (_, Some(false)) => {}
-            (Some(_), None) => return Err(SecretError::RevealRequired(config.id.clone()).into()),
-            (Some(content), Some(true)) => {
-                *content = self.revealed(ctx, view, &config.id, content).await?;
-                yield_now().await;
-            }
+        require_reveal_choice(ctx, config)?;
+        if ctx.reveal == Some(true)
+            && let Some(content) = config.content.as_mut().filter(|content| content.has_secrets())
+        {
+            *content = self.revealed(ctx, view, &config.id, content).await?;
+            yield_now().await;
         }
         Ok(())
     }
@@ -111,6 +109,7 @@ impl Core {
     pub(crate) async fn require_servable(
         &self,
         ctx: &RequestContext,
+        replica: &LocalReplica,
         view: &View,
         environment: &EnvironmentId,
         filter: &KeyFilter,
@@ -136,7 +135,7 @@ impl Core {
                 let id = environment.config(key);
                 let found = match candidate {
                     Some(candidate) => candidate.config(ctx, view, &id).await?,
-                    None => present(view, &id, self.merger(ctx)).await?,
+                    None => present(view, &id, replica.merger(ctx)).await?,
                 };
                 if let Some(content) =
                     found.and_then(|found| found.config.content).filter(Content::has_secrets)

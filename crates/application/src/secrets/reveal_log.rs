@@ -1,37 +1,42 @@
 //! The audit of reveals: one record on each node for a principal, a config and a minute. A read never waits for it.
 
-use crate::RequestContext;
 use crate::identity::Audit;
+use crate::request::RequestContext;
 use domain::{Actor, ConfigId, ConfigKey, EnvironmentName, ProjectName, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
+/// One record covers the reads of this period.
+const MINUTE_MS: i64 = 60_000;
 /// Once a project has this many records in a minute, a record stands for all further keys of an environment.
 const RECORDS_PER_PROJECT_MAX: usize = 1000;
 
 type ProjectReveals = BTreeSet<(Actor, EnvironmentName, Option<ConfigKey>)>;
 
-#[derive(Default)]
-pub(crate) struct RevealLog {
-    /// Empty on a node without an identity database, which only logs.
-    pub(crate) audit: OnceLock<Audit>,
+pub(super) struct RevealLog {
+    /// `None` on a node without an identity database, which only logs.
+    audit: Option<Audit>,
     /// The present minute, and what is recorded for it.
     recorded: Mutex<(i64, BTreeMap<ProjectName, ProjectReveals>)>,
 }
 
 impl RevealLog {
+    pub(super) fn new(audit: Option<Audit>) -> Self {
+        Self { audit, recorded: Mutex::default() }
+    }
+
     pub(super) fn note(&self, ctx: &RequestContext, id: &ConfigId, now: Timestamp) {
         let Some(resource) = self.unrecorded(&ctx.actor, id, now) else { return };
         tracing::info!(actor = %ctx.actor, resource, request_id = %ctx.request_id, "secret revealed");
-        if let Some(audit) = self.audit.get() {
+        if let Some(audit) = &self.audit {
             audit.record_reveal(ctx, &id.project, resource);
         }
     }
 
     /// The resource of the record to write; `None` if one of this minute covers the read.
     fn unrecorded(&self, actor: &Actor, id: &ConfigId, now: Timestamp) -> Option<String> {
-        let (mut recorded, minute) =
-            (self.recorded.lock().unwrap_or_else(PoisonError::into_inner), now.0 / 60_000);
+        let mut recorded = self.recorded.lock().unwrap_or_else(PoisonError::into_inner);
+        let minute = now.0 / MINUTE_MS;
         if recorded.0 != minute {
             *recorded = (minute, BTreeMap::new());
         }
@@ -50,10 +55,10 @@ mod tests {
 
     #[test]
     fn a_read_is_recorded_once_a_minute_and_a_flood_is_folded() {
-        let log = RevealLog::default();
+        let log = RevealLog::new(None);
         let read = |project: &str, key: &str, ms| {
-            let (project, key) =
-                (ProjectName::parse(project).expect("a name"), ConfigKey::parse(key).expect("a key"));
+            let project = ProjectName::parse(project).expect("a name");
+            let key = ConfigKey::parse(key).expect("a key");
             let id = ConfigId { project, environment: EnvironmentName::parse("prod").expect("a name"), key };
             log.unrecorded(&Actor::System, &id, Timestamp(ms))
         };

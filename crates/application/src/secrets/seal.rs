@@ -2,23 +2,35 @@
 
 use super::opener::{ciphertext_at, effort};
 use super::schemas::{bindings_of, marked_pointers, marking};
+use super::service::SecretValues;
 use super::values::WrittenValues;
+use crate::error::Error;
 use crate::layers::{present, read_error};
 use crate::ports::{SchemaEngine, View};
-use crate::{Core, Error, RequestContext};
+use crate::replica::LocalReplica;
+use crate::request::{RequestContext, yield_now};
 use domain::limits::SECRETS_FORMAT_VERSION;
 use domain::{
-    Binding, CIPHERTEXT_PREFIX, ChangeKind, ConfigWrite, Content, LayerMode, Rejection, SecretForm, Version,
+    Binding, CIPHERTEXT_PREFIX, ChangeKind, ConfigWrite, Content, LayerMode, ProjectName, SecretForm, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A writer without the secret permission may bring back ciphertext from this many versions of a checked config.
 const RECENT_VERSIONS: u64 = 32;
 
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+#[must_use = "a write that needs a seed still has its plaintext"]
+pub(crate) enum SealOutcome {
+    Sealed,
+    /// The write has the first secret of its project, and is not sealed. It must not be committed.
+    NeedsSeed,
+}
+
 /// Seals the writes of one request in one view.
 #[derive(Clone, Copy)]
 pub(crate) struct WriteSealer<'a> {
-    pub(crate) core: &'a Core,
+    pub(crate) replica: &'a LocalReplica,
+    pub(crate) secrets: &'a SecretValues,
     pub(crate) engine: &'a dyn SchemaEngine,
     pub(crate) ctx: &'a RequestContext,
     pub(crate) view: &'a View,
@@ -26,17 +38,34 @@ pub(crate) struct WriteSealer<'a> {
 
 impl WriteSealer<'_> {
     /// Leaves only ciphertext at the secret places of the write. `others` are the bindings that the same transaction
-    /// gives to other layers near it. Fails with [`Rejection::CheckOutdated`] once the project has got its seed.
-    pub(crate) async fn seal(self, write: &mut ConfigWrite, others: &[Binding]) -> Result<(), Error> {
+    /// gives to other layers near it.
+    pub(crate) async fn seal(
+        self,
+        write: &mut ConfigWrite,
+        others: &[Binding],
+    ) -> Result<SealOutcome, Error> {
         let state = &self.view.state;
         let has_traces = write.content.has_secrets()
             || (state.header().active_version >= SECRETS_FORMAT_VERSION
                 && write.content.as_str().contains(CIPHERTEXT_PREFIX));
-        if write.mode != LayerMode::Hide && (has_traces || state.seed(&write.id.project).is_some()) {
-            Box::pin(self.seal_values(write, others, has_traces)).await?;
+        if write.mode != LayerMode::Hide
+            && (has_traces || state.seed(&write.id.project).is_some())
+            && Box::pin(self.seal_values(write, others, has_traces)).await? == SealOutcome::NeedsSeed
+        {
+            return Ok(SealOutcome::NeedsSeed);
         }
         write.sealing.stamp = state.seal_stamp(write);
-        Ok(())
+        Ok(SealOutcome::Sealed)
+    }
+
+    /// Whether the project must get a seed before it has secrets. Fails if it cannot. A dry run needs none.
+    pub(crate) async fn needs_seed(self, project: &ProjectName) -> Result<bool, Error> {
+        if self.view.state.seed(project).is_some() {
+            return Ok(false);
+        }
+        self.replica.require_version(SECRETS_FORMAT_VERSION).await?;
+        self.secrets.usable_keyring(&self.view.state)?;
+        Ok(!self.ctx.dry_run)
     }
 
     async fn seal_values(
@@ -44,49 +73,57 @@ impl WriteSealer<'_> {
         write: &mut ConfigWrite,
         others: &[Binding],
         has_traces: bool,
-    ) -> Result<(), Error> {
-        let (Self { core, engine, ctx, view }, id) = (self, &write.id);
+    ) -> Result<SealOutcome, Error> {
+        let Self { replica, secrets, engine, ctx, view } = self;
+        let id = &write.id;
         let unsealing = write.content.secrets().iter().filter(|place| place.form == SecretForm::Unsealing);
         write.sealing.unsealed = unsealing.map(|place| place.pointer.clone()).collect();
-        core.require_secrets(ctx, view, &view.state.secrets_reached(write))?;
+        secrets.require_secrets(ctx, view, &view.state.secrets_reached(write))?;
         let bindings = bindings_of(&view.state, write, others);
         let schemas = marking(engine, view, id, &bindings).await?;
         if !has_traces && schemas.is_empty() && !view.state.is_marked(id) {
-            return Ok(());
+            return Ok(SealOutcome::Sealed);
         }
         let values = self.values(write).await?;
         let bytes = effort(&write.content) + values.before.as_ref().map_or(0, effort);
         let is_stored = matches!(write.kind, ChangeKind::Rollback { .. } | ChangeKind::Undelete { .. });
         let values = ctx.work(bytes, move || values.open(is_stored)).await??;
-        let allowed = core.require_secrets(ctx, view, [id]);
-        if allowed.is_err() && !self.is_familiar(write, &values, &bindings).await? {
-            return allowed;
+        let mut denial = secrets.require_secrets(ctx, view, [id]).err();
+        let may_compare = denial.is_none();
+        let is_allowed = may_compare || self.meets_only_allowed_schemas(write, &values, &bindings).await?;
+        if let Some(denial) = denial.take_if(|_| !is_allowed) {
+            return Err(denial);
         }
-        let (marked, own) = (marked_pointers(&schemas, &values.content).await?, values.clone());
+        let marked = marked_pointers(&schemas, &values.content).await?;
+        let own = values.clone();
         let pointers = ctx.work(bytes, move || own.pointers(&marked)).await??;
         // Inside a larger secret, the padding would show the exact length of a value.
-        if allowed.is_err() && values.carried.keys().any(|pointer| !pointers.contains(pointer)) {
-            return allowed;
+        if let Some(denial) = denial
+            && values.carried.keys().any(|pointer| !pointers.contains(pointer))
+        {
+            return Err(denial);
         }
-        if !pointers.is_empty() && core.sow(ctx, view, &id.project).await? {
-            return Err(Error::Rejected(Rejection::CheckOutdated(id.clone())));
+        if !pointers.is_empty() && self.needs_seed(&id.project).await? {
+            return Ok(SealOutcome::NeedsSeed);
         }
         if !write.sealing.unsealed.is_empty() {
             // The response has the plaintext, also that of a dry run.
-            core.secrets.reveals.note(ctx, id, core.env.clock.now());
+            secrets.reveals.note(ctx, id, replica.now());
         }
-        let may_compare = allowed.is_ok();
+
         write.content = ctx.work(bytes, move || values.sealed(pointers, may_compare)).await??;
-        Ok(())
+        Ok(SealOutcome::Sealed)
     }
 
     async fn values(self, write: &ConfigWrite) -> Result<WrittenValues, Error> {
-        let (Self { core, ctx, view, .. }, id) = (self, &write.id);
-        let before = present(view, id, core.merger(ctx)).await.map_err(|fault| read_error(view, fault))?;
+        let Self { replica, secrets, ctx, view, .. } = self;
+        let id = &write.id;
+        let before = present(view, id, replica.merger(ctx)).await.map_err(|fault| read_error(view, fault))?;
         let before = before.and_then(|found| found.config.content);
         let mut implied = view.state.marks(id).map(|marks| marks.pointers.clone()).unwrap_or_default();
         implied.extend(before.iter().flat_map(Content::secrets).map(|place| place.pointer.clone()));
-        let (mut settled, written) = (BTreeSet::new(), view.state.config(id).map(|layer| layer.revision));
+        let mut settled = BTreeSet::new();
+        let written = view.state.config(id).map(|layer| layer.revision);
         for below in view.state.chain(&id.environment_id()).iter().skip(1) {
             if let Some(marks) = view.state.marks(&below.config(&id.key)) {
                 let pointers = if written > Some(marks.revision) { &mut settled } else { &mut implied };
@@ -98,7 +135,7 @@ impl WriteSealer<'_> {
         Ok(WrittenValues {
             id: id.clone(),
             mode: write.mode,
-            opener: core.opener(&view.state, &id.project).await,
+            opener: secrets.opener(&view.state, &id.project).await,
             content: write.content.clone(),
             before,
             named,
@@ -111,13 +148,14 @@ impl WriteSealer<'_> {
 
     /// Whether the ciphertext in the write meets only schemas that a holder of the secret permission has allowed for it.
     /// While a layer is deleted, anyone may prepare a schema that tests guesses.
-    async fn is_familiar(
+    async fn meets_only_allowed_schemas(
         self,
         write: &ConfigWrite,
         values: &WrittenValues,
         bindings: &[Binding],
     ) -> Result<bool, Error> {
-        let (state, id) = (&self.view.state, &write.id);
+        let state = &self.view.state;
+        let id = &write.id;
         let carried = values.carried.values().map(|(ciphertext, _)| ciphertext.clone()).collect();
         let mut strange = self.not_in(values.before.clone(), carried).await?;
         let has_contract =
@@ -142,7 +180,7 @@ impl WriteSealer<'_> {
         for version in
             copied.into_iter().chain((newest.0.saturating_sub(RECENT_VERSIONS) + 1..=newest.0).rev())
         {
-            crate::yield_now().await;
+            yield_now().await;
             let Some(found) = self.view.archive.config_revision(id, Version(version))? else { continue };
             if current.is_some_and(|layer| layer.created_at == found.created_at)
                 || (only_schema.is_some() && found.schema == only_schema)
@@ -183,7 +221,8 @@ impl WriteSealer<'_> {
     /// Prepares the write of a change request for another check. Returns whether it is still sealed as it must be: a
     /// schema may mark more since the submission, or may have been changed to test guesses of a config's first secret.
     pub(crate) async fn restamp(self, write: &mut ConfigWrite) -> Result<bool, Error> {
-        let (state, stamp) = (&self.view.state, self.view.state.seal_stamp(write));
+        let state = &self.view.state;
+        let stamp = self.view.state.seal_stamp(write);
         if std::mem::replace(&mut write.sealing.stamp, stamp) == stamp || write.mode == LayerMode::Hide {
             return Ok(true);
         }
@@ -192,7 +231,7 @@ impl WriteSealer<'_> {
         }
         let schemas = marking(self.engine, self.view, &write.id, &bindings_of(state, write, &[])).await?;
         // The seed may have been replaced.
-        self.core.opened(self.ctx, self.view, &write.id, &write.content).await?;
+        self.secrets.opened(self.ctx, self.view, &write.id, &write.content).await?;
         Ok(super::schemas::first_exposed(&schemas, &write.content).await?.is_none())
     }
 }

@@ -1,9 +1,8 @@
 //! The work on the text of a write: opening the ciphertext that it carries, and sealing its secrets.
 
-use super::error::SecretError;
 use super::opener::{Opener, ciphertext_at};
-use crate::configs::difference::MASKS;
-use crate::{DocumentFault, Error};
+use crate::documents::MASKS;
+use crate::error::{DocumentFault, Error, SecretError};
 use domain::limits::{DOCUMENT_BYTES_MAX, SECRET_POINTER_BYTES_MAX, SECRETS_PER_CONFIG_MAX};
 use domain::{CIPHERTEXT_PREFIX, ConfigId, Content, LayerMode, SecretForm, SecretPlace, is_within};
 use exact_json::{JsonNode, PlaceFault, parse};
@@ -60,8 +59,10 @@ impl WrittenValues {
     /// Replaces each ciphertext by its value, and refuses one that does not belong where it is. In a copy of a stored
     /// version, only the listed places have any.
     pub(super) fn open(mut self, is_stored: bool) -> Result<Self, Error> {
-        let (mut carried, mut values) = (BTreeMap::new(), Vec::new());
-        let (mut document, before) = (tree(&self.content)?, self.before.as_ref().map(tree).transpose()?);
+        let mut carried = BTreeMap::new();
+        let mut values = Vec::new();
+        let mut document = tree(&self.content)?;
+        let before = self.before.as_ref().map(tree).transpose()?;
         let is_absent = |pointer: &String| {
             before.as_ref().is_none_or(|before| before.place(pointer).ok().is_none_or(JsonNode::is_null))
         };
@@ -107,7 +108,8 @@ impl WrittenValues {
         for (pointer, json) in &values {
             document.set_place(pointer, JsonNode::Scalar(json));
         }
-        (self.content, self.carried) = (text_of(&document)?, carried);
+        self.content = text_of(&document)?;
+        self.carried = carried;
         Ok(self)
     }
 
@@ -123,8 +125,9 @@ impl WrittenValues {
         ciphertext: &str,
         owner: Option<&domain::EnvironmentName>,
     ) -> Result<Option<String>, SecretError> {
-        let (state, owner) = (&self.opener.state, owner.unwrap_or(&self.id.environment));
-        if let Some(environment) = state.withholder(&self.id.environment_id(), owner) {
+        let state = &self.opener.state;
+        let owner = owner.unwrap_or(&self.id.environment);
+        if let Some(environment) = state.withholding_environment(&self.id.environment_id(), owner) {
             return Err(SecretError::NotInherited { config: self.id.clone(), environment });
         }
         // Without a seed, the ciphertext can only be that of a dry run.
@@ -188,8 +191,10 @@ impl WrittenValues {
     /// The document to store. With `may_compare`, a value that is the same as before keeps its ciphertext. For any other
     /// writer, that would confirm a guess.
     pub(super) fn sealed(&self, pointers: Vec<String>, may_compare: bool) -> Result<Content, Error> {
-        let (own, mut strings) = (&self.id.environment, Vec::new());
-        let (mut document, before) = (tree(&self.content)?, self.before.as_ref().map(tree).transpose()?);
+        let own = &self.id.environment;
+        let mut strings = Vec::new();
+        let mut document = tree(&self.content)?;
+        let before = self.before.as_ref().map(tree).transpose()?;
         for pointer in &pointers {
             let json =
                 document.place(pointer).map_err(|_| Error::Internal("a secret has no value".into()))?.text();

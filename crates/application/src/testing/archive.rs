@@ -19,7 +19,7 @@ struct Tables {
     schemas: BTreeMap<(SchemaId, SchemaVersion), SchemaRevision>,
     changes: BTreeMap<ChangePosition, (ConfigId, Version)>,
     audit: BTreeMap<Revision, AuditEntry>,
-    bodies: BTreeMap<domain::NumberedId, domain::ChangeBody>,
+    bodies: BTreeMap<domain::ChangeBodyId, domain::ChangeBody>,
     /// Changes up to this revision were pruned.
     pruned: Revision,
     broken: bool,
@@ -55,7 +55,7 @@ impl MemoryArchive {
             }
         }
         for id in committed.change_bodies_gone() {
-            tables.bodies.remove(id);
+            tables.bodies.remove(&id);
         }
         tables.bodies.extend(committed.change_bodies().map(|body| (body.id.clone(), body.clone())));
         for (id, version) in committed.schemas_gone() {
@@ -139,7 +139,7 @@ impl Archive for MemoryArchive {
         self.read(|tables| tables.schemas.get(&(id.clone(), version)).cloned())
     }
 
-    fn change_body(&self, id: &domain::NumberedId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
+    fn change_body(&self, id: &domain::ChangeBodyId) -> Result<Option<domain::ChangeBody>, ArchiveError> {
         self.read(|tables| tables.bodies.get(id).cloned())
     }
 

@@ -3,7 +3,7 @@
 //! The checks write to their own projects (`contract-…`), so they can run on a cluster that is in use. They can run
 //! only once on each cluster. They panic with the expectation that failed.
 
-use crate::KeyFilter;
+use crate::key_filter::KeyFilter;
 use crate::ports::{
     CHANGES_READ_MAX, ChangePosition, ChangeQuery, Changes, Consensus, ConsensusError, Freshness,
     StateReader, View,

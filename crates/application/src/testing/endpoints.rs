@@ -1,8 +1,9 @@
 //! Fake endpoints of webhooks, and a log of attempts in memory.
 
-use crate::WebhookPorts;
+use crate::debug::debug_by_name;
 use crate::ports::identity::IdentityError;
 use crate::ports::{AttemptLog, DeliveryAttempt, DetachedTask, Egress, EgressError, OutgoingMessage};
+use crate::webhooks::WebhookPorts;
 use async_trait::async_trait;
 use domain::{Revision, WebhookSecret};
 use std::collections::BTreeMap;
@@ -11,7 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 /// Endpoints that respond with 204, unless a test sets another status. URLs with `private` are not allowed.
 #[derive(Default)]
 pub struct FakeEndpoints(Mutex<EndpointTables>);
-crate::debug::debug_by_name!(FakeEndpoints);
+debug_by_name!(FakeEndpoints);
 
 #[derive(Default)]
 struct EndpointTables {

@@ -27,8 +27,11 @@ pub use passes::PlainPasses;
 pub use schemas::FakeSchemas;
 pub use signal::Bell;
 
-use crate::ports::{Clock, KeyMint};
-use crate::{Application, Env, Ports, RequestContext};
+use crate::identity::Identity;
+use crate::node_ports::Ports;
+use crate::ports::{Clock, KeyMint, SchemaEngine};
+use crate::request::{Env, RequestContext};
+use crate::services::{Application, OptionalPorts};
 use domain::{
     Actor, ApiKeyId, ClusterBootstrap, ClusterId, Command, FORMAT_VERSION_MAX, KeyLabel, KeyRef, NewApiKey,
     Permission, Proposal, RequestId,
@@ -45,6 +48,7 @@ pub struct TestApplication {
     pub application: Application,
     /// The ports of the use cases, to build further services on.
     pub ports: Ports,
+    pub optional: OptionalPorts,
     /// The node with the replicated state.
     pub node: Arc<SingleNode>,
     /// The clock, which only the test advances.
@@ -55,13 +59,20 @@ pub struct TestApplication {
     pub admin: RequestContext,
 }
 
+impl TestApplication {
+    /// New services on the same state, with these identity services.
+    pub fn with_identity(&self, identity: Box<Identity>) -> Application {
+        Application::new(&self.ports, OptionalPorts { identity: Some(identity), ..self.optional.clone() })
+    }
+}
+
 /// An application on [`FakeSchemas`].
 pub fn application() -> TestApplication {
     application_with(Arc::new(FakeSchemas))
 }
 
 /// An application that uses the given schema engine, and fakes for all other ports.
-pub fn application_with(schemas: Arc<dyn crate::ports::SchemaEngine>) -> TestApplication {
+pub fn application_with(schemas: Arc<dyn SchemaEngine>) -> TestApplication {
     let node = Arc::new(SingleNode::new());
     let clock = Arc::new(FixedClock::new(EPOCH_MS));
     let keys = Arc::new(PlainKeys::default());
@@ -76,9 +87,11 @@ pub fn application_with(schemas: Arc<dyn crate::ports::SchemaEngine>) -> TestApp
         backups: node.clone(),
         env: Env { clock: clock.clone(), ids: Arc::new(SeededIds::new(1)) },
     };
-    let application = Application::new(&ports).with_keyring(Arc::new(FakeKeyring::default()));
+    let optional =
+        OptionalPorts { keyring: Some(Arc::new(FakeKeyring::default())), ..OptionalPorts::default() };
+    let application = Application::new(&ports, optional.clone());
     let admin = RequestContext::new(Actor::ApiKey(key), request_id("req-admin"));
-    TestApplication { application, ports, node, clock, admin_secret, admin }
+    TestApplication { application, ports, optional, node, clock, admin_secret, admin }
 }
 
 fn bootstrap(node: &SingleNode, clock: &dyn Clock, keys: &dyn KeyMint) -> (String, KeyRef) {

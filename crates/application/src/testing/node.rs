@@ -4,7 +4,7 @@ use super::{Bell, MemoryArchive};
 use crate::ports::{
     ArchiveError, Backup, BackupContent, BackupSource, ChangeSignal, ClusterMember, ClusterStatus,
     ClusterView, Consensus, ConsensusError, Consistency, Freshness, MemberFault, MemberRefusal, MemberRole,
-    Membership, MembershipError, MembershipOutcome, StateReader, View,
+    Membership, MembershipError, MembershipOutcome, Overload, StateReader, View,
 };
 use async_trait::async_trait;
 use domain::state::Header;
@@ -160,7 +160,7 @@ impl Consensus for SingleNode {
         }
         match inner.fault {
             Some(InjectedFault::NoLeader) => Err(ConsensusError::NoLeader),
-            Some(InjectedFault::Overloaded) => Err(ConsensusError::Overloaded(crate::Overload::Proposals)),
+            Some(InjectedFault::Overloaded) => Err(ConsensusError::Overloaded(Overload::Proposals)),
             Some(InjectedFault::DiskFull)
                 if matches!(command.command.properties().weight, domain::CommandWeight::Grows { .. }) =>
             {

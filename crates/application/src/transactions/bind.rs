@@ -1,11 +1,12 @@
 //! Binding many configs to a schema at once, without sending their documents.
 
 use super::{Capacity, Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
-use crate::commit::attempts::Attempts;
-use crate::commit::core::require_environment;
+use crate::error::Error;
+use crate::key_filter::KeyFilter;
 use crate::ports::{Freshness, View};
-use crate::yield_now;
-use crate::{ChangeResult, Error, KeyFilter, RequestContext};
+use crate::replica::require_environment;
+use crate::request::{RequestContext, yield_now};
+use crate::write::{Attempts, WriteOutcome};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
     Binding, BindingChange, ChangeKind, Config, Content, EnvironmentId, LayerMode, Message, Permission,
@@ -30,22 +31,26 @@ impl Transactions {
         &self,
         ctx: &RequestContext,
         request: BindConfigs,
-    ) -> Result<ChangeResult<TransactionResult>, Error> {
-        if let Some(earlier) = self.core.replayed(ctx).await? {
-            let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
-            let (permission, now) = (Permission::DocumentRead, self.core.env.clock.now());
-            ctx.require_keys(&request.filter, &view, permission, &request.environment, now)?;
-            return self.restored_before(&request.environment, earlier).await;
+    ) -> Result<WriteOutcome<TransactionResult>, Error> {
+        if let Some(earlier) = self.writer.replayed(ctx).await? {
+            let answer = |earlier| async {
+                let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+                let permission = Permission::DocumentRead;
+                let now = self.replica.now();
+                ctx.require_keys(&request.filter, &view, permission, &request.environment, now)?;
+                self.restored_before(&request.environment, earlier).await
+            };
+            return earlier.and_then_async(answer).await;
         }
         let bind = || async {
-            let view = self.core.state.view(Freshness::LINEARIZABLE).await?;
+            let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             let steps = self.binding_steps(ctx, &view, &request).await?;
             if steps.is_empty() {
                 return Ok(unchanged(ctx, view.state.revision()));
             }
             self.transact(ctx, Transact { steps, message: request.message.clone() }).await
         };
-        Attempts::repeat(&self.core, ctx, bind, is_conflict).await
+        Attempts::repeat(&self.writer, ctx, bind, is_conflict).await
     }
 
     async fn binding_steps(
@@ -55,13 +60,14 @@ impl Transactions {
         request: &BindConfigs,
     ) -> Result<Vec<Step>, Error> {
         let BindConfigs { environment, filter, binding, .. } = request;
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         // Read permission is needed too, because the documents are read and an error may quote them.
         ctx.require_keys(filter, view, Permission::DocumentRead, environment, now)?;
         ctx.require_keys(filter, view, Permission::DocumentWrite, environment, now)?;
         require_environment(view, environment)?;
         let max = view.state.header().transaction_operations_max();
-        let (mut steps, mut capacity) = (Vec::new(), Capacity::new("prefix", &request.portion, max));
+        let mut steps = Vec::new();
+        let mut capacity = Capacity::new("prefix", &request.portion, max);
         for config in differing(view, request) {
             yield_now().await;
             // The version is missing only if a concurrent write replaced it and it was then pruned.

@@ -1,8 +1,7 @@
 //! What rollbacks, promotions and bindings share: how much of a change goes into one transaction, and whether its plan
 //! still holds.
 
-use crate::Error;
-use crate::configs::document::DocumentFault;
+use crate::error::{DocumentFault, Error};
 use crate::ports::View;
 use domain::limits::COMMAND_CONTENT_BYTES_MAX;
 use domain::{ConfigId, ConfigKey, Content, Environment, Revision};

@@ -1,9 +1,11 @@
 //! Rollbacks of environments.
 
+use super::diverged::DivergedConfig;
 use super::{Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
-use crate::commit::attempts::Attempts;
+use crate::error::Error;
 use crate::ports::Freshness;
-use crate::{ChangeResult, DivergedConfig, Error, RequestContext};
+use crate::request::RequestContext;
+use crate::write::{Attempts, WriteOutcome};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
     ChangeKind, ConfigRevision, Content, EnvironmentId, Message, Permission, Precondition, Resource,
@@ -39,26 +41,31 @@ impl Transactions {
         &self,
         ctx: &RequestContext,
         request: RestoreEnvironment,
-    ) -> Result<ChangeResult<TransactionResult>, Error> {
-        if let Some(earlier) = self.core.replayed(ctx).await? {
-            let resource = Resource::Configs(&request.id, &request.prefix);
-            self.core
-                .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::DocumentRead, resource)
-                .await?;
-            return self.restored_before(&request.id, earlier).await;
+    ) -> Result<WriteOutcome<TransactionResult>, Error> {
+        if let Some(earlier) = self.writer.replayed(ctx).await? {
+            let answer = |earlier| async {
+                let resource = Resource::Configs(&request.id, &request.prefix);
+                self.replica
+                    .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::DocumentRead, resource)
+                    .await?;
+                self.restored_before(&request.id, earlier).await
+            };
+            return earlier.and_then_async(answer).await;
         }
         let restore = || async {
-            let diverged = self.configs.diverged(ctx, &request, TRANSACTION_OPERATIONS_MAX).await?;
+            let diverged = self.diverged(ctx, &request, TRANSACTION_OPERATIONS_MAX).await?;
             let steps: Vec<Step> = diverged.item.into_iter().map(put_back).collect();
             if steps.is_empty() {
                 return Ok(unchanged(ctx, diverged.revision));
             }
             self.transact(ctx, Transact { steps, message: request.message.clone() }).await
         };
-        match Attempts::repeat(&self.core, ctx, restore, is_conflict).await {
+        match Attempts::repeat(&self.writer, ctx, restore, is_conflict).await {
             // An earlier request with the same idempotency key may have committed the changes meanwhile.
-            Err(outdated @ Error::PlanOutdated { .. }) => match self.core.replayed(ctx).await? {
-                Some(earlier) => self.restored_before(&request.id, earlier).await,
+            Err(outdated @ Error::PlanOutdated { .. }) => match self.writer.replayed(ctx).await? {
+                Some(earlier) => {
+                    earlier.and_then_async(|earlier| self.restored_before(&request.id, earlier)).await
+                }
                 None => Err(outdated),
             },
             done => done,
@@ -68,11 +75,13 @@ impl Transactions {
 
 /// The operation that restores a config.
 fn put_back(diverged: DivergedConfig) -> Step {
-    let (expected, binding) = (diverged.expected(), diverged.binding());
+    let expected = diverged.expected();
+    let binding = diverged.binding();
     let id = diverged.id;
     match diverged.wanted {
         Some(ConfigRevision { version: from, content, mode, .. }) => {
-            let (content, mode) = (content.unwrap_or_else(Content::empty), Some(mode));
+            let content = content.unwrap_or_else(Content::empty);
+            let mode = Some(mode);
             let back = expected == Precondition::Absent;
             let kind = if back { ChangeKind::Undelete { from } } else { ChangeKind::Rollback { from } };
             // `Absent` would fail if the config is inherited from a base. Version 0 only requires that the environment

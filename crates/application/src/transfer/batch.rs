@@ -4,9 +4,11 @@ use super::import::{Import, PlannedRecord};
 use super::plan::ImportAction;
 use super::series::{ResolvedBinding, VersionSlot};
 use super::{ConfigRecord, SchemaRecord};
-use crate::commit::attempts::Attempts;
+use crate::error::Error;
 use crate::ports::Freshness;
-use crate::{CreateSchema, Error, Step, Transact, UpdateSchema};
+use crate::schemas::{CreateSchema, UpdateSchema};
+use crate::transactions::{Step, Transact};
+use crate::write::{Attempts, WriteOutcome};
 use domain::limits::SMALL_TRANSACTION_OPERATIONS_MAX;
 use domain::{BindingChange, ChangeKind, Precondition, Rejection, SchemaId, Version};
 
@@ -60,12 +62,12 @@ impl Import {
     async fn establish(&mut self, action: ImportAction) -> Result<(), Error> {
         match action {
             ImportAction::Environment(new) => {
-                let made = self.tools.projects.create_environment(&self.ctx, new).await?;
+                let made = self.tools.projects.create_environment(&self.ctx, new).await?.changed()?;
                 self.report.revision = made.revision;
                 self.report.environments.created += 1;
             }
             ImportAction::Rebase(moved) => {
-                let made = self.tools.projects.update_environment(&self.ctx, moved).await?;
+                let made = self.tools.projects.update_environment(&self.ctx, moved).await?.changed()?;
                 self.report.revision = made.revision;
                 self.report.environments.updated += 1;
             }
@@ -78,11 +80,12 @@ impl Import {
     async fn register(&mut self, id: SchemaId, record: SchemaRecord, new: bool) -> Result<(), Error> {
         let SchemaRecord { name, version, mode, schema, newest: _ } = record;
         let (revision, made) = if new {
-            let made = self.tools.schemas.create(&self.ctx, CreateSchema { id, schema, mode }).await?;
+            let made =
+                self.tools.schemas.create(&self.ctx, CreateSchema { id, schema, mode }).await?.changed()?;
             (made.revision, made.item.version.version)
         } else {
             let request = UpdateSchema { id, schema, mode: Some(mode), expected: None };
-            let made = self.tools.schemas.update(&self.ctx, request).await?;
+            let made = self.tools.schemas.update(&self.ctx, request).await?.changed()?;
             (made.revision, made.item.detail.version.version)
         };
         self.report.revision = revision;
@@ -94,7 +97,7 @@ impl Import {
 
     /// Writes the documents as one revision. After a concurrent change, plans them again.
     async fn write(&mut self, mut batch: Vec<Write>) {
-        let mut attempts = Attempts::linearizable(&self.tools.core, &self.ctx);
+        let mut attempts = Attempts::linearizable(&self.tools.writer, &self.ctx);
         while !batch.is_empty() && !self.report.has_failures() {
             if let Err(error) = attempts.start() {
                 self.report.stopped.get_or_insert(error);
@@ -119,8 +122,13 @@ impl Import {
             .iter()
             .map(|write| self.step(&write.record, write.expected).map_err(|error| (write.line, error)));
         let request = Transact { steps: steps.collect::<Result<_, _>>()?, message: self.message.clone() };
-        let made =
-            self.tools.transactions.transact(&self.ctx, request).await.map_err(|error| match error {
+        let made = self
+            .tools
+            .transactions
+            .transact(&self.ctx, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .map_err(|error| match error {
                 Error::Step { step, error } => (line_of(step), *error),
                 Error::Rejected(Rejection::Operation { operation, rejection }) => {
                     (line_of(usize::try_from(operation).unwrap_or(usize::MAX)), Error::Rejected(*rejection))
@@ -174,7 +182,7 @@ impl Import {
 
     /// Plans the documents again on the current state.
     async fn replan(&mut self, batch: Vec<Write>) -> Vec<Write> {
-        let view = match self.tools.core.state.view(Freshness::LINEARIZABLE).await {
+        let view = match self.tools.replica.view(Freshness::LINEARIZABLE).await {
             Ok(view) => view,
             Err(error) => {
                 self.report.stopped.get_or_insert(error.into());

@@ -3,8 +3,8 @@
 use super::ExportRecord;
 use super::import::Import;
 use super::plan::ImportAction;
-use crate::{CreateEnvironment, EffectAction, ResourceKind, UpdateEnvironment};
-use domain::Precondition;
+use crate::projects::{CreateEnvironment, UpdateEnvironment};
+use domain::{EffectAction, Precondition, ResourceKind};
 
 impl Import {
     /// Counts a record as unchanged, unless the end of the import will clear its abstract flag.

@@ -1,17 +1,22 @@
 //! Exporting a view, record by record. Keeps names in memory, but never more than one document at a time.
 
 use super::{ConfigRecord, EnvironmentRecord, ExportHeader, ExportRecord, SchemaRecord, Totals};
+use crate::candidates::StagedConfigs;
+use crate::error::{Error, SecretError};
+use crate::key_filter::KeyFilter;
 use crate::layers::{is_based, present};
 use crate::ports::{Freshness, View};
-use crate::rollouts::staged::StagedConfigs;
-use crate::yield_now;
-use crate::{Core, Error, RequestContext, ResourceKind};
+use crate::replica::LocalReplica;
+use crate::request::{RequestContext, yield_now};
+use crate::secrets::SecretValues;
 use domain::{
     ConfigId, ConfigKey, Content, Environment, EnvironmentId, EnvironmentName, LayerMode, Permission,
-    ProjectName, Resource, Revision, Schema, SchemaId, SchemaName, SchemaRevision, SchemaVersion,
+    ProjectName, Resource, ResourceKind, Revision, Schema, SchemaId, SchemaName, SchemaRevision,
+    SchemaVersion,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Bound;
+use std::sync::Arc;
 
 /// An item of an export.
 #[derive(Clone, Debug)]
@@ -53,7 +58,8 @@ pub struct Export {
 /// The receiver of an export.
 #[derive(Debug)]
 pub(super) struct ExportReader {
-    pub(super) core: Core,
+    pub(super) replica: LocalReplica,
+    pub(super) secrets: Arc<SecretValues>,
     pub(super) ctx: RequestContext,
 }
 
@@ -103,10 +109,10 @@ impl Export {
     /// Checks that the caller may still read the export: the API key, the session and the rights still exist. The
     /// expiry of the access token does not end an export. Must be called regularly during the export.
     pub async fn still_allowed(&self) -> Result<(), Error> {
-        let ExportReader { core, ctx } = &self.reader;
+        let ExportReader { replica, ctx, .. } = &self.reader;
         let ctx = RequestContext { expires_at: None, ..ctx.clone() };
-        let view = core.state.view(Freshness::STALE).await?;
-        let (project, now) = (&self.project, core.env.clock.now());
+        let view = replica.view(Freshness::STALE).await?;
+        let (project, now) = (&self.project, replica.now());
         let environment = self.only.clone().map(|name| EnvironmentId { project: project.clone(), name });
         let resource = environment.as_ref().map_or(Resource::Project(project), Resource::Environment);
         if ctx.reveal == Some(true) {
@@ -185,16 +191,16 @@ impl Export {
 
     /// Fails if the export is to reveal secrets and could not, while the caller can still be told why.
     pub(super) async fn admitted(self) -> Result<Self, Error> {
-        let ExportReader { core, ctx } = &self.reader;
+        let ExportReader { replica, secrets, ctx } = &self.reader;
         if ctx.reveal != Some(true) {
             return Ok(self);
         }
         self.still_allowed().await?;
         for environment in self.trees.iter().flatten() {
-            let (all, stable) = (crate::KeyFilter::default(), StagedConfigs::default());
-            match core.require_servable(ctx, &self.view, environment, &all, &stable).await {
+            let (all, stable) = (KeyFilter::default(), StagedConfigs::default());
+            match secrets.require_servable(ctx, replica, &self.view, environment, &all, &stable).await {
                 // A layer has no secrets of a base.
-                Err(Error::Secret(crate::SecretError::NotInherited { .. })) if !self.is_effective => {}
+                Err(Error::Secret(SecretError::NotInherited { .. })) if !self.is_effective => {}
                 other => other?,
             }
         }
@@ -203,7 +209,7 @@ impl Export {
 
     async fn served_config(&mut self) -> Result<Option<ConfigRecord>, Error> {
         let Some(mut record) = self.config().await? else { return Ok(None) };
-        let ExportReader { core, ctx } = &self.reader;
+        let ExportReader { secrets, ctx, .. } = &self.reader;
         if ctx.reveal == Some(true) && record.content.has_secrets() {
             let ctx = RequestContext { expires_at: None, ..ctx.clone() };
             let id = ConfigId {
@@ -211,7 +217,7 @@ impl Export {
                 environment: record.environment.clone(),
                 key: record.key.clone(),
             };
-            record.content = core.revealed(&ctx, &self.view, &id, &record.content).await?;
+            record.content = secrets.revealed(&ctx, &self.view, &id, &record.content).await?;
         }
         Ok(Some(record))
     }
@@ -264,7 +270,7 @@ impl Export {
     /// The next config of the environment, with its effective document.
     async fn effective(&self, environment: &EnvironmentId) -> Result<Option<ConfigRecord>, Error> {
         let (view, from) = (&self.view, self.after.as_ref().map_or(Bound::Unbounded, Bound::Excluded));
-        let (chain, merger) = (view.state.chain(environment), self.reader.core.merger(&self.reader.ctx));
+        let (chain, merger) = (view.state.chain(environment), self.reader.replica.merger(&self.reader.ctx));
         for key in view.state.layer_keys(&chain, from) {
             let id = environment.config(key);
             if let Some(content) = present(view, &id, merger).await?.and_then(|found| found.config.content) {

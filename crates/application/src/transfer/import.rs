@@ -6,14 +6,15 @@
 use super::plan::ImportAction;
 use super::series::ImportIndex;
 use super::{ExportHeader, ExportRecord, ImportReport, SchemaRecord, Totals, Transfer};
-use crate::commit::trial::Trial;
+use crate::error::Error;
 use crate::ports::{Freshness, View};
-use crate::yield_now;
-use crate::{BaseChange, Error, RequestContext, ResourceKind, UpdateEnvironment};
+use crate::projects::{BaseChange, UpdateEnvironment};
+use crate::request::{RequestContext, yield_now};
+use crate::write::{Trial, WriteOutcome};
 use domain::access::authorize_somewhere;
 use domain::{
     Binding, ConfigId, Digest, EnvironmentId, EnvironmentName, Message, Permission, ProjectName, Rejection,
-    Resource, SchemaName,
+    Resource, ResourceKind, SchemaName,
 };
 use std::collections::{BTreeSet, HashSet};
 
@@ -150,11 +151,11 @@ impl Transfer {
 
     async fn import_view(&self, ctx: &RequestContext, project: &ProjectName) -> Result<View, Error> {
         let (permission, resource) = (Permission::EnvironmentRead, Resource::Project(project));
-        let view = self.core.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
+        let view = self.replica.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         // A read-only caller must not occupy one of the limited import slots.
         let writes = [Permission::DocumentWrite, Permission::SchemaWrite, Permission::EnvironmentWrite];
         let writes = if ctx.route.is_proposal() { writes.map(Permission::for_proposer) } else { writes };
-        let now = self.core.env.clock.now();
+        let now = self.replica.now();
         authorize_somewhere(&view.state, ctx.principal(), &writes, project, now)?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         Ok(view)
@@ -246,7 +247,13 @@ impl Import {
             }
             let (expected, base, description) = (None, BaseChange::Keep, None);
             let complete = UpdateEnvironment { id, expected, base, is_abstract: Some(false), description };
-            match self.tools.projects.update_environment(&self.ctx, complete).await {
+            match self
+                .tools
+                .projects
+                .update_environment(&self.ctx, complete)
+                .await
+                .and_then(WriteOutcome::changed)
+            {
                 Ok(made) => self.report.revision = made.revision,
                 Err(error) => self.report.fail(line, error),
             }
@@ -259,7 +266,7 @@ impl Import {
         permission: Permission,
         resource: Resource<'_>,
     ) -> Result<(), Error> {
-        self.ctx.require(view, permission, resource, self.tools.core.env.clock.now())
+        self.ctx.require(view, permission, resource, self.tools.replica.now())
     }
 
     pub(super) fn mentions(&self, schema: &SchemaName) -> bool {
@@ -273,7 +280,7 @@ impl Import {
         if self.is_stopped() {
             return;
         }
-        let view = match self.tools.core.state.view(Freshness::LINEARIZABLE).await {
+        let view = match self.tools.replica.view(Freshness::LINEARIZABLE).await {
             Ok(view) => view,
             Err(error) => {
                 self.report.stopped.get_or_insert(error.into());

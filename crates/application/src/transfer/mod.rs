@@ -22,11 +22,18 @@ pub use import::{
 pub use report::{Counts, ImportFailure, ImportReport};
 
 use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::{Freshness, SchemaEngine, View};
-use crate::{Core, Error, Projects, RequestContext, ResourceKind, Schemas, Transactions};
+use crate::projects::Projects;
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
+use crate::schemas::Schemas;
+use crate::secrets::SecretValues;
+use crate::transactions::Transactions;
+use crate::write::Writer;
 use domain::{
     Binding, ConfigKey, Content, Description, Environment, EnvironmentId, EnvironmentName, LayerMode,
-    Permission, ProjectName, Resource, Revision, SchemaMode, SchemaName, SchemaVersion,
+    Permission, ProjectName, Resource, ResourceKind, Revision, SchemaMode, SchemaName, SchemaVersion,
 };
 use export::ExportReader;
 use std::fmt;
@@ -35,7 +42,9 @@ use std::sync::Arc;
 /// Use cases of export and import.
 #[derive(Clone)]
 pub struct Transfer {
-    core: Core,
+    replica: LocalReplica,
+    writer: Arc<Writer>,
+    secrets: Arc<SecretValues>,
     engine: Arc<dyn SchemaEngine>,
     projects: Projects,
     schemas: Schemas,
@@ -153,14 +162,20 @@ impl Totals {
 
 impl Transfer {
     pub(crate) fn new(
-        core: Core,
-        projects: Projects,
-        transactions: Transactions,
+        writer: Arc<Writer>,
+        secrets: Arc<SecretValues>,
         engine: Arc<dyn SchemaEngine>,
     ) -> Self {
         let engine: Arc<dyn SchemaEngine> = Arc::new(engine::ImportEngine::new(engine));
-        let schemas = Schemas::new(core.clone(), engine.clone());
-        Self { core, engine, projects, schemas, transactions }
+        Self {
+            replica: writer.replica.clone(),
+            projects: Projects::new(writer.clone()),
+            schemas: Schemas::new(writer.clone(), engine.clone()),
+            transactions: Transactions::new(writer.clone()),
+            writer,
+            secrets,
+            engine,
+        }
     }
 
     /// Exports a project. The caller must be allowed to read the whole project, because importing an incomplete export
@@ -172,7 +187,7 @@ impl Transfer {
         freshness: Freshness,
     ) -> Result<Export, Error> {
         let resource = Resource::Project(project);
-        let view = self.core.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await?;
         self.require_frame(ctx, &view, project)?;
         let (project, revision) = (project.clone(), view.state.revision());
         let header = ExportHeader { project, environment: None, revision, own: true };
@@ -189,7 +204,7 @@ impl Transfer {
         freshness: Freshness,
     ) -> Result<Export, Error> {
         let resource = Resource::Environment(environment);
-        let view = self.core.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await?;
+        let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await?;
         self.require_frame(ctx, &view, &environment.project)?;
         view.state.environment(environment).ok_or_else(|| Error::no_environment(environment))?;
         let (project, name) = (environment.project.clone(), environment.name.clone());
@@ -198,12 +213,12 @@ impl Transfer {
     }
 
     fn reader(&self, ctx: &RequestContext) -> ExportReader {
-        ExportReader { core: self.core.clone(), ctx: ctx.clone() }
+        ExportReader { replica: self.replica.clone(), secrets: self.secrets.clone(), ctx: ctx.clone() }
     }
 
     /// Checks that the project exists and that the caller may read its environments and schemas.
     fn require_frame(&self, ctx: &RequestContext, view: &View, project: &ProjectName) -> Result<(), Error> {
-        let (now, resource) = (self.core.env.clock.now(), Resource::Project(project));
+        let (now, resource) = (self.replica.now(), Resource::Project(project));
         ctx.require(view, Permission::EnvironmentRead, resource, now)?;
         ctx.require(view, Permission::SchemaRead, resource, now)?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;

@@ -7,13 +7,12 @@ use super::{
     ConfigRecord, EnvironmentRecord, IMPORT_PLANNED_BYTES_MAX, IMPORT_SCHEMA_VERSIONS_MAX, ImportMode,
     SchemaRecord,
 };
-use crate::commit::trial::Trial;
-use crate::configs::schema_check::check_document;
+use crate::error::Error;
 use crate::ports::{CompiledSchema, SchemaFault, View};
-use crate::secrets::seal::WriteSealer;
-use crate::{
-    BaseChange, CreateEnvironment, CreateSchema, Error, RequestContext, UpdateEnvironment, UpdateSchema,
-};
+use crate::projects::{BaseChange, CreateEnvironment, UpdateEnvironment};
+use crate::request::RequestContext;
+use crate::schemas::{CreateSchema, Schemas, UpdateSchema};
+use crate::write::Trial;
 use domain::limits::SCHEMA_BYTES_MAX;
 use domain::{
     Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Environment, EnvironmentId, EnvironmentName,
@@ -193,11 +192,13 @@ impl Import {
         newest: bool,
         view: &View,
     ) -> Result<VersionSlot, Error> {
-        let core = &self.tools.core;
+        let writer = &self.tools.writer;
         let route = &self.ctx.route;
-        let trial = self.trial.get_or_insert_with(|| Trial::new(core, view.clone(), route)).clone();
+        let trial =
+            self.trial.get_or_insert_with(|| Trial::new(&writer.replica, view.clone(), route)).clone();
         let engine = std::sync::Arc::new(ImportEngine::for_trial(self.tools.engine.clone()));
-        let (schemas, view) = (crate::Schemas::new(trial.core(core), engine), trial.now());
+        let (schemas, view) =
+            (Schemas::new(writer.on_trial(trial.clone(), engine.clone()), engine), trial.now());
         let ctx = RequestContext { dry_run: false, ..self.ctx.clone() };
         let CompiledSchema { validator, uses, .. } =
             match self.tools.engine.compile(id, &record.schema, &view).await {
@@ -221,10 +222,10 @@ impl Import {
         }
         let (id, schema) = (id.clone(), record.schema.clone());
         let made = if new {
-            schemas.create(&ctx, CreateSchema { id, schema, mode: record.mode }).await?.item
+            schemas.create(&ctx, CreateSchema { id, schema, mode: record.mode }).await?.changed()?.item
         } else {
             let request = UpdateSchema { id, schema, mode: Some(record.mode), expected: None };
-            schemas.update(&ctx, request).await?.item.detail
+            schemas.update(&ctx, request).await?.changed()?.item.detail
         };
         Ok(VersionSlot::Planned(made.version.version, validator))
     }
@@ -281,12 +282,16 @@ impl Import {
         record: &ConfigRecord,
         resolved: Option<&ResolvedBinding>,
     ) -> Result<ConfigWrite, Error> {
-        let (core, id) = (&self.tools.core, self.config_id(record));
+        let id = self.config_id(record);
         let binding = match resolved {
             Some(ResolvedBinding::Registered(binding)) => BindingChange::Set(Some(binding.clone())),
             Some(ResolvedBinding::Planned(_) | ResolvedBinding::Unknown) => {
                 // A schema of the file could test guesses of a stored secret.
-                core.require_secrets(&self.ctx, view, view.state.is_marked(&id).then_some(&id))?;
+                self.tools.secrets.require_secrets(
+                    &self.ctx,
+                    view,
+                    view.state.is_marked(&id).then_some(&id),
+                )?;
                 BindingChange::Set(record.binding.clone())
             }
             None if record.inherits_binding => BindingChange::Inherit,
@@ -305,7 +310,8 @@ impl Import {
             sealing: SealTerms::default(),
         };
         let ctx = &RequestContext { dry_run: true, ..self.ctx.clone() };
-        WriteSealer { core, engine: &*self.tools.engine, ctx, view }.seal(&mut write, &[]).await?;
+        // A dry run needs no seed.
+        _ = self.tools.writer.sealer(ctx, view).seal(&mut write, &[]).await?;
         Ok(write)
     }
 
@@ -317,7 +323,7 @@ impl Import {
         record: &ConfigRecord,
         resolve_binding: Option<ResolvedBinding>,
     ) -> Result<PlannedBinding, Error> {
-        let (core, ctx, id) = (&self.tools.core, &self.ctx, &write.id);
+        let (ctx, id) = (&self.ctx, &write.id);
         let Some(binding) = &record.binding else { return Ok(PlannedBinding::Registered(None)) };
         // In a layered environment, the effective documents are checked when they are written.
         let is_layered =
@@ -332,11 +338,12 @@ impl Import {
             }
             Some(ResolvedBinding::Planned(_)) if is_layered => Ok(PlannedBinding::NotRegistered),
             Some(ResolvedBinding::Registered(binding)) => {
-                check_document(WriteSealer { core, engine: &*self.tools.engine, ctx, view }, write).await?;
+                self.tools.writer.checks.check_document(ctx, view, write).await?;
                 Ok(PlannedBinding::Registered(Some(binding)))
             }
             Some(ResolvedBinding::Planned(validator)) => {
-                let violations = core.stored_violations(ctx, view, id, &write.content, &*validator).await?;
+                let violations =
+                    self.tools.secrets.stored_violations(ctx, view, id, &write.content, &*validator).await?;
                 if violations.is_empty() {
                     return Ok(PlannedBinding::NotRegistered);
                 }

@@ -1,14 +1,14 @@
 //! Deletes entities that are not in the file: configs first, then environments and schemas.
 
 use super::import::Import;
-use crate::commit::attempts::Attempts;
+use crate::error::Error;
 use crate::ports::{Freshness, View};
-use crate::transactions::is_conflict;
-use crate::{EffectAction, Error, ResourceKind, Step, Transact};
+use crate::transactions::{Step, Transact, is_conflict};
+use crate::write::{Attempts, WriteOutcome};
 use domain::limits::SMALL_TRANSACTION_OPERATIONS_MAX;
 use domain::{
-    Config, ConfigKey, Environment, EnvironmentId, EnvironmentName, LayerMode, Precondition, Schema,
-    SchemaId, SchemaName,
+    Config, ConfigKey, EffectAction, Environment, EnvironmentId, EnvironmentName, LayerMode, Precondition,
+    ResourceKind, Schema, SchemaId, SchemaName,
 };
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
@@ -42,7 +42,7 @@ impl Import {
                 );
             } else {
                 let id = EnvironmentId { project: project.clone(), name };
-                let gone = self.tools.projects.delete_environment(&self.ctx, id, true).await?;
+                let gone = self.tools.projects.delete_environment(&self.ctx, id, true).await?.changed()?;
                 self.report.revision = gone.revision;
             }
             self.report.environments.deleted += 1;
@@ -55,7 +55,7 @@ impl Import {
                     format!("{project}/{}", id.name),
                 );
             } else {
-                let gone = self.tools.schemas.delete(&self.ctx, id, None).await?;
+                let gone = self.tools.schemas.delete(&self.ctx, id, None).await?.changed()?;
                 self.report.revision = gone.revision;
             }
             self.report.schemas.deleted += 1;
@@ -112,23 +112,24 @@ impl Import {
     }
 
     async fn fresh(&self) -> Result<View, Error> {
-        Ok(self.tools.core.state.view(Freshness::LINEARIZABLE).await?)
+        Ok(self.tools.replica.view(Freshness::LINEARIZABLE).await?)
     }
 
     /// Deletes the configs of one inheritance tree of environments, in transactions. Configs that changed concurrently
     /// are examined again.
     async fn delete_configs(&mut self, tree: &[EnvironmentId]) -> Result<(), Error> {
         let mut after: Option<ConfigKey> = None;
-        let mut attempts = Attempts::linearizable(&self.tools.core, &self.ctx);
+        let mut attempts = Attempts::linearizable(&self.tools.writer, &self.ctx);
         loop {
-            let view = self.tools.core.state.view(attempts.start()?).await?;
+            let view = self.tools.replica.view(attempts.start()?).await?;
             let steps = self.next_deletions(&view, tree, after.as_ref());
             let Some(last) = steps.last().map(|step| step.id().key.clone()) else { return Ok(()) };
             let count = steps.len() as u64;
             let request = Transact { steps, message: self.message.clone() };
-            let done = self.tools.transactions.transact(&self.ctx, request).await;
+            let done =
+                self.tools.transactions.transact(&self.ctx, request).await.and_then(WriteOutcome::changed);
             let Some(done) = attempts.committed(done, is_conflict).await? else { continue };
-            attempts = Attempts::linearizable(&self.tools.core, &self.ctx);
+            attempts = Attempts::linearizable(&self.tools.writer, &self.ctx);
             self.report.revision = done.revision;
             self.report.configs.deleted += count;
             if self.ctx.dry_run {

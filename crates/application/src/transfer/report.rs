@@ -1,8 +1,10 @@
 //! The report of an import.
 
 use super::Totals;
-use crate::{Effect, EffectAction, Error, ResourceKind};
-use domain::{Rejection, Revision};
+use crate::commit::{ChangeResult, Effect};
+use crate::error::{Error, SecretError};
+use crate::write::ChangeSummary;
+use domain::{EffectAction, Rejection, ResourceKind, Revision};
 
 /// Maximum number of failures that a report lists. The total counts all failures.
 pub(super) const FAILURES_LISTED_MAX: usize = 100;
@@ -50,6 +52,8 @@ pub struct ImportReport {
     /// The reason why the import stopped although no record is wrong. To resume the import, import the same records
     /// again.
     pub stopped: Option<Error>,
+    /// The change request that a proposed import became.
+    pub proposed: Option<Box<ChangeResult<ChangeSummary>>>,
     /// The newest revision that the import created or read.
     pub revision: Revision,
 }
@@ -90,7 +94,7 @@ fn is_outside(error: &Error) -> bool {
         | Error::Behind { .. }
         | Error::OutcomeUnknown
         | Error::Contended
-        | Error::Secret(crate::SecretError::KeyUnavailable(_))
+        | Error::Secret(SecretError::KeyUnavailable(_))
         | Error::VersionNotActive { .. }
         | Error::Rejected(Rejection::ReadOnly | Rejection::Review(_))
         | Error::Withheld(Rejection::Review(_))

@@ -1,9 +1,13 @@
 //! Imports and policies. A change request is one command, so a proposed import must be one transaction of documents.
 
-use super::import::{Import, PlannedRecord};
+use super::import::{Import, ImportMode, PlannedRecord};
 use super::plan::ImportAction;
+use crate::error::Error;
 use crate::ports::View;
-use crate::{BaseChange, Error, ImportMode, Transact, UpdateEnvironment};
+use crate::projects::{BaseChange, UpdateEnvironment};
+use crate::request::ChangeRoute;
+use crate::transactions::Transact;
+use crate::write::{WriteOutcome, visible_impact};
 use domain::{ChangeSubject, EnvironmentId};
 
 fn not_one_transaction(why: &str) -> Error {
@@ -49,14 +53,13 @@ impl Import {
             self.subjects.extend(losing.into_iter().map(ChangeSubject::Environment));
         }
         let is_plain =
-            self.ctx.route == crate::ChangeRoute::Direct && !self.ctx.dry_run && !self.report.has_failures();
-        let now = self.tools.core.env.clock.now();
+            self.ctx.route == ChangeRoute::Direct && !self.ctx.dry_run && !self.report.has_failures();
+        let now = self.tools.replica.now();
         let impact = view.state.impact_of(&self.subjects, now);
         if let Some(refusal) = impact.refusal(false).filter(|_| is_plain) {
-            self.report.stopped = Some(self.tools.core.refusal(&self.ctx, refusal.into()).await);
+            self.report.stopped = Some(self.tools.replica.refusal(&self.ctx, refusal.into()).await);
         }
-        self.report.impact =
-            crate::review::visible_impact(&self.ctx, &view.state, &self.project, impact, now);
+        self.report.impact = visible_impact(&self.ctx, &view.state, &self.project, impact, now);
     }
 
     fn environments_in_scope(&self, view: &View) -> Vec<EnvironmentId> {
@@ -64,7 +67,7 @@ impl Import {
         all.filter(|id| self.scope.as_ref().is_none_or(|only| id.name == *only)).collect()
     }
 
-    /// Submits the planned changes. The report then has [`Error::Proposed`] as the reason why it stopped.
+    /// Submits the planned changes as a change request.
     pub(super) async fn propose(&mut self, view: &View, planned: Vec<PlannedRecord>) {
         let mut steps = Vec::new();
         for PlannedRecord { line, action } in planned {
@@ -93,7 +96,12 @@ impl Import {
         }
         if !steps.is_empty() && !self.report.has_failures() {
             let request = Transact { steps, message: self.message.clone() };
-            self.report.stopped = self.tools.transactions.transact(&self.ctx, request).await.err();
+            match self.tools.transactions.transact(&self.ctx, request).await {
+                Ok(WriteOutcome::Proposed(request)) => self.report.proposed = Some(request),
+                // The file changes nothing.
+                Ok(WriteOutcome::Changed(_)) => {}
+                Err(error) => self.report.stopped = Some(error),
+            }
         }
     }
 }

@@ -2,7 +2,7 @@
 //! version is *planned* until it is registered. In a dry run, new versions stay planned.
 
 use super::SchemaRecord;
-use crate::Error;
+use crate::error::Error;
 use crate::ports::{Validator, View};
 use domain::{Binding, EnvironmentName, Schema, SchemaId, SchemaName, SchemaUse, SchemaVersion};
 use std::collections::{BTreeMap, BTreeSet};

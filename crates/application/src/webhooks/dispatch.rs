@@ -1,12 +1,13 @@
 //! The leader's job that starts the deliveries of webhooks, and commits their cursors. It never waits for an endpoint.
 
-use super::courier::{Courier, CourierState, DeliveryRound, ENTRIES_PER_READ};
+use super::delivery::{DeliveryProgress, DeliveryRound, ENTRIES_PER_READ, EndpointState};
 use super::{Webhooks, events};
+use crate::error::Error;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime, Leadership};
 use crate::ports::{Freshness, View};
-use crate::{Error, RequestContext, yield_now};
+use crate::request::yield_now;
 use async_trait::async_trait;
-use domain::{Actor, Command, ProjectName, Revision, Webhook, WebhookCommand, WebhookPause, WebhookProgress};
+use domain::{Command, ProjectName, Revision, Webhook, WebhookCommand, WebhookPause, WebhookProgress};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -34,7 +35,7 @@ struct DispatchJob {
     /// The term that the fields below belong to.
     term: Option<u64>,
     /// By the revision that created the webhook.
-    couriers: BTreeMap<Revision, Arc<Courier>>,
+    endpoints: BTreeMap<Revision, Arc<EndpointState>>,
     /// The revision up to which the audit chain was searched for events.
     scanned: Revision,
     /// The uptime of the last commit.
@@ -43,12 +44,13 @@ struct DispatchJob {
 
 impl Webhooks {
     pub fn job(&self, leadership: Arc<dyn Leadership>) -> Box<dyn Job> {
-        let (couriers, scanned) = (BTreeMap::new(), Revision(0));
+        let endpoints = BTreeMap::new();
+        let scanned = Revision(0);
         Box::new(DispatchJob {
             own: self.clone(),
             leadership,
             term: None,
-            couriers,
+            endpoints,
             scanned,
             committed: None,
         })
@@ -58,7 +60,8 @@ impl Webhooks {
 impl DispatchJob {
     /// Reads the new entries once for all webhooks. Returns the first revision with events of each project.
     async fn scan(&mut self, view: &View) -> Result<BTreeMap<ProjectName, Revision>, Error> {
-        let (mut first, mut scanned) = (BTreeMap::new(), self.scanned);
+        let mut first = BTreeMap::new();
+        let mut scanned = self.scanned;
         for _ in 0..READS_PER_RUN_MAX {
             if scanned >= view.state.revision() {
                 break;
@@ -77,15 +80,23 @@ impl DispatchJob {
 
     /// Starts a round if the endpoint is free and may have events. `quiet` is a range of revisions without events.
     fn start(&mut self, webhook: &Webhook, quiet: (Revision, Revision), time: JobTime) {
-        let courier = self.couriers.entry(webhook.created_revision).or_default().clone();
-        let mut state = courier.state();
+        let endpoint = self.endpoints.entry(webhook.created_revision).or_default().clone();
+        let mut state = endpoint.state();
         if state.is_busy {
             return;
         }
         if state.seen != webhook.revision {
-            let (position, has_delivered) = (state.position.max(webhook.cursor), state.has_delivered);
-            let (seen, failing_since) = (webhook.revision, webhook.failing_since);
-            *state = CourierState { position, seen, failing_since, has_delivered, ..CourierState::default() };
+            let position = state.position.max(webhook.cursor);
+            let has_delivered = state.has_delivered;
+            let seen = webhook.revision;
+            let failing_since = webhook.failing_since;
+            *state = DeliveryProgress {
+                position,
+                seen,
+                failing_since,
+                has_delivered,
+                ..DeliveryProgress::default()
+            };
         }
         if state.position >= quiet.0 {
             state.position = state.position.max(quiet.1);
@@ -99,17 +110,20 @@ impl DispatchJob {
                 return;
             }
         }
-        (state.is_busy, state.paused_at) = (true, None);
+        state.is_busy = true;
+        state.paused_at = None;
         drop(state);
-        let (own, leadership, webhook) = (self.own.clone(), self.leadership.clone(), webhook.clone());
+        let own = self.own.clone();
+        let leadership = self.leadership.clone();
+        let webhook = webhook.clone();
         let round =
-            DeliveryRound { own, courier, webhook, through: self.scanned, leadership, term: time.term };
+            DeliveryRound { own, endpoint, webhook, through: self.scanned, leadership, term: time.term };
         self.own.ports.egress.detach(Box::pin(round.run()));
     }
 
     /// What the state should learn about a webhook now, if anything.
     fn progress(&self, webhook: &Webhook, time: JobTime) -> Option<WebhookProgress> {
-        let state = self.couriers.get(&webhook.created_revision)?.state();
+        let state = self.endpoints.get(&webhook.created_revision)?.state();
         let is_hopeless =
             |since: domain::Timestamp| state.failures > 0 && time.now.0 - since.0 >= FAILING_MS_MAX;
         let disabled = match state.failing_since {
@@ -139,15 +153,17 @@ impl DispatchJob {
         let mut progress = Vec::new();
         for webhook in enabled {
             if let Some(found) = self.progress(webhook, time) {
-                self.couriers.get(&webhook.created_revision).inspect(|one| one.state().has_delivered = false);
+                self.endpoints
+                    .get(&webhook.created_revision)
+                    .inspect(|one| one.state().has_delivered = false);
                 progress.push(found);
             }
         }
         for part in progress.chunks(CURSORS_PER_COMMAND_MAX) {
             self.committed = Some(time.uptime);
-            let ctx = RequestContext::new(Actor::System, self.own.core.env.ids.request_id());
+            let ctx = self.own.replica.system_context();
             self.own
-                .core
+                .committer
                 .commit(&ctx, Command::Webhook(WebhookCommand::Advance { progress: part.to_vec() }))
                 .await?;
         }
@@ -167,24 +183,25 @@ impl Job for DispatchJob {
     }
 
     async fn due(&self, _: JobTime) -> Option<Duration> {
-        let state = self.own.core.state.view(Freshness::STALE).await.ok()?.state;
-        let has_work = !self.couriers.is_empty() || state.all_webhooks().any(|one| one.disabled.is_none());
+        let state = self.own.replica.view(Freshness::STALE).await.ok()?.state;
+        let has_work = !self.endpoints.is_empty() || state.all_webhooks().any(|one| one.disabled.is_none());
         has_work.then_some(Duration::ZERO)
     }
 
     fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(async move {
-            let view = self.own.core.state.view(Freshness::STALE).await?;
+            let view = self.own.replica.view(Freshness::STALE).await?;
             let mut enabled: Vec<&Webhook> = view.state.all_webhooks().collect();
             enabled.retain(|webhook| webhook.disabled.is_none());
             if self.term != time.term {
-                (self.term, self.couriers) = (time.term, BTreeMap::new());
+                self.term = time.term;
+                self.endpoints = BTreeMap::new();
             }
             let wanted: std::collections::BTreeSet<Revision> =
                 enabled.iter().map(|one| one.created_revision).collect();
-            self.couriers.retain(|created, courier| wanted.contains(created) || courier.state().is_busy);
-            // Couriers read for themselves what was written before the search began.
-            if self.couriers.is_empty() || self.scanned < view.state.header().audit_pruned() {
+            self.endpoints.retain(|created, endpoint| wanted.contains(created) || endpoint.state().is_busy);
+            // Deliveries read for themselves what was written before the search began.
+            if self.endpoints.is_empty() || self.scanned < view.state.header().audit_pruned() {
                 self.scanned = view.state.revision();
             }
             let from = self.scanned;

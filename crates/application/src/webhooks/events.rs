@@ -1,12 +1,12 @@
 //! The messages of webhooks, made from entries of the audit chain. A message has listed fields and a link, and never a
 //! document.
 
-use crate::Error;
+use crate::error::Error;
 use domain::{
-    Actor, AuditEntry, ChangeAction as A, EnvironmentId, EnvironmentName, ProjectName, RequestId, Revision,
-    State, Timestamp, Webhook, WebhookFormat,
+    Actor, AuditEntry, ChangeAction as A, EnvironmentId, EnvironmentName, ProjectName, RecordedChange,
+    RecordedCommand, RecordedSubject, RequestId, Revision, State, Timestamp, Webhook, WebhookFormat,
 };
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::json;
 
 /// The audit actions that are events.
@@ -85,43 +85,13 @@ struct MessageData {
     reason: Option<String>,
 }
 
-/// What messages use of a record of [`domain::audit`].
-#[derive(Deserialize)]
-struct OutboxRecord {
-    actor: String,
-    at: Timestamp,
-    changes: Vec<OutboxChange>,
-    message: Option<String>,
+/// The action of a change, if it is an event.
+fn event_type(change: &RecordedChange) -> Option<A> {
+    change.action().filter(|action| EVENT_TYPES.contains(action))
 }
 
-#[derive(Deserialize)]
-struct OutboxChange {
-    action: String,
-    resource: String,
-    environment: Option<EnvironmentName>,
-    #[serde(default)]
-    environments: Vec<EnvironmentName>,
-    message: Option<String>,
-    reason: Option<String>,
-    stage: Option<u64>,
-    version: Option<u64>,
-}
-
-impl OutboxChange {
-    /// The project and the rest of the resource; `None` unless the change is an event.
-    fn place(&self) -> Option<(&str, &str)> {
-        let is_event = EVENT_TYPES.iter().any(|action| action.as_str() == self.action);
-        is_event.then(|| self.resource.split_once('/').unwrap_or((&self.resource, "")))
-    }
-
-    /// The number at the end of the resource.
-    fn number(&self) -> Option<u64> {
-        self.resource.rsplit_once('/')?.1.parse().ok()
-    }
-}
-
-fn record(entry: &AuditEntry) -> Result<OutboxRecord, Error> {
-    serde_json::from_str(&entry.record).map_err(|error| Error::Internal(error.into()))
+fn record(entry: &AuditEntry) -> Result<RecordedCommand, Error> {
+    entry.read().map_err(|error| Error::Internal(error.into()))
 }
 
 /// Whether a type such as `change.apply` matches itself, `change.*` or `*`.
@@ -138,9 +108,10 @@ pub(super) fn revision_of(id: &str) -> Option<Revision> {
 /// The projects that have events in an entry.
 pub(super) fn projects(entry: &AuditEntry) -> Result<Vec<ProjectName>, Error> {
     let record = record(entry)?;
-    let mut names: Vec<&str> = record.changes.iter().filter_map(|change| Some(change.place()?.0)).collect();
+    let events = record.changes.iter().filter(|change| event_type(change).is_some());
+    let mut names: Vec<_> = events.filter_map(RecordedChange::project).collect();
     names.dedup();
-    Ok(names.into_iter().filter_map(|name| ProjectName::parse(name).ok()).collect())
+    Ok(names)
 }
 
 /// The messages of an entry for a webhook, each with the index of its change. A change to a base reaches the
@@ -150,19 +121,20 @@ pub(super) fn messages(
     webhook: &Webhook,
     state: &State,
 ) -> Result<Vec<(usize, WebhookMessage)>, Error> {
-    let (project, settings) = (&webhook.id.project, &webhook.settings);
+    let project = &webhook.id.project;
+    let settings = &webhook.settings;
     if !entry.record.contains(project.as_str()) {
         return Ok(Vec::new());
     }
     let record = record(entry)?;
-    let applied = record
-        .changes
-        .iter()
-        .rfind(|one| one.action == A::ChangeApply.as_str())
-        .and_then(OutboxChange::number);
-    let message = |(index, change): (usize, &OutboxChange)| {
-        let (_, rest) = change.place().filter(|(owner, _)| *owner == project.as_str())?;
-        if !settings.events.is_empty() && !settings.events.iter().any(|one| matches(one, &change.action)) {
+    let applied = record.changes.iter().rfind(|one| one.action() == Some(A::ChangeApply));
+    let applied = match applied.and_then(RecordedChange::subject) {
+        Some(RecordedSubject::ChangeRequest(number)) => Some(number),
+        _ => None,
+    };
+    let message = |(index, change): (usize, &RecordedChange)| {
+        let kind = event_type(change).filter(|_| change.project().as_ref() == Some(project))?.as_str();
+        if !settings.events.is_empty() && !settings.events.iter().any(|one| matches(one, kind)) {
             return None;
         }
         let text = change.message.clone().filter(|text| !text.is_empty());
@@ -176,13 +148,13 @@ pub(super) fn messages(
             stage: change.stage,
             ..MessageData::new(webhook, &record.actor, entry.revision)
         };
-        let page = data.describe(change, rest, |name| {
+        let page = data.describe(change.subject()?, |name| {
             let above = state.subtree(&EnvironmentId { project: project.clone(), name: name.clone() });
             above.into_iter().map(|id| id.name).collect()
         });
         data.narrow(webhook)?;
         let id = format!("msg_{}_{index}_{:.8}", entry.revision, entry.head.to_string());
-        Some((index, WebhookMessage { id, kind: change.action.clone(), at: record.at, page, data }))
+        Some((index, WebhookMessage { id, kind: kind.to_owned(), at: record.at, page, data }))
     };
     Ok(record.changes.iter().enumerate().filter_map(message).collect())
 }
@@ -197,44 +169,40 @@ impl MessageData {
         }
     }
 
-    /// Sets the fields that the resource names, and returns the page of the console.
+    /// Sets the fields that name the subject, and returns its page of the console. A change to a base reaches the
+    /// environments that `subtree` returns.
     fn describe(
         &mut self,
-        change: &OutboxChange,
-        rest: &str,
+        subject: RecordedSubject,
         subtree: impl Fn(&EnvironmentName) -> Vec<EnvironmentName>,
     ) -> String {
-        match change.action.split_once('.').map_or("", |(area, _)| area) {
-            "alert" => {
-                self.alert = change.number();
+        match subject {
+            RecordedSubject::Alert(number) => {
+                self.alert = Some(number);
                 return "alerts".to_owned();
             }
-            "change" | "rollout" => {
-                self.change_request = change.number();
-                return self
-                    .change_request
-                    .map_or_else(|| "alerts".to_owned(), |number| format!("changes/{number}"));
+            RecordedSubject::Emergency => return "alerts".to_owned(),
+            RecordedSubject::ChangeRequest(number) => {
+                self.change_request = Some(number);
+                return format!("changes/{number}");
             }
-            "policy" => {
-                self.environment = EnvironmentName::parse(rest).ok();
+            RecordedSubject::Policy(environment) => {
+                self.environment = Some(environment);
                 return "policies".to_owned();
             }
-            "schema" => self.schema = Some(rest.to_owned()),
-            "contract" => {
-                let (config, consumer) = rest.split_once('#').unwrap_or_default();
-                let (environment, key) = config.split_once('/').unwrap_or_default();
-                (self.environment, self.key, self.consumer) = (
-                    EnvironmentName::parse(environment).ok(),
-                    Some(key.to_owned()),
-                    Some(consumer.to_owned()),
-                );
+            RecordedSubject::Schema(name) => self.schema = Some(name.to_string()),
+            RecordedSubject::Contract(environment, key, consumer) => {
+                self.environment = Some(environment);
+                self.key = Some(key.to_string());
+                self.consumer = Some(consumer.to_string());
             }
-            _ => {
-                let (environment, key) =
-                    rest.split_once('/').map_or((rest, None), |(name, key)| (name, Some(key)));
-                (self.environment, self.key) =
-                    (EnvironmentName::parse(environment).ok(), key.map(str::to_owned));
-                self.environments = self.environment.iter().flat_map(subtree).collect();
+            RecordedSubject::Config(environment, key) => {
+                self.key = Some(key.to_string());
+                return self.describe(RecordedSubject::Environment(environment), subtree);
+            }
+            RecordedSubject::Environment(environment) => {
+                self.environments = subtree(&environment);
+                self.environment = Some(environment);
             }
         }
         "activity".to_owned()

@@ -1,18 +1,21 @@
 //! Use cases for webhooks. The audit chain is their outbox: [`events`] makes messages from its entries, and the
-//! leader's job in [`dispatch`] gives each endpoint a [`courier`].
+//! leader's job in [`dispatch`] starts a [`delivery`] to each endpoint.
 
-mod courier;
+mod delivery;
 mod dispatch;
 mod events;
 
+use crate::commit::{ChangeResult, CommitMode, Committer};
 use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::ports::{
     AttemptCause, AttemptLog, DeliveryAttempt, Egress, EgressError, Freshness, OutgoingMessage, View,
 };
-use crate::{AtRevision, ChangeResult, CommitMode, Core, Error, RequestContext, ResourceKind};
+use crate::replica::LocalReplica;
+use crate::request::{AtRevision, RequestContext};
 use domain::{
-    Command, EnvironmentName, NumberedId, Permission, ProjectName, Receipt, Resource, Revision, Webhook,
-    WebhookCommand, WebhookFormat, WebhookSecret, WebhookSettings,
+    Command, EnvironmentName, Permission, ProjectName, Receipt, Resource, ResourceKind, Revision, Webhook,
+    WebhookCommand, WebhookFormat, WebhookId, WebhookSecret, WebhookSettings,
 };
 use events::WebhookMessage;
 use std::collections::BTreeSet;
@@ -41,7 +44,8 @@ debug_by_name!(WebhookPorts);
 
 #[derive(Clone)]
 pub struct Webhooks {
-    pub(crate) core: Core,
+    pub(crate) replica: LocalReplica,
+    pub(crate) committer: Committer,
     pub(crate) ports: WebhookPorts,
 }
 debug_by_name!(Webhooks);
@@ -72,11 +76,11 @@ impl Webhooks {
         settings: WebhookSettings,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
         let view = self.managing(ctx, &project, Freshness::LINEARIZABLE).await?;
-        view.state.may_receive(ctx.principal(), &project, &settings, self.core.env.clock.now())?;
+        view.state.may_receive(ctx.principal(), &project, &settings, self.replica.now())?;
         check_filters(&settings)?;
         self.check_url(&settings.url).await?;
         let command = WebhookCommand::Create { project, settings, secret: self.ports.egress.secret() };
-        let changed = self.core.commit(ctx, Command::Webhook(command)).await?;
+        let changed = self.committer.commit(ctx, Command::Webhook(command)).await?;
         let Receipt::Webhook(id) = changed.item.clone() else { return Err(Error::unexpected_receipt()) };
         self.changed(&id, changed, true).await
     }
@@ -84,7 +88,7 @@ impl Webhooks {
     pub async fn update(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &WebhookId,
         update: UpdateWebhook,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
         let old = self.usable(ctx, id).await?.1.settings;
@@ -101,29 +105,29 @@ impl Webhooks {
         check_filters(&new)?;
         let command =
             WebhookCommand::Update { id: id.clone(), settings: (new != old).then_some(new), enabled };
-        self.changed(id, self.core.commit(ctx, Command::Webhook(command)).await?, false).await
+        self.changed(id, self.committer.commit(ctx, Command::Webhook(command)).await?, false).await
     }
 
     /// Replaces the secret. For `overlap_ms` milliseconds, messages have both signatures.
     pub async fn rotate(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &WebhookId,
         overlap_ms: u64,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
         let command =
             WebhookCommand::Rotate { id: id.clone(), secret: self.ports.egress.secret(), overlap_ms };
-        self.changed(id, self.core.commit(ctx, Command::Webhook(command)).await?, true).await
+        self.changed(id, self.committer.commit(ctx, Command::Webhook(command)).await?, true).await
     }
 
-    pub async fn delete(&self, ctx: &RequestContext, id: NumberedId) -> Result<ChangeResult<()>, Error> {
-        Ok(self.core.commit(ctx, Command::Webhook(WebhookCommand::Delete { id })).await?.done())
+    pub async fn delete(&self, ctx: &RequestContext, id: WebhookId) -> Result<ChangeResult<()>, Error> {
+        Ok(self.committer.commit(ctx, Command::Webhook(WebhookCommand::Delete { id })).await?.done())
     }
 
     pub async fn get(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &WebhookId,
         freshness: Freshness,
     ) -> Result<AtRevision<Webhook>, Error> {
         let view = self.managing(ctx, &id.project, freshness).await?;
@@ -146,7 +150,7 @@ impl Webhooks {
     pub async fn attempts(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &WebhookId,
         before: Option<u64>,
         limit: u32,
     ) -> Result<AtRevision<Vec<(u64, DeliveryAttempt)>>, Error> {
@@ -159,10 +163,11 @@ impl Webhooks {
     pub async fn test(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &WebhookId,
     ) -> Result<AtRevision<DeliveryAttempt>, Error> {
         let (view, webhook) = self.usable(ctx, id).await?;
-        let (unique, now) = (self.core.env.ids.request_id(), self.core.env.clock.now());
+        let unique = self.replica.env.ids.request_id();
+        let now = self.replica.now();
         let message = WebhookMessage::test(&webhook, &unique, &ctx.actor, view.state.revision(), now);
         Ok(AtRevision::new(self.send_now(&webhook, &message, AttemptCause::Test).await, &view))
     }
@@ -171,7 +176,7 @@ impl Webhooks {
     pub async fn redeliver(
         &self,
         ctx: &RequestContext,
-        id: &NumberedId,
+        id: &WebhookId,
         event: &str,
     ) -> Result<AtRevision<DeliveryAttempt>, Error> {
         let (view, webhook) = self.usable(ctx, id).await?;
@@ -209,7 +214,7 @@ impl Webhooks {
         cause: AttemptCause,
         timeout: Duration,
     ) -> DeliveryAttempt {
-        let at = self.core.env.clock.now();
+        let at = self.replica.now();
         let body = message.body(webhook.settings.format, &self.ports.origin);
         let outgoing =
             OutgoingMessage { id: message.id.clone(), at, body, secrets: webhook.secrets(at), timeout };
@@ -219,7 +224,7 @@ impl Webhooks {
             event_type: message.kind.clone(),
             cause,
             at,
-            duration_ms: self.core.env.clock.now().0.saturating_sub(at.0).try_into().unwrap_or(0),
+            duration_ms: self.replica.now().0.saturating_sub(at.0).try_into().unwrap_or(0),
             result: result.map_err(|error| error.to_string()),
         };
         (self.ports.observe)(&attempt);
@@ -242,16 +247,16 @@ impl Webhooks {
         freshness: Freshness,
     ) -> Result<View, Error> {
         let view = self
-            .core
+            .replica
             .authorized_view(ctx, freshness, Permission::WebhookWrite, Resource::Project(project))
             .await?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
         Ok(view)
     }
 
-    async fn usable(&self, ctx: &RequestContext, id: &NumberedId) -> Result<(View, Webhook), Error> {
+    async fn usable(&self, ctx: &RequestContext, id: &WebhookId) -> Result<(View, Webhook), Error> {
         let view = self.managing(ctx, &id.project, Freshness::LINEARIZABLE).await?;
-        let webhook = view.state.usable_webhook(ctx.principal(), id, self.core.env.clock.now());
+        let webhook = view.state.usable_webhook(ctx.principal(), id, self.replica.now());
         let webhook = webhook.map_err(Error::Rejected)?.clone();
         Ok((view, webhook))
     }
@@ -270,11 +275,11 @@ impl Webhooks {
     /// A retry gets the secret too, unless the webhook has changed since.
     async fn changed(
         &self,
-        id: &NumberedId,
+        id: &WebhookId,
         changed: ChangeResult<Receipt>,
         has_secret: bool,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
-        let state = self.core.state_after(&changed).await?;
+        let state = changed.state_after(&self.replica).await?;
         let webhook =
             state.webhook(id).cloned().ok_or_else(|| Error::not_found(ResourceKind::Webhook, id.number))?;
         let is_own = webhook.revision == changed.revision && !matches!(changed.mode, CommitMode::DryRun(_));
@@ -295,8 +300,8 @@ fn check_filters(settings: &WebhookSettings) -> Result<(), Error> {
     let types = || events::EVENT_TYPES.iter().map(|action| action.as_str());
     match settings.events.iter().find(|pattern| !types().any(|kind| events::matches(pattern, kind))) {
         Some(unknown) => {
-            let (unknown, all) =
-                (unknown.chars().take(64).collect::<String>(), types().collect::<Vec<_>>().join(", "));
+            let unknown = unknown.chars().take(64).collect::<String>();
+            let all = types().collect::<Vec<_>>().join(", ");
             let message =
                 format!("{unknown:?} is no event type; use a pattern such as change.*, or one of {all}");
             Err(Error::Invalid { field: "events", message })

@@ -299,7 +299,7 @@ async fn without_an_identity_database_identity_is_unavailable() {
     let error = test.application.identity().map(drop).expect_err("no identity database");
     assert!(matches!(error, Error::IdentityUnavailable(None)));
     let world = World::new().await;
-    let application = test.application.with_identity(Box::new(world.identity().clone()));
+    let application = test.with_identity(Box::new(world.identity().clone()));
     assert!(application.identity().is_ok());
 }
 

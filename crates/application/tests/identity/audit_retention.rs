@@ -14,7 +14,7 @@ const DAY_MS: i64 = 24 * HOUR_MS;
 impl World {
     /// Housekeeping on a node with the identity database.
     fn housekeeping(&self) -> Housekeeping {
-        self.test.application.clone().with_identity(self.id.services.clone()).housekeeping
+        self.test.with_identity(self.id.services.clone()).housekeeping
     }
 
     /// Housekeeping on a node without one.

@@ -93,7 +93,7 @@ async fn call(world: &World, ctx: &RequestContext, use_case: u8) -> Result<(), E
             app.configs.patch(ctx, PatchConfig { id, patch, expected, message }).await.map(drop)
         }
         22 => app.configs.versions(ctx, &id, None, None, fresh).await.map(drop),
-        23 => app.configs.diverged(ctx, &back_to(Revision(1)), 9).await.map(drop),
+        23 => app.transactions.diverged(ctx, &back_to(Revision(1)), 9).await.map(drop),
         _ => app.access.revoke(ctx, p, ApiKeyId::parse("missing").expect("an id")).await.map(drop),
     }
 }

@@ -5,8 +5,8 @@ use crate::world::*;
 use application::ports::{ChangeSignal, ConsensusError, Freshness, StateReader, View};
 use application::testing::SingleNode;
 use application::{
-    Application, BaseChange, CommitMode, CreateEnvironment, Effect, EffectAction, Error, Patch, PatchConfig,
-    PutConfig, RequestContext, UpdateEnvironment, UpdateSchema,
+    Application, BaseChange, CommitMode, CreateEnvironment, Effect, EffectAction, Error, OptionalPorts,
+    Patch, PatchConfig, PutConfig, RequestContext, UpdateEnvironment, UpdateSchema, WriteOutcome,
 };
 use async_trait::async_trait;
 use domain::{
@@ -75,7 +75,10 @@ async fn a_new_description_compares_no_documents() {
     let request = UpdateEnvironment { id, expected, base, is_abstract, description: Some(description) };
     let change = world.test.application.projects.update_environment(&world.test.admin, request);
     let (done, polls) = counted(change).await;
-    assert_eq!(done.expect("accepted").item.description.as_str(), "for customers");
+    assert_eq!(
+        done.and_then(WriteOutcome::changed).expect("accepted").item.description.as_str(),
+        "for customers"
+    );
     assert!(polls < 50, "{polls} polls");
 }
 
@@ -186,7 +189,13 @@ async fn concurrent_changes_of_an_environment_are_combined() {
         world.test.node.inject_before_next_proposal(rival);
         let base = BaseChange::Set(None);
         let request = UpdateEnvironment { id, expected, base, is_abstract: None, description: None };
-        let changed = world.test.application.projects.update_environment(&world.test.admin, request).await;
+        let changed = world
+            .test
+            .application
+            .projects
+            .update_environment(&world.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed);
         let Some(expected) = expected else {
             let changed = changed.expect("accepted").item;
             assert_eq!((changed.base(), &changed.description), (None, &description));
@@ -255,7 +264,7 @@ async fn configs_that_lose_an_inherited_schema_are_named() {
     let (configs, admin) = (&world.test.application.configs, &world.test.admin);
     let request = put_request("a", r#"{"x":2}"#, BindingChange::Set(None), at(1));
     let trial = RequestContext { dry_run: true, ..admin.clone() };
-    let planned = configs.put(&trial, request.clone()).await.expect("valid");
+    let planned = configs.put(&trial, request.clone()).await.and_then(WriteOutcome::changed).expect("valid");
     assert_eq!(planned.unbound, [of("eu", "a"), of("prod", "a")]);
     let CommitMode::DryRun(effects) = planned.mode else { panic!("{:?}", planned.mode) };
     let shown = |effect: &Effect| {
@@ -268,7 +277,7 @@ async fn configs_that_lose_an_inherited_schema_are_named() {
     ];
     let expected = expected.map(|(name, text, unbound)| (name.to_owned(), Some(text.to_owned()), unbound));
     assert_eq!(effects.iter().map(shown).collect::<Vec<_>>(), expected);
-    let changed = configs.put(admin, request).await.expect("valid");
+    let changed = configs.put(admin, request).await.and_then(WriteOutcome::changed).expect("valid");
     assert_eq!(changed.unbound, planned.unbound);
 }
 
@@ -279,7 +288,14 @@ async fn a_dry_run_lists_the_configs_that_disappear_with_a_base() {
     let trial = RequestContext { dry_run: true, ..world.test.admin.clone() };
     let (id, base) = (environment("eu"), BaseChange::Set(None));
     let request = UpdateEnvironment { id, expected: None, base, is_abstract: None, description: None };
-    let planned = world.test.application.projects.update_environment(&trial, request).await.expect("valid");
+    let planned = world
+        .test
+        .application
+        .projects
+        .update_environment(&trial, request)
+        .await
+        .and_then(WriteOutcome::changed)
+        .expect("valid");
     let CommitMode::DryRun(effects) = planned.mode else { panic!("{:?}", planned.mode) };
     let gone = effects.iter().filter(|effect| effect.action == EffectAction::Delete);
     assert_eq!(gone.map(|effect| effect.name.as_str()).collect::<Vec<_>>(), ["p/eu/a"]);
@@ -312,7 +328,7 @@ impl World {
     fn overtaken_by(&self, rival: Proposal<Command>) -> Application {
         let mut ports = self.test.ports.clone();
         ports.state = Arc::new(Overtaken { node: self.test.node.clone(), rival: Mutex::new(Some(rival)) });
-        Application::new(&ports)
+        Application::new(&ports, OptionalPorts::default())
     }
 
     /// Patches a config and returns the resulting document. After the patch has read the config, another request adds a
@@ -367,6 +383,12 @@ async fn a_concurrent_retry_is_a_replay() {
         expected: Precondition::Absent,
         message: Message::default(),
     };
-    let answer = world.overtaken_by(first).configs.put(&ctx, request).await.expect("a replay");
+    let answer = world
+        .overtaken_by(first)
+        .configs
+        .put(&ctx, request)
+        .await
+        .and_then(WriteOutcome::changed)
+        .expect("a replay");
     assert!(matches!(answer.mode, CommitMode::Replayed), "{:?}", answer.mode);
 }

@@ -7,7 +7,8 @@ use application::ports::{
 };
 use application::testing::SingleNode;
 use application::{
-    Application, Error, Patch, PatchConfig, PutConfig, RequestContext, Step, Transact, UpdateSchema,
+    Application, Error, OptionalPorts, Patch, PatchConfig, PutConfig, RequestContext, Step, Transact,
+    UpdateSchema,
 };
 use async_trait::async_trait;
 use domain::{
@@ -112,7 +113,7 @@ impl World {
             let mut ports = self.test.ports.clone();
             ports.consensus = node.clone();
             ports.state = node;
-            Application::new(&ports)
+            Application::new(&ports, OptionalPorts::default())
         });
         let request = |writer: usize, write: usize| RequestContext {
             request_id: RequestId::parse(&format!("w{writer}-{write}")).expect("an id"),

@@ -6,8 +6,8 @@ use application::jobs::{Job, JobBoard, JobTime};
 use application::ports::Clock as _;
 use application::{InstanceIdentity, KeyFilter, RequestContext, Step, Transact};
 use domain::{
-    AlertKind, BindingChange, ChangeKind, ChangeRequest, ConsumerName, ContractId, Ending, InstanceName,
-    LabelName, LabelValue, Labels, Message, NumberedId, Permission, PlanStage, Precondition, RequestTerms,
+    AlertKind, BindingChange, ChangeKind, ChangeRequest, ChangeRequestId, ConsumerName, ContractId, Ending,
+    InstanceName, LabelName, LabelValue, Labels, Message, Permission, PlanStage, Precondition, RequestTerms,
     RolloutPlan,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +35,7 @@ impl Campus {
         let world = Box::new(Box::pin(World::new()).await);
         world.put("k", "1").await;
         let app = &world.test.application;
-        let jobs = vec![app.changes.rollout_job(), app.fleet.job(), app.contracts.job()];
+        let jobs = vec![app.rollouts.job(), app.fleet.job(), app.contracts.job()];
         let mut campus = Self { world, jobs, uptime: Duration::ZERO, term: 1, live: BTreeMap::new() };
         campus.live = names.iter().map(|name| (*name, campus.report(name))).collect();
         campus.pass(7, 10).await;
@@ -150,8 +150,8 @@ impl Campus {
     }
 }
 
-fn first() -> NumberedId {
-    NumberedId { project: project("p"), number: 1 }
+fn first() -> ChangeRequestId {
+    ChangeRequestId { project: project("p"), number: 1 }
 }
 
 #[tokio::test]
@@ -354,4 +354,19 @@ async fn a_flood_from_one_key_meets_its_quota_and_displaces_nobody() {
     campus.send(&campus.world.test.admin, campus.report("a2")).await.expect("another key has its own quota");
     campus.pass(2, 300).await;
     campus.send(&flooder, campus.report("more")).await.expect("lost instances make room");
+}
+
+#[tokio::test]
+async fn a_candidate_stays_in_memory_until_its_rollout_ends() {
+    let mut campus = Campus::new(&["a1", "b1"]).await;
+    let app = campus.world.test.application.clone();
+    let eviction = || app.jobs().into_iter().find(|job| job.plan().name == "candidates").expect("a job");
+    let now = campus.world.test.clock.now();
+    let time = JobTime { now, uptime: campus.uptime, rested: Duration::ZERO, term: None };
+    campus.jobs.push(eviction());
+    campus.roll(300).await;
+    assert!(eviction().due(time).await.is_some(), "the job has run, and has kept the candidate");
+    app.rollouts.abort(&campus.world.test.admin, &first()).await.expect("aborted");
+    campus.pass(1, 1).await;
+    assert_eq!(eviction().due(time).await, None);
 }

@@ -4,7 +4,7 @@ use crate::layered::*;
 use crate::world::*;
 use application::{
     BaseChange, BindConfigs, CommitMode, CreateApiKey, DeleteConfig, Error, KeyFilter, PutConfig,
-    RequestContext, Rollback, UpdateEnvironment,
+    RequestContext, Rollback, UpdateEnvironment, WriteOutcome,
 };
 use domain::Permission::{DocumentDelete, DocumentRead, DocumentWrite, EnvironmentRead, EnvironmentWrite};
 use domain::access::Denial;
@@ -139,7 +139,8 @@ async fn a_dry_run_counts_the_inherited_documents_that_the_caller_may_not_read()
     let world = World::bound_below(3).await;
     let trial = RequestContext { dry_run: true, ..world.writer_of(&["default"]).await };
     let put = put_request("a", r#"{"n":1}"#, BindingChange::Keep, Precondition::Any);
-    let planned = world.test.application.configs.put(&trial, put).await.expect("valid");
+    let planned =
+        world.test.application.configs.put(&trial, put).await.and_then(WriteOutcome::changed).expect("valid");
     let CommitMode::DryRun(effects) = planned.mode else { panic!("{:?}", planned.mode) };
     let shown: Vec<_> =
         effects.iter().map(|one| (one.name.as_str(), one.unreadable, one.after.is_some())).collect();

@@ -2,10 +2,11 @@
 
 use crate::layered::*;
 use crate::world::*;
-use application::ports::{BlockingThreads, Consistency, DetachedWork};
+use application::ports::Consistency;
 use application::{
-    Application, CompareEnvironments, ConfigList, Error, KeyFilter, Moment, OpenWatch, Patch, PatchConfig,
-    Promote, PutConfig, RequestContext, Step, Transact, WatchPart,
+    Application, BlockingThreads, CompareEnvironments, ConfigList, DetachedWork, Error, KeyFilter, Moment,
+    OpenWatch, OptionalPorts, Patch, PatchConfig, Promote, PutConfig, RequestContext, Step, Transact,
+    WatchPart, WriteOutcome,
 };
 use async_trait::async_trait;
 use domain::{BindingChange, ChangeKind, LayerMode, Message, Precondition, Revision};
@@ -72,7 +73,13 @@ async fn the_documents_of_a_large_command_are_hashed_in_one_turn() {
 
     let dry_run = RequestContext { dry_run: true, ..ctx };
     for key in ["a", "b"] {
-        let same = app.configs.put(&dry_run, put(key, &large(key))).await.expect("accepted").item;
+        let same = app
+            .configs
+            .put(&dry_run, put(key, &large(key)))
+            .await
+            .and_then(WriteOutcome::changed)
+            .expect("accepted")
+            .item;
         assert!(same.unchanged);
         assert_eq!(same.document.item.digest, content(&large(key)).digest());
         assert_eq!(threads.take(), [1]);
@@ -110,7 +117,8 @@ async fn watch_prod(app: &Application, ctx: &RequestContext, after: Option<Revis
 /// Three concurrent reads on a node with an empty cache must merge the layers once, and in a turn.
 async fn merges_once(what: &str, read: impl AsyncFn(&Application, &RequestContext, Revision)) {
     let (world, before) = large_base().await;
-    let ((threads, ctx), app) = (FakeThreads::for_admin(&world), Application::new(&world.test.ports));
+    let ((threads, ctx), app) =
+        (FakeThreads::for_admin(&world), Application::new(&world.test.ports, OptionalPorts::default()));
     join_all((0..3).map(|_| read(&app, &ctx, before))).await;
     assert_eq!((threads.take(), app.configs.merge_lookups().1), (vec![1], 1), "{what}");
 }

@@ -3,7 +3,7 @@
 use crate::world::*;
 use application::{
     BindConfigs, CommitMode, Error, KeyFilter, Portion, Promote, RequestContext, RestoreEnvironment, Step,
-    Transact, TransactionResult,
+    Transact, TransactionResult, WriteOutcome,
 };
 use domain::{
     Actor, Binding, BindingChange, ChangeKind, Command, DeletionRequest, Message, Precondition, Revision,
@@ -35,7 +35,14 @@ impl World {
     }
 
     async fn fill(&self, numbers: Range<usize>, text: &str) -> Result<Revision, Error> {
-        Ok(self.test.application.transactions.transact(&self.test.admin, puts(numbers, text)).await?.revision)
+        Ok(self
+            .test
+            .application
+            .transactions
+            .transact(&self.test.admin, puts(numbers, text))
+            .await
+            .and_then(WriteOutcome::changed)?
+            .revision)
     }
 
     /// Binds the configs of `default`, promotes them to `prod`, or rolls them back to `start`.
@@ -71,14 +78,18 @@ impl World {
             }
             _ => transactions.restore(admin, RestoreEnvironment { portion, ..back_to(start) }).await,
         };
-        Ok(changed?.item)
+        Ok(changed?.changed()?.item)
     }
 
     /// With one config more than `max`, each kind of change is refused as a whole, and takes two batches.
     async fn check_limit(&self, max: usize) {
         self.create_schema("s", "{}").await.expect("created");
         let projects = &self.test.application.projects;
-        let start = projects.create_environment(&self.test.admin, environment("prod")).await.expect("new");
+        let start = projects
+            .create_environment(&self.test.admin, environment("prod"))
+            .await
+            .and_then(WriteOutcome::changed)
+            .expect("new");
         self.fill(0..max, "1").await.expect("within the limit");
         self.fill(max..max + 1, "1").await.expect("within the limit");
         for kind in ["bind", "promote", "rollback"] {
@@ -126,7 +137,11 @@ async fn large_documents_end_a_batch_and_are_left_out_of_a_dry_run() {
     }
     let transactions = &world.test.application.transactions;
     let dry_run = RequestContext { dry_run: true, ..world.test.admin.clone() };
-    let tried = transactions.transact(&dry_run, puts(0..129, "1")).await.expect("accepted");
+    let tried = transactions
+        .transact(&dry_run, puts(0..129, "1"))
+        .await
+        .and_then(WriteOutcome::changed)
+        .expect("accepted");
     let CommitMode::DryRun(effects) = tried.mode else { panic!("not a dry run") };
     assert_eq!((effects.len(), effects.iter().filter(|effect| effect.before.is_some()).count()), (129, 16));
 

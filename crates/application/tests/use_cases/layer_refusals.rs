@@ -5,6 +5,7 @@ use crate::world::*;
 use application::ports::Consistency;
 use application::{
     BaseChange, CreateEnvironment, Error, KeyFilter, Moment, OpenWatch, RestoreEnvironment, WatchPart,
+    WriteOutcome,
 };
 use domain::{
     Description, DisplayName, EnvironmentId, LayerMode, Limit, Message, Precondition, Quotas, Rejection,
@@ -66,7 +67,13 @@ async fn a_rollback_restores_a_layer_of_an_inherited_config() {
     let to_revision = world.test.node.state().revision();
     world.delete_layer("prod", "a").await.expect("accepted");
     let request = RestoreEnvironment::new(environment("prod"), to_revision, Message::default());
-    let restored = world.test.application.transactions.restore(&world.test.admin, request).await;
+    let restored = world
+        .test
+        .application
+        .transactions
+        .restore(&world.test.admin, request)
+        .await
+        .and_then(WriteOutcome::changed);
     assert_eq!(restored.expect("accepted").item.results.len(), 1);
     assert_eq!(world.show("prod", "a").await.as_deref(), Some(r#"{"x":1,"y":1}"#));
 }

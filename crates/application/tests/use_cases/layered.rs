@@ -5,7 +5,7 @@ use crate::world::*;
 use application::ports::Freshness;
 use application::{
     BaseChange, CreateEnvironment, DeleteConfig, Error, Moment, Patch, PatchConfig, PutConfig,
-    RequestContext, ResourceKind, UpdateEnvironment, WrittenConfig,
+    RequestContext, ResourceKind, UpdateEnvironment, WriteOutcome, WrittenConfig,
 };
 use domain::{
     Actor, BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, Description, EnvironmentName,
@@ -81,7 +81,13 @@ impl World {
         let content = if mode == Some(LayerMode::Hide) { Content::empty() } else { content(text) };
         let request =
             PutConfig { id: of(name, key), content, mode, binding, expected, message: Message::default() };
-        self.test.application.configs.put(&self.test.admin, request).await.map(|changed| changed.item)
+        self.test
+            .application
+            .configs
+            .put(&self.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .map(|changed| changed.item)
     }
 
     pub async fn show(&self, name: &str, key: &str) -> Option<String> {
@@ -129,6 +135,12 @@ impl World {
         let patch = if patch.starts_with('[') { Patch::operations(patch) } else { Patch::merge(patch) };
         let (id, expected, message) = (of(name, key), Precondition::Present, Message::default());
         let request = PatchConfig { id, patch: patch.expect("a patch"), expected, message };
-        self.test.application.configs.patch(&self.test.admin, request).await.map(|changed| changed.item)
+        self.test
+            .application
+            .configs
+            .patch(&self.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .map(|changed| changed.item)
     }
 }

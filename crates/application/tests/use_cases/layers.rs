@@ -5,7 +5,7 @@ use crate::world::*;
 use application::ports::Consistency;
 use application::{
     BaseChange, ConfigList, EffectiveChange, Error, KeyFilter, Moment, OpenWatch, RestoreEnvironment,
-    Rollback, WatchPart, WrittenConfig,
+    Rollback, WatchPart, WriteOutcome, WrittenConfig,
 };
 use domain::{
     BindingChange, ChangeKind, Command, Content, DeletionRequest, LayerMode, LayerTag, Message, Precondition,
@@ -123,7 +123,14 @@ async fn a_rollback_after_a_concurrent_deletion_restores_the_binding() {
         Command::DeleteConfig(DeletionRequest { id: id.clone(), expected, message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
     let request = Rollback { id: id.clone(), to_version: Version(1), expected, message };
-    let made = world.test.application.configs.rollback(&world.test.admin, request).await.expect("valid");
+    let made = world
+        .test
+        .application
+        .configs
+        .rollback(&world.test.admin, request)
+        .await
+        .and_then(WriteOutcome::changed)
+        .expect("valid");
     let state = world.test.node.state();
     let binding = state.config(&id).expect("exists").binding.clone();
     assert_eq!(BindingChange::Set(binding), follow("s"));
@@ -141,7 +148,14 @@ async fn a_config_that_is_deleted_and_restored_at_once_follows_its_earlier_schem
         Command::DeleteConfig(DeletionRequest { id: id.clone(), expected: at(2), message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
     let request = Rollback { id, to_version: Version(1), expected: Precondition::Absent, message };
-    let made = world.test.application.configs.rollback(&world.test.admin, request).await.expect("valid");
+    let made = world
+        .test
+        .application
+        .configs
+        .rollback(&world.test.admin, request)
+        .await
+        .and_then(WriteOutcome::changed)
+        .expect("valid");
     assert!(made.item.document.item.schema.is_some(), "{made:?}");
 }
 
@@ -159,7 +173,14 @@ async fn a_rollback_of_an_environment_accepts_a_concurrent_deletion_of_a_layer()
     });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
     let all = RestoreEnvironment::new(environment("prod"), to_revision, message);
-    let done = world.test.application.transactions.restore(&world.test.admin, all).await.expect("accepted");
+    let done = world
+        .test
+        .application
+        .transactions
+        .restore(&world.test.admin, all)
+        .await
+        .and_then(WriteOutcome::changed)
+        .expect("accepted");
     assert!(done.item.results.is_empty(), "{done:?}");
 }
 

@@ -40,8 +40,8 @@ impl World {
     }
 
     async fn diverged(&self, revision: Revision, max: usize) -> Result<Vec<String>, Error> {
-        let configs = &self.test.application.configs;
-        let found = configs.diverged(&self.test.admin, &back_to(revision), max).await?;
+        let found =
+            self.test.application.transactions.diverged(&self.test.admin, &back_to(revision), max).await?;
         Ok(found
             .item
             .iter()
@@ -303,7 +303,8 @@ async fn a_rollback_restores_all_differing_configs() {
     world.put("d", "2").await;
     let configs = &world.test.application.configs;
     let admin = &world.test.admin;
-    let found = configs.diverged(admin, &back_to(then), 9).await.expect("few").item;
+    let found =
+        world.test.application.transactions.diverged(admin, &back_to(then), 9).await.expect("few").item;
     assert_eq!(found.len(), 4);
     for one in found {
         let (id, expected, message) = (one.id.clone(), one.expected(), Message::default());

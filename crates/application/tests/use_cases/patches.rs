@@ -2,7 +2,7 @@
 
 use crate::world::*;
 use application::testing::InjectedFault;
-use application::{Error, Patch, PatchConfig, ResourceKind, WrittenConfig};
+use application::{Error, Patch, PatchConfig, ResourceKind, WriteOutcome, WrittenConfig};
 use domain::{
     BindingChange, ChangeKind, Command, ConfigWrite, Message, Permission, Precondition, Proposal, Rejection,
     Version,
@@ -21,6 +21,7 @@ impl World {
             .configs
             .patch(&self.test.admin, request(patch, expected))
             .await
+            .and_then(WriteOutcome::changed)
             .map(|changed| changed.item)
     }
 

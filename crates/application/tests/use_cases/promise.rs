@@ -6,8 +6,8 @@ use application::ports::{Archive, Consensus, ConsensusError, Consistency, Freshn
 use application::testing::{MemoryArchive, SingleNode, TestApplication};
 use application::{
     Application, BaseChange, ConfigList, CreateEnvironment, DeleteConfig, Error, KeyFilter, Moment,
-    OpenWatch, PageRequest, Patch, PatchConfig, PutConfig, RestoreEnvironment, Rollback, Step, Transact,
-    UpdateEnvironment, UpdateSchema, WatchPart,
+    OpenWatch, OptionalPorts, PageRequest, Patch, PatchConfig, PutConfig, RestoreEnvironment, Rollback, Step,
+    Transact, UpdateEnvironment, UpdateSchema, WatchPart,
 };
 use async_trait::async_trait;
 use domain::{
@@ -308,7 +308,7 @@ async fn world() -> (World, Application, Arc<Recorder>) {
     let recorder = Arc::new(Recorder { node: world.test.node.clone(), states: Mutex::default() });
     let mut ports = world.test.ports.clone();
     ports.consensus = recorder.clone();
-    let application = Application::new(&ports);
+    let application = Application::new(&ports, OptionalPorts::default());
     world.create_schema("s", "{}").await.expect("created");
     for number in 1..ENVIRONMENTS.len() {
         // `e1` has the base `default`. `e2` and `e3` have the base `e1`. `e4` begins without a base.

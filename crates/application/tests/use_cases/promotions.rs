@@ -4,8 +4,8 @@ use crate::layered::*;
 use crate::world::*;
 use application::ports::{Freshness, StateReader as _};
 use application::{
-    ChangeResult, CommitMode, CompareEnvironments, Error, KeyFilter, Moment, Promote, PromotionStrategy,
-    RequestContext, TransactionResult,
+    ChangeResult, ChangeRoute, CommitMode, CompareEnvironments, DeleteConfig, Error, KeyFilter, Moment,
+    Promote, PromotionStrategy, RequestContext, TransactionResult, WriteOutcome,
 };
 use domain::{
     BindingChange, ChangeKind, Content, LayerMode, Message, Permission, Precondition, Rejection, Revision,
@@ -42,7 +42,12 @@ impl World {
     }
 
     async fn promoted(&self, request: Promote) -> Result<ChangeResult<TransactionResult>, Error> {
-        self.test.application.transactions.promote(&self.test.admin, request).await
+        self.test
+            .application
+            .transactions
+            .promote(&self.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed)
     }
 
     async fn merge_layer(&self, name: &str, text: &str) {
@@ -95,7 +100,14 @@ async fn a_value_that_both_changed_needs_a_decision() {
         ),
     ] {
         let trial = RequestContext { dry_run: true, ..world.test.admin.clone() };
-        let planned = world.test.application.transactions.promote(&trial, request).await.expect("decided");
+        let planned = world
+            .test
+            .application
+            .transactions
+            .promote(&trial, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .expect("decided");
         let CommitMode::DryRun(effects) = planned.mode else { panic!("{:?}", planned.mode) };
         assert_eq!(effects[0].after.as_ref().map(Content::as_str), Some(expected));
     }
@@ -354,4 +366,34 @@ async fn a_promotion_that_is_too_large_for_one_command_is_refused() {
     };
     assert_eq!(bytes_max, 8 * 1024 * 1024);
     assert_eq!(world.show("prod", "large0").await, None);
+}
+
+#[tokio::test]
+async fn the_retry_of_a_proposed_promotion_gets_its_request_after_the_source_is_gone() {
+    let world = World::staged().await;
+    let app = &world.test.application;
+    let admin = &world.test.admin;
+    let id = of("staging", "new");
+    let put = application::PutConfig {
+        id: id.clone(),
+        content: content("1"),
+        mode: None,
+        binding: BindingChange::Keep,
+        expected: Precondition::Absent,
+        message: Message::default(),
+    };
+    app.configs.put(admin, put).await.expect("written");
+    let ctx = RequestContext { route: ChangeRoute::Propose(Box::default()), ..world.keyed("once") };
+    let propose = async || match app.transactions.promote(&ctx, promote(&["new"])).await {
+        Ok(WriteOutcome::Proposed(request)) => request,
+        other => panic!("{other:?}"),
+    };
+    let first = propose().await;
+    assert!(matches!(first.mode, CommitMode::Committed));
+    let deletion = DeleteConfig { id, expected: Precondition::Present, message: Message::default() };
+    app.configs.delete(admin, deletion).await.expect("deleted");
+    app.projects.delete_environment(admin, environment("staging"), true).await.expect("deleted");
+    let again = propose().await;
+    assert!(matches!(again.mode, CommitMode::Replayed));
+    assert_eq!(again.item.request.id, first.item.request.id);
 }

@@ -2,7 +2,7 @@
 
 use crate::layered::*;
 use crate::world::*;
-use application::{ConfigList, Error, Moment, PurgeReport, PurgeSelection, RequestContext};
+use application::{ConfigList, Error, Moment, PurgeReport, PurgeSelection, RequestContext, WriteOutcome};
 use domain::limits::PURGED_CONFIGS_MAX;
 use domain::{Command, HistorySize, LayerMode, Outcome, Permission, Rejection, Revision, Version};
 use std::collections::BTreeSet;
@@ -15,7 +15,14 @@ fn everything() -> PurgeSelection {
 
 impl World {
     async fn purge(&self, selection: &PurgeSelection) -> PurgeReport {
-        self.test.application.purges.purge(&self.test.admin, selection).await.expect("permitted").item
+        self.test
+            .application
+            .purges
+            .purge(&self.test.admin, selection)
+            .await
+            .and_then(WriteOutcome::changed)
+            .expect("permitted")
+            .item
     }
 
     async fn churn(&self, key: &str) {
@@ -84,9 +91,10 @@ async fn the_past_before_a_purged_deletion_is_refused_and_the_later_past_stays()
             configs.get(admin, &of(name, "live"), moment, FRESH).await.expect("its history is whole");
         }
     }
-    assert!(is_refused(configs.diverged(admin, &back_to(early), 10).await.err()));
+    assert!(is_refused(world.test.application.transactions.diverged(admin, &back_to(early), 10).await.err()));
     assert_eq!(world.listed_at("eu", Moment::Revision(deleted)).await.expect("known"), 1);
-    let diverged = configs.diverged(admin, &back_to(deleted), 10).await.expect("known").item;
+    let diverged =
+        world.test.application.transactions.diverged(admin, &back_to(deleted), 10).await.expect("known").item;
     assert!(matches!(&diverged[..], [one] if one.id == config("a") && one.wanted.is_none()), "{diverged:?}");
 }
 
@@ -170,8 +178,11 @@ async fn a_purge_needs_its_permission_and_format_and_names_only_readable_configs
     let deleter = world.key(&[Permission::DocumentDelete, Permission::DocumentWrite]).await;
     assert!(purges.purge(&deleter, &everything()).await.is_err());
     let effects = async |ctx: RequestContext| {
-        let tried =
-            purges.purge(&RequestContext { dry_run: true, ..ctx }, &everything()).await.expect("permitted");
+        let tried = purges
+            .purge(&RequestContext { dry_run: true, ..ctx }, &everything())
+            .await
+            .and_then(WriteOutcome::changed)
+            .expect("permitted");
         let application::CommitMode::DryRun(effects) = tried.mode else { panic!("{tried:?}") };
         (tried.item.purged, effects.len())
     };

@@ -5,7 +5,7 @@ use crate::world::*;
 use application::ports::Freshness;
 use application::{
     ChangeResult, CommitMode, CreateApiKey, Error, FailuresPage, RequestContext, Step, Transact,
-    UpdateSchema, UpdatedSchema,
+    UpdateSchema, UpdatedSchema, WriteOutcome,
 };
 use domain::{
     Actor, BindingChange, ChangeKind, Command, ConfigId, KeyLabel, Message, Permission, Precondition,
@@ -23,7 +23,7 @@ impl World {
     ) -> Result<ChangeResult<UpdatedSchema>, Error> {
         let request = UpdateSchema { id: schema("s"), schema: content(text), mode, expected: None };
         let ctx = RequestContext { dry_run, ..self.test.admin.clone() };
-        self.test.application.schemas.update(&ctx, request).await
+        self.test.application.schemas.update(&ctx, request).await.and_then(WriteOutcome::changed)
     }
 
     async fn failures(&self, ctx: &RequestContext, size: usize, after: Option<ConfigId>) -> FailuresPage {

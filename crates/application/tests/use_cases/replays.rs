@@ -4,7 +4,7 @@ use crate::layered::*;
 use crate::world::*;
 use application::{
     ChangeProject, CommitMode, ConfigList, CreateSchema, DeleteConfig, Error, Moment, Patch, PatchConfig,
-    PutConfig, RequestContext, Rollback,
+    PutConfig, RequestContext, Rollback, WriteOutcome,
 };
 use domain::{
     Actor, BindingChange, Command, Content, Digest, DisplayName, Idempotency, LayerMode, Message,
@@ -12,7 +12,7 @@ use domain::{
 };
 
 impl World {
-    fn keyed(&self, key: &str) -> RequestContext {
+    pub fn keyed(&self, key: &str) -> RequestContext {
         let admin = self.test.admin.clone();
         let idempotency = Some(Idempotency::new(&admin.actor, key, Digest::of(&[key.as_bytes()])));
         RequestContext { idempotency, ..admin }
@@ -74,11 +74,16 @@ async fn a_replay_reports_that_its_version_was_pruned() {
         || Rollback { id: config("a"), to_version: Version(1), expected: at(3), message: Message::default() };
     let [one, two, three] = ["one", "two", "three"].map(|key| world.keyed(key));
     let made = [
-        configs.put(&one, put()).await.expect("put").revision,
-        configs.patch(&two, patch()).await.expect("patched").revision,
-        configs.rollback(&three, rollback()).await.expect("rolled back").revision,
+        configs.put(&one, put()).await.and_then(WriteOutcome::changed).expect("put").revision,
+        configs.patch(&two, patch()).await.and_then(WriteOutcome::changed).expect("patched").revision,
+        configs
+            .rollback(&three, rollback())
+            .await
+            .and_then(WriteOutcome::changed)
+            .expect("rolled back")
+            .revision,
     ];
-    let again = configs.put(&one, put()).await.expect("a replay");
+    let again = configs.put(&one, put()).await.and_then(WriteOutcome::changed).expect("a replay");
     assert!(matches!(again.mode, CommitMode::Replayed));
     assert_eq!((again.item.document.item.version, again.revision), (Version(2), made[0]));
     world.put_with("a", "9", BindingChange::Keep, Precondition::Present).await.expect("put");
@@ -107,8 +112,11 @@ async fn a_replay_reports_that_its_schema_was_deleted() {
     let schemas = &world.test.application.schemas;
     let ctx = world.keyed("one");
     let create = || CreateSchema { id: schema("s"), schema: content("{}"), mode: SchemaMode::Strict };
-    let made = schemas.create(&ctx, create()).await.expect("created");
-    assert!(matches!(schemas.create(&ctx, create()).await.expect("exists").mode, CommitMode::Replayed));
+    let made = schemas.create(&ctx, create()).await.and_then(WriteOutcome::changed).expect("created");
+    assert!(matches!(
+        schemas.create(&ctx, create()).await.and_then(WriteOutcome::changed).expect("exists").mode,
+        CommitMode::Replayed
+    ));
     let gone = || async {
         let again = schemas.create(&ctx, create()).await;
         assert!(
@@ -149,8 +157,8 @@ async fn a_retried_deletion_of_a_layer_is_a_replay() {
     let (configs, ctx) = (&world.test.application.configs, world.keyed("one"));
     let delete =
         || DeleteConfig { id: of("prod", "a"), expected: Precondition::Present, message: Message::default() };
-    let made = configs.delete(&ctx, delete()).await.expect("accepted");
-    let again = configs.delete(&ctx, delete()).await.expect("a replay");
+    let made = configs.delete(&ctx, delete()).await.and_then(WriteOutcome::changed).expect("accepted");
+    let again = configs.delete(&ctx, delete()).await.and_then(WriteOutcome::changed).expect("a replay");
     assert!(matches!(again.mode, CommitMode::Replayed));
     assert_eq!((again.item, again.revision), (made.item, made.revision));
 }
@@ -172,7 +180,15 @@ async fn the_replay_of_a_layer_equals_the_response() {
                 expected: Precondition::Any,
                 message: Message::default(),
             };
-            let answer = world.test.application.configs.put(&ctx, request).await.expect("accepted").item;
+            let answer = world
+                .test
+                .application
+                .configs
+                .put(&ctx, request)
+                .await
+                .and_then(WriteOutcome::changed)
+                .expect("accepted")
+                .item;
             answers.push((answer.created, answer.document.item.tag().to_string()));
         }
         assert_eq!(answers[0], answers[1], "{mode:?}");

@@ -2,7 +2,7 @@
 
 use crate::world::*;
 use application::ports::Freshness;
-use application::{BindConfigs, ConfigList, Error, KeyFilter, Moment, RequestContext};
+use application::{BindConfigs, ConfigList, Error, KeyFilter, Moment, RequestContext, WriteOutcome};
 use domain::{
     Binding, BindingChange, ChangeKind, ConfigKey, Message, Permission, Precondition, Rejection, Version,
 };
@@ -33,7 +33,15 @@ async fn only_readers_learn_that_a_document_is_unchanged() {
     world.put("a", "1").await;
     let put = async |ctx: &RequestContext| {
         let request = put_request("a", "1", KEEP, Precondition::Any);
-        world.test.application.configs.put(ctx, request).await.expect("permitted").item
+        world
+            .test
+            .application
+            .configs
+            .put(ctx, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .expect("permitted")
+            .item
     };
     let writer = world.key(&[Permission::DocumentWrite]).await;
     let tried = put(&RequestContext { dry_run: true, ..writer.clone() }).await;
@@ -192,7 +200,13 @@ async fn configs_are_bound_by_prefix() {
             portion: application::Portion::Whole,
             message,
         };
-        let done = world.test.application.transactions.bind(&world.test.admin, request).await;
+        let done = world
+            .test
+            .application
+            .transactions
+            .bind(&world.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed);
         done.map(|done| done.item.results.into_iter().map(|one| one.id.key.to_string()).collect::<Vec<_>>())
     };
     assert_eq!(

@@ -271,7 +271,7 @@ fn change(key: &str, bytes: usize) -> Arc<ConfigRevision> {
         by: Actor::System,
         mode: LayerMode::Replace,
         inherits_binding: false,
-        passage: None,
+        review_outcome: None,
     })
 }
 

@@ -4,8 +4,8 @@ use crate::world::{World, project};
 use application::jobs::{Job, JobBoard, JobTime, Leadership};
 use application::ports::Clock;
 use application::testing::FakeEndpoints;
-use application::{UpdateWebhook, Webhooks};
-use domain::{AlertState, NumberedId, Webhook, WebhookFormat, WebhookPause, WebhookSettings};
+use application::{OptionalPorts, UpdateWebhook, Webhooks};
+use domain::{AlertState, Webhook, WebhookFormat, WebhookId, WebhookPause, WebhookSettings};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -35,8 +35,12 @@ impl Office {
     /// A project with a webhook for each URL.
     async fn new(urls: &[&str]) -> Self {
         let (world, endpoints) = (Box::new(Box::pin(World::new()).await), Arc::new(FakeEndpoints::default()));
-        let webhooks =
-            world.test.application.clone().with_webhooks(endpoints.ports()).webhooks.expect("added");
+        let webhooks = application::Application::new(
+            &world.test.ports,
+            OptionalPorts { webhooks: Some(endpoints.ports()), ..OptionalPorts::default() },
+        )
+        .webhooks
+        .expect("added");
         for url in urls {
             let (events, environments) = (["config.*".to_owned()].into(), BTreeSet::new());
             let settings = WebhookSettings {
@@ -93,8 +97,8 @@ impl Office {
     }
 }
 
-fn first_id() -> NumberedId {
-    NumberedId { project: project("p"), number: 1 }
+fn first_id() -> WebhookId {
+    WebhookId { project: project("p"), number: 1 }
 }
 
 #[tokio::test]

@@ -3,7 +3,7 @@
 use application::testing::{TestApplication, application};
 use application::{
     CreateApiKey, CreateSchema, DeleteConfig, Error, PageRequest, PutConfig, RequestContext, Rollback,
-    SchemaDetail, UpdateSchema, WrittenConfig,
+    SchemaDetail, UpdateSchema, WriteOutcome, WrittenConfig,
 };
 use domain::{
     Actor, Binding, BindingChange, ConfigId, ConfigKey, Content, DisplayName, EnvironmentId, EnvironmentName,
@@ -82,7 +82,13 @@ impl World {
         expected: Precondition,
     ) -> Result<WrittenConfig, Error> {
         let request = put_request(key, text, binding, expected);
-        self.test.application.configs.put(&self.test.admin, request).await.map(|changed| changed.item)
+        self.test
+            .application
+            .configs
+            .put(&self.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .map(|changed| changed.item)
     }
 
     /// Puts a config without a schema, unconditionally.
@@ -102,12 +108,24 @@ impl World {
     pub async fn rollback(&self, key: &str, to: u64, expected: Precondition) -> Result<WrittenConfig, Error> {
         let (id, message) = (config(key), Message::default());
         let request = Rollback { id, to_version: Version(to), expected, message };
-        self.test.application.configs.rollback(&self.test.admin, request).await.map(|changed| changed.item)
+        self.test
+            .application
+            .configs
+            .rollback(&self.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .map(|changed| changed.item)
     }
 
     pub async fn create_schema(&self, name: &str, text: &str) -> Result<SchemaDetail, Error> {
         let request = CreateSchema { id: schema(name), schema: content(text), mode: SchemaMode::Strict };
-        self.test.application.schemas.create(&self.test.admin, request).await.map(|changed| changed.item)
+        self.test
+            .application
+            .schemas
+            .create(&self.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .map(|changed| changed.item)
     }
 
     pub async fn update_schema(&self, name: &str, text: &str) -> Result<SchemaDetail, Error> {
@@ -117,6 +135,7 @@ impl World {
             .schemas
             .update(&self.test.admin, request)
             .await
+            .and_then(WriteOutcome::changed)
             .map(|changed| changed.item.detail)
     }
 

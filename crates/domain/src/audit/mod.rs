@@ -6,6 +6,7 @@
 //! Equal heads at equal revisions mean equal histories.
 
 pub(crate) mod change;
+pub(crate) mod reader;
 
 use crate::{ChainAnchor, ChangeAction, Commit, Digest, Event, Revision, Timestamp, TraceId};
 use change::AuditChange;

@@ -2,11 +2,11 @@
 //! every refusal as a value.
 
 use crate::access::authorize;
-use crate::entities::change::passage;
+use crate::entities::change::review_outcome;
 use crate::entities::config::inherited_bindings::REBIND_RULE_VERSION;
 use crate::entities::rules::Decision;
 use crate::{Actor, Command, CommandWeight, Event, Permission, Proposal, Rejection, Resource, State};
-use crate::{Authority, Passage};
+use crate::{Authority, ReviewOutcome};
 
 /// Returns the events of a command, or the rejection. Checks the permission again, because an API key may
 /// have been revoked since the request was admitted.
@@ -23,7 +23,7 @@ pub(super) fn decide_as(
     let authority = preview.unwrap_or(Authority::Own);
     let decision = Decision { state, proposal, authority, checked: None, overwrites: None };
     let mut events = decision.events(&proposal.command)?;
-    let is_request = matches!(passage(&events), Some((_, Passage::Request { .. })));
+    let is_request = matches!(review_outcome(&events), Some((_, ReviewOutcome::Request { .. })));
     if state.header.active_version >= REBIND_RULE_VERSION && !is_request && authority != Authority::Granted {
         state.may_rebind(proposal, &events)?;
     }

@@ -1,11 +1,11 @@
 //! The gate: the one place that enforces policies. It examines the events of every command, whatever the command is and
 //! whoever issued it, so no path can go around it.
 
-use crate::entities::change::passage;
+use crate::entities::change::review_outcome;
 use crate::planted::planted;
 use crate::{
-    Actor, Approval, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, Event, Impact, Passage,
-    PolicyDemand, Project, ProjectBounds, Proposal, Rejection, SchemaId, State, Timestamp,
+    Actor, Approval, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, Event, Impact,
+    PolicyDemand, Project, ProjectBounds, Proposal, Rejection, ReviewOutcome, SchemaId, State, Timestamp,
 };
 use std::collections::BTreeSet;
 
@@ -29,8 +29,8 @@ impl State {
         if self.policies.is_empty() {
             return Ok(());
         }
-        let request = match (passage(events), events.first()) {
-            (Some((_, Passage::Emergency { .. })), _) => return Ok(()),
+        let request = match (review_outcome(events), events.first()) {
+            (Some((_, ReviewOutcome::Emergency { .. })), _) => return Ok(()),
             (Some((id, _)), _) => self.change(id),
             (None, Some(Event::Rollout(step))) if step.spreads() => {
                 let impact =

@@ -25,8 +25,8 @@ pub use restore::{Restore, RestoreError};
 
 use crate::layer::LayerTotals;
 use crate::{
-    Alert, ApiKey, ChangeRequest, Config, ConfigId, DeletedConfig, Digest, Environment, EnvironmentId,
-    EnvironmentName, Epoch, KeyRef, LastNumbers, MemberId, NumberedId, Policy, Project, ProjectName,
+    Alert, ApiKey, ChangeRequest, ChangeRequestId, Config, ConfigId, DeletedConfig, Digest, Environment,
+    EnvironmentId, EnvironmentName, Epoch, KeyRef, LastNumbers, MemberId, Policy, Project, ProjectName,
     PurgeMark, Revision, RightsVersion, Schema, SchemaId, SchemaVersion, StoredReceipt, Usage, UserId,
     Webhook,
 };
@@ -44,11 +44,11 @@ state_tables! {
         configs: 4 Config(ConfigId => Config) in Arc<Config>, by id with State::load_config;
         api_keys: 7 ApiKey(KeyRef => ApiKey) in ApiKey, by key with State::insert_api_key;
         policies: 12 Policy(EnvironmentId => Policy) in Policy, by id;
-        changes: 13 ChangeRequest(NumberedId => ChangeRequest) in Arc<ChangeRequest>, by id with State::insert_change;
-        alerts: 14 Alert(NumberedId => Alert) in Alert, by id;
-        webhooks: 15 Webhook(NumberedId => Webhook) in Webhook, by id;
+        changes: 13 ChangeRequest(ChangeRequestId => ChangeRequest) in Arc<ChangeRequest>, by id with State::insert_change;
+        alerts: 14 Alert(crate::AlertId => Alert) in Alert, by id;
+        webhooks: 15 Webhook(crate::WebhookId => Webhook) in Webhook, by id;
         contracts: 17 Contract(crate::ContractId => crate::Contract) in crate::Contract, by id;
-        entry_rules: 19 EntryRule(KeyRef => crate::EntryRule) in crate::EntryRule, by key;
+        enrolment_rules: 19 EntryRule(KeyRef => crate::EnrolmentRule) in crate::EnrolmentRule, by key;
         enrolled: 20 Enrolled(crate::EnrolledId => crate::EnrolledInstance) in crate::EnrolledInstance, by id;
         seeds: 21 Seed(ProjectName => crate::ProjectSeed) in crate::ProjectSeed, by project;
     }
@@ -76,9 +76,9 @@ state_tables! {
     }
     derived {
         /// The change requests whose end is not recorded.
-        open_changes: OrdSet<NumberedId>,
+        open_changes: OrdSet<ChangeRequestId>,
         /// The change requests that are rolling.
-        rolling: OrdSet<NumberedId>,
+        rolling: OrdSet<ChangeRequestId>,
         /// API keys by the digest of their secrets.
         keys_by_hash: OrdMap<Digest, KeyRef>,
         /// For each base, the environments that inherit from it directly.

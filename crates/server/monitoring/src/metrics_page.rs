@@ -42,7 +42,7 @@ pub struct MetricSources {
     pub schemas: JsonSchemaEngine,
     pub configs: Configs,
     pub fleet: Fleet,
-    pub secrets: Box<SecretValues>,
+    pub secrets: Arc<SecretValues>,
     pub identity: Option<Arc<dyn IdentityGaugeSource>>,
     pub tls: Option<ClientTls>,
     pub backups: Option<Arc<ScheduledBackups>>,

@@ -5,14 +5,15 @@ use adapter_system::RandomIds;
 use application::ports::IdGenerator as _;
 use application::{
     Application, ChangeRoute, ChangeSummary, CreateApiKey, Error, RequestContext, Step, Transact,
+    WriteOutcome,
 };
 use axum::Router;
 use axum::body::Bytes;
 use axum::http::StatusCode;
 use domain::{
-    Actor, BindingChange, BuiltInRole, ChangeKind, ChangeWindow, ConfigId, ConfigKey, Content, Digest,
-    EnvironmentName, Grant, Idempotency, KeyLabel, LayerMode, Message, NumberedId, Precondition, ProjectName,
-    Reason, Rejection, RequestTerms, ReviewRefusal, RoleName, Timestamp, UserId, UserRights,
+    Actor, BindingChange, BuiltInRole, ChangeKind, ChangeRequestId, ChangeWindow, ConfigId, ConfigKey,
+    Content, Digest, EnvironmentName, Grant, Idempotency, KeyLabel, LayerMode, Message, Precondition,
+    ProjectName, Reason, Rejection, RequestTerms, ReviewRefusal, RoleName, Timestamp, UserId, UserRights,
 };
 use proof::{REVIEW_ADMINS, REVIEW_PROJECT};
 use serde_json::{Value, json};
@@ -27,8 +28,7 @@ pub fn with_users(router: Router, app: Application) -> Router {
     let handler = |bytes: Bytes| async move {
         let body: Value = serde_json::from_slice(&bytes).expect(VALID);
         let (status, answer) = match Box::pin(serve(&app, &context(&body, &bytes), &body)).await {
-            Ok(answer) => (StatusCode::OK, answer),
-            Err(Error::Proposed(proposed)) => (StatusCode::ACCEPTED, summary(proposed.summary)),
+            Ok(answer) => answer,
             Err(error) => match code(&error) {
                 Some(code) => (StatusCode::CONFLICT, json!({ "code": code })),
                 None => (StatusCode::INTERNAL_SERVER_ERROR, json!({ "detail": error.to_string() })),
@@ -39,14 +39,16 @@ pub fn with_users(router: Router, app: Application) -> Router {
     router.route(PATH, axum::routing::post(handler))
 }
 
-async fn serve(app: &Application, ctx: &RequestContext, body: &Value) -> Result<Value, Error> {
-    let id = NumberedId { project: project(), number: body["id"].as_u64().unwrap_or_default() };
-    Ok(match text(body, "action") {
+async fn serve(app: &Application, ctx: &RequestContext, body: &Value) -> Result<(StatusCode, Value), Error> {
+    let id = ChangeRequestId { project: project(), number: body["id"].as_u64().unwrap_or_default() };
+    let answer = match text(body, "action") {
         "write" => {
             let steps = body["operations"].as_array().expect(VALID).iter().map(step).collect();
             let message = Message::parse(text(body, "message")).expect(VALID);
-            app.transactions.transact(ctx, Transact { steps, message }).await?;
-            Value::Null
+            match app.transactions.transact(ctx, Transact { steps, message }).await? {
+                WriteOutcome::Changed(_) => Value::Null,
+                WriteOutcome::Proposed(request) => return Ok((StatusCode::ACCEPTED, summary(request.item))),
+            }
         }
         "approvals" => {
             let digest = Digest::parse(text(body, "digest")).expect(VALID);
@@ -66,7 +68,8 @@ async fn serve(app: &Application, ctx: &RequestContext, body: &Value) -> Result<
             json!({ "secret": app.access.create(ctx, key).await?.item.secret })
         }
         other => unreachable!("{VALID}, not {other}"),
-    })
+    };
+    Ok((StatusCode::OK, answer))
 }
 
 fn context(body: &Value, bytes: &[u8]) -> RequestContext {

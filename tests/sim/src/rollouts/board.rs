@@ -6,7 +6,7 @@ use super::scene::{PROJECT, RolloutIntent, ServedConfigs, SimReader};
 use crate::node::Machine;
 use adapter_raft::RaftNode;
 use application::ports::{Freshness, StateReader as _};
-use domain::{AuditEntry, ChangeRequest, NumberedId, ProjectName, StageStart, State};
+use domain::{AuditEntry, ChangeRequest, ChangeRequestId, ProjectName, StageStart, State};
 use futures::FutureExt as _;
 use serde_json::Value;
 use std::cell::{Cell, OnceCell, RefCell};
@@ -149,7 +149,7 @@ impl RolloutBoard {
 
     /// Reads the newest row of a request.
     pub(super) fn request<T>(&self, number: u64, read: impl FnOnce(&ChangeRequest) -> T) -> Option<T> {
-        let id = NumberedId { project: project(), number };
+        let id = ChangeRequestId { project: project(), number };
         self.state.borrow().as_ref()?.change(&id).map(read)
     }
 

@@ -6,7 +6,7 @@ use super::rollout::{rollout_body, rollout_plan_body, stage_number};
 use super::settings_effect::settings_effect;
 use crate::problem::Problem;
 use application::{ChangeDetail, ChangeOffer, ChangeSummary, Error};
-use domain::{ChangeSubject, ChangeTarget, Ending, Passage};
+use domain::{ChangeSubject, ChangeTarget, Ending, ReviewOutcome};
 use guardian_api::{
     ApprovalBody, ChangeCheckBody, ChangeRequestBody, ChangeTargetBody, CommentBody, ReviewBody,
 };
@@ -200,17 +200,17 @@ fn target_body(target: &ChangeTarget) -> ChangeTargetBody {
     }
 }
 
-pub(crate) fn review_body(passage: &Passage) -> ReviewBody {
-    match passage {
-        Passage::Request { number, approvers, .. } => ReviewBody {
+pub(crate) fn review_body(review_outcome: &ReviewOutcome) -> ReviewBody {
+    match review_outcome {
+        ReviewOutcome::Request { number, approvers, .. } => ReviewBody {
             change_request: Some(*number),
             approved_by: approvers.iter().map(|user| format!("user:{user}")).collect(),
             emergency: None,
         },
-        Passage::Candidate { number } => {
+        ReviewOutcome::Candidate { number } => {
             ReviewBody { change_request: Some(*number), approved_by: Vec::new(), emergency: None }
         }
-        Passage::Emergency { reason } => ReviewBody {
+        ReviewOutcome::Emergency { reason } => ReviewBody {
             change_request: None,
             approved_by: Vec::new(),
             emergency: Some(reason.as_str().to_owned()),

@@ -6,7 +6,7 @@ use crate::extract::rule_name;
 use crate::problem::Problem;
 use crate::times::rfc3339;
 use application::CreateApiKey;
-use application::enrolment::{CreateEntryRule, EnrolledDetail, EntryRuleDetail, IssuedPass};
+use application::enrolment::{CreateEnrolmentRule, EnrolledDetail, EnrolmentRuleDetail, IssuedPass};
 use domain::limits::LABELS_MAX;
 use domain::{ApiKey, LabelName, LabelValue, Labels, Permission, ProjectName, Timestamp, TrustTerms};
 use guardian_api::{
@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 pub(crate) fn join_token_request(
     body: NewJoinTokenBody,
     project: ProjectName,
-) -> Result<(CreateEntryRule, u32, Option<Timestamp>), Problem> {
+) -> Result<(CreateEnrolmentRule, u32, Option<Timestamp>), Problem> {
     let default = || [Permission::DocumentRead, Permission::InstanceReport].into();
     let key = CreateApiKey {
         project,
@@ -29,14 +29,14 @@ pub(crate) fn join_token_request(
         key_prefixes: body.key_prefixes.map(prefixes).transpose()?,
         expires_at: time("access_ends_at", body.access_ends_at.as_deref())?,
     };
-    let request = CreateEntryRule { key, labels: labels(&body.labels)? };
+    let request = CreateEnrolmentRule { key, labels: labels(&body.labels)? };
     Ok((request, body.uses.unwrap_or(1), time("expires_at", body.expires_at.as_deref())?))
 }
 
 pub(crate) fn trust_rule_request(
     body: NewTrustRuleBody,
     project: ProjectName,
-) -> Result<(CreateEntryRule, TrustTerms), Problem> {
+) -> Result<(CreateEnrolmentRule, TrustTerms), Problem> {
     let key = CreateApiKey {
         project,
         name: label(&rule_name("name", &body.name)?)?,
@@ -47,7 +47,7 @@ pub(crate) fn trust_rule_request(
     };
     let keys = body.keys.map(|keys| keys.as_str().to_owned());
     let terms = TrustTerms { issuer: body.issuer, audience: body.audience, claims: body.claims, keys };
-    Ok((CreateEntryRule { key, labels: labels(&body.labels)? }, terms))
+    Ok((CreateEnrolmentRule { key, labels: labels(&body.labels)? }, terms))
 }
 
 fn time(field: &'static str, text: Option<&str>) -> Result<Option<Timestamp>, Problem> {
@@ -76,8 +76,8 @@ fn access_body(key: &ApiKey, labels: &Labels) -> EntryAccessBody {
     }
 }
 
-pub(crate) fn join_token_body(detail: &EntryRuleDetail) -> Result<JoinTokenBody, Problem> {
-    let EntryRuleDetail { rule, key, enrolled } = detail;
+pub(crate) fn join_token_body(detail: &EnrolmentRuleDetail) -> Result<JoinTokenBody, Problem> {
+    let EnrolmentRuleDetail { rule, key, enrolled } = detail;
     let terms = rule.join().ok_or_else(|| Problem::internal("a trust rule is no join token"))?;
     Ok(JoinTokenBody {
         id: key.key.id.to_string(),
@@ -92,8 +92,8 @@ pub(crate) fn join_token_body(detail: &EntryRuleDetail) -> Result<JoinTokenBody,
     })
 }
 
-pub(crate) fn trust_rule_body(detail: &EntryRuleDetail) -> Result<TrustRuleBody, Problem> {
-    let EntryRuleDetail { rule, key, .. } = detail;
+pub(crate) fn trust_rule_body(detail: &EnrolmentRuleDetail) -> Result<TrustRuleBody, Problem> {
+    let EnrolmentRuleDetail { rule, key, .. } = detail;
     let terms = rule.trust().ok_or_else(|| Problem::internal("a join token is no trust rule"))?;
     Ok(TrustRuleBody {
         id: key.key.id.to_string(),

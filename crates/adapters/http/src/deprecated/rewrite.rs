@@ -73,6 +73,8 @@ impl OldForms {
     pub(crate) fn extends(&self, response: &Response) -> bool {
         !self.members.is_empty()
             && response.status().is_success()
+            // The body of a 202 is a change request, which has no old form.
+            && response.status() != http::StatusCode::ACCEPTED
             && response.headers().get(CONTENT_TYPE).is_some_and(|kind| kind == JSON)
     }
 

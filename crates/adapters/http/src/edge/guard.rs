@@ -3,22 +3,19 @@
 
 use super::{HEADER_BYTES_MAX, URI_BYTES_MAX, negotiate};
 use crate::console::RedirectedRefusal;
-use crate::convert::change_request::{change_body, change_location};
 use crate::cookie;
 use crate::extract::{asked_wait, check_parameters, has_credential};
 use crate::limit::Class;
 use crate::openapi::Handling;
 use crate::problem::{Code, Problem};
-use crate::reply::Reply;
 use crate::request_info::RequestInfo;
 use crate::state::Api;
 use application::ports::identity::AUTHORIZATION_CODE_BYTES_MAX;
-use application::{ChangeResult, ProposedChange};
+
 use axum::extract::{MatchedPath, Request};
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use http::StatusCode;
 use http::header::COOKIE;
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
@@ -120,7 +117,6 @@ where
                 to_its_end(answering, limit).await
             };
             let response = match answer {
-                Ok(Some(Ok(response))) if response.status() == StatusCode::ACCEPTED => proposed(response),
                 Ok(Some(Ok(response))) if old_forms.extends(&response) => {
                     Box::pin(old_forms.add_members(response)).await.into_response()
                 }
@@ -142,16 +138,6 @@ where
             Ok(counted.map_or_else(IntoResponse::into_response, |()| response))
         })
     }
-}
-
-/// Gives the response to a change that became a change request its body.
-fn proposed(mut response: Response) -> Response {
-    let Some(proposed) = response.extensions_mut().remove::<Box<ProposedChange>>() else {
-        return response;
-    };
-    let changed = ChangeResult::from(*proposed);
-    let reply = Reply::changed(StatusCode::ACCEPTED, &change_body(&changed.item), &changed);
-    reply.map(|reply| reply.location(change_location(&changed.item)).done()).into_response()
 }
 
 /// A request in progress. Dropping it releases the slot of the request.

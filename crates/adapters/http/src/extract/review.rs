@@ -8,8 +8,8 @@ use crate::times::from_rfc3339;
 use application::{ChangeFilter, ChangeRoute, ChangeStates};
 use axum::extract::FromRequestParts;
 use domain::{
-    AlertState, ChangeWindow, ConsumerName, Ending, EnvironmentName, NumberedId, ProjectName, Reason,
-    RequestTerms, RolloutPlan, Timestamp,
+    AlertId, AlertState, ChangeRequestId, ChangeWindow, ConsumerName, Ending, EnvironmentName, ProjectName,
+    Reason, RequestTerms, RolloutPlan, Timestamp, WebhookId,
 };
 use http::request::Parts;
 use serde::{Deserialize, Deserializer};
@@ -18,7 +18,7 @@ use utoipa::IntoParams;
 
 /// Defines the paths of things that have a number in a project.
 macro_rules! numbered_paths {
-    ($($(#[$doc:meta])* $type:ident: $field:ident;)*) => {$(
+    ($($(#[$doc:meta])* $type:ident: $field:ident => $id:ident;)*) => {$(
         names! {
             $(#[$doc])*
             $type {
@@ -32,8 +32,8 @@ macro_rules! numbered_paths {
         }
 
         impl $type {
-            pub(crate) fn id(self) -> NumberedId {
-                NumberedId { project: self.project, number: self.$field }
+            pub(crate) fn id(self) -> $id {
+                $id { project: self.project, number: self.$field }
             }
         }
     )*};
@@ -41,11 +41,11 @@ macro_rules! numbered_paths {
 
 numbered_paths! {
     /// A change request.
-    ChangePath: change;
+    ChangePath: change => ChangeRequestId;
     /// An alert.
-    AlertPath: alert;
+    AlertPath: alert => AlertId;
     /// A webhook.
-    WebhookPath: webhook;
+    WebhookPath: webhook => WebhookId;
 }
 
 fn id(field: &'static str, text: &str) -> Result<u64, Problem> {

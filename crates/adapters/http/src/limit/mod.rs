@@ -14,7 +14,7 @@ pub(crate) use header::LimitState;
 pub use rules::{LimitRules, RateLimit};
 
 use crate::problem::{Code, Problem};
-use application::fleet::{FleetTable, UsageBucket};
+use application::exchange::{MemberExchange, UsageBucket};
 use buckets::Buckets;
 use clock::TokioClock;
 use governor::clock::Clock as _;
@@ -48,7 +48,7 @@ pub(crate) struct RateLimits {
     limiters: Arc<[Option<Limiter>; Class::ALL.len()]>,
     hasher: RandomState,
     /// Passes usage to the other members; `None` if the limits hold for each node.
-    members: Option<Arc<FleetTable>>,
+    members: Option<Arc<MemberExchange>>,
 }
 
 /// The request exceeds its limit.
@@ -74,19 +74,19 @@ impl RateLimits {
         Self { limiters: Arc::new(Class::ALL.map(limiter)), hasher: RandomState::new(), members: None }
     }
 
-    /// As [`Self::new`]. If the rules say so, usage is exchanged with the other members through their tables.
-    pub(crate) fn of_member(rules: &LimitRules, table: &Arc<FleetTable>) -> Self {
+    /// As [`Self::new`]. If the rules say so, usage is exchanged with the other members.
+    pub(crate) fn of_member(rules: &LimitRules, exchange: &Arc<MemberExchange>) -> Self {
         let limits = Self::new(rules);
         if !rules.cluster_wide {
             return limits;
         }
         let limiters = limits.limiters.clone();
-        table.on_usage(move |bucket, requests| {
+        exchange.on_usage(move |bucket, requests| {
             if let Some(Some(limiter)) = limiters.get(usize::from(bucket.class)) {
                 limiter.charge(bucket.principal, requests);
             }
         });
-        Self { members: Some(table.clone()), ..limits }
+        Self { members: Some(exchange.clone()), ..limits }
     }
 
     /// Counts a request of a principal; `None` if its class has no limit.
@@ -194,7 +194,8 @@ impl Limiter {
 mod tests {
     use super::*;
     use application::Env;
-    use application::fleet::FleetPull;
+    use application::exchange::ExchangePull;
+    use application::fleet::FleetTable;
     use application::testing::{FixedClock, SeededIds};
     use std::net::{Ipv4Addr, Ipv6Addr};
 
@@ -226,21 +227,22 @@ mod tests {
         let read = Some(RateLimit { requests: 100, window_seconds: 1 });
         let members = [0, 1, 2].map(|id| {
             let env = Env { clock: Arc::new(FixedClock::new(0)), ids: Arc::new(SeededIds::new(id)) };
-            let table = Arc::new(FleetTable::new(env));
-            table.set_peers(&[(id + 1) % 3, (id + 2) % 3]);
+            let exchange = Arc::new(MemberExchange::new(Arc::new(FleetTable::new(env))));
+            exchange.set_peers(&[(id + 1) % 3, (id + 2) % 3]);
             (
                 id,
-                RateLimits::of_member(&LimitRules { read, cluster_wide, ..LimitRules::default() }, &table),
-                table,
+                RateLimits::of_member(&LimitRules { read, cluster_wide, ..LimitRules::default() }, &exchange),
+                exchange,
             )
         });
         let mut admitted = 0;
         for ms in 0..10_000 {
-            for (id, limits, table) in &members {
+            for (id, limits, exchange) in &members {
                 admitted += u32::from(limits.principal(Class::Read, &"a").is_ok());
                 for (peer, _, other) in members.iter().filter(|(peer, ..)| peer != id && ms % 20 == 19) {
-                    let pull = FleetPull::decode(&table.pull(*peer).expect("encoded")).expect("decoded");
-                    table.receive(*peer, &other.respond(&pull).expect("encoded")).expect("decoded");
+                    let pull =
+                        ExchangePull::decode(&exchange.pull(*peer).expect("encoded")).expect("decoded");
+                    exchange.receive(*peer, &other.respond(&pull).expect("encoded")).expect("decoded");
                 }
             }
             tokio::time::advance(Duration::from_millis(1)).await;

@@ -13,7 +13,6 @@ use guardian_api::ViolationBody;
 use serde_json::{Value, json};
 
 impl From<Error> for Problem {
-    #[expect(clippy::too_many_lines, reason = "one arm for each error")]
     fn from(error: Error) -> Self {
         let detail = error.to_string();
         match error {
@@ -111,7 +110,6 @@ impl From<Error> for Problem {
                 .with("revision", revision.0),
             Error::Step { step, error } => Self::from(*error).with("operation", step),
             Error::SecretShownOnce(id) => Self::new(Code::SecretShownOnce, detail).with("id", id.as_str()),
-            Error::Proposed(proposed) => Self { proposed: Some(proposed), ..Self::internal(detail) },
             Error::AddressNotAllowed(_) => Self::new(Code::AddressNotAllowed, detail).with("field", "url"),
             Error::Member(refusal) => refusal.into(),
             Error::Contended => Self::new(Code::Contended, detail),

@@ -29,8 +29,6 @@ pub(crate) struct Problem {
     retry_after: Option<u64>,
     /// The name of the limit that was reached, for metrics. Default: the text in the JSON field `limit`.
     limit: Option<&'static str>,
-    /// Not a refusal: the change became this request. A use case reports that as an error, having no result of its own.
-    proposed: Option<Box<application::ProposedChange>>,
 }
 
 /// The body of a problem.
@@ -56,7 +54,6 @@ impl Problem {
             cause: None,
             retry_after: code.retry_after(),
             limit: None,
-            proposed: None,
         }
     }
 
@@ -192,11 +189,8 @@ impl From<share::ShareRefusal> for Problem {
 }
 
 impl IntoResponse for Problem {
-    /// A response with the problem in its extensions; the edge renders it, and a proposed change too.
+    /// A response with the problem in its extensions; the edge renders it.
     fn into_response(self) -> Response {
-        if let Some(proposed) = self.proposed {
-            return (StatusCode::ACCEPTED, axum::Extension(proposed)).into_response();
-        }
         let mut response = self.status().into_response();
         response.extensions_mut().insert(self);
         response

@@ -2,8 +2,7 @@
 //! parsing a body, applying a patch, computing digests, merging layers, or comparing documents. The work owns its data.
 
 use super::Tenant;
-use application::ports::{BlockingThreads, DetachedWork, INLINE_BYTES_MAX};
-use application::{Error, Overload};
+use application::{BlockingThreads, DetachedWork, Error, INLINE_BYTES_MAX, Overload};
 use async_trait::async_trait;
 use share::{Share, ShareList, ShareRules};
 use std::any::Any;

@@ -56,7 +56,7 @@ pub(super) fn reviewed<'a, T>(
     versions: impl Iterator<Item = Option<&'a domain::ConfigRevision>>,
 ) -> Vec<Authored<T>> {
     for (item, version) in items.iter_mut().zip(versions) {
-        item.review = version.and_then(|version| version.passage.as_deref()).map(review_body);
+        item.review = version.and_then(|version| version.review_outcome.as_deref()).map(review_body);
     }
     items
 }

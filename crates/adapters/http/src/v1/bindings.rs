@@ -1,5 +1,6 @@
 //! Binds many configs to a schema.
 
+use super::outcome::respond;
 use crate::convert::config::bindings;
 use crate::convert::transaction::transaction_answer;
 use crate::extract::{BatchQuery, ChangeContext, EnvironmentPath, JsonBody, Query};
@@ -44,7 +45,8 @@ async fn bind_configs(
     let message = change.message(body.message.as_deref())?;
     let (filter, binding) = bindings(body)?;
     let request = BindConfigs { environment: path.id(), filter, binding, portion: batch.portion()?, message };
-    let changed = api.app.transactions.bind(&change.with(&bytes), request).await?;
-    let answer = transaction_answer(changed.revision.0, &changed.item);
-    Ok(Reply::changed(StatusCode::OK, &answer, &changed)?.done())
+    respond(api.app.transactions.bind(&change.with(&bytes), request).await?, |changed| {
+        let answer = transaction_answer(changed.revision.0, &changed.item);
+        Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())
+    })
 }

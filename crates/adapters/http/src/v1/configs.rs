@@ -1,5 +1,6 @@
 //! Reading, writing and deleting configs.
 
+use super::outcome::{gone, respond};
 use super::wait;
 use crate::convert::config::{binding_change, config_body, layer_content, layer_mode, written_body};
 use crate::extract::{
@@ -50,7 +51,6 @@ refusals! {
     responses((status = 200, description = "The config", body = ConfigBody,
         headers(("ETag" = String, description = "The entity tag: the version in quotes"))),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
-#[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn get_config(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,
@@ -85,7 +85,6 @@ async fn get_config(
         headers(("ETag" = String, description = "The entity tag: the version in quotes")),
         example = json!({"max_items": 20})),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ReadRefusals))]
-#[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn get_config_content(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,
@@ -98,12 +97,7 @@ async fn get_config_content(
 ) -> Result<Response, Problem> {
     let ctx = form.of(ctx);
     let mut document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
-    if ctx.reveal.is_none() && document.item.content.as_ref().is_some_and(Content::has_secrets) {
-        return Err(application::Error::from(application::SecretError::RevealRequired(
-            document.item.config.id,
-        ))
-        .into());
-    }
+    application::require_reveal_choice(&ctx, &document.item)?;
     let reply = match (unchanged(&document, &if_none_match), document.item.config.content.take()) {
         (Some(reply), _) => reply,
         (None, Some(content)) => Reply::json_text(Body::from(Bytes::from_owner(Text(content)))),
@@ -122,7 +116,7 @@ async fn found(
     wait: &WaitQuery,
     if_none_match: &IfNoneMatch,
 ) -> Result<AtRevision<ResolvedConfig>, Problem> {
-    let mut document = match past.selector()? {
+    Ok(match past.selector()? {
         StateSelector::Moment(Moment::Now) => wait::read(api, ctx, id, read, wait, if_none_match).await?,
         _ if !wait.wait.is_zero() => {
             let detail = "wait applies only to the current state: leave out version, revision, at and layer";
@@ -133,11 +127,7 @@ async fn found(
         }
         StateSelector::Layer(moment) => api.app.configs.layer(ctx, id, moment, read.freshness()).await?,
         StateSelector::Moment(moment) => api.app.configs.get(ctx, id, moment, read.freshness()).await?,
-    };
-    if ctx.reveal == Some(true) {
-        Box::pin(api.app.secrets.reveal(ctx, &mut document.item.config)).await?;
-    }
-    Ok(document)
+    })
 }
 
 /// The text of a document, sent without a copy.
@@ -198,7 +188,7 @@ async fn put_config(
     let (content, mode, binding, message) = converted.await?;
     let message = change.message(message.as_deref())?;
     let request = PutConfig { id: path.id(), content, mode, binding, expected, message };
-    written(&api.app.configs.put(&change.with(&bytes), request).await?)
+    respond(api.app.configs.put(&change.with(&bytes), request).await?, written)
 }
 
 /// Delete a config
@@ -216,7 +206,7 @@ async fn delete_config(
     IfMatch(expected): IfMatch,
 ) -> Result<Response, Problem> {
     let request = DeleteConfig { id: path.id(), expected, message: change.message(None)? };
-    Ok(Reply::gone(&api.app.configs.delete(&change.alone(), request).await?)?.done())
+    respond(api.app.configs.delete(&change.alone(), request).await?, gone)
 }
 
 /// The response to a config change.

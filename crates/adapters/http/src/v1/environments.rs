@@ -1,5 +1,6 @@
 //! Environments of a project.
 
+use super::outcome::{gone, respond};
 use crate::convert::environment::{environment_body, environment_update, new_environment};
 use crate::extract::{
     Caller, ChangeContext, EnvironmentPath, EnvironmentPrecondition, InheritedQuery, JsonBody, PageQuery,
@@ -87,12 +88,13 @@ async fn create_environment(
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let new = new_environment(&bytes.parse::<NewEnvironment>().await?, path.project)?;
-    let changed = api.app.projects.create_environment(&change.with(&bytes), new).await?;
-    let EnvironmentId { project, name } = &changed.item.id;
-    Ok(Reply::changed(StatusCode::CREATED, &environment_body(&changed.item), &changed)?
-        .etag(changed.item.version)
-        .location(format!("/api/v1/projects/{project}/environments/{name}"))
-        .done())
+    respond(api.app.projects.create_environment(&change.with(&bytes), new).await?, |changed| {
+        let EnvironmentId { project, name } = &changed.item.id;
+        Ok(Reply::changed(StatusCode::CREATED, &environment_body(&changed.item), changed)?
+            .etag(changed.item.version)
+            .location(format!("/api/v1/projects/{project}/environments/{name}"))
+            .done())
+    })
 }
 
 /// Read an environment
@@ -135,9 +137,10 @@ async fn update_environment(
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let request = environment_update(&bytes.parse::<EnvironmentChange>().await?, path.id(), expected)?;
-    let changed = api.app.projects.update_environment(&change.with(&bytes), request).await?;
-    let reply = Reply::changed(StatusCode::OK, &environment_body(&changed.item), &changed)?;
-    Ok(reply.etag(changed.item.version).done())
+    respond(api.app.projects.update_environment(&change.with(&bytes), request).await?, |changed| {
+        let reply = Reply::changed(StatusCode::OK, &environment_body(&changed.item), changed)?;
+        Ok(reply.etag(changed.item.version).done())
+    })
 }
 
 /// Delete an environment
@@ -153,6 +156,5 @@ async fn delete_environment(
     path: EnvironmentPath,
     Query(query): Query<InheritedQuery>,
 ) -> Result<Response, Problem> {
-    let deleted = api.app.projects.delete_environment(&change.alone(), path.id(), query.inherited).await?;
-    Ok(Reply::gone(&deleted)?.done())
+    respond(api.app.projects.delete_environment(&change.alone(), path.id(), query.inherited).await?, gone)
 }

@@ -79,13 +79,11 @@ async fn get_config_version(
 ) -> Result<Response, Problem> {
     let (freshness, version, id) = (read.freshness(), path.version, path.id());
     let ctx = form.of(ctx);
-    let mut document = api.app.configs.version(&ctx, &id, version, freshness).await?;
-    if ctx.reveal == Some(true) {
-        api.app.secrets.reveal(&ctx, &mut document.item).await?;
-    }
+    let document = api.app.configs.version(&ctx, &id, version, freshness).await?;
+
     let mut body = history_version(&document.item);
     add_emails(&api, &ctx, Some(&id.project), freshness, slice::from_mut(&mut body.item)).await;
-    let review = document.item.passage.as_deref().map(crate::convert::change_request::review_body);
+    let review = document.item.review_outcome.as_deref().map(crate::convert::change_request::review_body);
     let reply =
         Reply::json(StatusCode::OK, &guardian_api::Authored { item: body, created_by_name: None, review })?;
     Ok(reply.seen(document.revision, freshness, document.stale_for_ms).done())

@@ -1,5 +1,6 @@
 //! Imports: a file of lines, processed while it is received.
 
+use super::outcome::proposed;
 use crate::convert::transfer::{LineContent, import_answer, read_line};
 use crate::extract::{Caller, DryRunQuery, ImportQuery, Lines, MessageQuery, ProjectPath, Query, RouteQuery};
 use crate::openapi::{COMMON, IN_PROJECT, SECRETS, refusals};
@@ -191,6 +192,11 @@ fn answer(
     refused: RefusedLines,
     broken: Option<Problem>,
 ) -> Result<Response, Problem> {
+    if broken.is_none()
+        && let Some(request) = &report.proposed
+    {
+        return proposed(request);
+    }
     let body = import_answer(project, mode, &report);
     if broken.is_none() && report.stopped.is_none() && report.failed == 0 {
         let mode = if ctx.dry_run {

@@ -66,7 +66,6 @@ type ConfigPage = Page<ResolvedConfig, ConfigKey>;
     responses((status = 200, description = "A page of configs", body = List<ConfigItem>,
         headers(("ETag" = String, description = "The weak entity tag of the page"))),
         (status = 304, description = "Not changed since the entity tag in `If-None-Match`"), ListRefusals))]
-#[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn list_configs(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,
@@ -226,17 +225,14 @@ async fn read(
     } else {
         None
     };
+    let is_cached = |found: &ConfigPage, candidates: &[u64]| if_none_match.has_tag(&tag(found, candidates));
     let (mut found, candidates) =
-        api.app.configs.list_staged(ctx, environment, list, page.clone(), freshness).await?;
+        api.app.configs.list_staged(ctx, environment, list, page.clone(), freshness, &is_cached).await?;
     if asked.freshness.consistency == Consistency::Linearizable {
         found.stale_for_ms = None;
     }
     let tag = tag(&found, &candidates);
-    if ctx.reveal == Some(true) {
-        let sent =
-            if list.with_content && !if_none_match.has_tag(&tag) { &mut found.items[..] } else { &mut [] };
-        api.app.secrets.reveal_list(ctx, environment, &list.filter, sent).await?;
-    }
+
     Ok(if if_none_match.has_tag(&tag) {
         let (revision, stale_for_ms) = (found.revision, found.stale_for_ms);
         ListOutcome::Unchanged(UnchangedPage { tag, candidates, revision, stale_for_ms })

@@ -23,6 +23,7 @@ mod join_tokens;
 mod lists;
 mod names;
 mod optional;
+mod outcome;
 mod overview;
 mod patch;
 mod plans;

@@ -1,6 +1,7 @@
 //! Partial updates of configs.
 
 use super::configs::written;
+use super::outcome::respond;
 use crate::convert::config::secret_places;
 use crate::extract::{ChangeContext, ConfigPath, IfMatch, PatchBody, Query, SealQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
@@ -50,5 +51,5 @@ async fn patch_config(
     let message = change.message(None)?;
     let parsed = body.parse().await?.with_secrets(secret_places(&seal.secret, &seal.unseal)?);
     let request = PatchConfig { id: path.id(), patch: parsed, expected, message };
-    written(&api.app.configs.patch(&change.with_received(&body.received), request).await?)
+    respond(api.app.configs.patch(&change.with_received(&body.received), request).await?, written)
 }

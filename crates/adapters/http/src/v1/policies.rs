@@ -1,6 +1,7 @@
 //! The policies of environments, and the alerts of a project.
 
 use super::names::add_names;
+use super::outcome::{gone, proposed, respond};
 use crate::convert::policy::{alert_body, policy_body, policy_rules};
 use crate::extract::{
     AlertListQuery, AlertPath, Caller, ChangeContext, EnvironmentPath, JsonBody, PageQuery,
@@ -11,6 +12,7 @@ use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
+use application::WriteOutcome;
 use application::ports::Freshness;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
@@ -94,7 +96,10 @@ async fn put_policy(
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let (rules, ctx) = (policy_rules(&bytes.parse().await?)?, change.with(&bytes));
-    let changed = api.app.policies.set(&ctx, path.id(), rules, expected).await?;
+    let changed = match api.app.policies.set(&ctx, path.id(), rules, expected).await? {
+        WriteOutcome::Changed(changed) => changed,
+        WriteOutcome::Proposed(request) => return proposed(&request),
+    };
     let mut body = [policy_body(&changed.item)];
     add_names(&api, &ctx, Some(&changed.item.id.project), Freshness::LINEARIZABLE, &mut body).await;
     Ok(Reply::changed(StatusCode::OK, &body[0], &changed)?.etag(changed.item.revision).done())
@@ -113,7 +118,7 @@ async fn delete_policy(
     path: EnvironmentPath,
     PolicyPrecondition(expected): PolicyPrecondition,
 ) -> Result<Response, Problem> {
-    Ok(Reply::gone(&api.app.policies.delete(&change.alone(), path.id(), expected).await?)?.done())
+    respond(api.app.policies.delete(&change.alone(), path.id(), expected).await?, gone)
 }
 
 /// List alerts

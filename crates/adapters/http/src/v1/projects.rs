@@ -1,5 +1,6 @@
 //! Projects.
 
+use super::outcome::{gone, respond};
 use crate::convert::project::{change_project_request, project_body, project_detail_body};
 use crate::deprecated::reduced_project;
 use crate::extract::{Caller, ChangeContext, JsonBody, PageQuery, ProjectPath, Query, ReadQuery};
@@ -107,12 +108,13 @@ async fn update_project(
 ) -> Result<Response, Problem> {
     let body: ProjectChange = bytes.parse().await?;
     let request = change_project_request(body.clone(), path.project)?;
-    let changed = api.app.projects.change(&change.with(&bytes), request).await?;
-    let project = project_body(&changed.item.project, &api.watchers);
-    if !changed.item.is_readable {
-        return Ok(Reply::changed(StatusCode::OK, &reduced_project(project, &body), &changed)?.done());
-    }
-    Ok(Reply::changed(StatusCode::OK, &project, &changed)?.done())
+    respond(api.app.projects.change(&change.with(&bytes), request).await?, |changed| {
+        let project = project_body(&changed.item.project, &api.watchers);
+        if !changed.item.is_readable {
+            return Ok(Reply::changed(StatusCode::OK, &reduced_project(project, &body), changed)?.done());
+        }
+        Ok(Reply::changed(StatusCode::OK, &project, changed)?.done())
+    })
 }
 
 /// Delete a project
@@ -125,6 +127,5 @@ async fn delete_project(
     change: ChangeContext,
     path: ProjectPath,
 ) -> Result<Response, Problem> {
-    let changed = api.app.delete_project(&change.alone(), path.project).await?;
-    Ok(Reply::gone(&changed)?.done())
+    respond(api.app.delete_project(&change.alone(), path.project).await?, gone)
 }

@@ -1,5 +1,6 @@
 //! Comparison of two environments, and promotion from one to the other.
 
+use super::outcome::respond;
 use crate::convert::promotion::{difference_body, promotion};
 use crate::convert::transaction::transaction_answer;
 use crate::extract::{
@@ -38,7 +39,6 @@ refusals! {
 #[utoipa::path(get, path = "/api/v1/projects/{project}/compare", tag = "configs",
     params(ProjectPath, CompareQuery, KeyQuery, PageQuery, ReadQuery),
     responses((status = 200, description = "A page of differences", body = DifferenceList), CompareRefusals))]
-#[expect(clippy::too_many_arguments, reason = "one extractor for each group of parameters")]
 async fn compare_environments(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -97,14 +97,15 @@ async fn promote(
     let body: PromotionBody = bytes.parse().await?;
     let message = change.message(body.message.as_deref())?;
     let request = promotion(body, &path.project, batch.portion()?, message)?;
-    let changed = api.app.transactions.promote(&change.with(&bytes), request).await?;
-    let place = |(key, pointer): &(ConfigKey, String)| SecretPlaceBody {
-        key: key.to_string(),
-        pointer: pointer.clone(),
-    };
-    let answer = PromotionAnswer {
-        transaction: transaction_answer(changed.revision.0, &changed.item),
-        secrets_left_out: changed.item.secrets_left_out.iter().map(place).collect(),
-    };
-    Ok(Reply::changed(StatusCode::OK, &answer, &changed)?.done())
+    respond(api.app.transactions.promote(&change.with(&bytes), request).await?, |changed| {
+        let place = |(key, pointer): &(ConfigKey, String)| SecretPlaceBody {
+            key: key.to_string(),
+            pointer: pointer.clone(),
+        };
+        let answer = PromotionAnswer {
+            transaction: transaction_answer(changed.revision.0, &changed.item),
+            secrets_left_out: changed.item.secrets_left_out.iter().map(place).collect(),
+        };
+        Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())
+    })
 }

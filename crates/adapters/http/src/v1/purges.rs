@@ -1,5 +1,6 @@
 //! Purges of deleted configs.
 
+use super::outcome::respond;
 use crate::convert::purge::{policy_body, policy_ms, purge_selection};
 use crate::extract::{Caller, ChangeContext, JsonBody, ProjectPath, Query, ReadQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, IN_PROJECT, READ, refusals};
@@ -39,9 +40,10 @@ async fn purge_deleted(
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
     let selection = purge_selection(bytes.parse().await?, path.project)?;
-    let changed = api.app.purges.purge(&change.with(&bytes), &selection).await?;
-    let PurgeReport { purged, kept, more } = changed.item;
-    Ok(Reply::changed(StatusCode::OK, &PurgeReportBody { purged, kept, more }, &changed)?.done())
+    respond(api.app.purges.purge(&change.with(&bytes), &selection).await?, |changed| {
+        let PurgeReport { purged, kept, more } = changed.item;
+        Ok(Reply::changed(StatusCode::OK, &PurgeReportBody { purged, kept, more }, changed)?.done())
+    })
 }
 
 /// Read the purge policy
@@ -74,6 +76,7 @@ async fn put_purge_policy(
 ) -> Result<Response, Problem> {
     let body: PurgePolicyChange = bytes.parse().await?;
     let after_ms = policy_ms(&body)?;
-    let changed = api.app.purges.set_policy(&change.with(&bytes), path.project, after_ms).await?;
-    Ok(Reply::changed(StatusCode::OK, &body, &changed)?.done())
+    respond(api.app.purges.set_policy(&change.with(&bytes), path.project, after_ms).await?, |changed| {
+        Ok(Reply::changed(StatusCode::OK, &body, changed)?.done())
+    })
 }

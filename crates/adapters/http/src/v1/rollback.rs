@@ -1,6 +1,7 @@
 //! Rollback of a config to an earlier version.
 
 use super::configs::written;
+use super::outcome::respond;
 use crate::extract::{ChangeContext, ConfigPath, JsonBody, RollbackPrecondition};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, PRECONDITION, refusals};
 use crate::problem::{Code, Problem};
@@ -52,5 +53,5 @@ async fn rollback_config(
         expected,
         message: change.message(body.message.as_deref())?,
     };
-    written(&api.app.configs.rollback(&change.with(&bytes), request).await?)
+    respond(api.app.configs.rollback(&change.with(&bytes), request).await?, written)
 }

@@ -35,7 +35,7 @@ async fn pause_change(
     path: ChangePath,
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
-    let changed = api.app.changes.pause(&ctx, &path.id()).await?;
+    let changed = api.app.rollouts.pause(&ctx, &path.id()).await?;
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }
 
@@ -50,7 +50,7 @@ async fn resume_change(
     path: ChangePath,
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
-    let changed = api.app.changes.resume(&ctx, &path.id()).await?;
+    let changed = api.app.rollouts.resume(&ctx, &path.id()).await?;
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }
 
@@ -65,7 +65,7 @@ async fn advance_change(
     path: ChangePath,
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
-    let changed = api.app.changes.advance(&ctx, &path.id()).await?;
+    let changed = api.app.rollouts.advance(&ctx, &path.id()).await?;
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }
 
@@ -80,6 +80,6 @@ async fn abort_change(
     path: ChangePath,
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
-    let changed = api.app.changes.abort(&ctx, &path.id()).await?;
+    let changed = api.app.rollouts.abort(&ctx, &path.id()).await?;
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }

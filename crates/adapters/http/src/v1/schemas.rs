@@ -1,6 +1,7 @@
 //! Schemas of a project and their versions.
 
 use super::actors::authored;
+use super::outcome::{gone, respond};
 use crate::convert::config::bound_item;
 use crate::convert::schema::{
     failure_list_body, schema_body, schema_item, schema_mode, updated_body, with_warnings,
@@ -100,14 +101,15 @@ async fn create_schema(
         Ok(CreateSchema { id, schema, mode: body.mode.map(schema_mode).unwrap_or_default() })
     });
     let request = converted.await?;
-    let changed = api.app.schemas.create(&change.with(&bytes), request).await?;
-    let detail = &changed.item;
-    let SchemaId { project, name } = &detail.schema.id;
-    let location = format!("/api/v1/projects/{project}/schemas/{name}");
-    Ok(Reply::changed(StatusCode::CREATED, &with_warnings(schema_body(detail), detail), &changed)?
-        .location(location)
-        .etag(detail.version.version.0)
-        .done())
+    respond(api.app.schemas.create(&change.with(&bytes), request).await?, |changed| {
+        let detail = &changed.item;
+        let SchemaId { project, name } = &detail.schema.id;
+        let location = format!("/api/v1/projects/{project}/schemas/{name}");
+        Ok(Reply::changed(StatusCode::CREATED, &with_warnings(schema_body(detail), detail), changed)?
+            .location(location)
+            .etag(detail.version.version.0)
+            .done())
+    })
 }
 
 /// Read the newest version of a schema
@@ -219,11 +221,12 @@ async fn update_schema(
         Ok(UpdateSchema { id: path.id(), schema, mode: body.mode.map(schema_mode), expected })
     });
     let request = converted.await?;
-    let changed = api.app.schemas.update(&change.with(&bytes), request).await?;
-    let detail = &changed.item.detail;
-    Ok(Reply::changed(StatusCode::OK, &with_warnings(updated_body(&changed.item), detail), &changed)?
-        .etag(detail.version.version.0)
-        .done())
+    respond(api.app.schemas.update(&change.with(&bytes), request).await?, |changed| {
+        let detail = &changed.item.detail;
+        Ok(Reply::changed(StatusCode::OK, &with_warnings(updated_body(&changed.item), detail), changed)?
+            .etag(detail.version.version.0)
+            .done())
+    })
 }
 
 /// List the documents that fail a schema
@@ -275,7 +278,7 @@ async fn delete_schema(
     path: SchemaPath,
     SchemaPrecondition(expected): SchemaPrecondition,
 ) -> Result<Response, Problem> {
-    Ok(Reply::gone(&api.app.schemas.delete(&change.alone(), path.id(), expected).await?)?.done())
+    respond(api.app.schemas.delete(&change.alone(), path.id(), expected).await?, gone)
 }
 
 fn version_reply(

@@ -1,5 +1,6 @@
 //! Transactions, and rollbacks of environments.
 
+use super::outcome::respond;
 use crate::convert::transaction::{check_prefix, steps, transaction_answer};
 use crate::extract::{
     BatchQuery, ChangeContext, EnvironmentPath, JsonBody, ProjectPath, Query, TransactionBytes,
@@ -47,9 +48,10 @@ async fn transact(
         .convert(move |body: TransactionBody| Ok((steps(body.operations, &path.project)?, body.message)));
     let (steps, message) = converted.await?;
     let request = Transact { steps, message: change.message(message.as_deref())? };
-    let changed = api.app.transactions.transact(&change.with(&bytes), request).await?;
-    let answer = transaction_answer(changed.revision.0, &changed.item);
-    Ok(Reply::changed(StatusCode::OK, &answer, &changed)?.done())
+    respond(api.app.transactions.transact(&change.with(&bytes), request).await?, |changed| {
+        let answer = transaction_answer(changed.revision.0, &changed.item);
+        Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())
+    })
 }
 
 /// Roll back an environment
@@ -79,7 +81,8 @@ async fn rollback_environment(
         portion: batch.portion()?,
         message: change.message(body.message.as_deref())?,
     };
-    let changed = api.app.transactions.restore(&change.with(&bytes), request).await?;
-    let answer = transaction_answer(changed.revision.0, &changed.item);
-    Ok(Reply::changed(StatusCode::OK, &answer, &changed)?.done())
+    respond(api.app.transactions.restore(&change.with(&bytes), request).await?, |changed| {
+        let answer = transaction_answer(changed.revision.0, &changed.item);
+        Ok(Reply::changed(StatusCode::OK, &answer, changed)?.done())
+    })
 }

@@ -21,9 +21,15 @@ pub(super) async fn read(
 ) -> Result<AtRevision<ResolvedConfig>, Problem> {
     let (asked, until) = (read.freshness(), Instant::now() + wait.wait);
     let slot = first_read(api, ctx, &id.project, asked, wait).await?;
-    let first = api.app.configs.get(ctx, id, Moment::Now, asked).await;
-    if wait.wait.is_zero() || !if_none_match.is_any() || !is_known(&first, if_none_match) {
-        return Ok(first?);
+    if wait.wait.is_zero() || !if_none_match.is_any() {
+        return Ok(api.app.configs.get(ctx, id, Moment::Now, asked).await?);
+    }
+    // Secrets are revealed, and that is audited, only in the config that is sent.
+    let sealed = RequestContext { reveal: Some(false), ..ctx.clone() };
+    let first = api.app.configs.get(&sealed, id, Moment::Now, asked).await;
+    if !is_known(&first, if_none_match) {
+        let first = first?;
+        return if ctx.reveal == Some(true) { read_again(api, ctx, id, asked).await } else { Ok(first) };
     }
     let mut watching = enter(api, &ctx.actor, &id.project).await?;
     drop(slot);
@@ -40,6 +46,16 @@ pub(super) async fn read(
             () = watching.stopped() => break,
         }
     }
+    read_again(api, ctx, id, asked).await
+}
+
+/// Reads the config locally, after a first read with the requested freshness.
+async fn read_again(
+    api: &Api,
+    ctx: &RequestContext,
+    id: &ConfigId,
+    asked: Freshness,
+) -> Result<AtRevision<ResolvedConfig>, Problem> {
     let mut document = api.app.configs.get(ctx, id, Moment::Now, Freshness::STALE).await?;
     if asked.consistency == Consistency::Linearizable {
         document.stale_for_ms = None;

@@ -40,7 +40,7 @@ pub async fn roll(server: &Server) -> String {
         server.post(&format!("{PROJECT}/changes"), &body.to_string()).await.is(201).json()["id"].to_string();
     server.post(&format!("{PROJECT}/changes/{id}/apply"), "").await.is(200);
     // The leader places the cohort a moment after the start.
-    let mut job = server.test.application.changes.rollout_job();
+    let mut job = server.test.application.rollouts.job();
     for seconds in [5, 10] {
         server.test.clock.advance(5000);
         let (now, uptime) = (server.test.clock.now(), Duration::from_secs(seconds));

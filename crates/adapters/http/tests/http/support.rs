@@ -9,7 +9,7 @@ use application::identity::{Identity, IdentityPorts, IdentityRules};
 use application::ports::Clock as _;
 use application::testing::identity::{TestIdentity, identity};
 use application::testing::{PlainPasses, SeededIds, TestApplication, application};
-use application::{Application, Ports};
+use application::{Application, OptionalPorts, Ports};
 use axum::Router;
 use axum::body::Body;
 use domain::{
@@ -208,7 +208,7 @@ impl Server {
     pub async fn with_users_by(rules: IdentityRules, edge: EdgeRules) -> Self {
         let mut server = Self::ruled(|_| {}, Duration::from_secs(30), WatchRules::default(), edge.clone());
         let identity = identity(&server.test, rules);
-        server.test.application = server.test.application.clone().with_identity(identity.services.clone());
+        server.test.application = server.test.with_identity(identity.services.clone());
         let ports = http_ports(&server.world, Duration::from_secs(30), WatchRules::default(), edge);
         server.router = router(server.test.application.clone(), ports);
         server.identity = Some(identity);
@@ -221,7 +221,7 @@ impl Server {
         let mut ports = self.identity().ports.clone();
         change(&mut ports);
         let identity = Identity::new(&self.test.ports, ports, IdentityRules::default());
-        self.test.application = self.test.application.clone().with_identity(identity);
+        self.test.application = self.test.with_identity(identity);
         let (watch, edge) = (WatchRules::default(), EdgeRules::default());
         let ports = http_ports(&self.world, Duration::from_secs(30), watch, edge);
         self.router = router(self.test.application.clone(), ports);
@@ -296,9 +296,12 @@ impl Server {
         let mut test = application();
         change(&mut test.ports);
         let endpoints = Arc::new(application::testing::FakeEndpoints::default());
-        test.application = Application::new(&test.ports)
-            .with_webhooks(endpoints.ports())
-            .with_enrolments(Some(PlainPasses::ports()));
+        test.optional = OptionalPorts {
+            webhooks: Some(endpoints.ports()),
+            enrolment: Some(PlainPasses::ports()),
+            ..OptionalPorts::default()
+        };
+        test.application = Application::new(&test.ports, test.optional.clone());
         let world = Arc::new(FakeMonitoring::default());
         let ports = http_ports(&world, request_timeout, watch, edge);
         Self {

@@ -1,7 +1,7 @@
 //! Serves the fleet's table to the other members. A pull is held until the table has something to send.
 
 use super::error::FleetFailure;
-use application::fleet::{FleetPull, FleetTable, PullReadiness};
+use application::exchange::{ExchangePull, MemberExchange, PullReadiness};
 use bytes::Bytes;
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,27 +16,27 @@ const HOLD_MAX: Duration = Duration::from_secs(3);
 
 /// The table that a node serves to its peers.
 pub(crate) struct ServedFleet {
-    table: Arc<FleetTable>,
+    exchange: Arc<MemberExchange>,
     urgency: watch::Receiver<()>,
     stop: CancellationToken,
 }
 
 impl ServedFleet {
-    pub(crate) fn new(table: Arc<FleetTable>, stop: CancellationToken) -> Self {
+    pub(crate) fn new(exchange: Arc<MemberExchange>, stop: CancellationToken) -> Self {
         let (wake, urgency) = watch::channel(());
-        table.on_urgency(move || wake.send_replace(()));
-        Self { table, urgency, stop }
+        exchange.on_urgency(move || wake.send_replace(()));
+        Self { exchange, urgency, stop }
     }
 
     /// Responds to the pull of a peer, once there is reason to.
     pub(crate) async fn respond(&self, message: &[u8]) -> Result<Bytes, FleetFailure> {
-        let pull = FleetPull::decode(message)?;
+        let pull = ExchangePull::decode(message)?;
         let (mut urgency, began) = (self.urgency.clone(), Instant::now());
         let mut next_batch = began + BATCH_INTERVAL;
         loop {
             urgency.mark_unchanged();
             let now = Instant::now();
-            match self.table.readiness(&pull) {
+            match self.exchange.readiness(&pull) {
                 PullReadiness::Now => break,
                 PullReadiness::Soon if now >= next_batch => break,
                 _ if now >= began + HOLD_MAX => break,
@@ -48,6 +48,6 @@ impl ServedFleet {
                 break;
             }
         }
-        Ok(self.table.respond(&pull)?.into())
+        Ok(self.exchange.respond(&pull)?.into())
     }
 }

@@ -4,7 +4,7 @@
 use super::{NodeState, RaftNode};
 use crate::network::{FleetFailure, PeerError, ServedFleet};
 use crate::type_config::NodeId;
-use application::fleet::FleetTable;
+use application::exchange::MemberExchange;
 use openraft::async_runtime::WatchReceiver as _;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,12 +25,12 @@ const MEMBERSHIP_INTERVAL: Duration = Duration::from_millis(500);
 
 impl RaftNode {
     /// Exchanges the table with those of the other members until the node stops. Only the first call has an effect.
-    pub fn exchange_fleet(&self, table: Arc<FleetTable>) {
-        if self.shared.fleet.set(ServedFleet::new(table.clone(), self.stop.clone())).is_err() {
+    pub fn exchange_fleet(&self, exchange: Arc<MemberExchange>) {
+        if self.shared.fleet.set(ServedFleet::new(exchange.clone(), self.stop.clone())).is_err() {
             return;
         }
-        table.set_peers(&self.shared.other_members());
-        let following = follow_members(self.shared.clone(), table, self.tasks.clone());
+        exchange.set_peers(&self.shared.other_members());
+        let following = follow_members(self.shared.clone(), exchange, self.tasks.clone());
         self.tasks.spawn(self.stop.clone().run_until_cancelled_owned(following));
     }
 }
@@ -50,18 +50,18 @@ impl NodeState {
 }
 
 /// Keeps one loop of pulls running for each other member.
-async fn follow_members(shared: Arc<NodeState>, table: Arc<FleetTable>, tasks: TaskTracker) {
+async fn follow_members(shared: Arc<NodeState>, exchange: Arc<MemberExchange>, tasks: TaskTracker) {
     let mut running: BTreeMap<NodeId, DropGuard> = BTreeMap::new();
     loop {
         let members = shared.other_members();
-        table.set_peers(&members);
+        exchange.set_peers(&members);
         running.retain(|id, _| members.contains(id));
         for id in members {
             running.entry(id).or_insert_with(|| {
                 let stop = CancellationToken::new();
                 tasks.spawn(stop.clone().run_until_cancelled_owned(pull_forever(
                     shared.clone(),
-                    table.clone(),
+                    exchange.clone(),
                     id,
                 )));
                 stop.drop_guard()
@@ -71,13 +71,13 @@ async fn follow_members(shared: Arc<NodeState>, table: Arc<FleetTable>, tasks: T
     }
 }
 
-async fn pull_forever(shared: Arc<NodeState>, table: Arc<FleetTable>, peer: NodeId) {
+async fn pull_forever(shared: Arc<NodeState>, exchange: Arc<MemberExchange>, peer: NodeId) {
     loop {
-        let pause = match pull_once(&shared, &table, peer).await {
+        let pause = match pull_once(&shared, &exchange, peer).await {
             Ok(true) => Duration::ZERO,
             Ok(false) => COALESCING_PAUSE,
             Err(error) => {
-                table.pull_failed(peer);
+                exchange.pull_failed(peer);
                 tracing::debug!(node = peer, %error, "instances of a member not read");
                 match error {
                     FleetFailure::Peer(PeerError::Refused { .. }) | FleetFailure::Malformed(_) => {
@@ -92,7 +92,12 @@ async fn pull_forever(shared: Arc<NodeState>, table: Arc<FleetTable>, peer: Node
 }
 
 /// Returns whether the peer has more to send at once.
-async fn pull_once(shared: &NodeState, table: &FleetTable, peer: NodeId) -> Result<bool, FleetFailure> {
-    let news = shared.peers.pull_fleet(peer, table.pull(peer)?.into(), Instant::now() + PULL_TIMEOUT).await?;
-    Ok(table.receive(peer, &news)?)
+async fn pull_once(
+    shared: &NodeState,
+    exchange: &MemberExchange,
+    peer: NodeId,
+) -> Result<bool, FleetFailure> {
+    let news =
+        shared.peers.pull_fleet(peer, exchange.pull(peer)?.into(), Instant::now() + PULL_TIMEOUT).await?;
+    Ok(exchange.receive(peer, &news)?)
 }

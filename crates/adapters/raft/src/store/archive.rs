@@ -10,7 +10,7 @@ use super::tables::{
 use crate::codec::row;
 use application::ports::{Archive, ArchiveError, ChangePosition, ChangeQuery, ChangeSelector, Changes};
 use domain::{
-    AuditEntry, ChangeBody, ConfigId, ConfigRevision, NumberedId, Revision, SchemaId, SchemaRevision,
+    AuditEntry, ChangeBody, ChangeBodyId, ConfigId, ConfigRevision, Revision, SchemaId, SchemaRevision,
     SchemaVersion, Version,
 };
 use std::collections::BTreeMap;
@@ -120,7 +120,7 @@ impl LiveArchive {
         bytes.map(|bytes| row::decode(&bytes)).transpose()
     }
 
-    fn read_request(&self, id: &NumberedId) -> io::Result<Option<ChangeBody>> {
+    fn read_request(&self, id: &ChangeBodyId) -> io::Result<Option<ChangeBody>> {
         for backlog in self.backlogs() {
             if let Some(found) = backlog.read().requests.get(id) {
                 return Ok(found.clone());
@@ -190,7 +190,7 @@ impl Archive for LiveArchive {
         self.read_schema(id, version).map_err(fault)
     }
 
-    fn change_body(&self, id: &NumberedId) -> Result<Option<ChangeBody>, ArchiveError> {
+    fn change_body(&self, id: &ChangeBodyId) -> Result<Option<ChangeBody>, ArchiveError> {
         self.read_request(id).map_err(fault)
     }
 

@@ -7,7 +7,7 @@
 
 use application::ports::ChangePosition;
 use domain::{
-    AuditEntry, ChangeBody, Commit, ConfigId, ConfigRevision, NumberedId, SchemaId, SchemaRevision,
+    AuditEntry, ChangeBody, ChangeBodyId, Commit, ConfigId, ConfigRevision, SchemaId, SchemaRevision,
     SchemaVersion, Version,
 };
 use std::collections::{BTreeMap, HashMap};
@@ -26,7 +26,7 @@ pub(super) struct Rows {
     pub(super) changes: Vec<(ChangePosition, Arc<ConfigRevision>)>,
     pub(super) schemas: BTreeMap<(SchemaId, SchemaVersion), Arc<SchemaRevision>>,
     /// The bodies of change requests; `None` for one that must be deleted from disk.
-    pub(super) requests: BTreeMap<NumberedId, Option<ChangeBody>>,
+    pub(super) requests: BTreeMap<ChangeBodyId, Option<ChangeBody>>,
     pub(super) audit: Vec<AuditEntry>,
     /// Config versions to delete from disk, as half-open ranges.
     pub(super) pruned: Vec<(ConfigId, Version, Version)>,
@@ -65,7 +65,7 @@ pub(super) struct NewRows {
     configs: Vec<(ChangePosition, Arc<ConfigRevision>)>,
     schemas: Vec<SchemaRevision>,
     /// In order: a project that is created again uses the same numbers.
-    requests: Vec<(NumberedId, Option<ChangeBody>)>,
+    requests: Vec<(ChangeBodyId, Option<ChangeBody>)>,
     audit: Vec<AuditEntry>,
     pruned: Vec<(ConfigId, Version, Version)>,
     schemas_gone: Vec<(SchemaId, SchemaVersion)>,
@@ -83,7 +83,7 @@ impl NewRows {
             self.schemas_gone.push((id.clone(), version));
         }
         self.schemas.extend(committed.schema_revisions());
-        self.requests.extend(committed.change_bodies_gone().map(|id| (id.clone(), None)));
+        self.requests.extend(committed.change_bodies_gone().map(|id| (id, None)));
         self.requests.extend(committed.change_bodies().map(|body| (body.id.clone(), Some(body.clone()))));
         self.pruned.extend(committed.pruned().map(|(id, from, oldest)| (id.clone(), from, oldest)));
     }

@@ -182,8 +182,10 @@ impl BackupReader {
                     }
                     _ => None,
                 };
+                let request =
+                    domain::ChangeRequestId { project: body.id.project.clone(), number: body.id.number };
                 self.requests += usize::from(
-                    self.state.change(&body.id).is_some()
+                    self.state.change(&request).is_some()
                         || contract.is_some_and(|one| one.body() == body.id),
                 );
             }
@@ -259,7 +261,8 @@ impl VerifiedBackup {
         let (commit, audit) = state.restore(restore).map_err(io::Error::other)?;
         let changed: BTreeMap<Vec<u8>, RowKey> =
             commit.touched.iter().map(|key| (key.to_bytes(), key.clone())).collect();
-        let gone: BTreeSet<Vec<u8>> = commit.change_bodies_gone().map(tables::request_key).collect();
+        let gone: BTreeSet<Vec<u8>> =
+            commit.change_bodies_gone().map(|id| tables::request_key(&id)).collect();
         let (mut frames, _) = FrameReader::open(&self.path, &FORMAT)?;
         frames.digest = self.digest;
         let mut out = snapshot::begin(to, marker)?;

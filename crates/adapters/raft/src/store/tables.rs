@@ -10,8 +10,8 @@ use crate::codec::row;
 use application::ports::ChangePosition;
 use domain::limits::RESTORED_REVISIONS_SKIPPED;
 use domain::{
-    AuditEntry, ConfigId, ConfigRevision, Header, NumberedId, Revision, Row, RowKey, SchemaId, SchemaVersion,
-    State, Version,
+    AuditEntry, ChangeBodyId, ConfigId, ConfigRevision, Header, Revision, Row, RowKey, SchemaId,
+    SchemaVersion, State, Version,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
@@ -38,7 +38,7 @@ pub(super) fn schema_key(id: &SchemaId, version: SchemaVersion) -> Vec<u8> {
 }
 
 /// The table key: project and number, separated by a zero byte.
-pub(super) fn request_key(id: &NumberedId) -> Vec<u8> {
+pub(super) fn request_key(id: &ChangeBodyId) -> Vec<u8> {
     versioned(&[id.project.as_str()], id.number)
 }
 

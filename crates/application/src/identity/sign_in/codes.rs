@@ -3,6 +3,7 @@
 //! A code works once, for ten minutes, and only while the session that made it is open. A new code replaces the old one.
 
 use super::{SessionTokens, SignIn};
+use crate::error::Error;
 use crate::identity::audit_trail::{AuditedAction, cut};
 use crate::identity::callers::BY_CODE;
 use crate::identity::challenge::{FirstStep, text};
@@ -10,7 +11,7 @@ use crate::identity::pending_steps::{STEP_VALIDITY, StepId};
 use crate::identity::throttle::TokenGuess;
 use crate::identity::{AnonymousCaller, AuditAction};
 use crate::ports::identity::{PendingStep, PresentedCredentials, SealedFor};
-use crate::{Error, RequestContext};
+use crate::request::RequestContext;
 use domain::{SessionId, UserId};
 use secrecy::{ExposeSecret, SecretString};
 use serde::{Deserialize, Serialize};
@@ -43,7 +44,8 @@ impl SignIn {
     pub async fn create_code(&self, ctx: &RequestContext) -> Result<SignInCode, Error> {
         let user = self.callers.require_enrolled_user(ctx).await?.id;
         let session = self.callers.require_recent_sign_in(ctx, &user, "a sign-in code").await?.id;
-        let content = CodeContent { user, session, id: self.callers.core.env.ids.request_id().to_string() };
+        let content =
+            CodeContent { user, session, id: self.callers.replica.env.ids.request_id().to_string() };
         self.steps.factors.pending.begin(content.step(), String::new()).await?;
         self.guard.audit.audit_action(ctx, AuditedAction::done(AuditAction::AuthCode, &content.user)).await;
         let code = self.steps.challenges.sealer.seal(SealedFor::SignInCode, &text(&content));

@@ -1,7 +1,7 @@
 //! The challenge for a security key, between the two steps of a sign-in.
 
 use super::SignIn;
-use crate::Error;
+use crate::error::Error;
 use crate::identity::AnonymousCaller;
 use crate::identity::pending_steps::StepId;
 use crate::identity::throttle::TokenGuess;

@@ -1,12 +1,11 @@
 //! The two steps of a sign-in: password and second factor.
 
 use super::{AnswerChallenge, Challenge, Login, SessionTokens, SignIn, SignInResult, SignInSteps};
-use crate::Error;
-use crate::identity::AnonymousCaller;
-use crate::identity::AuditAction;
+use crate::error::Error;
 use crate::identity::audit_trail::{AuditedAction, cut};
 use crate::identity::challenge::{CHALLENGE_VALIDITY, FirstStep, PendingChallenge};
 use crate::identity::throttle::TokenGuess;
+use crate::identity::{AnonymousCaller, AuditAction};
 use crate::ports::identity::{PasswordHash, PasswordVerdict, PresentedCredentials, User, UserStatus};
 use domain::Digest;
 use secrecy::ExposeSecret;

@@ -26,7 +26,7 @@ use super::factor_checks::FactorChecks;
 use super::issuer_rights::Registrations;
 use super::password::Passwords;
 use super::sign_in_guard::SignInGuard;
-use crate::Error;
+use crate::error::Error;
 use domain::Digest;
 
 /// Use cases of authentication.

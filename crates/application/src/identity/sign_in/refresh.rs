@@ -1,13 +1,13 @@
 //! Refreshing and ending sessions.
 
 use super::{Refresh, SessionTokens, SignIn};
-use crate::identity::AnonymousCaller;
-use crate::identity::AuditAction;
+use crate::error::Error;
 use crate::identity::audit_trail::AuditedAction;
 use crate::identity::callers::refuse_dry_run;
 use crate::identity::throttle::TokenGuess;
+use crate::identity::{AnonymousCaller, AuditAction};
 use crate::ports::identity::{Observation, Rotation, UserStatus};
-use crate::{Error, RequestContext};
+use crate::request::RequestContext;
 use domain::UserId;
 use secrecy::SecretString;
 

@@ -1,11 +1,10 @@
 //! Registration and bootstrap.
 
 use super::{Bootstrap, Register, SignIn};
-use crate::Error;
-use crate::identity::AuditAction;
+use crate::error::Error;
 use crate::identity::audit_trail::AuditedAction;
 use crate::identity::throttle::TokenGuess;
-use crate::identity::{AnonymousCaller, RegistrationMode};
+use crate::identity::{AnonymousCaller, AuditAction, RegistrationMode};
 use crate::ports::identity::{RegisterBy, TokenKind, User};
 use domain::{Digest, Email};
 use secrecy::{ExposeSecret, SecretString};

@@ -2,7 +2,7 @@
 
 use super::SignInEmail;
 use crate::ports::identity::{Session, User};
-use crate::{Origin, RequestContext};
+use crate::request::{Origin, RequestContext};
 use domain::{Actor, Email, KeyLabel, RequestId, SessionId, Timestamp, UserId, UserRights};
 use secrecy::SecretString;
 use std::sync::Arc;

@@ -1,9 +1,8 @@
 //! Opening and extending sessions.
 
 use super::SessionTokens;
-use crate::Error;
-use crate::ResourceKind;
-use crate::identity::AuditAction;
+use crate::debug::debug_by_name;
+use crate::error::Error;
 use crate::identity::access_tokens::{AccessTokenIssuer, IssuedAccess};
 use crate::identity::audit_trail::{AuditedAction, cut};
 use crate::identity::challenge::FirstStep;
@@ -11,11 +10,12 @@ use crate::identity::durations::{later, millis};
 use crate::identity::epochs::Epochs;
 use crate::identity::sign_in_guard::SignInGuard;
 use crate::identity::throttle::networks_of;
-use crate::identity::{AnonymousCaller, IdentityRules, debug_by_name};
+use crate::identity::{AnonymousCaller, AuditAction, IdentityRules};
 use crate::ports::identity::{
     ClientInfo, IdentityError, NewSession, Observation, OpaqueTokens, PresentedCredentials, Rotate, Rotation,
     Session, SessionStore, TokenKind, User,
 };
+use domain::ResourceKind;
 use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 
@@ -48,10 +48,10 @@ impl SessionIssuer {
             self.guard.audit_failure(caller, Some(&user.id), act).await;
         }
         admitted?;
-        let now = self.tokens.core.env.clock.now();
+        let now = self.tokens.replica.now();
         let ends_at = later(now, self.rules.session_max);
         let session = Session {
-            id: self.tokens.core.env.ids.session_id(),
+            id: self.tokens.replica.env.ids.session_id(),
             user: user.id.clone(),
             client: client(caller, device),
             method,
@@ -115,7 +115,7 @@ impl SessionIssuer {
         let (opaque, secret) = (&self.opaque, token.expose_secret());
         let presented = opaque.digest(TokenKind::Refresh, secret).ok_or(Error::SessionOver)?;
         let next = opaque.successor(secret).ok_or(Error::SessionOver)?;
-        let at = self.tokens.core.env.clock.now();
+        let at = self.tokens.replica.now();
         let rotate = Rotate {
             presented,
             successor: next.digest,

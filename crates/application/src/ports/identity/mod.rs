@@ -9,6 +9,7 @@ mod emails;
 mod factors;
 mod groups;
 mod key_uses;
+mod limits;
 mod locks;
 mod observer;
 mod organisations;
@@ -33,6 +34,7 @@ pub use emails::{EmailStore, VisibleEmails};
 pub use factors::{SecondFactor, SecondFactorStore, Totp, TotpSecret};
 pub use groups::{Group, GroupChanges, GroupStore};
 pub use key_uses::KeyUseStore;
+pub use limits::{IdentityLimit, UniqueField};
 pub use locks::{LockStore, LockSummary, LostRightsChanges, UserStanding};
 pub use observer::{IdentityObserver, Observation};
 pub use organisations::{DeletedResource, Organisation, OrganisationStore, OwnerChange};
@@ -54,7 +56,7 @@ pub use throttle::{PENDING_MS_MAX, ThrottleRule, ThrottleStore, ThrottledAttempt
 pub use tokens::{AccessClaims, AccessTokens, OpaqueToken, OpaqueTokens, TokenFault, TokenKind};
 pub use users::{NewUser, SessionsOnPassword, User, UserChange, UserStatus, UserStore};
 
-use crate::{IdentityLimit, ResourceKind, UniqueField};
+use domain::ResourceKind;
 
 /// The reason why an identity store failed.
 #[derive(Debug, thiserror::Error)]

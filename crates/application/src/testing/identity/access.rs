@@ -3,12 +3,11 @@
 use super::MemoryIdentityStore;
 use crate::identity::{GROUP_DEPTH_MAX, GROUPS_MAX, ORGANISATIONS_MAX, ROLES_MAX};
 use crate::ports::identity::{
-    CustomRole, DeletedResource, GrantHorizon, Group, GroupChanges, GroupStore, IdentityError, Organisation,
-    OrganisationStore, OwnerChange, RoleBinding, RoleMember, RoleScope, RoleStore, Subject,
+    CustomRole, DeletedResource, GrantHorizon, Group, GroupChanges, GroupStore, IdentityError, IdentityLimit,
+    Organisation, OrganisationStore, OwnerChange, RoleBinding, RoleMember, RoleScope, RoleStore, Subject,
 };
-use crate::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
-use domain::{Grant, GroupName, OrganisationName, ProjectName, RoleName, UserId};
+use domain::{Grant, GroupName, OrganisationName, ProjectName, ResourceKind, RoleName, UserId};
 use std::collections::BTreeSet;
 
 #[async_trait]

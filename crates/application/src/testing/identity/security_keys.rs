@@ -1,10 +1,9 @@
 //! Security keys and pending steps.
 
 use super::MemoryIdentityStore;
-use crate::UniqueField;
 use crate::ports::identity::{
     Ceremony, IdentityError, KeyRemoval, PendingStep, PendingStepStore, RelyingParty, SecondFactor,
-    SecurityKey, SecurityKeyStore, User, VerifiedKey,
+    SecurityKey, SecurityKeyStore, UniqueField, User, VerifiedKey,
 };
 use async_trait::async_trait;
 use domain::{Digest, SessionId, Timestamp, UserId};

@@ -4,12 +4,12 @@ use super::MemoryIdentityStore;
 use super::tables::SessionRow;
 use crate::identity::PENDING_MAX;
 use crate::ports::identity::{
-    ExternalIdentity, ExternalIdentityStore, IdentityError, NETWORKS_MAX, NewSession, PendingSignIn,
-    RoleScope, Rotate, Rotation, SecondFactor, SecondFactorStore, Session, SessionStore, UserStatus,
+    ClientInfo, ExternalIdentity, ExternalIdentityStore, IdentityError, NETWORKS_MAX, NewSession,
+    PendingSignIn, RoleScope, Rotate, Rotation, SecondFactor, SecondFactorStore, Session, SessionStore,
+    UniqueField, UserStatus,
 };
-use crate::{ResourceKind, UniqueField};
 use async_trait::async_trait;
-use domain::{Digest, SessionId, Timestamp, UserId};
+use domain::{Digest, ResourceKind, SessionId, Timestamp, UserId};
 
 /// How a presented token relates to a session.
 enum PresentedCredentials {
@@ -22,7 +22,7 @@ fn shown(kept: &SessionRow, rotate: &Rotate) -> Option<PresentedCredentials> {
     if kept.newest == rotate.presented {
         return Some(PresentedCredentials::Newest);
     }
-    let same_client = |rotated: &(Timestamp, crate::ports::identity::ClientInfo)| {
+    let same_client = |rotated: &(Timestamp, ClientInfo)| {
         let (at, client) = rotated;
         rotate.at.0 - at.0 < rotate.grace_ms
             && (&client.address, &client.user_agent) == (&rotate.client.address, &rotate.client.user_agent)

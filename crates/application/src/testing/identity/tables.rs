@@ -2,14 +2,14 @@
 
 use crate::identity::{BINDINGS_MAX, GROUP_DEPTH_MAX};
 use crate::ports::identity::{
-    AuditRecord, ChainPosition, CustomRole, ExternalIdentity, GrantHorizon, Group, IdentityError, Invitation,
-    Organisation, PasswordHash, PendingEpoch, PendingSignIn, ProjectionProgress, RoleBinding, RoleScope,
-    SecondFactor, Session, Subject, User, UserStatus,
+    AuditRecord, ChainPosition, ClientInfo, CustomRole, ExternalIdentity, GrantHorizon, Group, IdentityError,
+    IdentityLimit, Invitation, Organisation, PasswordHash, PendingEpoch, PendingSignIn, PendingStep,
+    ProjectionProgress, RoleBinding, RoleScope, SecondFactor, SecurityKey, Session, Subject, User,
+    UserStatus,
 };
-use crate::{IdentityLimit, ResourceKind};
 use domain::{
     BuiltInRole, Digest, EnvironmentId, Grant, GroupName, KeyRef, OrganisationName, Permission, ProjectName,
-    RoleName, SessionId, Timestamp, UserId,
+    ResourceKind, RoleName, SessionId, Timestamp, UserId,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -37,7 +37,7 @@ pub(super) struct SessionRow {
     /// The used tokens, oldest first.
     pub(super) used: Vec<Digest>,
     /// The time and the client of the last rotation.
-    pub(super) rotated: Option<(Timestamp, crate::ports::identity::ClientInfo)>,
+    pub(super) rotated: Option<(Timestamp, ClientInfo)>,
     pub(super) ended: bool,
 }
 
@@ -69,8 +69,8 @@ pub(super) struct Tables {
     pub(super) organisations: BTreeMap<OrganisationName, Organisation>,
     pub(super) owners: BTreeMap<ProjectName, OrganisationName>,
     pub(super) factors: BTreeMap<UserId, (SecondFactor, BTreeSet<Digest>)>,
-    pub(super) security_keys: Vec<(UserId, crate::ports::identity::SecurityKey)>,
-    pub(super) pending_steps: BTreeMap<(UserId, crate::ports::identity::PendingStep), String>,
+    pub(super) security_keys: Vec<(UserId, SecurityKey)>,
+    pub(super) pending_steps: BTreeMap<(UserId, PendingStep), String>,
     pub(super) identities: BTreeMap<ExternalIdentity, UserId>,
     pub(super) pending: Vec<PendingSignIn>,
     /// The networks of each user, with the time of the last sign-in from each.

@@ -4,13 +4,12 @@ use super::MemoryIdentityStore;
 use super::tables::Tables;
 use crate::identity::{INVITATIONS_MAX, USERS_MAX};
 use crate::ports::identity::{
-    AdmissionStore, EpochOutbox, IdentityError, Invitation, NewInvitation, NewUser, PasswordHash,
-    PendingEpoch, RegisterBy, RoleBinding, RoleScope, SessionsOnPassword, Subject, User, UserChange,
-    UserStatus, UserStore,
+    AdmissionStore, EpochOutbox, IdentityError, IdentityLimit, Invitation, NewInvitation, NewUser,
+    PasswordHash, PendingEpoch, RegisterBy, RoleBinding, RoleScope, SessionsOnPassword, Subject, UniqueField,
+    User, UserChange, UserStatus, UserStore,
 };
-use crate::{IdentityLimit, ResourceKind, UniqueField};
 use async_trait::async_trait;
-use domain::{Actor, BuiltInRole, Digest, Email, RoleName, Timestamp, UserId};
+use domain::{Actor, BuiltInRole, Digest, Email, ResourceKind, RoleName, Timestamp, UserId};
 
 impl Tables {
     fn email_is_free(&self, email: &Email, but: Option<&UserId>) -> Result<(), IdentityError> {

@@ -24,8 +24,9 @@ pub mod users;
 
 use crate::ports::identity::{
     AdmissionStore, AuditLog, EmailStore, EpochOutbox, ExternalIdentityStore, Group, GroupStore,
-    IdentityError, KeyUseStore, NewUser, Organisation, OrganisationStore, OwnerChange, PasswordHash,
-    RoleBinding, RoleScope, RoleStore, SecondFactorStore, SessionStore, Subject, ThrottleStore, UserStore,
+    IdentityError, KeyUseStore, LockStore, NewUser, Organisation, OrganisationStore, OwnerChange,
+    PasswordHash, PendingStepStore, RoleBinding, RoleScope, RoleStore, SecondFactorStore, SecurityKeyStore,
+    SessionStore, Subject, ThrottleStore, UserStore,
 };
 use domain::{
     Actor, Digest, Email, GroupName, KeyLabel, OrganisationName, ProjectName, RoleName, SessionId, Timestamp,
@@ -44,15 +45,15 @@ pub struct Stores {
     pub admissions: Arc<dyn AdmissionStore>,
     /// The outbox of epochs to raise.
     pub outbox: Arc<dyn EpochOutbox>,
-    pub locks: Arc<dyn crate::ports::identity::LockStore>,
+    pub locks: Arc<dyn LockStore>,
     /// Custom roles and role bindings.
     pub roles: Arc<dyn RoleStore>,
     pub groups: Arc<dyn GroupStore>,
     pub organisations: Arc<dyn OrganisationStore>,
     pub sessions: Arc<dyn SessionStore>,
     pub factors: Arc<dyn SecondFactorStore>,
-    pub security_keys: Arc<dyn crate::ports::identity::SecurityKeyStore>,
-    pub pending_steps: Arc<dyn crate::ports::identity::PendingStepStore>,
+    pub security_keys: Arc<dyn SecurityKeyStore>,
+    pub pending_steps: Arc<dyn PendingStepStore>,
     /// External identities and pending sign-ins.
     pub external: Arc<dyn ExternalIdentityStore>,
     /// Throttling of failed attempts.

@@ -1,8 +1,7 @@
 //! The contract of [`UserStore`](crate::ports::identity::UserStore).
 
 use super::{Stores, at, email, hash, label, new_user, refusal, session_id, sessions, together, user_id};
-use crate::ports::identity::SessionsOnPassword;
-use crate::ports::identity::{UserChange, UserStatus};
+use crate::ports::identity::{NewUser, SessionsOnPassword, User, UserChange, UserStatus};
 
 /// Runs all checks of this port.
 pub async fn all(open: &impl AsyncFn() -> Stores) {
@@ -26,13 +25,13 @@ async fn check_creation(stores: &Stores) {
     let found = stores.users.by_email(&email("ada")).await.expect("a read");
     assert_eq!(found, Some((made, Some(hash("ada")))));
     assert_eq!(stores.users.by_email(&email("bob")).await.expect("a read"), None);
-    let without = crate::ports::identity::NewUser { password: None, ..new_user("cy") };
+    let without = NewUser { password: None, ..new_user("cy") };
     stores.users.create(&without).await.expect("a user without a password is created");
     assert_eq!(stores.users.password(&user_id("cy")).await.expect("a read"), None);
 }
 
 async fn check_creation_with_a_required_second_factor(stores: &Stores) {
-    let new = crate::ports::identity::NewUser { second_factor_required: true, ..new_user("ada") };
+    let new = NewUser { second_factor_required: true, ..new_user("ada") };
     let made = stores.users.create(&new).await.expect("created");
     assert!(made.second_factor_required);
     assert_eq!(stores.users.get(&made.id).await.expect("a read"), Some(made));
@@ -65,9 +64,7 @@ async fn check_lists(stores: &Stores) {
         stores.new_user(name).await;
     }
     let first = stores.users.list(None, 3).await.expect("a page");
-    let ids = |users: &[crate::ports::identity::User]| {
-        users.iter().map(|user| user.id.to_string()).collect::<Vec<_>>()
-    };
+    let ids = |users: &[User]| users.iter().map(|user| user.id.to_string()).collect::<Vec<_>>();
     assert_eq!(ids(&first), ["a", "a-b", "ab"]);
     let second = stores.users.list(Some(&first[2].id), 3).await.expect("a page");
     assert_eq!(ids(&second), ["b", "c0"]);
@@ -150,7 +147,7 @@ async fn check_passwords(stores: &Stores) {
         .set_password(&user_id("nobody"), None, &hash("x"), SessionsOnPassword::Stay, at(6))
         .await;
     assert_eq!(refusal(nobody), "missing user");
-    let cy = crate::ports::identity::NewUser { password: None, ..new_user("cy") };
+    let cy = NewUser { password: None, ..new_user("cy") };
     let cy = stores.users.create(&cy).await.expect("a user without a password is created").id;
     assert!(
         stores

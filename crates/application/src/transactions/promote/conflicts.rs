@@ -1,6 +1,6 @@
 //! The conflicts of a promotion.
 
-use crate::{Error, PromotionConflict, PromotionConflicts};
+use crate::error::{Error, PromotionConflict, PromotionConflicts};
 use domain::ConfigId;
 use exact_json::MergeConflict;
 

@@ -3,10 +3,12 @@
 
 use super::conflicts::ConflictList;
 use super::{Promote, PromotionStrategy, secrets};
-use crate::configs::history::{self, Instant};
+use crate::documents::history::{self, Instant};
+use crate::error::Error;
 use crate::layers::{content_bytes, is_based};
 use crate::ports::View;
-use crate::{Error, RequestContext, Step, yield_now};
+use crate::request::{RequestContext, yield_now};
+use crate::transactions::Step;
 use domain::{
     BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Precondition, Version,
 };
@@ -68,11 +70,11 @@ impl PromotedLayer<'_> {
             return Ok(None);
         }
         let bytes = content_bytes(base.iter().chain([&theirs]).chain(&ours));
-        let (to, exclude, copies) = (self.to.clone(), self.request.exclude.clone(), self.copies());
-        let (merge, mut listed) = (
-            LayerMerge { to, exclude, copies, secrets, prefer, base, theirs, ours: ours.clone() },
-            std::mem::take(conflicts),
-        );
+        let to = self.to.clone();
+        let exclude = self.request.exclude.clone();
+        let copies = self.copies();
+        let merge = LayerMerge { to, exclude, copies, secrets, prefer, base, theirs, ours: ours.clone() };
+        let mut listed = std::mem::take(conflicts);
         let merged;
         (merged, *conflicts) =
             self.ctx.work(bytes, move || (merge.without_secrets(&mut listed), listed)).await?;
@@ -226,8 +228,10 @@ impl LayerMerge {
 
     /// The layer of the target after the changes; `None` if a conflict concerns the whole layer.
     fn merged(&self, conflicts: &mut ConflictList) -> Result<Option<(LayerMode, Content)>, Error> {
-        let (base, theirs, ours, prefer) =
-            (self.base.as_ref(), &self.theirs, self.ours.as_ref(), self.prefer);
+        let base = self.base.as_ref();
+        let theirs = &self.theirs;
+        let ours = self.ours.as_ref();
+        let prefer = self.prefer;
         let whole =
             |layer: &ConfigRevision| (layer.mode, layer.content.clone().unwrap_or_else(Content::empty));
         if let Some(ours) = ours.filter(|ours| ours.mode != theirs.mode) {
@@ -253,12 +257,15 @@ impl LayerMerge {
             field: "exclude",
             message: format!("{pointer:?} {rule}"),
         })?;
-        let (base, changed, ours) = (tree(base), tree(Some(theirs)), tree(ours));
+        let base = tree(base);
+        let changed = tree(Some(theirs));
+        let ours = tree(ours);
         let versions = ThreeVersions { base: base.as_ref(), theirs: changed.as_ref(), ours: ours.as_ref() };
         let Some(merged) = merge.merge(versions) else { return Ok(None) };
         conflicts.add(&self.to, merge.take_conflicts());
         let content = Content::from_compact(&merged.text()).map_err(|error| {
-            let (config, bytes) = (self.to.clone(), error.bytes);
+            let config = self.to.clone();
+            let bytes = error.bytes;
             Error::MergeTooLarge { config, bytes }
         })?;
         Ok(Some((theirs.mode, content)))

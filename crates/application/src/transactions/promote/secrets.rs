@@ -30,7 +30,8 @@ pub(super) fn with_own(
     target: Option<&Content>,
     pointers: &BTreeSet<String>,
 ) -> Option<String> {
-    let (mut document, target) = (parse(promoted.as_str())?, target.and_then(|own| parse(own.as_str())));
+    let mut document = parse(promoted.as_str())?;
+    let target = target.and_then(|own| parse(own.as_str()));
     for pointer in pointers {
         match target.as_ref().and_then(|own| own.place(pointer).ok()) {
             Some(own) => document.set_place(pointer, own.clone()),

@@ -1,9 +1,10 @@
 //! The exchange between members: what arrives, when, and in which order.
 
 use super::members::{A, B, C, FleetMembers, environment, key, report};
-use application::fleet::{InstanceReport, PullReadiness, UsageBucket};
+use application::exchange::{PullReadiness, UsageBucket};
+use application::fleet::InstanceReport;
 use application::ports::Consistency;
-use domain::{NumberedId, Revision, Timestamp};
+use domain::{ChangeRequestId, Revision, Timestamp};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
@@ -18,7 +19,7 @@ async fn changes_are_urgent_and_repetitions_are_small() {
     members.advance(700);
     members.sync();
     assert_eq!(
-        (members.sighting(B).silent, &*members.sighting(B).report),
+        (members.instance(B).silent, &*members.instance(B).report),
         (Duration::from_millis(700), &large)
     );
     assert_eq!([members.readiness(B, A), members.readiness(A, B)], [PullReadiness::Idle; 2], "no echo");
@@ -27,7 +28,7 @@ async fn changes_are_urgent_and_repetitions_are_small() {
     assert_eq!(members.readiness(B, A), PullReadiness::Soon);
     let sizes = members.pull(B, A);
     assert!(sizes.iter().sum::<usize>() < 1000, "{sizes:?}");
-    assert_eq!(members.sighting(B).silent, Duration::ZERO);
+    assert_eq!(members.instance(B).silent, Duration::ZERO);
 }
 
 #[tokio::test]
@@ -44,11 +45,11 @@ async fn a_restarted_member_gets_the_whole_table_in_bounded_messages() {
     assert!(sizes.len() > 1 && sizes.iter().all(|size| *size < 1024 * 1024), "{sizes:?}");
     members.pull(A, C);
     assert!(members.table(A).is_warm());
-    let silent: Vec<_> = members.sightings(A).iter().map(|one| one.silent.as_secs()).collect();
+    let silent: Vec<_> = members.instances(A).iter().map(|one| one.silent.as_secs()).collect();
     assert_eq!(silent, [50; 2_000]);
     members.report(A, report("new", "1")).await;
     members.pull(B, A);
-    assert_eq!(members.sightings(B).len(), 2_001, "the cursor of the earlier process is not used");
+    assert_eq!(members.instances(B).len(), 2_001, "the cursor of the earlier process is not used");
 }
 
 #[tokio::test]
@@ -59,8 +60,8 @@ async fn a_delayed_message_does_not_undo_a_newer_report() {
     members.advance(1_000);
     members.report(B, InstanceReport { applied: Revision(9), ..report("web", "1") }).await;
     members.advance(3_000);
-    members.table(B).receive(A as u64, &delayed).expect("decoded");
-    assert_eq!(members.sighting(B).report.applied, Revision(9));
+    members.app(B).exchange.receive(A as u64, &delayed).expect("decoded");
+    assert_eq!(members.instance(B).report.applied, Revision(9));
 }
 
 #[tokio::test]
@@ -73,16 +74,16 @@ async fn a_goodbye_at_another_member_prevents_a_restart() {
     members.report(C, report("web", "2")).await;
     members.pull(C, A);
     members.advance(1_900);
-    assert_eq!(members.sighting(C).restarted, None);
+    assert_eq!(members.instance(C).restarted, None);
     members.sync();
     members.advance(10_000);
-    for found in [A, B, C].map(|node| members.sighting(node)) {
+    for found in [A, B, C].map(|node| members.instance(node)) {
         assert_eq!((found.restarts, found.has_left, found.report.boot_id.as_str()), (0, false, "2"));
     }
     members.report(A, report("web", "3")).await;
     members.sync();
     members.advance(2_000);
-    assert_eq!([A, B, C].map(|node| members.sighting(node).restarts), [1; 3]);
+    assert_eq!([A, B, C].map(|node| members.instance(node).restarts), [1; 3]);
 }
 
 #[tokio::test]
@@ -94,23 +95,23 @@ async fn two_hosts_with_one_id_are_duplicates_until_one_stops() {
         members.sync();
     }
     assert_eq!(
-        [A, B, C].map(|node| members.sighting(node)).map(|one| (one.is_duplicate, one.restarts)),
+        [A, B, C].map(|node| members.instance(node)).map(|one| (one.is_duplicate, one.restarts)),
         [(true, 0); 3]
     );
     members.advance(38_000);
-    assert!(!members.sighting(C).is_duplicate);
+    assert!(!members.instance(C).is_duplicate);
 }
 
 #[tokio::test]
 async fn a_member_that_misses_a_peer_learns_contacts_through_another() {
     let members = FleetMembers::new().await;
     members.report(A, report("web", "1")).await;
-    members.table(C).pull_failed(A as u64);
+    members.app(C).exchange.pull_failed(A as u64);
     assert!(!members.table(C).is_complete());
     for _ in 0..2 {
         members.pull(B, A);
         members.pull(C, B);
-        assert_eq!(members.sighting(C).silent, Duration::ZERO);
+        assert_eq!(members.instance(C).silent, Duration::ZERO);
         members.advance(15_000);
         members.report(A, report("web", "1")).await;
     }
@@ -127,26 +128,26 @@ async fn a_report_that_two_members_received_first_stays_fresh_on_both() {
     members.report(A, report("web", "1")).await;
     members.pull(B, A);
     members.pull(B, A);
-    assert_eq!(members.sighting(B).silent, Duration::ZERO);
+    assert_eq!(members.instance(B).silent, Duration::ZERO);
 }
 
 #[tokio::test]
 async fn notes_and_watchers_reach_the_peers_and_end() {
     let members = FleetMembers::new().await;
     let within = environment("default");
-    let id = NumberedId { project: within.project.clone(), number: 7 };
+    let id = ChangeRequestId { project: within.project.clone(), number: 7 };
     let marks = [A, A, B].map(|node| members.table(node).watching(&within));
     for _ in 0..12 {
         members.advance(1_000);
-        members.table(A).publish(&id, "baking".into());
+        members.app(A).exchange.publish(&id, "baking".into());
         members.sync();
-        assert_eq!(members.table(C).note(&id).as_deref(), Some("baking"));
+        assert_eq!(members.app(C).exchange.note(&id).as_deref(), Some("baking"));
     }
     assert_eq!(members.table(C).silent_watchers(&within), 3);
     drop(marks);
     members.advance(10_000);
     members.sync();
-    assert_eq!((members.table(C).note(&id), members.table(C).silent_watchers(&within)), (None, 0));
+    assert_eq!((members.app(C).exchange.note(&id), members.table(C).silent_watchers(&within)), (None, 0));
 }
 
 #[tokio::test]
@@ -180,16 +181,30 @@ async fn usage_arrives_once_or_not_at_all() {
     let members = FleetMembers::new().await;
     let (bucket, heard) = (UsageBucket { class: 0, principal: 1 }, Arc::new(AtomicU32::new(0)));
     let counter = heard.clone();
-    members.table(B).on_usage(move |_, requests| _ = counter.fetch_add(requests, Ordering::Relaxed));
-    members.table(A).share_usage(bucket, 2);
+    members.app(B).exchange.on_usage(move |_, requests| _ = counter.fetch_add(requests, Ordering::Relaxed));
+    members.app(A).exchange.share_usage(bucket, 2);
     assert_eq!(members.readiness(B, A), PullReadiness::Soon);
-    members.table(A).share_usage(bucket, 2);
+    members.app(A).exchange.share_usage(bucket, 2);
     assert_eq!(members.readiness(B, A), PullReadiness::Now);
     drop(members.response(B, A));
     members.sync();
     assert_eq!(heard.load(Ordering::Relaxed), 2, "a lost response is sent again");
-    members.table(A).share_usage(bucket, 2);
+    members.app(A).exchange.share_usage(bucket, 2);
     members.advance(3_000);
     members.sync();
     assert_eq!(heard.load(Ordering::Relaxed), 2, "old usage is dropped");
+}
+
+#[tokio::test]
+async fn notes_between_reports_all_arrive_in_bounded_messages() {
+    let members = FleetMembers::new().await;
+    let id = |number| ChangeRequestId { project: environment("default").project, number };
+    for number in 0..200 {
+        members.report(A, report(&number.to_string(), "1")).await;
+        members.app(A).exchange.publish(&id(number), "x".repeat(16_000).into());
+    }
+    let sizes = members.pull(B, A);
+    assert!(sizes.len() > 2 && sizes.iter().all(|size| *size < 1024 * 1024 + 16_000), "{sizes:?}");
+    assert_eq!(members.instances(B).len(), 200);
+    assert!((0..200).all(|number| members.app(B).exchange.note(&id(number)).is_some()));
 }

@@ -1,14 +1,14 @@
 //! Fixture: three members, and the project `p` with the environment `default`.
 
+use application::exchange::{ExchangePull, PullReadiness};
 use application::fleet::{
-    FleetPull, FleetTable, InstanceFilter, InstanceList, InstanceReport, PullReadiness, ReportRefusal,
-    Sighting,
+    FleetTable, InstanceFilter, InstanceList, InstanceReport, KnownInstance, ReportRefusal,
 };
 use application::ports::Freshness;
 use application::testing::{EPOCH_MS, FixedClock, SeededIds, TestApplication, application};
 use application::{
-    Application, CreateApiKey, Env, InstanceIdentity, KeyFilter, PageRequest, Ports, PutConfig,
-    RequestContext,
+    Application, CreateApiKey, Env, InstanceIdentity, KeyFilter, OptionalPorts, PageRequest, Ports,
+    PutConfig, RequestContext, WriteOutcome,
 };
 use domain::{
     Actor, BindingChange, ConfigKey, Content, DisplayName, EnvironmentId, EnvironmentName, InstanceName,
@@ -79,9 +79,9 @@ impl FleetMembers {
         self.starts += 1;
         let clock = Arc::new(FixedClock::new(EPOCH_MS));
         let env = Env { clock: clock.clone(), ids: Arc::new(SeededIds::new(self.starts + 1)) };
-        let app = Application::new(&Ports { env, ..self.test.ports.clone() });
+        let app = Application::new(&Ports { env, ..self.test.ports.clone() }, OptionalPorts::default());
         let peers: Vec<u64> = [A, B, C].into_iter().filter(|id| *id != node).map(|id| id as u64).collect();
-        app.fleet.table().set_peers(&peers);
+        app.exchange.set_peers(&peers);
         (app, clock)
     }
 
@@ -103,17 +103,17 @@ impl FleetMembers {
         }
     }
 
-    fn request(&self, node: usize, peer: usize) -> FleetPull {
-        FleetPull::decode(&self.table(node).pull(peer as u64).expect("encoded")).expect("decoded")
+    fn request(&self, node: usize, peer: usize) -> ExchangePull {
+        ExchangePull::decode(&self.app(node).exchange.pull(peer as u64).expect("encoded")).expect("decoded")
     }
 
     pub fn readiness(&self, node: usize, peer: usize) -> PullReadiness {
-        self.table(peer).readiness(&self.request(node, peer))
+        self.app(peer).exchange.readiness(&self.request(node, peer))
     }
 
     /// The response of `peer` to a pull of `node`, not yet delivered.
     pub fn response(&self, node: usize, peer: usize) -> Vec<u8> {
-        self.table(peer).respond(&self.request(node, peer)).expect("encoded")
+        self.app(peer).exchange.respond(&self.request(node, peer)).expect("encoded")
     }
 
     /// Lets `node` read all changes of `peer`. Returns the sizes of the messages.
@@ -122,7 +122,7 @@ impl FleetMembers {
         loop {
             let message = self.response(node, peer);
             sizes.push(message.len());
-            if !self.table(node).receive(peer as u64, &message).expect("decoded") {
+            if !self.app(node).exchange.receive(peer as u64, &message).expect("decoded") {
                 return sizes;
             }
         }
@@ -152,13 +152,13 @@ impl FleetMembers {
         self.app(node).fleet.remove(ctx, &environment("default"), &name(id)).await.expect("permitted");
     }
 
-    pub fn sightings(&self, node: usize) -> Vec<Sighting> {
-        self.table(node).sightings(&self.test.node.state(), &environment("default"))
+    pub fn instances(&self, node: usize) -> Vec<KnownInstance> {
+        self.table(node).instances(&self.test.node.state(), &environment("default"))
     }
 
     /// The only instance.
-    pub fn sighting(&self, node: usize) -> Sighting {
-        let [only] = self.sightings(node).try_into().expect("one instance");
+    pub fn instance(&self, node: usize) -> KnownInstance {
+        let [only] = self.instances(node).try_into().expect("one instance");
         only
     }
 
@@ -178,7 +178,14 @@ impl FleetMembers {
             binding: BindingChange::Keep,
             message: Message::default(),
         };
-        self.test.application.configs.put(&self.test.admin, request).await.expect("accepted").revision
+        self.test
+            .application
+            .configs
+            .put(&self.test.admin, request)
+            .await
+            .and_then(WriteOutcome::changed)
+            .expect("accepted")
+            .revision
     }
 
     /// A caller that may report, and read the environment and the configs with this prefix.

@@ -22,7 +22,7 @@ async fn a_silent_instance_is_lost_and_then_forgotten() {
     members.advance(1);
     assert_eq!(states(&members, "default").await, ["lost"]);
     members.advance(3_555_000);
-    assert!(members.sightings(A).is_empty());
+    assert!(members.instances(A).is_empty());
 }
 
 #[tokio::test]
@@ -33,7 +33,7 @@ async fn a_report_needs_no_leader_and_proposes_nothing() {
     members.report(A, report("web", "1")).await;
     members.report(A, report("web", "1")).await;
     members.goodbye(&members.test.admin, A, "web").await;
-    let (left, counts) = (members.sighting(A), members.table(A).report_counts());
+    let (left, counts) = (members.instance(A), members.table(A).report_counts());
     assert_eq!((left.has_left, left.report.boot_id.as_str()), (true, "1"));
     assert_eq!((counts.changed, counts.repeated, members.test.node.proposals()), (1, 1, before));
 }
@@ -85,9 +85,9 @@ async fn restarts_are_counted_after_two_seconds() {
         members.report(A, report("web", &boot.to_string())).await;
         members.advance(1_999);
     }
-    assert_eq!(members.sighting(A).restarts, 18);
+    assert_eq!(members.instance(A).restarts, 18);
     members.advance(1);
-    let found = members.sighting(A);
+    let found = members.instance(A);
     assert_eq!(
         (found.restarts, found.restarted, found.is_duplicate),
         (19, Some(Duration::from_secs(2)), false)
@@ -104,7 +104,7 @@ async fn clean_stops_are_no_restarts() {
         }
     }
     members.advance(5_000);
-    assert_eq!(members.sighting(A).restarts, 0);
+    assert_eq!(members.instance(A).restarts, 0);
 }
 
 #[tokio::test]
@@ -114,7 +114,7 @@ async fn ids_belong_to_their_credential_and_leave_with_it() {
     for (caller, boot) in [(&one, "1"), (&other, "2"), (&one, "1")] {
         members.report_as(caller, A, report("web", boot)).await.expect("stored");
     }
-    let left = || members.sightings(A).iter().map(|one| (one.has_left, one.is_duplicate)).collect::<Vec<_>>();
+    let left = || members.instances(A).iter().map(|one| (one.has_left, one.is_duplicate)).collect::<Vec<_>>();
     members.goodbye(&one, A, "web").await;
     assert_eq!(left(), [(true, false), (false, false)]);
     members.goodbye(&members.test.admin, A, "web").await;
@@ -148,9 +148,9 @@ async fn keys_and_reasons_need_the_right_to_read_them() {
     members.report(A, wide).await;
     members.report_as(&team, A, report("b", "1")).await.expect("stored");
     let items = members.list(&team, "default", &InstanceFilter::default()).await.page.items;
-    assert_eq!(items[0].sighting.report.rejected, [(key("team/a"), "ours".to_owned())]);
-    assert_eq!(items[0].sighting.report.reads, KeyFilter::new([key("team/a")].into(), BTreeSet::new()));
-    assert_eq!(items[1].sighting.report.reads, KeyFilter::prefix("team/"), "the scope of its key");
+    assert_eq!(items[0].instance.report.rejected, [(key("team/a"), "ours".to_owned())]);
+    assert_eq!(items[0].instance.report.reads, KeyFilter::new([key("team/a")].into(), BTreeSet::new()));
+    assert_eq!(items[1].instance.report.reads, KeyFilter::prefix("team/"), "the scope of its key");
 }
 
 #[tokio::test]
@@ -169,10 +169,10 @@ async fn a_flood_is_refused_and_evicts_no_live_instance() {
     members.report_as(&flooder, A, report("more", "1")).await.expect("the goodbye made room");
     members.advance(299_000);
     members.report_as(&flooder, A, report("late", "1")).await.expect_err("lost instances stay for 5 minutes");
-    assert_eq!(members.sightings(A).len(), 20_001);
+    assert_eq!(members.instances(A).len(), 20_001);
     members.advance(1_000);
     members.report_as(&flooder, A, report("late", "1")).await.expect("now they make room");
-    assert_eq!(members.sightings(A).len(), 2);
+    assert_eq!(members.instances(A).len(), 2);
 }
 
 #[tokio::test]

@@ -2,13 +2,13 @@
 
 mod rules;
 
-use crate::{Actor, EnvironmentId, EnvironmentName, NumberedId, Revision, Timestamp, UserId};
+use crate::{Actor, AlertId, EnvironmentId, EnvironmentName, Revision, Timestamp, UserId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Alert {
-    pub id: NumberedId,
+    pub id: AlertId,
     /// The last cause.
     pub cause: AlertCause,
     pub actor: Actor,
@@ -123,7 +123,7 @@ impl Alert {
 #[serde(rename_all = "snake_case")]
 pub enum AlertCommand {
     Acknowledge {
-        id: NumberedId,
+        id: AlertId,
     },
     /// Opens the alert of this kind about an environment, or resolves it if there is no message. System actor only.
     Observe {
@@ -138,19 +138,19 @@ pub enum AlertCommand {
 pub enum AlertEvent {
     /// An alert opened, or an open alert was caused again.
     Raised {
-        id: NumberedId,
+        id: AlertId,
         cause: AlertCause,
     },
     Acknowledged {
-        id: NumberedId,
+        id: AlertId,
         cause: AlertCause,
     },
     Resolved {
-        id: NumberedId,
+        id: AlertId,
         cause: AlertCause,
     },
     /// An old alert made room for a new one.
     Removed {
-        id: NumberedId,
+        id: AlertId,
     },
 }

@@ -5,9 +5,9 @@ use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
 use crate::limits::{ALERTS_PER_PROJECT_MAX, REVIEW_FORMAT_VERSION};
 use crate::{
-    Actor, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId, Event,
-    EventEffect, NumberedId, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind,
-    ReviewRefusal, State,
+    Actor, AlertId, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId,
+    Event, EventEffect, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind, ReviewRefusal,
+    State,
 };
 
 impl<'a> EntityCommand<'a> for &'a AlertCommand {
@@ -67,7 +67,7 @@ impl<'a> EntityEvent<'a> for &'a AlertEvent {
                     acknowledged_by: None,
                 };
                 state.alerts.insert(id.clone(), alert);
-                state.use_number(id, |last| &mut last.alert);
+                state.use_number(&id.project, id.number, |last| &mut last.alert);
             }
             AlertEvent::Acknowledged { id, .. } => {
                 if let (Some(alert), Actor::User(user)) = (state.alerts.get_mut(id), &committed.actor) {
@@ -95,13 +95,13 @@ impl<'a> EntityEvent<'a> for &'a AlertEvent {
             environment: cause.environment.as_ref(),
             kind: Some(cause.kind.name()),
             message: Some(&cause.message),
-            ..AuditChange::new(action, &id.path("alerts"))
+            ..AuditChange::new(action, &id.path())
         })
     }
 
     fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
         let AlertEvent::Acknowledged { id, .. } = *self else { return None };
-        Some(EventEffect::new(EffectAction::Update, ResourceKind::Alert, &id.path("alerts"), None))
+        Some(EventEffect::new(EffectAction::Update, ResourceKind::Alert, &id.path(), None))
     }
 
     fn receipt(&self, _: &State, _: &[Event]) -> Option<Receipt> {
@@ -110,13 +110,13 @@ impl<'a> EntityEvent<'a> for &'a AlertEvent {
 }
 
 impl State {
-    pub fn alert(&self, id: &NumberedId) -> Option<&Alert> {
+    pub fn alert(&self, id: &AlertId) -> Option<&Alert> {
         self.alerts.get(id)
     }
 
     /// The alerts of a project, the oldest first.
     pub fn alerts(&self, project: &ProjectName) -> impl DoubleEndedIterator<Item = &Alert> + use<'_> {
-        self.alerts.range(NumberedId::all(project)).map(|(_, alert)| alert)
+        self.alerts.range(AlertId::all(project)).map(|(_, alert)| alert)
     }
 
     /// The events that open alerts. An open alert of the same actor about the same thing is reused. Never refuses: in a
@@ -162,7 +162,7 @@ impl State {
             let id = if let Some(open) = self.alerts(project).find(is_same) {
                 open.id.clone()
             } else {
-                let id = self.numbered_after(project, last);
+                let id = AlertId { project: project.clone(), number: self.next_number(last) };
                 (last, count) = (id.number, count + 1);
                 id
             };
@@ -210,7 +210,7 @@ impl State {
     }
 
     /// The events that resolve the alerts about a webhook.
-    pub(crate) fn resolve_alerts_of(&self, webhook: &NumberedId) -> Vec<Event> {
+    pub(crate) fn resolve_alerts_of(&self, webhook: &crate::WebhookId) -> Vec<Event> {
         let about = |alert: &&Alert| {
             alert.cause.webhook == Some(webhook.number) && alert.state != AlertState::Resolved
         };

@@ -91,7 +91,7 @@ impl Decision<'_> {
             self.existing_project(name)?;
         }
         let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
-        if self.state.entry_rule(key).is_some() {
+        if self.state.enrolment_rule(key).is_some() {
             return Err(EnrolmentRefusal::NoSecret.into());
         }
         if self.state.api_key_by_hash(&hash).is_some() {

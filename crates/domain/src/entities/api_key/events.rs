@@ -16,7 +16,7 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
             Self::ApiKeyCreated { key } => state.insert_api_key(key.clone()),
             Self::ApiKeyRevoked { key } => {
                 state.remove_api_key(key);
-                state.remove_entry_rule(key);
+                state.remove_enrolment_rule(key);
             }
             Self::ApiKeyRotated(secret) => rotate_api_key(state, committed, secret),
             Self::ApiKeyNarrowed { key, environment } => state.narrow_api_key(key, environment),

@@ -1,12 +1,12 @@
 //! The commands of change requests, and how a request is applied or ended.
 
-use super::{ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, Passage, intent};
+use super::{ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, ReviewOutcome, intent};
 use crate::entities::rules::{Decision, EntityCommand};
 use crate::limits::{CHANGE_RETENTION_MS, REVIEW_FORMAT_VERSION};
 use crate::planted::planted;
 use crate::{
-    Actor, AlertCause, AlertKind, Authority, ChangeSubject, Command, CommandProperties, CommandWeight,
-    CommentText, Digest, Event, Message, NumberedId, Permission, ProjectName, Reason, Rejection, Resource,
+    Actor, AlertCause, AlertKind, Authority, ChangeRequestId, ChangeSubject, Command, CommandProperties,
+    CommandWeight, CommentText, Digest, Event, Message, Permission, ProjectName, Reason, Rejection, Resource,
     ReviewRefusal, State, Timestamp, UserId, UserRights,
 };
 use serde::{Deserialize, Serialize};
@@ -18,30 +18,30 @@ pub enum ChangeCommand {
     /// Stores a command that the state would accept now, were it not for policies.
     Submit(Submission),
     Approve {
-        id: NumberedId,
+        id: ChangeRequestId,
         digest: Digest,
     },
     Comment {
-        id: NumberedId,
+        id: ChangeRequestId,
         text: CommentText,
     },
     /// Applies a request, or starts its rollout. `command` is its command, checked again: `decide` cannot read the archive.
     Apply {
-        id: NumberedId,
+        id: ChangeRequestId,
         command: Box<Command>,
     },
     /// Applies a request after the last stage of its rollout. `after` is the revision of the last step. System actor only.
     Finish {
-        id: NumberedId,
+        id: ChangeRequestId,
         after: crate::Revision,
         command: Box<Command>,
     },
     Reject {
-        id: NumberedId,
+        id: ChangeRequestId,
         reason: Message,
     },
     Withdraw {
-        id: NumberedId,
+        id: ChangeRequestId,
         reason: Message,
     },
     /// Applies a command in spite of approvals and freezes, and opens an alert.
@@ -124,7 +124,9 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                 Ok(vec![request.require_open(at)?.closed(Ending::Withdrawn, reason.clone())])
             }
             ChangeCommand::Emergency { reason, command } => decision.emergency(reason, command),
-            ChangeCommand::Tidy { project } => decision.require_system().map(|()| state.tidying(project, at)),
+            ChangeCommand::Tidy { project } => {
+                decision.require_system().map(|()| state.expiry_events(project, at))
+            }
             ChangeCommand::Reassess { project, user, rights } => {
                 decision.require_system().map(|()| state.reassessment(project, user, rights, at))
             }
@@ -134,7 +136,7 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
 
 impl Decision<'_> {
     /// A request of the actor.
-    pub(super) fn own_change(&self, id: &NumberedId) -> Result<&ChangeRequest, Rejection> {
+    pub(super) fn own_change(&self, id: &ChangeRequestId) -> Result<&ChangeRequest, Rejection> {
         let request = self.state.visible_change(self.proposal.principal(), id, self.proposal.at)?;
         if request.author == self.proposal.actor {
             Ok(request)
@@ -146,7 +148,7 @@ impl Decision<'_> {
     /// The gate then checks approvals and freezes against the policies of this moment.
     fn apply_change(
         &self,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         command: &Command,
         finishes: Option<crate::Revision>,
     ) -> Result<Vec<Event>, Rejection> {
@@ -177,8 +179,9 @@ impl Decision<'_> {
             return self.start_rollout(request, &events);
         }
         let approvers = request.approvals.iter().map(|approval| approval.user.clone()).collect();
-        let passage = Passage::Request { number: id.number, author: request.author.clone(), approvers };
-        events.push(Event::Change(ChangeEvent::Passed { label: request.label(), passage }));
+        let review_outcome =
+            ReviewOutcome::Request { number: id.number, author: request.author.clone(), approvers };
+        events.push(Event::Change(ChangeEvent::Passed { label: request.label(), review_outcome }));
         Ok(events)
     }
 
@@ -229,10 +232,10 @@ impl Decision<'_> {
                 &mut events,
             );
         }
-        let id = NumberedId { project, number: 0 };
+        let id = ChangeRequestId::of_emergency(project);
         let label = ChangeLabel { id, message: Message::default(), environments: impact.environments };
-        let passage = Passage::Emergency { reason: reason.clone() };
-        events.push(Event::Change(ChangeEvent::Passed { label, passage }));
+        let review_outcome = ReviewOutcome::Emergency { reason: reason.clone() };
+        events.push(Event::Change(ChangeEvent::Passed { label, review_outcome }));
         Ok(events)
     }
 }
@@ -279,7 +282,7 @@ impl State {
     }
 
     /// The events of [`ChangeCommand::Tidy`].
-    pub fn tidying(&self, project: &ProjectName, at: Timestamp) -> Vec<Event> {
+    pub fn expiry_events(&self, project: &ProjectName, at: Timestamp) -> Vec<Event> {
         let tidied = |request: &ChangeRequest| match &request.end {
             None => request.ending_at(at).map(|expired| request.closed(expired, Message::default())),
             Some(end) => (end.at.0.saturating_add(CHANGE_RETENTION_MS) <= at.0).then(|| request.removed()),

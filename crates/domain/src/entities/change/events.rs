@@ -1,11 +1,11 @@
 //! The events of change requests.
 
-use super::{Approval, ChangeComment, ChangeEnd, ChangeRequest, Ending, Passage};
+use super::{Approval, ChangeComment, ChangeEnd, ChangeRequest, Ending, ReviewOutcome};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::EntityEvent;
 use crate::{
-    Actor, ChangeAction, Command, Commit, Digest, EffectAction, EnvironmentName, Event, EventEffect, Message,
-    NumberedId, Receipt, ResourceKind, State, UserId,
+    Actor, ChangeAction, ChangeBodyId, ChangeRequestId, Command, Commit, Digest, EffectAction,
+    EnvironmentName, Event, EventEffect, Message, Receipt, ResourceKind, State, UserId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -40,18 +40,19 @@ pub enum ChangeEvent {
     /// The events before this one are those of a request or an emergency change. Only receipts follow it.
     Passed {
         label: ChangeLabel,
-        passage: Passage,
+        #[serde(rename = "passage")]
+        review_outcome: ReviewOutcome,
     },
     /// The request and its body are no longer retained.
     Removed {
-        id: NumberedId,
+        id: ChangeRequestId,
     },
 }
 
 /// The command of a request, or the registration of a contract, as the archive stores it.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ChangeBody {
-    pub id: NumberedId,
+    pub id: ChangeBodyId,
     /// Without the wrapper [`Command::Layered`]: the checks are repeated when it is applied.
     pub command: Command,
 }
@@ -60,7 +61,7 @@ pub struct ChangeBody {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ChangeLabel {
     /// The number is 0 for an emergency change.
-    pub id: NumberedId,
+    pub id: ChangeRequestId,
     pub message: Message,
     pub environments: BTreeSet<EnvironmentName>,
 }
@@ -70,7 +71,7 @@ impl ChangeLabel {
         AuditChange {
             environments: Some(&self.environments),
             message: Some(self.message.as_str()),
-            ..AuditChange::new(action, &self.id.path("changes"))
+            ..AuditChange::new(action, &self.id.path())
         }
     }
 }
@@ -88,7 +89,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
         };
         match *self {
             ChangeEvent::Submitted { request, .. } => {
-                state.use_number(&request.id, |last| &mut last.change);
+                state.use_number(&request.id.project, request.id.number, |last| &mut last.change);
                 state.insert_change(ChangeRequest::clone(request));
             }
             ChangeEvent::Approved { label, approval, .. } => state.edit_change(&label.id, |request| {
@@ -124,7 +125,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 digest: Some(request.digest),
                 environments: Some(&request.environments),
                 message: Some(request.message.as_str()),
-                ..AuditChange::new(ChangeAction::ChangePropose, &request.id.path("changes"))
+                ..AuditChange::new(ChangeAction::ChangePropose, &request.id.path())
             },
             ChangeEvent::Approved { label, digest, .. } => {
                 AuditChange { digest: Some(*digest), ..label.audited(ChangeAction::ChangeApprove) }
@@ -147,19 +148,23 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                     ..label.audited(action)
                 }
             }
-            ChangeEvent::Passed { label, passage: Passage::Request { author, approvers, .. } } => {
+            ChangeEvent::Passed {
+                label,
+                review_outcome: ReviewOutcome::Request { author, approvers, .. },
+            } => AuditChange {
+                approvers: Some(approvers),
+                author: Some(author.to_string()),
+                ..label.audited(ChangeAction::ChangeApply)
+            },
+            ChangeEvent::Passed { label, review_outcome: ReviewOutcome::Emergency { reason } } => {
                 AuditChange {
-                    approvers: Some(approvers),
-                    author: Some(author.to_string()),
-                    ..label.audited(ChangeAction::ChangeApply)
+                    environments: Some(&label.environments),
+                    reason: Some(reason.as_str()),
+                    ..AuditChange::new(ChangeAction::ChangeEmergency, &label.id.project)
                 }
             }
-            ChangeEvent::Passed { label, passage: Passage::Emergency { reason } } => AuditChange {
-                environments: Some(&label.environments),
-                reason: Some(reason.as_str()),
-                ..AuditChange::new(ChangeAction::ChangeEmergency, &label.id.project)
-            },
-            ChangeEvent::Passed { passage: Passage::Candidate { .. }, .. } | ChangeEvent::Removed { .. } => {
+            ChangeEvent::Passed { review_outcome: ReviewOutcome::Candidate { .. }, .. }
+            | ChangeEvent::Removed { .. } => {
                 return None;
             }
         })
@@ -176,7 +181,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
             }
         };
         let needs = Some((crate::Permission::DocumentRead, crate::Resource::Project(&id.project)));
-        Some(EventEffect::new(action, ResourceKind::ChangeRequest, &id.path("changes"), needs))
+        Some(EventEffect::new(action, ResourceKind::ChangeRequest, &id.path(), needs))
     }
 
     fn receipt(&self, _: &State, _: &[Event]) -> Option<Receipt> {
@@ -200,10 +205,10 @@ impl ChangeRequest {
 }
 
 /// How these events pass the policies; `None` for a plain change.
-pub(crate) fn passage(events: &[Event]) -> Option<(&NumberedId, &Passage)> {
+pub(crate) fn review_outcome(events: &[Event]) -> Option<(&ChangeRequestId, &ReviewOutcome)> {
     let is_receipt = |event: &&Event| matches!(event, Event::ReceiptStored(_) | Event::ReceiptExpired { .. });
     match events.iter().rev().find(|event| !is_receipt(event))? {
-        Event::Change(ChangeEvent::Passed { label, passage }) => Some((&label.id, passage)),
+        Event::Change(ChangeEvent::Passed { label, review_outcome }) => Some((&label.id, review_outcome)),
         _ => None,
     }
 }
@@ -211,14 +216,16 @@ pub(crate) fn passage(events: &[Event]) -> Option<(&NumberedId, &Passage)> {
 impl Commit {
     /// The author of the request that these events apply; for other events, the actor.
     pub fn author(&self) -> &Actor {
-        match passage(&self.events) {
-            Some((_, Passage::Request { author, .. })) => author,
-            Some((_, Passage::Emergency { .. } | Passage::Candidate { .. })) | None => &self.actor,
+        match review_outcome(&self.events) {
+            Some((_, ReviewOutcome::Request { author, .. })) => author,
+            Some((_, ReviewOutcome::Emergency { .. } | ReviewOutcome::Candidate { .. })) | None => {
+                &self.actor
+            }
         }
     }
 
-    pub(crate) fn passage(&self) -> Option<Box<Passage>> {
-        passage(&self.events).map(|(_, passage)| Box::new(passage.clone()))
+    pub(crate) fn review_outcome(&self) -> Option<Box<ReviewOutcome>> {
+        review_outcome(&self.events).map(|(_, review_outcome)| Box::new(review_outcome.clone()))
     }
 
     /// The bodies that these events add to the archive.
@@ -231,11 +238,11 @@ impl Commit {
     }
 
     /// The bodies that these events remove from the archive.
-    pub fn change_bodies_gone(&self) -> impl Iterator<Item = &NumberedId> {
+    pub fn change_bodies_gone(&self) -> impl Iterator<Item = ChangeBodyId> {
         self.events.iter().filter_map(|event| match event {
-            Event::Change(ChangeEvent::Removed { id })
-            | Event::Contract(crate::ContractEvent::Deleted { body: id, .. }) => Some(id),
-            Event::Contract(crate::ContractEvent::Registered { replaced, .. }) => replaced.as_ref(),
+            Event::Change(ChangeEvent::Removed { id }) => Some(id.body()),
+            Event::Contract(crate::ContractEvent::Deleted { body, .. }) => Some(body.clone()),
+            Event::Contract(crate::ContractEvent::Registered { replaced, .. }) => replaced.clone(),
             _ => None,
         })
     }

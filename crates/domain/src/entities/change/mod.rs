@@ -12,13 +12,13 @@ mod table;
 pub(crate) mod target;
 
 pub use commands::{ChangeCommand, Submission};
-pub(crate) use events::passage;
+pub(crate) use events::review_outcome;
 pub use events::{ChangeBody, ChangeEvent, ChangeLabel};
 
 use crate::limits::CHANGE_LIFETIME_MS;
 use crate::{
-    Actor, CommentText, ConfigId, ConsumerName, Digest, EnvironmentName, InstanceName, Labels, Message,
-    NumberedId, Reason, Revision, Rollout, RolloutPlan, Timestamp, UserId,
+    Actor, ChangeRequestId, CommentText, ConfigId, ConsumerName, Digest, EnvironmentName, InstanceName,
+    Labels, Message, Reason, Revision, Rollout, RolloutPlan, Timestamp, UserId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -26,7 +26,7 @@ use target::ChangeTarget;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct ChangeRequest {
-    pub id: NumberedId,
+    pub id: ChangeRequestId,
     /// The digest of the command, the window, the plan and the waivers.
     pub digest: Digest,
     pub message: Message,
@@ -137,7 +137,7 @@ impl Ending {
 /// How a change passed the policies. The history records it.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Passage {
+pub enum ReviewOutcome {
     Request {
         number: u64,
         author: Actor,

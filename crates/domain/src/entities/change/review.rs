@@ -7,8 +7,8 @@ use crate::entities::rules::Decision;
 use crate::limits::APPROVERS_MAX;
 use crate::planted::planted;
 use crate::{
-    Actor, Digest, EnvironmentId, EnvironmentName, Epoch, Event, Limit, NumberedId, Permission, ProjectName,
-    Rejection, Resource, ReviewRefusal, State, Timestamp, UserId, UserRights,
+    Actor, ChangeRequestId, Digest, EnvironmentId, EnvironmentName, Epoch, Event, Limit, Permission,
+    ProjectName, Rejection, Resource, ReviewRefusal, State, Timestamp, UserId, UserRights,
 };
 use std::collections::BTreeSet;
 
@@ -103,7 +103,7 @@ impl State {
     pub fn visible_change(
         &self,
         who: Principal<'_>,
-        id: &NumberedId,
+        id: &ChangeRequestId,
         at: Timestamp,
     ) -> Result<&ChangeRequest, Rejection> {
         identify(self, who, at).map_err(Rejection::Denied)?;
@@ -240,7 +240,7 @@ impl State {
 
 impl Decision<'_> {
     /// A second approval by the same user replaces the first.
-    pub(super) fn approve(&self, id: &NumberedId, digest: Digest) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn approve(&self, id: &ChangeRequestId, digest: Digest) -> Result<Vec<Event>, Rejection> {
         let (who, at) = (self.proposal.principal(), self.proposal.at);
         let request = self.state.visible_change(who, id, at)?;
         let approval = self.state.approval_by(who, request, at)?;

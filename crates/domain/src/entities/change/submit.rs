@@ -9,8 +9,8 @@ use crate::limits::{
     HISTORY_ROW_BYTES, OPEN_CHANGES_PER_PROJECT_MAX, WINDOW_DAYS_MAX,
 };
 use crate::{
-    Authority, Command, CommentText, Digest, Event, Limit, NumberedId, Permission, ProjectName, Rejection,
-    ReviewRefusal, RolloutPlan, Timestamp,
+    Authority, ChangeRequestId, Command, CommentText, Digest, Event, Limit, Permission, ProjectName,
+    Rejection, ReviewRefusal, RolloutPlan, Timestamp,
 };
 use std::collections::BTreeSet;
 
@@ -30,7 +30,7 @@ impl Decision<'_> {
         within(Limit::Waivers, waive.len().saturating_sub(1), CONTRACTS_PER_CONFIG_MAX)?;
         let plan = self.plan_of(command, &planned, plan.as_deref())?;
         let replaced =
-            replaces.map(|number| self.own_change(&NumberedId { project: project.clone(), number }));
+            replaces.map(|number| self.own_change(&ChangeRequestId { project: project.clone(), number }));
         let replaced = replaced.transpose()?;
 
         let guarded: BTreeSet<_> =
@@ -52,7 +52,10 @@ impl Decision<'_> {
         let plan_bytes =
             plan.iter().flat_map(|plan| &plan.checks).map(|check| check.query.len()).sum::<usize>();
         let mut request = ChangeRequest {
-            id: state.numbered_after(&project, state.last_numbers(&project).change),
+            id: ChangeRequestId {
+                project: project.clone(),
+                number: state.next_number(state.last_numbers(&project).change),
+            },
             digest: Digest::default(),
             message: message.clone(),
             author: self.proposal.actor.clone(),
@@ -81,7 +84,7 @@ impl Decision<'_> {
         let removed = self.make_room(&project, 1, request.bytes(), None)?;
         let withdrawn =
             withdrawn.map(|old| old.withdrawn(&format!("replaced by change request {}", request.id.number)));
-        let body = ChangeBody { id: request.id.clone(), command: command.unlayered().clone() };
+        let body = ChangeBody { id: request.id.body(), command: command.unlayered().clone() };
         let submitted = ChangeEvent::Submitted { request: Box::new(request), body: Box::new(body) };
         Ok([Event::Change(submitted)].into_iter().chain(withdrawn).chain(removed).collect())
     }
@@ -109,7 +112,7 @@ impl Decision<'_> {
     }
 
     /// A request that has ended can still be discussed.
-    pub(super) fn comment(&self, id: &NumberedId, text: &CommentText) -> Result<Vec<Event>, Rejection> {
+    pub(super) fn comment(&self, id: &ChangeRequestId, text: &CommentText) -> Result<Vec<Event>, Rejection> {
         let (who, at) = (self.proposal.principal(), self.proposal.at);
         let request = self.state.visible_change(who, id, at)?;
         self.state.may_comment(who, request, at)?;
@@ -126,7 +129,7 @@ impl Decision<'_> {
         project: &ProjectName,
         requests: usize,
         bytes: u64,
-        kept: Option<&NumberedId>,
+        kept: Option<&ChangeRequestId>,
     ) -> Result<Vec<Event>, Rejection> {
         let mut count = self.state.changes(project).count() + requests;
         let mut used: u64 = self.state.changes(project).map(ChangeRequest::bytes).sum();

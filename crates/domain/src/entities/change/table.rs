@@ -3,13 +3,13 @@
 use super::ChangeRequest;
 use crate::planted::planted;
 use crate::{
-    AlertKind, AlertState, ChangeSubject, EnvironmentId, NumberedId, ProjectName, ReviewCounts, State,
+    AlertKind, AlertState, ChangeRequestId, ChangeSubject, EnvironmentId, ProjectName, ReviewCounts, State,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 impl State {
-    pub fn change(&self, id: &NumberedId) -> Option<&ChangeRequest> {
+    pub fn change(&self, id: &ChangeRequestId) -> Option<&ChangeRequest> {
         self.changes.get(id).map(Arc::as_ref)
     }
 
@@ -18,7 +18,7 @@ impl State {
         &self,
         project: &ProjectName,
     ) -> impl DoubleEndedIterator<Item = &ChangeRequest> + use<'_> {
-        self.changes.range(NumberedId::all(project)).map(|(_, request)| &**request)
+        self.changes.range(ChangeRequestId::all(project)).map(|(_, request)| &**request)
     }
 
     /// The projects that have requests.
@@ -79,7 +79,7 @@ impl State {
     }
 
     /// Does nothing if there is no such request: it may have deleted its own project.
-    pub(crate) fn edit_change(&mut self, id: &NumberedId, edit: impl FnOnce(&mut ChangeRequest)) {
+    pub(crate) fn edit_change(&mut self, id: &ChangeRequestId, edit: impl FnOnce(&mut ChangeRequest)) {
         if let Some(mut request) = self.change(id).cloned() {
             edit(&mut request);
             self.insert_change(request);

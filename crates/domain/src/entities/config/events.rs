@@ -230,7 +230,7 @@ impl Commit {
                 at: self.at,
                 created_at: *created_at,
                 by: self.author().clone(),
-                passage: self.passage(),
+                review_outcome: self.review_outcome(),
                 mode: *mode,
                 inherits_binding: *inherits_binding,
             }),
@@ -247,7 +247,7 @@ impl Commit {
                     at: self.at,
                     created_at: *created_at,
                     by: self.author().clone(),
-                    passage: self.passage(),
+                    review_outcome: self.review_outcome(),
                     mode: LayerMode::Replace,
                     inherits_binding: false,
                 })

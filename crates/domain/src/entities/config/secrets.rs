@@ -34,7 +34,11 @@ impl State {
     }
 
     /// The environment, from `reader` down, whose base withholds the secrets of `owner`; `None` if they reach `reader`.
-    pub fn withholder(&self, reader: &EnvironmentId, owner: &EnvironmentName) -> Option<EnvironmentName> {
+    pub fn withholding_environment(
+        &self,
+        reader: &EnvironmentId,
+        owner: &EnvironmentName,
+    ) -> Option<EnvironmentName> {
         if reader.name == *owner {
             return None;
         }

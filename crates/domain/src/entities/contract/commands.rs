@@ -79,7 +79,7 @@ impl<'a> EntityCommand<'a> for &'a ContractCommand {
             }
             ContractCommand::Resume { id, checked } => {
                 decision.require_system()?;
-                if existing(id)?.revision > *checked || state.is_served_otherwise(&id.config, *checked) {
+                if existing(id)?.revision > *checked || state.may_have_changed_since(&id.config, *checked) {
                     return Err(ReviewRefusal::ContractsOutdated.into());
                 }
                 (Event::Contract(ContractEvent::Resumed(id.clone())), id)
@@ -105,7 +105,7 @@ impl Decision<'_> {
                 CONTRACTS_PER_PROJECT_MAX,
             )?;
         }
-        if state.is_served_otherwise(config, new.checked) {
+        if state.may_have_changed_since(config, new.checked) {
             return Err(ReviewRefusal::ContractsOutdated.into());
         }
         let contract = Contract {

@@ -3,7 +3,7 @@
 use crate::audit::change::AuditChange;
 use crate::entities::rules::EntityEvent;
 use crate::{
-    ChangeAction, ChangeBody, Commit, Contract, ContractId, EffectAction, Event, EventEffect, NumberedId,
+    ChangeAction, ChangeBody, ChangeBodyId, Commit, Contract, ContractId, EffectAction, Event, EventEffect,
     Permission, Receipt, Resource, ResourceKind, State,
 };
 use serde::{Deserialize, Serialize};
@@ -15,11 +15,11 @@ pub enum ContractEvent {
     Registered {
         contract: Box<Contract>,
         body: Box<ChangeBody>,
-        replaced: Option<NumberedId>,
+        replaced: Option<ChangeBodyId>,
     },
     Deleted {
         id: ContractId,
-        body: NumberedId,
+        body: ChangeBodyId,
     },
     Suspended(ContractId),
     Resumed(ContractId),

@@ -3,11 +3,11 @@
 
 use super::commands::ContractCommand;
 use super::events::ContractEvent;
-use crate::entities::change::passage;
+use crate::entities::change::review_outcome;
 use crate::planted::planted;
 use crate::{
     AlertCause, AlertKind, ChangeRequest, Command, ConfigId, Contract, ContractId, EnvironmentId, Event,
-    LayerMode, Passage, Proposal, Rejection, ReviewRefusal, Revision, RolloutStep, State,
+    LayerMode, Proposal, Rejection, ReviewOutcome, ReviewRefusal, Revision, RolloutStep, State,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -60,7 +60,7 @@ impl State {
     }
 
     /// Whether the effective document or a candidate of it may differ from those at the revision.
-    pub(super) fn is_served_otherwise(&self, id: &ConfigId, since: Revision) -> bool {
+    pub(super) fn may_have_changed_since(&self, id: &ConfigId, since: Revision) -> bool {
         let environment = id.environment_id();
         let is_new = |request: &ChangeRequest| {
             request.rollout.as_ref().is_some_and(|rollout| rollout.revision > since)
@@ -107,11 +107,13 @@ impl State {
             return Err(ReviewRefusal::ContractsOutdated.into());
         }
         let starting = self.starting(events);
-        let (is_emergency, request) = match passage(events) {
-            Some((id, passage)) => (matches!(passage, Passage::Emergency { .. }), self.change(id)),
+        let (is_emergency, request) = match review_outcome(events) {
+            Some((id, review_outcome)) => {
+                (matches!(review_outcome, ReviewOutcome::Emergency { .. }), self.change(id))
+            }
             None => (false, starting),
         };
-        let passed = if passage(events).is_some() { events.pop() } else { None };
+        let passed = if review_outcome(events).is_some() { events.pop() } else { None };
         let (mut resumed, mut causes) = (Vec::new(), Vec::new());
         for Contract { id, is_suspended, .. } in &reached {
             match (verdicts.broken.contains(id), is_suspended) {

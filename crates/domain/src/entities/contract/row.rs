@@ -1,6 +1,6 @@
 //! The row of a contract.
 
-use crate::{Actor, ConfigId, ConsumerName, Digest, NumberedId, Revision, Timestamp};
+use crate::{Actor, ChangeBodyId, ConfigId, ConsumerName, Digest, Revision, Timestamp};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Deserialize, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
@@ -39,8 +39,8 @@ pub struct ContractVerdicts {
 
 impl Contract {
     /// The id of the stored command that has the schema. These ids count down, so they meet no change request.
-    pub fn body(&self) -> NumberedId {
-        NumberedId { project: self.id.config.project.clone(), number: u64::MAX - self.revision.0 }
+    pub fn body(&self) -> ChangeBodyId {
+        ChangeBodyId { project: self.id.config.project.clone(), number: u64::MAX - self.revision.0 }
     }
 }
 

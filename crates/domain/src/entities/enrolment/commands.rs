@@ -1,6 +1,6 @@
 //! The commands of enrolment, and their refusals.
 
-use super::{EnrolledId, EnrolledInstance, EnrolmentEvent, EntryRule, EntryTerms, JoinTerms};
+use super::{EnrolledId, EnrolledInstance, EnrolmentEvent, EnrolmentRule, EnrolmentTerms, JoinTerms};
 use crate::access::{Denial, identify};
 use crate::entities::rules::{Decision, EntityCommand, within};
 use crate::limits::REVIEW_FORMAT_VERSION;
@@ -20,7 +20,7 @@ pub enum EnrolmentCommand {
         project: ProjectName,
         key: Box<NewApiKey>,
         labels: Labels,
-        terms: Box<EntryTerms>,
+        terms: Box<EnrolmentTerms>,
     },
     /// The instances that the token has enrolled stay, unless `deregister` is set.
     DeleteJoinToken {
@@ -111,13 +111,13 @@ impl<'a> EntityCommand<'a> for &'a EnrolmentCommand {
         let state = decision.state;
         match *self {
             EnrolmentCommand::Create { project, key, labels, terms } => {
-                decision.create_entry_rule(project, key, labels, terms)
+                decision.create_enrolment_rule(project, key, labels, terms)
             }
             EnrolmentCommand::DeleteJoinToken { project, id, deregister } => {
                 decision.may_manage_enrolment(project)?;
                 let key = KeyRef { project: Some(project.clone()), id: id.clone() };
                 // The instances of a token that is already deleted can still be deregistered together.
-                let terms = state.entry_rule(&key).and_then(EntryRule::join);
+                let terms = state.enrolment_rule(&key).and_then(EnrolmentRule::join);
                 terms
                     .filter(|terms| *deregister || !terms.is_deleted)
                     .ok_or_else(|| EnrolmentRefusal::NoJoinToken(id.clone()))?;
@@ -149,12 +149,12 @@ impl Decision<'_> {
     }
 
     /// Also removes the join tokens of the project that have expired and that no instance needs.
-    fn create_entry_rule(
+    fn create_enrolment_rule(
         &self,
         project: &ProjectName,
         new: &NewApiKey,
         labels: &Labels,
-        terms: &EntryTerms,
+        terms: &EnrolmentTerms,
     ) -> Result<Vec<Event>, Rejection> {
         let (state, at) = (self.state, self.proposal.at);
         self.may_manage_enrolment(project)?;
@@ -164,24 +164,25 @@ impl Decision<'_> {
         for name in new.environments.iter().flatten() {
             self.existing_environment(&EnvironmentId { project: project.clone(), name: name.clone() })?;
         }
-        let rules = || state.entry_rules(project);
+        let rules = || state.enrolment_rules(project);
         match terms {
-            EntryTerms::Join(_) => {
-                let usable = rules().filter_map(EntryRule::join).filter(|terms| terms.is_usable(at));
-                within(Limit::JoinTokens, usable.count(), EntryRule::JOIN_TOKENS_MAX)?;
+            EnrolmentTerms::Join(_) => {
+                let usable = rules().filter_map(EnrolmentRule::join).filter(|terms| terms.is_usable(at));
+                within(Limit::JoinTokens, usable.count(), EnrolmentRule::JOIN_TOKENS_MAX)?;
             }
-            EntryTerms::Trust(_) if state.trust_rule(project, key.name.as_str()).is_some() => {
+            EnrolmentTerms::Trust(_) if state.trust_rule(project, key.name.as_str()).is_some() => {
                 return Err(EnrolmentRefusal::TrustRuleExists(key.name.as_str().to_owned()).into());
             }
-            EntryTerms::Trust(_) => {
+            EnrolmentTerms::Trust(_) => {
                 within(
                     Limit::TrustRules,
-                    rules().filter_map(EntryRule::trust).count(),
-                    EntryRule::TRUST_RULES_MAX,
+                    rules().filter_map(EnrolmentRule::trust).count(),
+                    EnrolmentRule::TRUST_RULES_MAX,
                 )?;
             }
         }
-        let rule = Box::new(EntryRule { key: key.key.clone(), labels: labels.clone(), terms: terms.clone() });
+        let rule =
+            Box::new(EnrolmentRule { key: key.key.clone(), labels: labels.clone(), terms: terms.clone() });
         let expired = rules()
             .filter(|rule| rule.join().is_some_and(|terms| terms.has_uses() && terms.expires_at <= at))
             .filter(|rule| state.enrolled_by(&rule.key).next().is_none())
@@ -200,7 +201,7 @@ impl Decision<'_> {
         let Actor::ApiKey(key) = &self.proposal.actor else {
             return Err(Rejection::Denied(Denial::OutOfScope));
         };
-        let terms = state.entry_rule(key).and_then(EntryRule::join).filter(|_| {
+        let terms = state.enrolment_rule(key).and_then(EnrolmentRule::join).filter(|_| {
             key.project.as_ref() == Some(project) && identify(state, self.proposal.principal(), at).is_ok()
         });
         let terms = terms.ok_or(EnrolmentRefusal::UnknownToken)?;
@@ -219,7 +220,7 @@ impl Decision<'_> {
             None => None,
         };
         refusal.map_or(Ok(()), Err)?;
-        within(Limit::EnrolledInstances, state.enrolled_in(project).count(), EntryRule::ENROLLED_MAX)?;
+        within(Limit::EnrolledInstances, state.enrolled_in(project).count(), EnrolmentRule::ENROLLED_MAX)?;
         Ok(vec![Event::Enrolment(EnrolmentEvent::Enrolled(Box::new(EnrolledInstance {
             id: EnrolledId { key: key.clone(), name: name.clone() },
             public_key: public_key.to_owned(),
@@ -232,7 +233,7 @@ impl Decision<'_> {
         self.require_system()?;
         let state = self.state;
         let (Some(project), Some(owned), Some(terms)) =
-            (&key.project, state.api_key(key), state.entry_rule(key).and_then(EntryRule::join))
+            (&key.project, state.api_key(key), state.enrolment_rule(key).and_then(EnrolmentRule::join))
         else {
             return Err(EnrolmentRefusal::UnknownToken.into());
         };
@@ -257,7 +258,7 @@ impl Decision<'_> {
         let found = state.enrolled_in(project).find(|one| one.id.name == *name);
         let id = &found.ok_or_else(|| EnrolmentRefusal::NotEnrolled(name.clone()))?.id;
         let is_usable = |terms: &JoinTerms| terms.is_usable(self.proposal.at);
-        let is_needed = state.entry_rule(&id.key).and_then(EntryRule::join).is_some_and(is_usable)
+        let is_needed = state.enrolment_rule(&id.key).and_then(EnrolmentRule::join).is_some_and(is_usable)
             || state.enrolled_by(&id.key).nth(1).is_some();
         let removed = (!is_needed).then(|| EnrolmentEvent::Removed(id.key.clone()));
         Ok([EnrolmentEvent::Deregistered(id.clone())]
@@ -268,7 +269,7 @@ impl Decision<'_> {
     }
 }
 
-impl EntryTerms {
+impl EnrolmentTerms {
     fn allows(&self, permissions: &BTreeSet<Permission>) -> Result<(), EnrolmentRefusal> {
         use Permission as P;
         let refusal = |&permission: &Permission| match self {

@@ -1,6 +1,6 @@
 //! The events of enrolment.
 
-use super::{EnrolledId, EnrolledInstance, EntryRule, EntryTerms, JoinTerms};
+use super::{EnrolledId, EnrolledInstance, EnrolmentRule, EnrolmentTerms, JoinTerms};
 use crate::audit::change::{AuditChange, GrantContent};
 use crate::entities::rules::EntityEvent;
 use crate::{
@@ -16,7 +16,7 @@ pub enum EnrolmentEvent {
     /// A join token or a trust rule was created.
     Created {
         key: Box<ApiKey>,
-        rule: Box<EntryRule>,
+        rule: Box<EnrolmentRule>,
     },
     JoinTokenDeleted(KeyRef),
     TrustRuleDeleted {
@@ -93,7 +93,7 @@ impl<'a> EntityEvent<'a> for &'a EnrolmentEvent {
         match *self {
             EnrolmentEvent::Created { key, rule } => {
                 state.insert_api_key(ApiKey::clone(key));
-                state.entry_rules.insert(rule.key.clone(), EntryRule::clone(rule));
+                state.enrolment_rules.insert(rule.key.clone(), EnrolmentRule::clone(rule));
             }
             EnrolmentEvent::JoinTokenDeleted(key) => {
                 change_token(state, key, |terms| terms.is_deleted = true);
@@ -108,7 +108,7 @@ impl<'a> EntityEvent<'a> for &'a EnrolmentEvent {
             EnrolmentEvent::Deregistered(id) => drop(state.enrolled.remove(id)),
             EnrolmentEvent::TrustRuleDeleted { key, .. } | EnrolmentEvent::Removed(key) => {
                 state.remove_api_key(key);
-                state.remove_entry_rule(key);
+                state.remove_enrolment_rule(key);
             }
         }
     }
@@ -141,7 +141,8 @@ impl<'a> EntityEvent<'a> for &'a EnrolmentEvent {
 }
 
 fn change_token(state: &mut State, key: &KeyRef, change: impl FnOnce(&mut JoinTerms)) {
-    if let Some(EntryRule { terms: EntryTerms::Join(terms), .. }) = state.entry_rules.get_mut(key) {
+    if let Some(EnrolmentRule { terms: EnrolmentTerms::Join(terms), .. }) = state.enrolment_rules.get_mut(key)
+    {
         change(terms);
     }
 }

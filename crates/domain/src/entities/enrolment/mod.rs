@@ -16,16 +16,16 @@ use std::collections::BTreeMap;
 
 /// A join token or a trust rule. Its name, rights and author are those of its API key.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct EntryRule {
+pub struct EnrolmentRule {
     pub key: KeyRef,
     /// The labels of every instance that it admits.
     pub labels: Labels,
-    pub terms: EntryTerms,
+    pub terms: EnrolmentTerms,
 }
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum EntryTerms {
+pub enum EnrolmentTerms {
     /// A join token. The hash of the API key is the digest of the token's secret.
     Join(JoinTerms),
     Trust(TrustTerms),
@@ -76,7 +76,7 @@ pub struct EnrolledInstance {
     pub revision: Revision,
 }
 
-impl EntryRule {
+impl EnrolmentRule {
     /// Maximum number of join tokens of one project that can still be used.
     pub const JOIN_TOKENS_MAX: usize = 1000;
     /// Maximum number of trust rules in one project.
@@ -86,15 +86,15 @@ impl EntryRule {
 
     pub fn join(&self) -> Option<&JoinTerms> {
         match &self.terms {
-            EntryTerms::Join(terms) => Some(terms),
-            EntryTerms::Trust(_) => None,
+            EnrolmentTerms::Join(terms) => Some(terms),
+            EnrolmentTerms::Trust(_) => None,
         }
     }
 
     pub fn trust(&self) -> Option<&TrustTerms> {
         match &self.terms {
-            EntryTerms::Join(_) => None,
-            EntryTerms::Trust(terms) => Some(terms),
+            EnrolmentTerms::Join(_) => None,
+            EnrolmentTerms::Trust(terms) => Some(terms),
         }
     }
 }

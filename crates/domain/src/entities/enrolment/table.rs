@@ -1,6 +1,6 @@
 //! The tables of join tokens, trust rules and enrolled instances.
 
-use super::{EnrolledId, EnrolledInstance, EnrolmentEvent, EntryRule};
+use super::{EnrolledId, EnrolledInstance, EnrolmentEvent, EnrolmentRule};
 use crate::state::table::{TableKey, key_parts};
 use crate::{ApiKey, ApiKeyId, Event, InstanceName, KeyRef, ProjectName, State};
 
@@ -21,13 +21,16 @@ fn first_enrolled(key: KeyRef) -> EnrolledId {
 
 impl State {
     /// The join token or the trust rule that owns this API key.
-    pub fn entry_rule(&self, key: &KeyRef) -> Option<&EntryRule> {
-        self.entry_rules.get(key)
+    pub fn enrolment_rule(&self, key: &KeyRef) -> Option<&EnrolmentRule> {
+        self.enrolment_rules.get(key)
     }
 
     /// The join tokens, also deleted ones, and the trust rules of a project, sorted by id.
-    pub fn entry_rules<'a>(&'a self, project: &'a ProjectName) -> impl Iterator<Item = &'a EntryRule> + 'a {
-        let rules = self.entry_rules.range(first_key(project)..).map(|(_, rule)| rule);
+    pub fn enrolment_rules<'a>(
+        &'a self,
+        project: &'a ProjectName,
+    ) -> impl Iterator<Item = &'a EnrolmentRule> + 'a {
+        let rules = self.enrolment_rules.range(first_key(project)..).map(|(_, rule)| rule);
         rules.take_while(move |rule| rule.key.project.as_ref() == Some(project))
     }
 
@@ -36,8 +39,8 @@ impl State {
         &'a self,
         project: &'a ProjectName,
         name: &str,
-    ) -> Option<(&'a EntryRule, &'a ApiKey)> {
-        let rules = self.entry_rules(project).filter(|rule| rule.trust().is_some());
+    ) -> Option<(&'a EnrolmentRule, &'a ApiKey)> {
+        let rules = self.enrolment_rules(project).filter(|rule| rule.trust().is_some());
         rules
             .filter_map(|rule| Some((rule, self.api_key(&rule.key)?)))
             .find(|(_, key)| key.name.as_str() == name)
@@ -48,7 +51,7 @@ impl State {
         &'a self,
         project: Option<&'a ProjectName>,
     ) -> impl Iterator<Item = &'a ApiKey> + 'a {
-        self.api_keys(project).filter(|key| self.entry_rule(&key.key).is_none())
+        self.api_keys(project).filter(|key| self.enrolment_rule(&key.key).is_none())
     }
 
     pub fn enrolled(&self, id: &EnrolledId) -> Option<&EnrolledInstance> {
@@ -72,7 +75,7 @@ impl State {
 
     /// Whether an instance of this name is enrolled under the key. Under a trust rule, every name is.
     pub fn is_enrolled(&self, key: &KeyRef, name: &InstanceName) -> bool {
-        self.entry_rule(key).is_some_and(|rule| {
+        self.enrolment_rule(key).is_some_and(|rule| {
             rule.trust().is_some()
                 || self.enrolled.contains_key(&EnrolledId { key: key.clone(), name: name.clone() })
         })
@@ -81,7 +84,7 @@ impl State {
     /// The events that delete, after a restore, all join tokens with uses left: the lost changes may have spent them.
     pub(crate) fn void_join_tokens(&self) -> Vec<Event> {
         let open =
-            self.entry_rules.values().filter(|rule| rule.join().is_some_and(super::JoinTerms::has_uses));
+            self.enrolment_rules.values().filter(|rule| rule.join().is_some_and(super::JoinTerms::has_uses));
         open.flat_map(|rule| self.join_token_deletion(&rule.key, false)).collect()
     }
 
@@ -98,8 +101,8 @@ impl State {
     }
 
     /// Removes the join token or the trust rule that owns this key, and its enrolments.
-    pub(crate) fn remove_entry_rule(&mut self, key: &KeyRef) {
-        if self.entry_rules.remove(key).is_some() {
+    pub(crate) fn remove_enrolment_rule(&mut self, key: &KeyRef) {
+        if self.enrolment_rules.remove(key).is_some() {
             let ids: Vec<EnrolledId> = self.enrolled_by(key).map(|one| one.id.clone()).collect();
             for id in &ids {
                 self.enrolled.remove(id);

@@ -51,7 +51,7 @@ fn run(state: &mut State, command: Command) {
 }
 
 fn creation(id: &str, uses: u32, expiry: i64) -> Command {
-    let terms = Box::new(EntryTerms::Join(JoinTerms::new(uses, Timestamp(expiry))));
+    let terms = Box::new(EnrolmentTerms::Join(JoinTerms::new(uses, Timestamp(expiry))));
     let (key, labels) = (Box::new(new_key(id)), Labels::new());
     Command::Enrolment(EnrolmentCommand::Create { project: project(), key, labels, terms })
 }
@@ -85,7 +85,7 @@ fn three_tokens() -> State {
 #[track_caller]
 fn check(state: &State, tokens: &[&str], instances: &[&str]) {
     let project = project();
-    assert_eq!(state.entry_rules.keys().map(|key| key.id.as_str()).collect::<Vec<_>>(), tokens);
+    assert_eq!(state.enrolment_rules.keys().map(|key| key.id.as_str()).collect::<Vec<_>>(), tokens);
     assert_eq!(state.api_keys(Some(&project)).map(|key| key.key.id.as_str()).collect::<Vec<_>>(), tokens);
     assert_eq!(state.enrolled.keys().map(|id| id.name.as_str()).collect::<Vec<_>>(), instances);
 }

@@ -4,16 +4,16 @@ use super::events::{RolloutEvent, RolloutStep};
 use crate::entities::rules::{Decision, EntityCommand, within};
 use crate::limits::{REVIEW_FORMAT_VERSION, ROLLOUTS_PER_ENVIRONMENT_MAX};
 use crate::{
-    AlertCause, AlertKind, ChangeRequest, CommandProperties, CommandWeight, Ending, EnvironmentId, Event,
-    Limit, Message, NumberedId, Permission, PlanStage, Rejection, Resource, ReviewRefusal, Revision, Rollout,
-    RolloutPlan, StageFindings, StageStart, Timestamp,
+    AlertCause, AlertKind, ChangeRequest, ChangeRequestId, CommandProperties, CommandWeight, Ending,
+    EnvironmentId, Event, Limit, Message, Permission, PlanStage, Rejection, Resource, ReviewRefusal,
+    Revision, Rollout, RolloutPlan, StageFindings, StageStart, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct RolloutCommand {
-    pub id: NumberedId,
+    pub id: ChangeRequestId,
     pub action: RolloutAction,
 }
 

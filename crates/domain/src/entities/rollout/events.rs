@@ -95,8 +95,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
         let event: &'a RolloutEvent = self;
         let id = &event.label.id;
         let needs = Some((Permission::DocumentRead, Resource::Project(&id.project)));
-        let effect =
-            EventEffect::new(EffectAction::Update, ResourceKind::ChangeRequest, &id.path("changes"), needs);
+        let effect = EventEffect::new(EffectAction::Update, ResourceKind::ChangeRequest, &id.path(), needs);
         (!matches!(event.step, RolloutStep::Found(_))).then_some(effect)
     }
 

@@ -1,11 +1,11 @@
 //! The locks that keep candidates valid: until a rollout ends, the inputs of its check stay as they are.
 
 use super::events::RolloutStep;
-use crate::entities::change::passage;
+use crate::entities::change::review_outcome;
 use crate::planted::planted;
 use crate::{
-    ChangeRequest, ConfigId, EnvironmentId, Event, Passage, ProjectName, Rejection, ReviewRefusal, SchemaId,
-    State,
+    ChangeRequest, ConfigId, EnvironmentId, Event, ProjectName, Rejection, ReviewOutcome, ReviewRefusal,
+    SchemaId, State,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -69,8 +69,8 @@ impl State {
         if !self.has_rollouts() || planted!(RolloutWithoutLock) {
             return Ok(());
         }
-        let own = match passage(events) {
-            Some((_, Passage::Emergency { .. })) => return Ok(()),
+        let own = match review_outcome(events) {
+            Some((_, ReviewOutcome::Emergency { .. })) => return Ok(()),
             other => other.map(|(id, _)| id),
         };
         let projects: BTreeSet<&ProjectName> = events.iter().filter_map(locked_project).collect();

@@ -1,7 +1,7 @@
 //! The rollouts in progress, and the marks that tell watches of their steps.
 
 use crate::planted::planted;
-use crate::{ChangeRequest, EnvironmentId, NumberedId, ProjectName, Revision, State};
+use crate::{ChangeRequest, ChangeRequestId, EnvironmentId, ProjectName, Revision, State};
 
 impl State {
     /// The requests that are rolling, sorted by id.
@@ -17,7 +17,7 @@ impl State {
         &self,
         project: &ProjectName,
     ) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
-        self.rolling.range(NumberedId::all(project)).filter_map(|id| self.change(id))
+        self.rolling.range(ChangeRequestId::all(project)).filter_map(|id| self.change(id))
     }
 
     /// The rollouts that reach an environment, the oldest request first.
@@ -31,7 +31,7 @@ impl State {
     }
 
     /// Does nothing unless the request is rolling.
-    pub(crate) fn mark_rollout(&mut self, id: &NumberedId, revision: Revision) {
+    pub(crate) fn mark_rollout(&mut self, id: &ChangeRequestId, revision: Revision) {
         let names =
             self.change(id).filter(|request| request.is_rolling()).map(|one| one.environments.clone());
         for name in names.into_iter().flatten() {
@@ -43,7 +43,7 @@ impl State {
     }
 
     /// Marks the end of a rollout that was not applied.
-    pub(crate) fn mark_abort(&mut self, id: &NumberedId, revision: Revision) {
+    pub(crate) fn mark_abort(&mut self, id: &ChangeRequestId, revision: Revision) {
         if !planted!(AbortWithoutReset) {
             self.mark_rollout(id, revision);
         }

@@ -6,14 +6,14 @@ mod table;
 
 pub use rules::{WebhookCommand, WebhookEvent, WebhookProgress};
 
-use crate::{Actor, EnvironmentName, NumberedId, Revision, Timestamp};
+use crate::{Actor, EnvironmentName, Revision, Timestamp, WebhookId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Webhook {
-    pub id: NumberedId,
+    pub id: WebhookId,
     pub settings: WebhookSettings,
     pub secret: WebhookSecret,
     /// The secret before the last rotation, and until when messages are signed with it too.

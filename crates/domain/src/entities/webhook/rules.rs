@@ -7,8 +7,8 @@ use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
 use crate::limits::{API_KEY_OVERLAP_MS_MAX, REVIEW_FORMAT_VERSION, WEBHOOKS_PER_PROJECT_MAX};
 use crate::{
     Actor, AlertCause, AlertKind, ChangeAction, CommandProperties, CommandWeight, Commit, Digest,
-    EffectAction, EnvironmentId, Event, EventEffect, Limit, NumberedId, Permission, ProjectName, Receipt,
-    Rejection, Resource, ResourceKind, ReviewRefusal, Revision, State, Timestamp,
+    EffectAction, EnvironmentId, Event, EventEffect, Limit, Permission, ProjectName, Receipt, Rejection,
+    Resource, ResourceKind, ReviewRefusal, Revision, State, Timestamp, WebhookId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,17 +23,17 @@ pub enum WebhookCommand {
     },
     /// `None` leaves a value unchanged.
     Update {
-        id: NumberedId,
+        id: WebhookId,
         settings: Option<WebhookSettings>,
         enabled: Option<bool>,
     },
     Rotate {
-        id: NumberedId,
+        id: WebhookId,
         secret: WebhookSecret,
         overlap_ms: u64,
     },
     Delete {
-        id: NumberedId,
+        id: WebhookId,
     },
     /// Records how far deliveries have come. System actor only.
     Advance {
@@ -44,7 +44,7 @@ pub enum WebhookCommand {
 /// What the leader knows about the deliveries of one webhook.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct WebhookProgress {
-    pub id: NumberedId,
+    pub id: WebhookId,
     /// The revision of the webhook that the leader used. After a later change, only the cursor counts.
     pub seen: Revision,
     pub cursor: Revision,
@@ -61,7 +61,7 @@ pub enum WebhookEvent {
     Rotated(Box<Webhook>),
     Disabled(Box<Webhook>),
     Advanced(Box<Webhook>),
-    Deleted(NumberedId),
+    Deleted(WebhookId),
 }
 
 impl<'a> EntityCommand<'a> for &'a WebhookCommand {
@@ -87,7 +87,10 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
                 decision.may_set_up(project, settings)?;
                 within(Limit::Webhooks, state.webhooks(project).count(), WEBHOOKS_PER_PROJECT_MAX)?;
                 Ok(vec![Event::Webhook(WebhookEvent::Created(Box::new(Webhook {
-                    id: state.numbered_after(project, state.last_numbers(project).webhook),
+                    id: WebhookId {
+                        project: project.clone(),
+                        number: state.next_number(state.last_numbers(project).webhook),
+                    },
                     settings: settings.clone(),
                     secret: secret.clone(),
                     previous: None,
@@ -178,7 +181,7 @@ impl State {
     pub fn managed_webhook(
         &self,
         who: Principal<'_>,
-        id: &NumberedId,
+        id: &WebhookId,
         at: Timestamp,
     ) -> Result<&Webhook, Rejection> {
         authorize(self, who, Permission::WebhookWrite, Resource::Project(&id.project), at)
@@ -191,7 +194,7 @@ impl State {
     pub fn usable_webhook(
         &self,
         who: Principal<'_>,
-        id: &NumberedId,
+        id: &WebhookId,
         at: Timestamp,
     ) -> Result<&Webhook, Rejection> {
         let webhook = self.managed_webhook(who, id, at)?;
@@ -248,7 +251,7 @@ impl<'a> EntityEvent<'a> for &'a WebhookEvent {
         use WebhookEvent as E;
         match *self {
             E::Created(new) | E::Updated(new) | E::Rotated(new) | E::Disabled(new) | E::Advanced(new) => {
-                state.use_number(&new.id, |last| &mut last.webhook);
+                state.use_number(&new.id.project, new.id.number, |last| &mut last.webhook);
                 state.webhooks.insert(new.id.clone(), Webhook::clone(new));
             }
             E::Deleted(id) => drop(state.webhooks.remove(id)),
@@ -263,7 +266,7 @@ impl<'a> EntityEvent<'a> for &'a WebhookEvent {
             WebhookEvent::Rotated(webhook) => (ChangeAction::WebhookRotate, webhook),
             WebhookEvent::Disabled(webhook) => (ChangeAction::WebhookDisable, webhook),
             WebhookEvent::Deleted(id) => {
-                return Some(AuditChange::new(ChangeAction::WebhookDelete, &id.path("webhooks")));
+                return Some(AuditChange::new(ChangeAction::WebhookDelete, &id.path()));
             }
             WebhookEvent::Advanced(_) => return None,
         };
@@ -271,7 +274,7 @@ impl<'a> EntityEvent<'a> for &'a WebhookEvent {
             digest: Some(Digest::of(&[webhook.settings.url.as_bytes()])),
             environments: Some(&webhook.settings.environments).filter(|named| !named.is_empty()),
             reason: webhook.disabled.map(WebhookPause::reason),
-            ..AuditChange::new(action, &webhook.id.path("webhooks"))
+            ..AuditChange::new(action, &webhook.id.path())
         })
     }
 
@@ -285,7 +288,7 @@ impl<'a> EntityEvent<'a> for &'a WebhookEvent {
             WebhookEvent::Disabled(_) | WebhookEvent::Advanced(_) => return None,
         };
         let needs = Some((Permission::WebhookWrite, Resource::Project(&id.project)));
-        Some(EventEffect::new(action, ResourceKind::Webhook, &id.path("webhooks"), needs))
+        Some(EventEffect::new(action, ResourceKind::Webhook, &id.path(), needs))
     }
 
     fn receipt(&self, _: &State, _: &[Event]) -> Option<Receipt> {

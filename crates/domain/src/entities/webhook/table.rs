@@ -1,16 +1,16 @@
 //! The table of webhooks.
 
 use super::Webhook;
-use crate::{NumberedId, ProjectName, Revision, State};
+use crate::{ProjectName, Revision, State, WebhookId};
 
 impl State {
-    pub fn webhook(&self, id: &NumberedId) -> Option<&Webhook> {
+    pub fn webhook(&self, id: &WebhookId) -> Option<&Webhook> {
         self.webhooks.get(id)
     }
 
     /// The webhooks of a project, the oldest first.
     pub fn webhooks(&self, project: &ProjectName) -> impl Iterator<Item = &Webhook> + use<'_> {
-        self.webhooks.range(NumberedId::all(project)).map(|(_, webhook)| webhook)
+        self.webhooks.range(WebhookId::all(project)).map(|(_, webhook)| webhook)
     }
 
     pub fn all_webhooks(&self) -> impl Iterator<Item = &Webhook> {

@@ -4,8 +4,8 @@ use super::steps::layered_steps;
 use super::{by, environment, project, rows};
 use crate::state::{State, evolve};
 use crate::{
-    Actor, BuiltInRole, ChangeCommand, ChangeWindow, Command, ConfigKey, Event, Freeze, Grant, Message,
-    NumberedId, PolicyCommand, PolicyRules, Proposal, Reason, RoleName, Submission, Timestamp, UserId,
+    Actor, BuiltInRole, ChangeCommand, ChangeRequestId, ChangeWindow, Command, ConfigKey, Event, Freeze,
+    Grant, Message, PolicyCommand, PolicyRules, Proposal, Reason, RoleName, Submission, Timestamp, UserId,
     UserRights, Version,
 };
 use proptest::prelude::*;
@@ -59,7 +59,7 @@ proptest! {
         for ((way, user, back), step) in ways.into_iter().zip(steps[4..].iter().cycle()) {
             let plain = step.proposal(&state, 0).command;
             let at = known.len().saturating_sub(1 + back);
-            let id = NumberedId { project: project("p0"), number: at as u64 + 1 };
+            let id = ChangeRequestId { project: project("p0"), number: at as u64 + 1 };
             let command = match (way, state.change(&id)) {
                 (0, _) => plain.clone(),
                 (1, _) => Command::Change(ChangeCommand::Emergency { reason: Reason::parse("r").expect("text"), command: Box::new(plain.clone()) }),

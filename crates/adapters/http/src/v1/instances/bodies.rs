@@ -111,17 +111,17 @@ fn reason(field: &str, mut text: String) -> Result<String, Problem> {
 }
 
 pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
-    let (sighting, report) = (&listed.sighting, &listed.sighting.report);
+    let (instance, report) = (&listed.instance, &listed.instance.report);
     let labels = report.identity.labels.iter();
     let rejected =
         report.rejected.iter().map(|(key, reason)| RejectedKeyBody::new(key.to_string(), reason.clone()));
     InstanceBody {
         id: report.identity.name.to_string(),
-        credential: sighting.credential.to_string(),
+        credential: instance.credential.to_string(),
         labels: labels.map(|(name, value)| (name.as_str().to_owned(), value.as_str().to_owned())).collect(),
         state: listed.state.name().to_owned(),
         enrolled: report.identity.is_enrolled,
-        duplicate: sighting.is_duplicate,
+        duplicate: instance.is_duplicate,
         boot_id: report.boot_id.clone(),
         applied_revision: report.applied.0,
         rejected: rejected.collect(),
@@ -129,8 +129,8 @@ pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
         keys: report.reads.keys().iter().map(ToString::to_string).collect(),
         prefixes: report.reads.prefixes().iter().cloned().collect(),
         last_contact_at: rfc3339(listed.last_contact),
-        silent_ms: u64::try_from(sighting.silent.as_millis()).unwrap_or(u64::MAX),
-        restarts: sighting.restarts,
+        silent_ms: u64::try_from(instance.silent.as_millis()).unwrap_or(u64::MAX),
+        restarts: instance.restarts,
         runs: listed.runs.map(running_body),
     }
 }

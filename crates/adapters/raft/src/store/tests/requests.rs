@@ -6,12 +6,12 @@ use super::super::replay::{Replay, RestoreTarget};
 use super::*;
 use crate::type_config::{LogEntry, Payload};
 use domain::limits::REVIEW_FORMAT_VERSION;
-use domain::{ChangeCommand, ChangeWindow, NumberedId, Restore, Submission};
+use domain::{ChangeCommand, ChangeRequestId, ChangeWindow, Restore, Submission};
 use openraft::EntryPayload;
 use std::ops::Bound;
 
-fn id(number: u64) -> NumberedId {
-    NumberedId { project: config_id(0).project, number }
+fn id(number: u64) -> ChangeRequestId {
+    ChangeRequestId { project: config_id(0).project, number }
 }
 
 fn proposed(text: &str) -> Command {
@@ -58,8 +58,9 @@ fn with_requests(dir: &Path, texts: &[&str]) -> Store {
 fn check(store: &Store, texts: &[&str]) {
     let expected: Vec<Command> = texts.iter().map(|text| proposed(text)).collect();
     let read = || {
-        let bodies = (1..9)
-            .filter_map(|number| LiveArchive(store.published()).change_body(&id(number)).expect("reads"));
+        let bodies = (1..9).filter_map(|number| {
+            LiveArchive(store.published()).change_body(&id(number).body()).expect("reads")
+        });
         bodies.map(|body| body.command).collect::<Vec<_>>()
     };
     assert_eq!(read(), expected, "before a checkpoint");
@@ -100,7 +101,7 @@ fn snapshots_and_deltas_replace_the_bodies() {
         assert_eq!(receiver.state_hash().expect("reads"), sender.state_hash().expect("reads"), "{file}");
     }
     let whole = sender.state_hash().expect("reads");
-    let removal = (Table::Requests, tables::request_key(&id(1)), None);
+    let removal = (Table::Requests, tables::request_key(&id(1).body()), None);
     sender.engine.commit(&Batch { changes: vec![removal] }).expect("writes");
     assert_ne!(sender.state_hash().expect("reads"), whole, "the digest covers the bodies");
     std::fs::write(at("backup"), backup::write(&sender)).expect("written");

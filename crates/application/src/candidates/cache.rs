@@ -1,0 +1,107 @@
+//! The candidates of the rollouts in progress, as this node has derived them from the stored commands.
+
+use crate::commit::{PlannedConfigs, TrialArchive, planned_configs};
+use crate::layers::MergeCache;
+use crate::ports::View;
+use domain::{
+    ChangeRequest, ChangeRequestId, Commit, ConfigKey, EnvironmentName, Event, ProjectName, Revision, State,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Maximum size of the stored commands behind the cached candidates, in bytes. Beyond it, the project that has the most
+/// loses its entries. The quota of change requests limits each project to half of this.
+const NODE_BYTES_MAX: u64 = 2 * domain::limits::CHANGE_BYTES_PER_PROJECT_MAX;
+
+/// For each environment, the keys whose effective documents change.
+pub(crate) type AffectedKeys = BTreeMap<EnvironmentName, BTreeSet<ConfigKey>>;
+
+/// What one rollout would change.
+#[derive(Debug)]
+pub(crate) struct Candidate {
+    pub(crate) number: u64,
+    /// The revision of its start.
+    pub(crate) start: Revision,
+    pub(crate) keys: AffectedKeys,
+    /// Its versions may later belong to other documents, so it shares no cache.
+    pub(crate) merged: Arc<MergeCache>,
+    after: Arc<State>,
+    layers: Arc<PlannedConfigs>,
+}
+
+impl Candidate {
+    pub(super) fn new(number: u64, start: Revision, before: &State, after: State, commit: &Commit) -> Self {
+        let keys = changed_keys(before, &after, &commit.events);
+        let layers = planned_configs(commit);
+        Self { number, start, keys, merged: Arc::default(), after: Arc::new(after), layers }
+    }
+
+    /// The view after the change. Only the changed keys may be read in it: their other layers are locked.
+    pub(crate) fn view(&self, present: &View) -> View {
+        let archive = Arc::new(TrialArchive::with_planned(present.archive.clone(), self.layers.clone()));
+        View { state: self.after.clone(), archive, stale_for_ms: present.stale_for_ms }
+    }
+}
+
+/// The effective documents whose layers or binding differ after these events.
+pub(crate) fn changed_keys(before: &State, after: &State, events: &[Event]) -> AffectedKeys {
+    let mut changed = AffectedKeys::new();
+    for event in events {
+        let layer = match event {
+            Event::ConfigPut(new) => &new.id,
+            Event::ConfigDeleted(gone) => &gone.id,
+            _ => continue,
+        };
+        for environment in after.subtree(&layer.environment_id()) {
+            let id = environment.config(&layer.key);
+            let old = before.stack(&id);
+            let new = after.stack(&id);
+            if old.layers != new.layers || (new.exists() && old.binding() != new.binding()) {
+                changed.entry(id.environment).or_default().insert(id.key);
+            }
+        }
+    }
+    changed
+}
+
+/// Whoever derives the candidate holds the lock, so that a thousand readers do it once.
+pub(super) type CandidateSlot = Arc<Mutex<Option<Arc<Candidate>>>>;
+
+/// By request and start, each with the size of its command.
+type Slots = BTreeMap<(ChangeRequestId, Revision), (u64, CandidateSlot)>;
+
+#[derive(Debug, Default)]
+pub(crate) struct CandidateCache(Mutex<Slots>);
+
+impl CandidateCache {
+    pub(super) fn slot(&self, request: &ChangeRequest, start: Revision) -> CandidateSlot {
+        let mut slots = self.slots();
+        let key = (request.id.clone(), start);
+        if let Some((_, slot)) = slots.get(&key) {
+            return slot.clone();
+        }
+        let mut sizes: BTreeMap<ProjectName, u64> = BTreeMap::new();
+        for ((id, _), (bytes, _)) in &*slots {
+            *sizes.entry(id.project.clone()).or_default() += bytes;
+        }
+        if sizes.values().sum::<u64>() + request.body_bytes > NODE_BYTES_MAX {
+            let largest = sizes.into_iter().max_by_key(|(_, bytes)| *bytes).map(|(project, _)| project);
+            slots.retain(|(id, _), _| Some(&id.project) != largest.as_ref());
+        }
+        slots.entry(key).or_insert((request.body_bytes, CandidateSlot::default())).1.clone()
+    }
+
+    /// Drops the candidates of rollouts that have ended in this state.
+    pub(crate) fn prune(&self, state: &State) {
+        let goes_on = |id: &ChangeRequestId| state.change(id).is_some_and(ChangeRequest::is_rolling);
+        self.slots().retain(|(id, start), _| *start > state.revision() || goes_on(id));
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.slots().is_empty()
+    }
+
+    fn slots(&self) -> MutexGuard<'_, Slots> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

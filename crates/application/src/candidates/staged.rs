@@ -1,0 +1,196 @@
+//! The candidates that one instance reads.
+
+use super::cache::{Candidate, CandidateCache};
+use crate::debug::debug_by_name;
+use crate::error::Error;
+use crate::key_filter::KeyFilter;
+use crate::layers::{Merger, ResolvedConfig, present};
+use crate::ports::{Clock, View};
+use crate::request::{Page, PageRequest, RequestContext};
+use domain::access::authorize;
+use domain::{ChangeRequest, ConfigId, ConfigKey, EnvironmentId, Permission, Resource, ReviewOutcome};
+use std::collections::BTreeMap;
+use std::ops::Bound;
+use std::sync::{Arc, PoisonError};
+
+/// The candidates of one instance in one environment, in the order of their requests. Their keys are disjoint.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct StagedConfigs(Vec<Arc<Candidate>>);
+
+/// The candidates of the rollouts in progress.
+pub(crate) struct Candidates {
+    clock: Arc<dyn Clock>,
+    pub(super) cache: CandidateCache,
+}
+
+debug_by_name!(Candidates);
+
+impl Candidates {
+    pub(crate) fn new(clock: Arc<dyn Clock>) -> Self {
+        Self { clock, cache: CandidateCache::default() }
+    }
+
+    /// Whether the caller announces an instance, and may report as one.
+    pub(crate) fn takes_part(&self, ctx: &RequestContext, view: &View, environment: &EnvironmentId) -> bool {
+        let resource = Resource::Environment(environment);
+        ctx.instance.is_some()
+            && authorize(&view.state, ctx.principal(), Permission::InstanceReport, resource, self.clock.now())
+                .is_ok()
+    }
+
+    /// The candidates that the caller gets for keys of the filter.
+    pub(crate) async fn staged(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        environment: &EnvironmentId,
+        covers: impl Fn(&ConfigKey) -> bool,
+    ) -> Result<StagedConfigs, Error> {
+        let mut staged = Vec::new();
+        let Some(instance) = ctx
+            .instance
+            .as_deref()
+            .filter(|_| view.state.has_rollouts() && self.takes_part(ctx, view, environment))
+        else {
+            return Ok(StagedConfigs(staged));
+        };
+        let is_in_cohort = |one: &&ChangeRequest| {
+            one.covers(&instance.name, &instance.labels, instance.is_enrolled) || domain::is_cohort_ignored()
+        };
+        let requests: Vec<_> = view.state.rollouts_in(environment).filter(is_in_cohort).collect();
+        for request in requests {
+            let candidate = self.candidate(ctx, view, request).await?;
+            if candidate.keys.get(&environment.name).is_some_and(|keys| keys.iter().any(&covers)) {
+                staged.push(candidate);
+            }
+        }
+        Ok(StagedConfigs(staged))
+    }
+
+    /// The candidate of a request that is rolling in this view.
+    pub(crate) async fn candidate(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &ChangeRequest,
+    ) -> Result<Arc<Candidate>, Error> {
+        let start = request.rollout.as_ref().map(|rollout| rollout.revision).unwrap_or_default();
+        let slot = self.cache.slot(request, start);
+        if let Some(ready) = slot.try_lock().ok().and_then(|ready| ready.clone()) {
+            return Ok(ready);
+        }
+        let view = view.clone();
+        let request = request.clone();
+        let bytes = usize::try_from(request.body_bytes).unwrap_or(usize::MAX);
+        let derive = move || {
+            let mut slot = slot.lock().unwrap_or_else(PoisonError::into_inner);
+            if let Some(ready) = &*slot {
+                return (Ok(ready.clone()), false);
+            }
+            let derived = derived(&view, &request, start).map(Arc::new);
+            *slot = derived.as_ref().ok().cloned();
+            (derived, true)
+        };
+        ctx.work_if_needed(bytes, derive).await?
+    }
+}
+
+fn derived(view: &View, request: &ChangeRequest, start: domain::Revision) -> Result<Candidate, Error> {
+    let body = view.archive.change_body(&request.id.body())?;
+    let command = body.ok_or_else(|| Error::Internal("a rollout has no stored command".into()))?.command;
+    let (after, commit) =
+        view.state.with_candidate(request, &command).map_err(|error| Error::Internal(error.into()))?;
+    Ok(Candidate::new(request.id.number, start, &view.state, after, &commit))
+}
+
+impl Candidate {
+    /// The config as the cohort reads it; `None` if it is absent there.
+    pub(crate) async fn config(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ConfigId,
+    ) -> Result<Option<ResolvedConfig>, Error> {
+        let found = present(&self.view(view), id, Merger { cache: &self.merged, ctx }).await?;
+        let stable =
+            |layer: &ConfigId| view.state.config(layer).map(|config| config.version).unwrap_or_default();
+        Ok(found.map(|mut found| {
+            found.config.version = stable(id);
+            found.config.revision = self.start;
+            found.config.review_outcome = Some(Box::new(ReviewOutcome::Candidate { number: self.number }));
+            for layer in found.layers.iter_mut().flatten() {
+                layer.version = stable(&ConfigId { environment: layer.environment.clone(), ..id.clone() });
+            }
+            found
+        }))
+    }
+}
+
+/// What a page of configs was read for.
+#[derive(Clone, Copy)]
+pub(crate) struct PageSelection<'a> {
+    pub(crate) environment: &'a EnvironmentId,
+    pub(crate) filter: &'a KeyFilter,
+    pub(crate) asked: &'a PageRequest<ConfigKey>,
+    /// Maximum size of the documents before the last one, in bytes.
+    pub(crate) bytes_max: usize,
+}
+
+impl StagedConfigs {
+    pub(crate) fn numbers(&self) -> Vec<u64> {
+        self.0.iter().map(|candidate| candidate.number).collect()
+    }
+
+    pub(crate) fn all(&self) -> &[Arc<Candidate>] {
+        &self.0
+    }
+
+    /// For a filter of one key: its candidate.
+    pub(crate) fn first(&self) -> Option<&Candidate> {
+        self.0.first().map(Arc::as_ref)
+    }
+
+    /// Puts the candidates into a page of stable configs. The page keeps the limits of the selection.
+    pub(crate) async fn overlay(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        selection: PageSelection<'_>,
+        page: &mut Page<ResolvedConfig, ConfigKey>,
+    ) -> Result<(), Error> {
+        let PageSelection { environment, filter, asked, bytes_max } = selection;
+        if self.0.is_empty() {
+            return Ok(());
+        }
+        let stable = std::mem::take(&mut page.items).into_iter();
+        let mut sources: BTreeMap<_, _> = stable.map(|item| (item.id.key.clone(), Ok(item))).collect();
+        let from = asked.after.as_ref().map_or(Bound::Unbounded, Bound::Excluded);
+        for candidate in &self.0 {
+            let keys = candidate
+                .keys
+                .get(&environment.name)
+                .into_iter()
+                .flat_map(|keys| keys.range::<ConfigKey, _>((from, Bound::Unbounded)));
+            let keys =
+                keys.filter(|key| filter.covers(key) && page.next.as_ref().is_none_or(|last| *key <= last));
+            sources.extend(keys.map(|key| (key.clone(), Err(candidate))));
+        }
+        let mut bytes = 0;
+        for (key, source) in sources {
+            if page.items.len() >= asked.size || bytes > bytes_max {
+                page.next = page.items.last().map(|item| item.id.key.clone());
+                break;
+            }
+            let item = match source {
+                Ok(stable) => Some(stable),
+                Err(candidate) => candidate.config(ctx, view, &environment.config(&key)).await?,
+            };
+            bytes += item
+                .as_ref()
+                .and_then(|item| item.content.as_ref())
+                .map_or(0, |content| content.as_str().len());
+            page.items.extend(item);
+        }
+        Ok(())
+    }
+}

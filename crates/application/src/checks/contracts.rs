@@ -1,0 +1,192 @@
+//! Validates a change against the contracts that it reaches. Every write passes here, and `decide` refuses a command
+//! that has not.
+
+use super::contract_cache::ContractCache;
+use crate::commit::{TrialArchive, apply_to_copy};
+use crate::debug::debug_by_name;
+use crate::error::{ContractViolation, Error};
+use crate::layers::{Merger, present};
+use crate::ports::{Clock, Freshness, SchemaEngine, Validator, View, Violation};
+use crate::replica::LocalReplica;
+use crate::request::{ChangeRoute, RequestContext};
+use crate::secrets::SecretValues;
+use domain::{
+    Command, Commit, ConsumerName, Content, Contract, ContractCommand, ContractId, ContractResult,
+    ContractVerdicts, Permission, Proposal, Resource, SchemaId, SchemaName, State,
+};
+use std::sync::Arc;
+
+pub(crate) struct ContractChecks {
+    engine: Arc<dyn SchemaEngine>,
+    secrets: Arc<SecretValues>,
+    clock: Arc<dyn Clock>,
+    compiled: ContractCache,
+}
+
+debug_by_name!(ContractChecks);
+
+impl ContractChecks {
+    pub(crate) fn new(
+        engine: Arc<dyn SchemaEngine>,
+        secrets: Arc<SecretValues>,
+        clock: Arc<dyn Clock>,
+    ) -> Self {
+        Self { engine, secrets, clock, compiled: ContractCache::default() }
+    }
+
+    /// The verdicts for `decide`; `None` if the proposal reaches no contract. Fails as [`Self::results`] does.
+    pub(crate) async fn verdicts(
+        &self,
+        ctx: &RequestContext,
+        replica: &LocalReplica,
+        proposal: &Arc<Proposal<Command>>,
+    ) -> Result<Option<ContractVerdicts>, Error> {
+        // A stale view is enough to accept, because `decide` knows what has changed since.
+        for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
+            let view = replica.view(freshness).await?;
+            let (after, applied) = apply_to_copy(ctx, &view, proposal, ctx.route.authority()).await?;
+            let Some(committed) = applied.committed else { continue };
+            let results = match self.results(ctx, &view, &after, &committed).await {
+                Err(Error::ContractViolated(_)) if freshness == Freshness::STALE => continue,
+                results => results?,
+            };
+            if results.is_empty() {
+                break;
+            }
+            let broken = results.into_iter().filter(|one| !one.is_satisfied).map(|one| one.id).collect();
+            return Ok(Some(ContractVerdicts { checked: view.state.revision(), broken }));
+        }
+        Ok(None)
+    }
+
+    /// The results of the contracts that a previewed change reaches. Fails if it breaks one that its route may not break.
+    pub(crate) async fn results(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        after: &State,
+        committed: &Commit,
+    ) -> Result<Vec<ContractResult>, Error> {
+        let reached = view.state.contracts_reached(&committed.events);
+        let mut results = Vec::new();
+        if reached.is_empty() {
+            return Ok(results);
+        }
+        let archive = Arc::new(TrialArchive::with_configs(view.archive.clone(), committed));
+        let after = View { state: Arc::new(after.clone()), archive, stale_for_ms: None };
+        let cache = Arc::default();
+        for contract in reached {
+            let config = &contract.id.config;
+            if after.state.environment(&config.environment_id()).is_none() {
+                continue;
+            }
+            let document = present(&after, config, Merger { cache: &cache, ctx })
+                .await?
+                .and_then(|found| found.config.content);
+            let violations = match document {
+                Some(document) => {
+                    let validator = self.validator_of(view, contract).await?;
+                    self.secrets.stored_violations(ctx, &after, config, &document, &*validator).await?
+                }
+                None if contract.is_suspended || view.state.stack(config).exists() => {
+                    vec![absence_violation()]
+                }
+                None => Vec::new(),
+            };
+            let is_satisfied = violations.is_empty();
+            if !(is_satisfied || contract.is_suspended || may_break(ctx, &view.state, &contract.id.consumer))
+            {
+                return Err(self.violated(ctx, view, &contract.id, violations, None));
+            }
+            results.push(ContractResult { id: contract.id.clone(), is_satisfied });
+        }
+        Ok(results)
+    }
+
+    /// The refusal. Violations quote the document and the schema, so they need the right to read the config.
+    pub(crate) fn violated(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ContractId,
+        violations: Vec<Violation>,
+        candidate: Option<u64>,
+    ) -> Error {
+        let may_read = ctx
+            .require(view, Permission::DocumentRead, Resource::Config(&id.config), self.clock.now())
+            .is_ok();
+        let (config, violations) =
+            if may_read { (Some(id.config.clone()), violations) } else { (None, Vec::new()) };
+        Error::ContractViolated(Box::new(ContractViolation {
+            consumer: id.consumer.clone(),
+            config,
+            candidate,
+            violations,
+        }))
+    }
+
+    pub(crate) async fn validator_of(
+        &self,
+        view: &View,
+        contract: &Contract,
+    ) -> Result<Arc<dyn Validator>, Error> {
+        match self.compiled.get(&contract.id.config.project, &contract.digest) {
+            Some(compiled) => Ok(compiled),
+            None => self.compile_contract(view, &contract.id, &contract_schema(view, contract)?).await,
+        }
+    }
+
+    pub(crate) async fn compile_contract(
+        &self,
+        view: &View,
+        id: &ContractId,
+        schema: &Content,
+    ) -> Result<Arc<dyn Validator>, Error> {
+        let project = &id.config.project;
+        let digest = schema.digest();
+        if let Some(compiled) = self.compiled.get(project, &digest) {
+            return Ok(compiled);
+        }
+        let name = SchemaName::parse(id.consumer.as_str()).map_err(|error| Error::Internal(error.into()))?;
+        // Without schemas in the view, a reference to one fails, and quotes nothing of it.
+        let alone = View { state: Arc::default(), ..view.clone() };
+        let compiled =
+            self.engine.compile(&SchemaId { project: project.clone(), name }, schema, &alone).await?;
+        self.compiled.keep(project, digest, compiled.validator.clone());
+        Ok(compiled.validator)
+    }
+}
+
+/// Whether the command may reach a contract, as far as this node knows.
+pub(crate) async fn may_reach_contracts(replica: &LocalReplica, command: &Command) -> Result<bool, Error> {
+    let is_of_documents =
+        command.writes_documents() || matches!(command.unlayered(), Command::DefineEnvironment(_));
+    let Some(project) = command.properties().project.filter(|_| is_of_documents) else {
+        return Ok(false);
+    };
+    Ok(replica.view(Freshness::STALE).await?.state.has_contracts(project))
+}
+
+pub(crate) fn contract_schema(view: &View, contract: &Contract) -> Result<Content, Error> {
+    match view.archive.change_body(&contract.body())?.map(|body| body.command) {
+        Some(Command::Contract(ContractCommand::Register(stored))) => Ok(stored.schema),
+        // The contract was replaced or deleted after the view was taken.
+        _ => Err(Error::Rejected(domain::ReviewRefusal::ContractsOutdated.into())),
+    }
+}
+
+pub(crate) fn absence_violation() -> Violation {
+    let message = "the config would not exist".to_owned();
+    Violation { pointer: String::new(), schema_pointer: String::new(), keyword: "exists".to_owned(), message }
+}
+
+fn may_break(ctx: &RequestContext, state: &State, consumer: &ConsumerName) -> bool {
+    match &ctx.route {
+        ChangeRoute::Direct => false,
+        ChangeRoute::Emergency(_) => true,
+        ChangeRoute::Propose(terms) => terms.waive.contains(consumer),
+        ChangeRoute::Apply(id) | ChangeRoute::Finish(id, _) | ChangeRoute::Review(id) => {
+            state.change(id).is_some_and(|request| request.waive.contains(consumer))
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! Proposes commands to the replicated log.
+
+use super::change_result::ChangeResult;
+use super::preview::ChangePreview;
+use crate::debug::debug_by_name;
+use crate::error::{DocumentFault, Error};
+use crate::ports::{Consensus, Consistency, Freshness};
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
+use domain::limits::COMMAND_CONTENT_BYTES_MAX;
+use domain::{Authority, Command, Proposal, Receipt, Rejection};
+use std::pin::Pin;
+use std::sync::Arc;
+
+/// A command with at least this many bytes of documents is tested against the current state before it is proposed.
+const LARGE_COMMAND_BYTES: usize = 4096;
+
+/// Boxed, so that the futures of the many use cases that commit stay small, and quick to compile.
+pub(crate) type CommitFuture<'a, T> = Pin<Box<dyn Future<Output = Result<T, Error>> + Send + 'a>>;
+
+/// Commits commands as they are. A command that can become a change request goes through `write::Writer` instead.
+#[derive(Clone)]
+pub(crate) struct Committer {
+    replica: LocalReplica,
+    consensus: Arc<dyn Consensus>,
+}
+
+debug_by_name!(Committer);
+
+impl Committer {
+    pub(crate) fn new(replica: LocalReplica, consensus: Arc<dyn Consensus>) -> Self {
+        Self { replica, consensus }
+    }
+
+    /// Commits a command. In a dry run, only evaluates it. A rejection becomes an error.
+    pub(crate) fn commit<'a>(
+        &'a self,
+        ctx: &'a RequestContext,
+        command: Command,
+    ) -> CommitFuture<'a, ChangeResult<Receipt>> {
+        Box::pin(async move {
+            let bytes = checked_size(&command)?;
+            let proposal = self.proposal(ctx, command).await?;
+            if !ctx.dry_run {
+                return self.append(ctx, proposal, bytes).await;
+            }
+            let preview =
+                Box::pin(ChangePreview::new(&self.replica, ctx, &Arc::new(proposal), Authority::Own)).await?;
+            preview.before.state.require_unlocked(preview.events()).map_err(Error::Rejected)?;
+            Ok(preview.into_result())
+        })
+    }
+
+    /// The proposal of a command, in a form that every member can decode. Fails unless the format version of the
+    /// command is active.
+    pub(crate) async fn proposal(
+        &self,
+        ctx: &RequestContext,
+        command: Command,
+    ) -> Result<Proposal<Command>, Error> {
+        let needed = command.properties().format_version;
+        self.replica.require_version(needed).await?;
+        if ctx.user_rights.is_none() {
+            return Ok(self.replica.env.proposal(ctx, command));
+        }
+        let active = self.replica.view(Freshness::STALE).await?.state.header().active_version;
+        Ok(self.replica.env.proposal_in(active.max(needed), ctx, command))
+    }
+
+    /// Appends a proposal with `bytes` of documents to the log, and waits for its outcome.
+    pub(crate) async fn append(
+        &self,
+        ctx: &RequestContext,
+        proposal: Proposal<Command>,
+        bytes: usize,
+    ) -> Result<ChangeResult<Receipt>, Error> {
+        let proposal = Arc::new(proposal);
+        if bytes + proposal.command.properties().operations_bytes() >= LARGE_COMMAND_BYTES
+            && let Some(rejection) = self.refused(ctx, &proposal).await?
+        {
+            return Err(self.replica.refusal(ctx, rejection).await);
+        }
+        let outcome = self.consensus.propose(Arc::unwrap_or_clone(proposal)).await?;
+        ChangeResult::of(&self.replica, ctx, outcome).await
+    }
+
+    /// Why the current state would reject a command; `None` if it would accept the command. This check keeps rejected
+    /// documents out of the replicated log. If a stale view rejects the command, a linearizable view must confirm the
+    /// rejection.
+    async fn refused(
+        &self,
+        ctx: &RequestContext,
+        proposal: &Arc<Proposal<Command>>,
+    ) -> Result<Option<Rejection>, Error> {
+        for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
+            let view = self.replica.view(freshness).await?;
+            let bytes = proposal.command.properties().operations_bytes();
+            let proposal = proposal.clone();
+            let Err(rejection) = ctx.work(bytes, move || view.state.would_accept(&proposal)).await? else {
+                return Ok(None);
+            };
+            if freshness.consistency == Consistency::Linearizable {
+                return Ok(Some(rejection));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// The size of the documents in a command, in bytes. Fails if one entry of the log cannot hold them.
+pub(crate) fn checked_size(command: &Command) -> Result<usize, DocumentFault> {
+    let bytes = command.properties().content_bytes();
+    if bytes > COMMAND_CONTENT_BYTES_MAX {
+        return Err(DocumentFault::TooLarge {
+            field: "transaction",
+            bytes,
+            bytes_max: COMMAND_CONTENT_BYTES_MAX,
+        });
+    }
+    Ok(bytes)
+}
+
+/// Adds the digests of the documents to a large command. Otherwise every test of the command would compute them again,
+/// and so would every node when it applies the command, which delays all later commands.
+pub(crate) async fn with_digests(ctx: &RequestContext, mut command: Command) -> Result<Command, Error> {
+    let bytes = command.properties().content_bytes();
+    if bytes < LARGE_COMMAND_BYTES || command.writes_mut().iter().all(|write| write.digest.is_some()) {
+        return Ok(command);
+    }
+    let digested = move || {
+        for write in command.writes_mut() {
+            write.digest = Some(write.content.digest());
+        }
+        command
+    };
+    ctx.work(bytes, digested).await
+}

@@ -1,0 +1,67 @@
+//! Evaluates a command on a copy of the state, for dry runs and for checks.
+
+use super::change_result::{ChangeResult, CommitMode};
+use super::effects::effects;
+use crate::error::Error;
+use crate::ports::{Freshness, View};
+use crate::replica::LocalReplica;
+use crate::request::RequestContext;
+use domain::{
+    ApplyResult, Authority, Command, Commit, Event, Permission, Proposal, Receipt, Resource, State,
+};
+use std::sync::Arc;
+
+/// What an accepted command would do to the newest state.
+pub(crate) struct ChangePreview {
+    pub(crate) before: View,
+    pub(crate) after: State,
+    pub(crate) committed: Option<Commit>,
+    result: ChangeResult<Receipt>,
+}
+
+impl ChangePreview {
+    /// Fails as the commit would, except that policies and the locks of rollouts do not refuse the command.
+    pub(crate) async fn new(
+        replica: &LocalReplica,
+        ctx: &RequestContext,
+        proposal: &Arc<Proposal<Command>>,
+        authority: Authority,
+    ) -> Result<Self, Error> {
+        let before = replica.view(Freshness::LINEARIZABLE).await?;
+        let (after, applied) = apply_to_copy(ctx, &before, proposal, authority).await?;
+        let may_read = |permission: Permission, resource: Resource<'_>| {
+            ctx.require(&before, permission, resource, proposal.at).is_ok()
+        };
+        let mut result = ChangeResult::of(replica, ctx, applied.outcome).await?;
+        result.revision = before.state.revision();
+        result.mode =
+            CommitMode::DryRun(effects(&before, &proposal.command, applied.committed.as_ref(), &may_read)?);
+        Ok(Self { before, after, committed: applied.committed, result })
+    }
+
+    pub(crate) fn events(&self) -> &[Event] {
+        self.committed.as_ref().map_or(&[], |committed| &committed.events)
+    }
+
+    /// The result of the dry run.
+    pub(crate) fn into_result(self) -> ChangeResult<Receipt> {
+        ChangeResult { after: Some(Arc::new(self.after)), ..self.result }
+    }
+}
+
+/// Previews a proposal on a copy of the view's state. Returns the copy and the result.
+pub(crate) async fn apply_to_copy(
+    ctx: &RequestContext,
+    view: &View,
+    proposal: &Arc<Proposal<Command>>,
+    authority: Authority,
+) -> Result<(State, ApplyResult), Error> {
+    let mut state = State::clone(&view.state);
+    let proposal = proposal.clone();
+    let bytes = proposal.command.properties().operations_bytes();
+    ctx.work(bytes, move || {
+        let applied = state.preview(&proposal, authority);
+        (state, applied)
+    })
+    .await
+}

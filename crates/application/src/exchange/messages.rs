@@ -1,0 +1,131 @@
+//! The messages between members: a pull with a cursor, and what has changed since. A cursor of another process gets
+//! everything.
+//!
+//! Times in a message are on the sender's steady clock, next to the time of sending, so they are ages. A report that
+//! only repeats the last one travels without its content.
+
+use super::notes::RolloutNotes;
+use super::usage::UsageBucket;
+use crate::fleet::{
+    Arrival, FORGOTTEN_AFTER, FleetPeer, FleetRows, InstanceKey, InstanceRecord, Micros, PullCursor,
+    ReaderNews,
+};
+use domain::{ChangeRequestId, EnvironmentId};
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// A message ends once its rows count for this many bytes.
+const MESSAGE_BYTES: usize = 1024 * 1024;
+/// What a row counts for if it is skipped, or sent without its content.
+const CONTACT_BYTES: usize = 256;
+/// Maximum number of reports that one pull asks for by name.
+const WANTED_MAX: usize = 64;
+
+/// A peer's request for changes.
+#[derive(Debug, Default, Deserialize, Serialize)]
+#[serde(default)]
+pub struct ExchangePull {
+    pub(super) cursor: PullCursor,
+    pub(super) wanted: Vec<InstanceKey>,
+    /// Whether the peer misses a member, and so also needs the contacts that other nodes had.
+    pub(super) relay: bool,
+}
+
+#[derive(Debug, Default, Deserialize, Serialize)]
+#[serde(default)]
+pub(super) struct ExchangeNews {
+    /// The cursor of the next pull.
+    pub(super) cursor: PullCursor,
+    pub(super) sent: Micros,
+    pub(super) records: Vec<(InstanceKey, InstanceRecord)>,
+    /// Repeated reports: the instance, the edition of its report, and the new arrival.
+    pub(super) contacts: Vec<(InstanceKey, (u64, u64), Arrival)>,
+    pub(super) notes: Vec<(ChangeRequestId, Arc<str>, Micros)>,
+    /// `None` if unchanged.
+    pub(super) watchers: Option<Vec<(EnvironmentId, u64)>>,
+    pub(super) usage: Vec<(UsageBucket, u32)>,
+    pub(super) readers: Vec<ReaderNews>,
+}
+
+impl ExchangePull {
+    pub fn decode(message: &[u8]) -> Result<Self, serde_json::Error> {
+        serde_json::from_slice(message)
+    }
+}
+
+impl ExchangeNews {
+    /// Adds the instances and notes after its cursor, and advances the cursor.
+    pub(super) fn fill(&mut self, rows: &FleetRows, notes: &RolloutNotes, pull: &ExchangePull) {
+        if rows.watchers_changed > self.cursor.position {
+            self.watchers = Some(rows.watchers.iter().map(|(id, count)| (id.clone(), *count)).collect());
+        }
+        let wanted = pull.wanted.iter().take(WANTED_MAX);
+        self.records.extend(wanted.filter_map(|key| Some((key.clone(), rows.row(key)?.record.clone()))));
+        let mut instances = rows.log.range(self.cursor.position.saturating_add(1)..).peekable();
+        let mut notes = notes.after(self.cursor.position).into_iter().peekable();
+        let mut bytes = 0;
+        while instances.peek().is_some() || notes.peek().is_some() {
+            if bytes >= MESSAGE_BYTES {
+                return;
+            }
+            let next_instance = instances.peek().map_or(u64::MAX, |(position, _)| **position);
+            if let Some((id, note)) = notes.next_if(|(_, note)| note.position < next_instance) {
+                self.notes.push((id.clone(), note.text.clone(), note.published));
+                bytes += note.text.len() + CONTACT_BYTES;
+                self.cursor.position = note.position;
+            } else if let Some((position, key)) = instances.next() {
+                bytes += self.add(rows, key, pull.relay).unwrap_or(CONTACT_BYTES);
+                self.cursor.position = *position;
+            }
+        }
+        self.cursor.position = rows.position;
+        self.cursor.complete = rows.position;
+    }
+
+    /// Adds one instance. Returns its size if it is sent with its content.
+    fn add(&mut self, rows: &FleetRows, key: &InstanceKey, relay: bool) -> Option<usize> {
+        let row = rows.row(key)?;
+        if row.changed > self.cursor.complete {
+            self.records.push((key.clone(), row.record.clone()));
+            return Some(row.bytes);
+        }
+        let last = row.record.last.as_ref()?;
+        if relay || last.arrival.origin == self.cursor.origin {
+            self.contacts.push((key.clone(), last.edition, last.arrival));
+        }
+        None
+    }
+
+    pub(super) fn merge(
+        self,
+        rows: &mut FleetRows,
+        notes: &mut RolloutNotes,
+        peer: &mut FleetPeer,
+        now: Micros,
+    ) {
+        let offset = peer.offset(self.sent, now);
+        if let Some(watchers) = self.watchers {
+            peer.watchers = watchers.into_iter().collect();
+        }
+        for (key, mut record) in self.records {
+            record.shift(offset);
+            if record.silent(now) < FORGOTTEN_AFTER {
+                // An instance that finds no room is asked for again at its next contact.
+                _ = rows.merge(key, record, true, now);
+            }
+        }
+        for (key, edition, arrival) in self.contacts {
+            let arrival = Arrival { at: arrival.at.saturating_add(offset), ..arrival };
+            match rows.row(&key).and_then(|row| row.record.last.as_ref()) {
+                Some(last) if last.edition == edition => rows.repeat(key, arrival),
+                Some(last) if !arrival.is_after(last.arrival) => {}
+                _ if peer.wanted.len() < WANTED_MAX => peer.wanted.push(key),
+                // Too many are missing: read the whole table again.
+                _ => peer.cursor = PullCursor { position: 0, complete: 0, ..peer.cursor },
+            }
+        }
+        for (id, text, published) in self.notes {
+            notes.merge(id, text, published.saturating_add(offset), self.cursor.origin);
+        }
+    }
+}

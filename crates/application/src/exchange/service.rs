@@ -1,0 +1,178 @@
+//! One node's side of the exchange. Each node pulls from each other member in a loop: it sends its cursor, and the peer
+//! responds with what has changed since. Locks are taken in this order: peers, rows, then notes or usage.
+//! Subscribers are called without these locks, and must not call the exchange.
+
+use super::messages::{ExchangeNews, ExchangePull};
+use super::notes::{NOTE_BYTES_MAX, RolloutNotes};
+use super::usage::{UsageBucket, UsageLog};
+use crate::debug::debug_by_name;
+use crate::fleet::{FleetPeer, FleetTable, PullCursor, locked};
+use domain::ChangeRequestId;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+
+type UsageSubscriber = Box<dyn Fn(UsageBucket, u32) + Send>;
+
+pub struct MemberExchange {
+    table: Arc<FleetTable>,
+    notes: Mutex<RolloutNotes>,
+    usage: Mutex<UsageLog>,
+    usage_subscribers: Mutex<Vec<UsageSubscriber>>,
+    has_peers: AtomicBool,
+}
+
+debug_by_name!(MemberExchange);
+
+/// When a pull should get its response.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum PullReadiness {
+    Now,
+    /// There are changes that can wait for a second.
+    Soon,
+    /// There are no changes.
+    Idle,
+}
+
+impl MemberExchange {
+    pub fn new(table: Arc<FleetTable>) -> Self {
+        Self {
+            table,
+            notes: Mutex::default(),
+            usage: Mutex::default(),
+            usage_subscribers: Mutex::default(),
+            has_peers: AtomicBool::new(false),
+        }
+    }
+
+    /// Publishes the leader's note on the progress of a rollout. It is dropped after 10 seconds, unless it is published
+    /// again. A note of more than 16 KiB is ignored.
+    pub fn publish(&self, id: &ChangeRequestId, note: Arc<str>) {
+        if note.len() > NOTE_BYTES_MAX {
+            tracing::warn!(bytes = note.len(), "the progress of a rollout is too large to publish");
+            return;
+        }
+        // A peer has one cursor for instances and notes, so they share their positions.
+        let mut rows = locked(&self.table.rows);
+        if locked(&self.notes).publish(id, note, self.table.now(), || rows.next_position()) {
+            rows.urgent = rows.position;
+            drop(rows);
+            self.table.wake();
+        }
+    }
+
+    /// The newest note on a rollout that any node has published.
+    pub fn note(&self, id: &ChangeRequestId) -> Option<Arc<str>> {
+        locked(&self.notes).get(id, self.table.now())
+    }
+
+    /// Tells the other members of one request under a rate limit: within a second, or at once when the bucket has
+    /// `urgent_at` requests that they do not know.
+    pub fn share_usage(&self, bucket: UsageBucket, urgent_at: u32) {
+        if self.has_peers.load(Ordering::Relaxed)
+            && locked(&self.usage).count(bucket, urgent_at, || self.table.now())
+        {
+            self.table.wake();
+        }
+    }
+
+    /// Subscribes to the numbers of requests that other members have admitted.
+    pub fn on_usage(&self, subscriber: impl Fn(UsageBucket, u32) + Send + 'static) {
+        locked(&self.usage_subscribers).push(Box::new(subscriber));
+    }
+
+    /// Subscribes to the moments at which a waiting pull may have become [`PullReadiness::Now`].
+    pub fn on_urgency(&self, subscriber: impl Fn() + Send + 'static) {
+        locked(&self.table.subscribers).push(Box::new(subscriber));
+    }
+
+    /// Sets the node ids of the other members.
+    pub fn set_peers(&self, ids: &[u64]) {
+        let mut peers = locked(&self.table.peers);
+        peers.retain(|id, _| ids.contains(id));
+        for id in ids {
+            peers.entry(*id).or_default();
+        }
+        self.has_peers.store(!ids.is_empty(), Ordering::Relaxed);
+    }
+
+    /// The next pull from a peer, encoded.
+    pub fn pull(&self, peer: u64) -> Result<Vec<u8>, serde_json::Error> {
+        let mut peers = locked(&self.table.peers);
+        let relay = peers.iter().any(|(id, other)| *id != peer && !other.is_heard);
+        let pull = peers.get_mut(&peer).map_or_else(ExchangePull::default, |own| ExchangePull {
+            cursor: own.cursor,
+            wanted: std::mem::take(&mut own.wanted),
+            relay,
+        });
+        serde_json::to_vec(&pull)
+    }
+
+    /// Records that a pull has failed.
+    pub fn pull_failed(&self, peer: u64) {
+        if let Some(peer) = locked(&self.table.peers).get_mut(&peer) {
+            peer.is_heard = false;
+        }
+    }
+
+    pub fn readiness(&self, pull: &ExchangePull) -> PullReadiness {
+        let cursor = pull.cursor;
+        if cursor.origin != self.table.origin()
+            || cursor.complete < cursor.position
+            || !pull.wanted.is_empty()
+        {
+            return PullReadiness::Now;
+        }
+        let rows = locked(&self.table.rows);
+        let usage = locked(&self.usage);
+        if rows.urgent > cursor.position || usage.urgent > cursor.usage {
+            PullReadiness::Now
+        } else if rows.position > cursor.position || usage.has_news(cursor.usage) {
+            PullReadiness::Soon
+        } else {
+            PullReadiness::Idle
+        }
+    }
+
+    /// The response to a pull, encoded.
+    pub fn respond(&self, pull: &ExchangePull) -> Result<Vec<u8>, serde_json::Error> {
+        let origin = self.table.origin();
+        let now = self.table.now();
+        let cursor = if pull.cursor.origin == origin { pull.cursor } else { PullCursor::default() };
+        let mut news = ExchangeNews { cursor: PullCursor { origin, ..cursor }, ..ExchangeNews::default() };
+        news.fill(&locked(&self.table.rows), &locked(&self.notes), pull);
+        news.readers = locked(&self.table.readers).after(cursor.position);
+        (news.usage, news.cursor.usage) = locked(&self.usage).read(cursor.usage, now);
+        news.sent = self.table.now();
+        serde_json::to_vec(&news)
+    }
+
+    /// Merges the response of a peer. Returns whether the peer has more to send at once.
+    pub fn receive(&self, peer: u64, message: &[u8]) -> Result<bool, serde_json::Error> {
+        let now = self.table.now();
+        let mut news: ExchangeNews = serde_json::from_slice(message)?;
+        let usage = std::mem::take(&mut news.usage);
+        let has_more = news.cursor.complete < news.cursor.position;
+        locked(&self.table.readers).merge(std::mem::take(&mut news.readers));
+        let mut peers = locked(&self.table.peers);
+        let Some(peer) = peers.get_mut(&peer) else { return Ok(false) };
+        if peer.cursor.origin != news.cursor.origin {
+            *peer = FleetPeer::default();
+        }
+        peer.cursor = news.cursor;
+        peer.is_heard |= !has_more;
+        let mut rows = locked(&self.table.rows);
+        let urgent = rows.urgent;
+        news.merge(&mut rows, &mut locked(&self.notes), peer, now);
+        let is_urgent = rows.urgent != urgent;
+        drop((rows, peers));
+        if is_urgent {
+            self.table.wake();
+        }
+        for notify in &*locked(&self.usage_subscribers) {
+            for (bucket, requests) in &usage {
+                notify(*bucket, *requests);
+            }
+        }
+        Ok(has_more)
+    }
+}

@@ -1,0 +1,79 @@
+//! What a new schema version with `x-secret` needs: a seed for the project, and warnings about stored plaintext.
+
+use super::Schemas;
+use crate::error::Error;
+use crate::layers::present;
+use crate::ports::{SchemaWarning, SchemaWarnings, Validator, View};
+use crate::request::RequestContext;
+use crate::secrets::first_exposed;
+use domain::limits::SECRETS_FORMAT_VERSION;
+use domain::{ConfigId, Permission, Resource, SchemaId};
+use std::sync::Arc;
+
+/// Maximum number of documents that a new schema version searches for plaintext.
+const SEARCHED_MAX: usize = 1000;
+
+impl Schemas {
+    /// Prepares the project for a new schema version. Returns its warnings, with the stored plaintext that it marks.
+    pub(super) async fn admit_schema(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &SchemaId,
+        schema: &Arc<dyn Validator>,
+    ) -> Result<SchemaWarnings, Error> {
+        let mut warnings = schema.warnings();
+        if !schema.marks_secrets() {
+            return Ok(warnings);
+        }
+        let mut warn = |message| {
+            warnings.total += 1;
+            warnings.listed.insert(
+                0,
+                SchemaWarning {
+                    pointer: String::new(),
+                    keyword: "x-secret".to_owned(),
+                    suggestion: None,
+                    message,
+                },
+            );
+            warnings.listed.truncate(SchemaWarnings::LISTED_MAX);
+        };
+        if view.state.header().active_version < SECRETS_FORMAT_VERSION {
+            warn(format!(
+                "x-secret seals nothing in a version from before format version {SECRETS_FORMAT_VERSION}"
+            ));
+            return Ok(warnings);
+        }
+        if self.writer.sealer(ctx, view).needs_seed(&id.project).await? {
+            self.writer.create_seed(ctx, view, &id.project).await?;
+        }
+        let followers = view.state.followers_after(id, None).flat_map(|layer| view.state.bound_by(layer));
+        let followers: Vec<ConfigId> = followers.take(SEARCHED_MAX + 1).collect();
+        let mut is_partial = followers.len() > SEARCHED_MAX;
+        for config in followers.iter().take(SEARCHED_MAX) {
+            if ctx
+                .require(view, Permission::DocumentRead, Resource::Config(config), self.replica.now())
+                .is_err()
+            {
+                is_partial = true;
+            } else if let Some(stored) =
+                present(view, config, self.replica.merger(ctx)).await?.and_then(|one| one.config.content)
+                && let Some(pointer) = first_exposed(std::slice::from_ref(schema), &stored).await?
+            {
+                let name = format!("{}/{}", config.environment, config.key);
+                let pointer = &pointer[..pointer.floor_char_boundary(100)];
+                warn(format!(
+                    "{name} keeps plaintext at {pointer:?} until it is written again; give it a new value"
+                ));
+            }
+        }
+        if is_partial {
+            warn(
+                "not all bound documents were searched; each keeps its plaintext until it is written again"
+                    .to_owned(),
+            );
+        }
+        Ok(warnings)
+    }
+}

@@ -1,0 +1,117 @@
+//! The service that holds the keyring. Its methods open documents for checks; those in `reveal` open them for callers.
+
+use super::opener::{Opener, effort, redacted};
+use super::reveal_log::RevealLog;
+use crate::debug::debug_by_name;
+use crate::error::{Error, SecretError};
+use crate::identity::Audit;
+use crate::ports::{Clock, KeyFault, Keyring, Validator, View, Violation};
+use crate::request::RequestContext;
+use domain::{ConfigId, Content, Digest, ProjectName, State, WrappedSeed};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// Opens and reveals secret values.
+pub struct SecretValues {
+    /// `None` on a node without root keys.
+    keyring: Option<Arc<dyn Keyring>>,
+    pub(super) clock: Arc<dyn Clock>,
+    pub(super) reveals: RevealLog,
+    pub(super) revealed: AtomicU64,
+    pub(super) failed: AtomicU64,
+}
+
+debug_by_name!(SecretValues);
+
+/// What a node has done since its start.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct SecretCounts {
+    /// Documents whose secrets were revealed.
+    pub revealed: u64,
+    /// Documents that an allowed caller did not get, because of a key or a base.
+    pub failed: u64,
+}
+
+impl SecretValues {
+    pub(crate) fn new(
+        keyring: Option<Arc<dyn Keyring>>,
+        clock: Arc<dyn Clock>,
+        audit: Option<Audit>,
+    ) -> Self {
+        Self { keyring, clock, reveals: RevealLog::new(audit), revealed: 0.into(), failed: 0.into() }
+    }
+
+    pub fn counts(&self) -> SecretCounts {
+        SecretCounts {
+            revealed: self.revealed.load(Ordering::Relaxed),
+            failed: self.failed.load(Ordering::Relaxed),
+        }
+    }
+
+    pub(crate) async fn opener(&self, state: &Arc<State>, project: &ProjectName) -> Opener {
+        Opener::new(self.keyring.as_ref(), state.clone(), project).await
+    }
+
+    /// The keyring, if it has a root key.
+    pub(super) fn usable_keyring(&self, state: &State) -> Result<&dyn Keyring, SecretError> {
+        let keyring = self.keyring.as_deref().ok_or(KeyFault::NotConfigured);
+        let usable = keyring.and_then(|keyring| keyring.trial().map(|_| keyring));
+        usable.map_err(|fault| SecretError::of_key(fault, state))
+    }
+
+    /// A random seed for a project, wrapped by the current root key.
+    pub(crate) async fn new_seed(
+        &self,
+        state: &State,
+        project: &ProjectName,
+    ) -> Result<WrappedSeed, SecretError> {
+        let others: Vec<_> = state.seeds().map(|other| &other.seed).collect();
+        let created = self.usable_keyring(state)?.create(project, &others).await;
+        created.map_err(|fault| SecretError::of_key(fault, state))
+    }
+
+    /// The digest of a request that has secrets, as the log may store it. A plain digest would let its readers test
+    /// guesses.
+    pub(crate) async fn keyed(
+        &self,
+        view: &View,
+        project: &ProjectName,
+        request: &Digest,
+    ) -> Result<Digest, Error> {
+        Ok(self.opener(&view.state, project).await.cipher()?.keyed(request))
+    }
+
+    /// The violations of a document whose numbers are not limited, as anyone may see them who may read it.
+    pub(crate) async fn stored_violations(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ConfigId,
+        content: &Content,
+        validator: &dyn Validator,
+    ) -> Result<Vec<Violation>, Error> {
+        let opened = self.opened(ctx, view, id, content).await?;
+        Ok(redacted(&opened, validator.violations_allowing(&opened, &opened).await?))
+    }
+
+    /// As [`Opener::open`]. The result must not leave the node.
+    pub(crate) async fn opened(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ConfigId,
+        content: &Content,
+    ) -> Result<Content, Error> {
+        if !content.has_secrets() {
+            return Ok(content.clone());
+        }
+        let id = id.clone();
+        let content = content.clone();
+        // Boxed, so that the futures of plain documents stay small.
+        Box::pin(async move {
+            let opener = self.opener(&view.state, &id.project).await;
+            Ok(ctx.work(effort(&content), move || opener.open(&id, &content)).await??)
+        })
+        .await
+    }
+}

@@ -1,0 +1,93 @@
+//! The dry run of a write: its effects, what the policies demand of it, and whom it reaches.
+
+use super::summary::visible_impact;
+use super::writer::{Writer, changes_something};
+use crate::candidates::changed_keys;
+use crate::commit::{ChangePreview, ChangeResult, apply_to_copy};
+use crate::error::Error;
+use crate::ports::View;
+use crate::request::{ChangeRoute, RequestContext};
+use domain::{
+    Authority, ChangeRequest, ChangeRequestId, Command, ContractResult, Permission, Readers, Receipt,
+    Resource, State,
+};
+use std::sync::Arc;
+
+impl Writer {
+    /// Evaluates a command on a copy of the state. Policies do not refuse it: the result has their demands.
+    pub(super) async fn dry_run(
+        &self,
+        ctx: &RequestContext,
+        command: Command,
+    ) -> Result<ChangeResult<Receipt>, Error> {
+        // A proposal shows the effects of the change itself. Wrappers choose their own authority.
+        let (shown, authority) = match ctx.route {
+            ChangeRoute::Propose(_) | ChangeRoute::Review(_) => (command.clone(), ctx.route.authority()),
+            ChangeRoute::Direct
+            | ChangeRoute::Emergency(_)
+            | ChangeRoute::Apply(_)
+            | ChangeRoute::Finish(..) => (self.routed(ctx, command.clone()), Authority::Own),
+        };
+        let proposal = Arc::new(self.proposal(ctx, shown).await?);
+        let mut preview = ChangePreview::new(&self.replica, ctx, &proposal, authority).await?;
+        let mut contracts = self.previewed_contracts(ctx, &command, &preview).await?;
+        let view = &preview.before;
+        let mut request = if let ChangeRoute::Review(id) = &ctx.route { view.state.change(id) } else { None };
+        if !ctx.route.is_proposal() && !request.is_some_and(ChangeRequest::is_rolling) {
+            view.state.require_unlocked(preview.events()).map_err(Error::Rejected)?;
+        }
+        let keys = changed_keys(&view.state, &preview.after, preview.events());
+        let mut impact = view.state.impact(&proposal, preview.events());
+        if self.becomes_request(ctx, &command) && changes_something(preview.events()) {
+            let (after, id) = self.previewed_submission(ctx, view, &command).await?;
+            preview.after = after;
+            request = preview.after.change(&id);
+            let lacks_writer = request.is_some_and(ChangeRequest::lacks_writer);
+            impact.approvals_needed = impact.approvals_needed.max(lacks_writer.into());
+        }
+        let Some(project) = proposal.command.properties().project.filter(|_| command.is_reviewable()) else {
+            return Ok(preview.into_result());
+        };
+        let mut impact = visible_impact(ctx, &view.state, project, impact, proposal.at);
+        if command.writes_documents() || !contracts.is_empty() {
+            contracts.retain(|one| {
+                ctx.require(view, Permission::DocumentRead, Resource::Config(&one.id.config), proposal.at)
+                    .is_ok()
+            });
+            let plan = request.and_then(|request| request.plan.as_deref());
+            impact.readers =
+                Some(Readers { contracts, ..self.cohorts.readers(&view.state, project, &keys, plan) });
+        }
+        Ok(ChangeResult { impact: Some(Box::new(impact)), ..preview.into_result() })
+    }
+
+    async fn previewed_contracts(
+        &self,
+        ctx: &RequestContext,
+        command: &Command,
+        preview: &ChangePreview,
+    ) -> Result<Vec<ContractResult>, Error> {
+        let Some(committed) = &preview.committed else { return Ok(Vec::new()) };
+        if matches!(ctx.route, ChangeRoute::Apply(_)) && committed.config_revisions().next().is_none() {
+            // The start of a rollout writes nothing, so the contracts need the command itself.
+            return self.check_contracts(ctx, command).await.map(|_| Vec::new());
+        }
+        self.contracts.results(ctx, &preview.before, &preview.after, committed).await
+    }
+
+    /// Submits the command to a copy of the state. Returns the copy, and the new request in it.
+    async fn previewed_submission(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        command: &Command,
+    ) -> Result<(State, ChangeRequestId), Error> {
+        self.require_own_servers(ctx, command)?;
+        let submission = Arc::new(self.proposal(ctx, self.routed(ctx, command.clone())).await?);
+        let (after, submitted) = apply_to_copy(ctx, view, &submission, Authority::Own).await?;
+        match ChangeResult::of(&self.replica, ctx, submitted.outcome).await?.item {
+            Receipt::ChangeRequest(id) => Ok((after, id)),
+            _ => Err(Error::unexpected_receipt()),
+        }
+    }
+}

@@ -1,0 +1,21 @@
+//! The way of a change that a policy can concern: a config, a schema, an environment, a project or a policy.
+//!
+//! A use case authorises the caller and prepares a command. With the [`Writer`], it then seals the secrets, checks the
+//! documents and commits. [`Attempts`] repeats these steps if the state has moved meanwhile.
+
+mod attempts;
+mod dry_run;
+mod holds;
+mod outcome;
+mod queues;
+mod routes;
+mod summary;
+mod trial;
+mod writer;
+
+pub(crate) use attempts::{Attempts, Preparation};
+pub use outcome::WriteOutcome;
+pub use summary::ChangeSummary;
+pub(crate) use summary::{summary, visible_impact};
+pub(crate) use trial::Trial;
+pub(crate) use writer::Writer;

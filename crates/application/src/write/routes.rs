@@ -1,0 +1,33 @@
+//! Wraps a command for its [route](ChangeRoute): as a change request, as an emergency change, or as the command of a
+//! request.
+
+use crate::request::{ChangeRoute, RequestContext};
+use domain::{ChangeCommand, Command, RequestTerms, Submission};
+
+/// The command as its route proposes it. One that cannot be reviewed stays as it is.
+pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
+    if ctx.route == ChangeRoute::Direct || !command.is_reviewable() {
+        return command;
+    }
+    Command::Change(match &ctx.route {
+        ChangeRoute::Direct | ChangeRoute::Review(_) => return command,
+        ChangeRoute::Propose(terms) => {
+            let own = match command.unlayered() {
+                Command::PutConfig { message, .. } | Command::Transact { message, .. } => Some(message),
+                _ => None,
+            };
+            let message = own.or(ctx.origin.message.as_ref()).cloned().unwrap_or_default();
+            let RequestTerms { window, replaces, plan, waive } = RequestTerms::clone(terms);
+            let command = Box::new(command);
+            let plan = plan.map(Box::new);
+            ChangeCommand::Submit(Submission { command, message, window, replaces, plan, waive })
+        }
+        ChangeRoute::Emergency(reason) => {
+            ChangeCommand::Emergency { reason: reason.clone(), command: Box::new(command) }
+        }
+        ChangeRoute::Apply(id) => ChangeCommand::Apply { id: id.clone(), command: Box::new(command) },
+        ChangeRoute::Finish(id, after) => {
+            ChangeCommand::Finish { id: id.clone(), after: *after, command: Box::new(command) }
+        }
+    })
+}

@@ -1,0 +1,70 @@
+//! The standing of a change request, as one caller may see it.
+
+use crate::cohorts::RolloutProgress;
+use crate::request::RequestContext;
+use domain::access::authorize;
+use domain::{
+    Actor, ChangeRequest, Ending, EnvironmentId, Impact, KeyLabel, Permission, ProjectName, Resource, State,
+    Timestamp,
+};
+
+#[derive(Clone, Debug)]
+pub struct ChangeSummary {
+    pub request: ChangeRequest,
+    /// `None` while it is open.
+    pub ending: Option<Ending>,
+    pub is_stale: bool,
+    /// Whether nothing but the validation of its documents could refuse it now.
+    pub is_ready: bool,
+    pub impact: Impact,
+    /// The name of the API key that is the author, if the caller may read that key.
+    pub author_key: Option<KeyLabel>,
+    /// `None` before its rollout starts, and in lists.
+    pub progress: Option<Box<RolloutProgress>>,
+}
+
+pub(crate) fn summary(
+    ctx: &RequestContext,
+    state: &State,
+    request: &ChangeRequest,
+    now: Timestamp,
+) -> ChangeSummary {
+    let ending = request.ending_at(now);
+    let impact = match ending {
+        None => state.impact_of_change(request, now),
+        Some(_) => Impact { environments: request.environments.clone(), ..Impact::default() },
+    };
+    let key = if let Actor::ApiKey(key) = &request.author { state.api_key(key) } else { None };
+    let author_key = key.filter(|key| {
+        let owner = key.key.project.as_ref().map_or(Resource::Platform, Resource::Project);
+        authorize(state, ctx.principal(), Permission::KeyRead, owner, now).is_ok()
+    });
+    ChangeSummary {
+        ending,
+        is_stale: ending.is_none() && state.is_stale(request),
+        progress: None,
+        is_ready: request.rollout.is_none()
+            && state.require_applicable(request, now).is_ok()
+            && impact.refusal(true).is_none(),
+        impact: visible_impact(ctx, state, &request.id.project, impact, now),
+        author_key: author_key.map(|key| key.name.clone()),
+        request: request.clone(),
+    }
+}
+
+/// Leaves out the environments that the caller may not read. The number of missing approvals still covers them.
+pub(crate) fn visible_impact(
+    ctx: &RequestContext,
+    state: &State,
+    project: &ProjectName,
+    mut impact: Impact,
+    now: Timestamp,
+) -> Impact {
+    impact.environments.retain(|name| {
+        let id = EnvironmentId { project: project.clone(), name: name.clone() };
+        authorize(state, ctx.principal(), Permission::EnvironmentRead, Resource::Environment(&id), now)
+            .is_ok()
+    });
+    impact.demands.retain(|demand| impact.environments.contains(&demand.environment.name));
+    impact
+}

@@ -1,0 +1,267 @@
+//! The steps that all writes share.
+
+use super::outcome::WriteOutcome;
+use super::queues::WriteQueues;
+use super::routes::routed;
+use super::summary::summary;
+use super::trial::Trial;
+use crate::checks::{ContractChecks, DocumentChecks, may_reach_contracts};
+use crate::cohorts::Cohorts;
+use crate::commit::{
+    ChangeResult, CommitFuture, CommitMode, Committer, apply_to_copy, checked_size, with_digests,
+};
+use crate::debug::debug_by_name;
+use crate::error::Error;
+use crate::ports::{Freshness, MetricSource, SchemaEngine, View};
+use crate::replica::LocalReplica;
+use crate::request::{ChangeRoute, RequestContext};
+use crate::secrets::WriteSealer;
+use domain::{
+    Actor, Authority, Command, ContractCommand, ContractVerdicts, Event, ProjectName, Proposal, Receipt,
+    Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
+};
+use std::sync::Arc;
+
+/// Commits changes on the [route](ChangeRoute) of their request. Before that, a use case seals its documents with
+/// [`Self::sealer`] and validates them with `checks`.
+#[derive(Clone)]
+pub(crate) struct Writer {
+    pub(crate) replica: LocalReplica,
+    pub(crate) checks: DocumentChecks,
+    pub(super) committer: Committer,
+    pub(super) contracts: Arc<ContractChecks>,
+    /// Tells a dry run which instances the change reaches.
+    pub(super) cohorts: Cohorts,
+    /// The servers that the plan of a rollout may name.
+    metrics: Option<Arc<dyn MetricSource>>,
+    pub(super) queues: Arc<WriteQueues>,
+    /// Whether the state is a [`Trial`], on which commands take no route.
+    pub(super) is_trial: bool,
+}
+
+debug_by_name!(Writer);
+
+impl Writer {
+    pub(crate) fn new(
+        committer: Committer,
+        checks: DocumentChecks,
+        contracts: Arc<ContractChecks>,
+        cohorts: Cohorts,
+        metrics: Option<Arc<dyn MetricSource>>,
+    ) -> Arc<Self> {
+        let replica = checks.replica.clone();
+        Arc::new(Self {
+            replica,
+            checks,
+            committer,
+            contracts,
+            cohorts,
+            metrics,
+            queues: Arc::default(),
+            is_trial: false,
+        })
+    }
+
+    /// A writer whose changes reach only the trial. The engine must not cache the trial's schemas.
+    pub(crate) fn on_trial(&self, trial: Trial, engine: Arc<dyn SchemaEngine>) -> Arc<Self> {
+        let trial = Arc::new(trial);
+        let replica = LocalReplica::new(trial.clone(), self.replica.env.clone());
+        Arc::new(Self {
+            checks: DocumentChecks { replica: replica.clone(), engine, secrets: self.checks.secrets.clone() },
+            committer: Committer::new(replica.clone(), trial),
+            replica,
+            queues: Arc::default(),
+            is_trial: true,
+            ..self.clone()
+        })
+    }
+
+    /// The stored receipt of an earlier request with the same idempotency key. It is returned even if the request would
+    /// now be refused.
+    pub(crate) async fn replayed(
+        &self,
+        ctx: &RequestContext,
+    ) -> Result<Option<WriteOutcome<Receipt>>, Error> {
+        let Some(own) = ctx.idempotency.filter(|_| !ctx.dry_run) else { return Ok(None) };
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+        let now = self.replica.now();
+        ctx.check_credential(&view, now)?;
+        let Some(answer) = view.state.answer(&own.key, now) else { return Ok(None) };
+        let is_same = answer.request == own.request
+            || match answer.project.as_ref().filter(|project| view.state.seed(project).is_some()) {
+                Some(project) => {
+                    answer.request
+                        == Box::pin(self.checks.secrets.keyed(&view, project, &own.request)).await?
+                }
+                None => false,
+            };
+        if !is_same {
+            return Err(Error::Rejected(Rejection::IdempotencyKeyReused));
+        }
+        let earlier = ChangeResult::new(answer.receipt.clone(), answer.revision, CommitMode::Replayed);
+        self.outcome(ctx, earlier).await.map(Some)
+    }
+
+    pub(crate) fn sealer<'a>(&'a self, ctx: &'a RequestContext, view: &'a View) -> WriteSealer<'a> {
+        let DocumentChecks { replica, engine, secrets } = &self.checks;
+        WriteSealer { replica, secrets, engine: &**engine, ctx, view }
+    }
+
+    /// Gives a project the seed for its first secret. The view is outdated afterwards.
+    pub(crate) fn create_seed<'a>(
+        &'a self,
+        ctx: &'a RequestContext,
+        view: &'a View,
+        project: &'a ProjectName,
+    ) -> CommitFuture<'a, ()> {
+        Box::pin(async move {
+            let seed = if self.is_trial {
+                WrappedSeed::default()
+            } else {
+                self.checks.secrets.new_seed(&view.state, project).await?
+            };
+            let system = RequestContext::new(Actor::System, ctx.request_id.clone());
+            let command = Command::Seed(SeedCommand::Create { project: project.clone(), seed });
+            self.committer.commit(&system, command).await.map(drop)
+        })
+    }
+
+    /// Checks a command against the contracts that it reaches, and commits it or submits it as a change request. In a
+    /// dry run, only evaluates the command. A rejection becomes an error.
+    pub(crate) fn commit<'a>(
+        &'a self,
+        ctx: &'a RequestContext,
+        command: Command,
+    ) -> CommitFuture<'a, WriteOutcome<Receipt>> {
+        // The rare steps are boxed, so that the future of a plain write stays small.
+        Box::pin(async move {
+            let bytes = checked_size(&command)?;
+            let command = with_digests(ctx, command).await?;
+            if ctx.dry_run {
+                return Box::pin(self.dry_run(ctx, command)).await.map(WriteOutcome::Changed);
+            }
+            if self.becomes_request(ctx, &command) {
+                if let Some(done) = Box::pin(self.without_new_request(ctx, &command)).await? {
+                    return Ok(done);
+                }
+                self.require_own_servers(ctx, &command)?;
+            }
+            let verdicts = if may_reach_contracts(&self.replica, &command).await? {
+                Box::pin(self.check_contracts(ctx, &command)).await?
+            } else {
+                None
+            };
+            let mut command = self.routed(ctx, command);
+            // A change request meets the contracts again when it is applied.
+            if let Some(verdicts) = verdicts.filter(|_| !self.is_trial && !ctx.route.is_proposal()) {
+                command =
+                    Command::Contract(ContractCommand::Checked { verdicts, command: Box::new(command) });
+            }
+            let proposal = self.proposal(ctx, command).await?;
+            let changed = self.committer.append(ctx, proposal, bytes).await?;
+            self.outcome(ctx, changed).await
+        })
+    }
+
+    pub(super) fn becomes_request(&self, ctx: &RequestContext, command: &Command) -> bool {
+        ctx.route.is_proposal() && !self.is_trial && command.is_reviewable()
+    }
+
+    /// The outcome of a proposal that needs no new request: it is a retry, or it would change nothing.
+    async fn without_new_request(
+        &self,
+        ctx: &RequestContext,
+        command: &Command,
+    ) -> Result<Option<WriteOutcome<Receipt>>, Error> {
+        if let Some(earlier) = self.replayed(ctx).await? {
+            return Ok(Some(earlier));
+        }
+        let alone = RequestContext { idempotency: None, ..ctx.clone() };
+        let proposal = Arc::new(self.proposal(&alone, command.clone()).await?);
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+        let (_, applied) = apply_to_copy(ctx, &view, &proposal, Authority::Proposer).await?;
+        if applied.committed.is_some_and(|committed| changes_something(&committed.events)) {
+            return Ok(None);
+        }
+        let unchanged = ChangeResult::of(&self.replica, ctx, applied.outcome).await?;
+        Ok(Some(WriteOutcome::Changed(ChangeResult { revision: view.state.revision(), ..unchanged })))
+    }
+
+    /// Fails if the plan of a proposal names a server that the project may not query.
+    pub(super) fn require_own_servers(&self, ctx: &RequestContext, command: &Command) -> Result<(), Error> {
+        match (&ctx.route, command.properties().project) {
+            (ChangeRoute::Propose(terms), Some(project)) => {
+                self.require_servers(project, terms.plan.as_ref())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Fails unless the project may query the servers of the plan's checks.
+    pub(crate) fn require_servers(
+        &self,
+        project: &ProjectName,
+        plan: Option<&RolloutPlan>,
+    ) -> Result<(), Error> {
+        let serves = |check: &&domain::MetricCheck| {
+            self.metrics.as_ref().is_some_and(|source| source.serves(check.server.as_str(), project))
+        };
+        let Some(check) = plan.iter().flat_map(|plan| &plan.checks).find(|check| !serves(check)) else {
+            return Ok(());
+        };
+        let message = format!(
+            "check {} names the server {}, which the settings of the nodes do not offer to this project",
+            check.name, check.server
+        );
+        Err(Error::Invalid { field: "plan", message })
+    }
+
+    pub(super) async fn check_contracts(
+        &self,
+        ctx: &RequestContext,
+        command: &Command,
+    ) -> Result<Option<ContractVerdicts>, Error> {
+        let proposal = Arc::new(self.proposal(ctx, command.clone()).await?);
+        self.contracts.verdicts(ctx, &self.replica, &proposal).await
+    }
+
+    pub(super) fn routed(&self, ctx: &RequestContext, command: Command) -> Command {
+        if self.is_trial { command } else { routed(ctx, command) }
+    }
+
+    /// As [`Committer::proposal`]. If the command has secrets, the digest of its request is keyed.
+    pub(super) async fn proposal(
+        &self,
+        ctx: &RequestContext,
+        command: Command,
+    ) -> Result<Proposal<Command>, Error> {
+        let mut proposal = self.committer.proposal(ctx, command).await?;
+        if let Some(own) = &mut proposal.idempotency
+            && let Some(sealed) =
+                proposal.command.writes_mut().into_iter().find(|write| write.content.has_secrets())
+        {
+            let view = self.replica.view(Freshness::STALE).await?;
+            own.request =
+                Box::pin(self.checks.secrets.keyed(&view, &sealed.id.project, &own.request)).await?;
+        }
+        Ok(proposal)
+    }
+
+    /// Reads the change request if the command became one.
+    async fn outcome(
+        &self,
+        ctx: &RequestContext,
+        changed: ChangeResult<Receipt>,
+    ) -> Result<WriteOutcome<Receipt>, Error> {
+        let Receipt::ChangeRequest(id) = &changed.item else { return Ok(WriteOutcome::Changed(changed)) };
+        let state = changed.state_after(&self.replica).await?;
+        let request =
+            state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
+        let proposed = changed.map(|_| Ok(summary(ctx, &state, request, self.replica.now())))?;
+        Ok(WriteOutcome::Proposed(Box::new(proposed)))
+    }
+}
+
+pub(super) fn changes_something(events: &[Event]) -> bool {
+    events.iter().any(|event| !matches!(event, Event::ConfigUnchanged { .. }))
+}
