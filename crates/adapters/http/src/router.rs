@@ -10,7 +10,7 @@ use crate::{console, dialects, docs, openapi, prefix, probes, v1};
 use application::Application;
 use axum::Router;
 use http::{HeaderName, HeaderValue, Method};
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::Duration;
 use tower::util::option_layer;
 use tower_http::cors::CorsLayer;
@@ -19,24 +19,27 @@ use utoipa_axum::router::OpenApiRouter;
 /// How long a browser may cache the response to a preflight request.
 const PREFLIGHT_MAX_AGE: Duration = Duration::from_mins(10);
 
-/// The routes and the properties of their operations. Built once, because a simulation creates many routers.
-static ROUTES: LazyLock<(Router<Api>, Operations)> = LazyLock::new(|| {
-    let (routes, mut document) = documented().split_for_parts();
-    openapi::complete(&mut document);
-    (routes, Operations::of(&mut document, &probes::ALIASES))
-});
-
-static DESCRIPTION: LazyLock<ApiDescription> = LazyLock::new(|| ApiDescription {
-    yaml: PrecompressedText::new(openapi_yaml().into()),
-    json: PrecompressedText::new(openapi_json().into()),
-});
+// Built once, because a simulation creates many routers. `router` fills them: an initializer here would make the
+// unit tests of this crate compile all handlers.
+static ROUTES: OnceLock<(Router<Api>, Operations)> = OnceLock::new();
+static DESCRIPTION: OnceLock<LazyLock<ApiDescription>> = OnceLock::new();
 
 /// The complete HTTP service, with its own limits, timeouts and panic handling. Needs no outer layer.
 pub fn router(app: Application, ports: HttpPorts) -> Router {
-    let (routes, operations) = &*ROUTES;
+    let (routes, operations) = ROUTES.get_or_init(|| {
+        let (routes, mut document) = documented().split_for_parts();
+        openapi::complete(&mut document);
+        (routes, Operations::of(&mut document, &probes::ALIASES))
+    });
+    let description = DESCRIPTION.get_or_init(|| {
+        LazyLock::new(|| ApiDescription {
+            yaml: PrecompressedText::new(openapi_yaml().into()),
+            json: PrecompressedText::new(openapi_json().into()),
+        })
+    });
     let cors = cors(&ports.edge.cors_origins);
     let site = ports.edge.site.clone();
-    let api: Api = Arc::new(ApiState::new(app, ports, operations, &DESCRIPTION));
+    let api: Api = Arc::new(ApiState::new(app, ports, operations, description));
     let service = routes
         .clone()
         .merge(docs::assets())
