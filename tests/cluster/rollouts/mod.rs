@@ -183,6 +183,7 @@ async fn a_check_without_data_holds_a_rollout_until_its_timeout() {
         ("nan", "main", "vector(0) / 0", "NaN"),
         ("empty", "main", "no_such_metric", "is empty"),
         ("away", "away", "vector(0)", "cannot connect"),
+        ("partial", "main", r#"sum(errors_total{store="away"}) or vector(0)"#, "may be incomplete"),
         ("malformed", "main", "vector(", "not valid PromQL"),
     ];
     let mut patient = Vec::new();

@@ -30,9 +30,14 @@ impl Prometheus {
         let target = exporter.local_addr().expect("an address").to_string();
         let router = Router::new().route("/metrics", routing::get(scrape)).with_state(applications.clone());
         tokio::spawn(axum::serve(exporter, router).into_future());
+        let closed = TcpSocket::new_v4().expect("a socket");
+        closed.bind(([127, 0, 0, 1], 0).into()).expect("a free port");
+        let store = format!("http://{}/read", closed.local_addr().expect("an address"));
         // JSON is valid YAML.
         let settings = json!({
             "global": { "scrape_interval": "1s" },
+            // The series with this label are in a store that is away.
+            "remote_read": [{ "url": store, "read_recent": true, "required_matchers": { "store": "away" } }],
             "scrape_configs": [{ "job_name": "web", "static_configs": [{ "targets": [target] }] }],
         });
         let (folder, port) = (tempfile::tempdir().expect("a folder"), free_ports(1)[0]);
@@ -45,8 +50,6 @@ impl Prometheus {
             skip_without("the metric checks of rollouts", "prometheus");
             return None;
         };
-        let closed = TcpSocket::new_v4().expect("a socket");
-        closed.bind(([127, 0, 0, 1], 0).into()).expect("a free port");
         Some(Self { process, port, closed, _folder: folder })
     }
 

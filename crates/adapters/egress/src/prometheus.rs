@@ -74,6 +74,9 @@ impl PrometheusSource {
         let form = form_urlencoded::Serializer::new(String::new())
             .append_pair("query", query)
             .append_pair("timeout", &format!("{}ms", timeout.as_millis()))
+            // By default, Thanos and VictoriaMetrics answer with the remaining data while a store is away.
+            .append_pair("partial_response", "false")
+            .append_pair("deny_partial_response", "1")
             .finish();
         let request = request.body(form).map_err(exchange::malformed_header)?;
         self.egress.send(&endpoint, request, Some(RESPONSE_BYTES_MAX), timeout).await
@@ -115,6 +118,9 @@ struct QueryResponse<'a> {
     status: &'a str,
     #[serde(borrow)]
     data: QueryData<'a>,
+    warnings: Option<Vec<String>>,
+    #[serde(rename = "isPartial")]
+    is_partial: Option<bool>,
 }
 
 #[derive(Deserialize)]
@@ -136,7 +142,15 @@ struct VectorElement {
 
 /// The samples of a response. The errors of the JSON parser are dropped, because they quote the response.
 fn samples(body: &[u8]) -> Result<Vec<f64>, &'static str> {
-    let QueryResponse { status, data } = serde_json::from_slice(body).map_err(|_| NOT_A_RESULT)?;
+    let QueryResponse { status, data, warnings, is_partial } =
+        serde_json::from_slice(body).map_err(|_| NOT_A_RESULT)?;
+    if is_partial == Some(true) {
+        return Err("the result is partial: the server cannot reach all its data");
+    }
+    // Some versions of Prometheus list mere hints among the warnings, such as one about the name of a counter.
+    if warnings.iter().flatten().any(|warning| !warning.starts_with("PromQL info:")) {
+        return Err("the server warns that the result may be incomplete: run the query there to see why");
+    }
     // `NaN`, `+Inf` and `-Inf` are parsed as such.
     let number = |(_, text): TimedSample| text.parse().map_err(|_| NOT_A_RESULT);
     match (status, data.kind) {

@@ -82,7 +82,9 @@ async fn a_query_is_a_form_with_the_token() {
     let request = dialer.requests.lock().expect("no panic").remove(0);
     assert!(request.starts_with("POST /prom/api/v1/query HTTP/1.1\r\n"), "{request}");
     assert!(request.contains("\r\nauthorization: Bearer swordfish\r\n"), "{request}");
-    assert!(request.ends_with("\r\n\r\nquery=a%7Bb%3D%22%26c%22%7D%0A%2B1&timeout=5000ms"), "{request}");
+    let form =
+        "query=a%7Bb%3D%22%26c%22%7D%0A%2B1&timeout=5000ms&partial_response=false&deny_partial_response=1";
+    assert!(request.ends_with(&format!("\r\n\r\n{form}")), "{request}");
     assert!(!format!("{source:?}").contains("swordfish"));
 }
 
@@ -129,5 +131,21 @@ async fn errors_name_the_cause_and_quote_no_response() {
         (query("").await, "no response within 5 s"),
     ] {
         assert_eq!(found, expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_result_that_may_lack_data_is_no_result() {
+    let warned = "the server warns that the result may be incomplete: run the query there to see why";
+    for (members, expected) in [
+        (r#""isPartial":true"#, "the result is partial: the server cannot reach all its data"),
+        (r#""warnings":["PromQL info: a hint","remote_read: private"]"#, warned),
+        (r#""warnings":["PromQL warning: bucket label \"le\" is missing"]"#, warned),
+        (r#""warnings":["PromQL info: metric might not be a counter"]"#, "[0.0]"),
+        (r#""isPartial":false,"warnings":null,"infos":["a hint"]"#, "[0.0]"),
+    ] {
+        let data = r#"{"resultType":"scalar","result":[1,"0"]}"#;
+        let body = format!(r#"{{"status":"success","data":{data},{members}}}"#);
+        assert_eq!(query(&response(200, &body)).await, expected, "{members}");
     }
 }
