@@ -38,7 +38,7 @@ impl Policies {
             .replica
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::PolicyWrite, resource)
             .await?;
-        self.writer.require_servers(&id.project, rules.min_plan.as_ref())?;
+        self.writer.check_plan(&id.project, rules.min_plan.as_ref())?;
         let known =
             view.state.policy(&id).and_then(|policy| policy.rules.approvers.clone()).unwrap_or_default();
         let added: BTreeSet<_> =

@@ -1,6 +1,7 @@
 //! The metric checks of one rollout, as the leader runs them. Queries run beside the controller.
 
 use super::judge::DatedResult;
+use crate::checks::check_variables;
 use crate::cohorts::{CohortStatus, pending_result};
 use crate::ports::MetricSource;
 use domain::limits::CHECK_QUERY_BYTES_MAX;
@@ -59,6 +60,10 @@ impl RunningCheck {
         state.began = Some(now);
         state.is_running = true;
         drop(state);
+        // A policy or a request that an earlier release stored has not met this check.
+        if let Err(cause) = check_variables(&check.query) {
+            return self.record(check, &check.query, Err(cause), now);
+        }
         let query = resolved(&check.query, request, status);
         let check = check.clone();
         let Some(source) = source.filter(|source| source.serves(check.server.as_str(), &request.id.project))
@@ -126,7 +131,7 @@ fn resolved(query: &str, request: &ChangeRequest, status: &CohortStatus) -> Stri
             "${environments}",
             &any(request.environments.iter().map(domain::EnvironmentName::as_str).collect()),
         )
-        .replacen("${instances}", &any(cohort.map(|one| one.name.as_str()).collect()), 8)
+        .replace("${instances}", &any(cohort.map(|one| one.name.as_str()).collect()))
 }
 
 /// The start of a text, at most `bytes_max` long.

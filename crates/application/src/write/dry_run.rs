@@ -82,7 +82,7 @@ impl Writer {
         view: &View,
         command: &Command,
     ) -> Result<(State, ChangeRequestId), Error> {
-        self.require_own_servers(ctx, command)?;
+        self.check_proposed_plan(ctx, command)?;
         let submission = Arc::new(self.proposal(ctx, self.routed(ctx, command.clone())).await?);
         let (after, submitted) = apply_to_copy(ctx, view, &submission, Authority::Own).await?;
         match ChangeResult::of(&self.replica, ctx, submitted.outcome).await?.item {

@@ -5,7 +5,7 @@ use super::queues::WriteQueues;
 use super::routes::routed;
 use super::summary::summary;
 use super::trial::Trial;
-use crate::checks::{ContractChecks, DocumentChecks, may_reach_contracts};
+use crate::checks::{ContractChecks, DocumentChecks, check_variables, may_reach_contracts};
 use crate::cohorts::Cohorts;
 use crate::commit::{
     ChangeResult, CommitFuture, CommitMode, Committer, apply_to_copy, checked_size, with_digests,
@@ -17,8 +17,8 @@ use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::secrets::WriteSealer;
 use domain::{
-    Actor, Authority, Command, ContractCommand, ContractVerdicts, Event, ProjectName, Proposal, Receipt,
-    Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
+    Actor, Authority, Command, ContractCommand, ContractVerdicts, Event, MetricCheck, ProjectName, Proposal,
+    Receipt, Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
 };
 use std::sync::Arc;
 
@@ -144,7 +144,7 @@ impl Writer {
                 if let Some(done) = Box::pin(self.without_new_request(ctx, &command)).await? {
                     return Ok(done);
                 }
-                self.require_own_servers(ctx, &command)?;
+                self.check_proposed_plan(ctx, &command)?;
             }
             let verdicts = if may_reach_contracts(&self.replica, &command).await? {
                 Box::pin(self.check_contracts(ctx, &command)).await?
@@ -187,33 +187,26 @@ impl Writer {
         Ok(Some(WriteOutcome::Changed(ChangeResult { revision: view.state.revision(), ..unchanged })))
     }
 
-    /// Fails if the plan of a proposal names a server that the project may not query.
-    pub(super) fn require_own_servers(&self, ctx: &RequestContext, command: &Command) -> Result<(), Error> {
+    /// As [`Self::check_plan`], for the plan of a proposal.
+    pub(super) fn check_proposed_plan(&self, ctx: &RequestContext, command: &Command) -> Result<(), Error> {
         match (&ctx.route, command.properties().project) {
-            (ChangeRoute::Propose(terms), Some(project)) => {
-                self.require_servers(project, terms.plan.as_ref())
-            }
+            (ChangeRoute::Propose(terms), Some(project)) => self.check_plan(project, terms.plan.as_ref()),
             _ => Ok(()),
         }
     }
 
-    /// Fails unless the project may query the servers of the plan's checks.
-    pub(crate) fn require_servers(
-        &self,
-        project: &ProjectName,
-        plan: Option<&RolloutPlan>,
-    ) -> Result<(), Error> {
-        let serves = |check: &&domain::MetricCheck| {
-            self.metrics.as_ref().is_some_and(|source| source.serves(check.server.as_str(), project))
-        };
-        let Some(check) = plan.iter().flat_map(|plan| &plan.checks).find(|check| !serves(check)) else {
-            return Ok(());
-        };
-        let message = format!(
-            "check {} names the server {}, which the settings of the nodes do not offer to this project",
-            check.name, check.server
-        );
-        Err(Error::Invalid { field: "plan", message })
+    /// Fails unless the project may query the servers of the plan's checks, and their queries have only known variables.
+    pub(crate) fn check_plan(&self, project: &ProjectName, plan: Option<&RolloutPlan>) -> Result<(), Error> {
+        let invalid = |message| Error::Invalid { field: "plan", message };
+        for MetricCheck { name, server, query, .. } in plan.iter().flat_map(|plan| &plan.checks) {
+            if !self.metrics.as_ref().is_some_and(|source| source.serves(server.as_str(), project)) {
+                return Err(invalid(format!(
+                    "check {name} names the server {server}, which the settings of the nodes do not offer to this project"
+                )));
+            }
+            check_variables(query).map_err(|why| invalid(format!("check {name}: {why}")))?;
+        }
+        Ok(())
     }
 
     pub(super) async fn check_contracts(

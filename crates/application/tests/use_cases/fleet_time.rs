@@ -20,8 +20,8 @@ fn zone(name: &str) -> Labels {
 }
 
 /// A leader with its jobs, the config `k`, and instances whose zone is the first letter of their name.
-struct Campus {
-    world: Box<World>,
+pub struct Campus {
+    pub world: Box<World>,
     jobs: Vec<Box<dyn Job>>,
     uptime: Duration,
     term: u64,
@@ -32,7 +32,10 @@ struct Campus {
 impl Campus {
     /// A leader of more than a minute, with these instances.
     async fn new(names: &[&'static str]) -> Self {
-        let world = Box::new(Box::pin(World::new()).await);
+        Self::in_world(Box::new(Box::pin(World::new()).await), names).await
+    }
+
+    pub async fn in_world(world: Box<World>, names: &[&'static str]) -> Self {
         world.put("k", "1").await;
         let app = &world.test.application;
         let jobs = vec![app.rollouts.job(), app.fleet.job(), app.contracts.job()];
@@ -60,7 +63,7 @@ impl Campus {
     }
 
     /// Lets the instances report and runs the jobs that are due, `times` times, with `seconds` before each.
-    async fn pass(&mut self, times: usize, seconds: u64) {
+    pub async fn pass(&mut self, times: usize, seconds: u64) {
         for _ in 0..times {
             let rested = Duration::from_secs(seconds);
             self.uptime += rested;
@@ -84,6 +87,13 @@ impl Campus {
     }
 
     async fn roll_tolerating(&mut self, bake_seconds: u32, abort_after_failures: u32) {
+        self.submit(Some(RolloutPlan { abort_after_failures, ..plan(bake_seconds) }))
+            .await
+            .expect("submitted");
+        self.start().await;
+    }
+
+    pub async fn submit(&self, plan: Option<RolloutPlan>) -> Result<(), application::Error> {
         let step = Step::Put {
             id: config("k"),
             content: content("2"),
@@ -92,25 +102,20 @@ impl Campus {
             expected: Precondition::Any,
             kind: ChangeKind::Update,
         };
-        let plan = RolloutPlan::new(vec![PlanStage {
-            bake_seconds,
-            manual: false,
-            percent: 100,
-            selector: zone("a"),
-        }]);
-        let terms = RequestTerms {
-            plan: Some(RolloutPlan { abort_after_failures, ..plan }),
-            ..RequestTerms::default()
-        };
-        let (changes, admin) = (&self.world.test.application.changes, &self.world.test.admin);
+        let terms = RequestTerms { plan, ..RequestTerms::default() };
         let transact = Transact { steps: vec![step], message: Message::default() };
-        Box::pin(changes.submit(admin, transact, terms)).await.expect("submitted");
-        Box::pin(changes.apply(admin, &first())).await.expect("started");
+        let test = &self.world.test;
+        Box::pin(test.application.changes.submit(&test.admin, transact, terms)).await.map(drop)
+    }
+
+    pub async fn start(&mut self) {
+        let test = &self.world.test;
+        Box::pin(test.application.changes.apply(&test.admin, &first())).await.expect("started");
         self.pass(2, 1).await;
         assert_eq!(self.progress(), (1, None));
     }
 
-    fn answer(&mut self, names: &[&'static str], verdict: &CandidateVerdict) {
+    pub fn answer(&mut self, names: &[&'static str], verdict: &CandidateVerdict) {
         for name in names {
             let report = InstanceReport { changes: [(1, verdict.clone())].into(), ..self.report(name) };
             self.live.insert(name, report);
@@ -122,12 +127,12 @@ impl Campus {
     }
 
     /// The stage of the rollout, from 1, and its end.
-    fn progress(&self) -> (usize, Option<Ending>) {
+    pub fn progress(&self) -> (usize, Option<Ending>) {
         let request = self.request();
         (request.rollout.expect("started").stages.len(), request.end.map(|end| end.ending))
     }
 
-    fn reason(&self) -> String {
+    pub fn reason(&self) -> String {
         self.request().end.expect("ended").reason.as_str().to_owned()
     }
 
@@ -148,6 +153,11 @@ impl Campus {
         let (state, id) = (self.world.test.node.state(), config("k"));
         state.contracts_of(&id).map(|contract| contract.id.consumer.to_string()).collect()
     }
+}
+
+/// To zone `a`, then to everyone.
+pub fn plan(bake_seconds: u32) -> RolloutPlan {
+    RolloutPlan::new(vec![PlanStage { bake_seconds, manual: false, percent: 100, selector: zone("a") }])
 }
 
 fn first() -> ChangeRequestId {

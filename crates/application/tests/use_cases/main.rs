@@ -17,6 +17,7 @@ mod layer_transfer;
 mod layered;
 mod layers;
 mod lists;
+mod metric_checks;
 mod overtaken;
 mod past;
 mod patches;
