@@ -111,7 +111,7 @@ impl WatchedRollout {
             kept(self.clocks.bake_end, before.bake_end, self.times.0),
             kept(self.clocks.deadline, before.deadline, self.times.1),
         );
-        let checks = self.checks.iter().map(|check| check.last().0).collect();
+        let checks = self.checks.iter().map(|check| check.measured().last).collect();
         StageNote {
             stepped: rollout.stepped,
             phase,
@@ -227,7 +227,7 @@ impl RolloutJob {
             StatusBasis { number: request.id.number, plan, rollout, ages: &ages, counts_losses },
             &readers,
         );
-        let results: Vec<_> = watched.checks.iter().map(RunningCheck::last).collect();
+        let results: Vec<_> = watched.checks.iter().map(RunningCheck::measured).collect();
         let before = watched.clocks;
         let judgement = judge(plan, rollout, &found, &results, time.uptime, &mut watched.clocks);
         for (running, check) in watched.checks.iter().zip(&plan.checks) {
@@ -248,7 +248,7 @@ impl RolloutJob {
         let repaired = repair(plan, rollout, &found, known, time.now).filter(|_| is_settled);
         let (mut shown, next) = match judgement {
             Judgement::Abort(reason) => {
-                let checks = results.into_iter().map(|(result, _)| result).collect();
+                let checks = results.into_iter().map(|check| check.last).collect();
                 return Ok(Some(Move::Step(abort(&reason, findings(&found, checks)))));
             }
             Judgement::Hold(phase, detail) => ((phase, detail), None),

@@ -27,14 +27,22 @@ pub(super) enum Judgement {
     Pass,
 }
 
-/// The last result of a check, and the uptime at which its query began.
-pub(super) type DatedResult = (MetricResult, Duration);
+/// What this leader has measured for one check in the present stage.
+#[derive(Clone, Debug)]
+pub(super) struct Measurements {
+    pub(super) last: MetricResult,
+    /// The uptime at which the query of `last` began.
+    pub(super) began: Duration,
+    /// The results within the bounds, and outside them. One without data is neither.
+    pub(super) passed: u32,
+    pub(super) failed: u32,
+}
 
 pub(super) fn judge(
     plan: &RolloutPlan,
     rollout: &Rollout,
     status: &CohortStatus,
-    checks: &[DatedResult],
+    checks: &[Measurements],
     now: Duration,
     clocks: &mut StageClocks,
 ) -> Judgement {
@@ -83,7 +91,7 @@ fn instances(count: usize) -> String {
     format!("{count} instance{}", if count == 1 { "" } else { "s" })
 }
 
-fn failure(plan: &RolloutPlan, status: &CohortStatus, checks: &[DatedResult]) -> Option<String> {
+fn failure(plan: &RolloutPlan, status: &CohortStatus, checks: &[Measurements]) -> Option<String> {
     let excused = if status.is_outage { status.counts.lost } else { 0 };
     if status.counts.failed() - excused >= plan.abort_after_failures {
         let kinds = [
@@ -96,7 +104,8 @@ fn failure(plan: &RolloutPlan, status: &CohortStatus, checks: &[DatedResult]) ->
         };
         return Some(kinds.into_iter().filter_map(sentence).collect::<Vec<_>>().join("; "));
     }
-    let (failed, _) = checks.iter().find(|(result, _)| result.failures >= FAILURES_IN_A_ROW)?;
+    let failed =
+        checks.iter().map(|check| &check.last).find(|result| result.failures >= FAILURES_IN_A_ROW)?;
     let value = failed.value.map_or_else(|| "infinite".to_owned(), |value| format!("{:?}", value.get()));
     Some(format!(
         "check {} failed {FAILURES_IN_A_ROW} times in a row; its last value was {value}",
@@ -130,9 +139,16 @@ fn missing_instances(status: &CohortStatus, expected: u32) -> Option<String> {
 }
 
 /// What the stage waits for from a check. Once it has baked, only a query from after the bake lets it pass.
-fn missing_result((result, began): &DatedResult, baked: Option<Duration>) -> Option<String> {
-    let name = &result.name;
-    match &result.verdict {
+fn missing_result(check: &Measurements, baked: Option<Duration>) -> Option<String> {
+    let Measurements { last, began, passed, failed } = check;
+    let name = &last.name;
+    let total = passed + failed;
+    match &last.verdict {
+        MetricVerdict::Passing | MetricVerdict::Failing if *passed > 0 && failed * 3 >= total => {
+            Some(format!(
+                "check {name} to fail less than a third of the time; it failed {failed} of {total} times"
+            ))
+        }
         MetricVerdict::Passing if baked.is_none_or(|end| end <= *began) => None,
         MetricVerdict::Passing | MetricVerdict::Pending => Some(format!("a result of check {name}")),
         MetricVerdict::Failing => Some(format!("check {name} to pass")),

@@ -1,6 +1,6 @@
 //! The metric checks of one rollout, as the leader runs them. Queries run beside the controller.
 
-use super::judge::DatedResult;
+use super::judge::Measurements;
 use crate::checks::check_variables;
 use crate::cohorts::{CohortStatus, pending_result};
 use crate::ports::MetricSource;
@@ -20,7 +20,7 @@ pub(super) struct RunningCheck(Arc<Mutex<CheckState>>);
 
 #[derive(Debug)]
 struct CheckState {
-    last: DatedResult,
+    measured: Measurements,
     /// The uptime at which the newest query began.
     began: Option<Duration>,
     is_running: bool,
@@ -29,14 +29,19 @@ struct CheckState {
 impl RunningCheck {
     pub(super) fn new(check: &MetricCheck) -> Self {
         Self(Arc::new(Mutex::new(CheckState {
-            last: (pending_result(check), Duration::ZERO),
+            measured: Measurements {
+                last: pending_result(check),
+                began: Duration::ZERO,
+                passed: 0,
+                failed: 0,
+            },
             began: None,
             is_running: false,
         })))
     }
 
-    pub(super) fn last(&self) -> DatedResult {
-        self.state().last.clone()
+    pub(super) fn measured(&self) -> Measurements {
+        self.state().measured.clone()
     }
 
     /// Starts a query if its interval has passed, or if the bake has ended since the last one.
@@ -85,14 +90,18 @@ impl RunningCheck {
             Err(cause) => (MetricVerdict::NoData(cut(&cause, CAUSE_BYTES_MAX)), None),
         };
         let mut state = self.state();
+        let measured = &mut state.measured;
+        measured.passed += u32::from(verdict == MetricVerdict::Passing);
+        measured.failed += u32::from(verdict == MetricVerdict::Failing);
         let failures = match verdict {
             MetricVerdict::Passing => 0,
-            MetricVerdict::Failing => state.last.0.failures + 1,
-            MetricVerdict::Pending | MetricVerdict::NoData(_) => state.last.0.failures,
+            MetricVerdict::Failing => measured.last.failures + 1,
+            MetricVerdict::Pending | MetricVerdict::NoData(_) => measured.last.failures,
         };
         let name = check.name.clone();
         let query = cut(query, CHECK_QUERY_BYTES_MAX);
-        state.last = (MetricResult { name, query, verdict, value, failures }, began);
+        measured.last = MetricResult { name, query, verdict, value, failures };
+        measured.began = began;
         state.is_running = false;
     }
 

@@ -98,3 +98,22 @@ async fn a_stored_plan_with_an_unknown_variable_never_passes() {
     assert_eq!(campus.progress(), (1, Some(Ending::Aborted)));
     assert!(campus.reason().contains("unknown variable ${instance}"), "{}", campus.reason());
 }
+
+#[tokio::test]
+async fn a_check_that_fails_a_third_of_the_time_ends_no_stage() {
+    for values in [&[9.0, 9.0, 0.0][..], &[9.0, f64::NAN, 9.0, 0.0], &[0.0, 9.0], &[9.0, 0.0, 0.0]] {
+        let mut campus = campus(values).await;
+        run(&mut campus, Some(checked_by("errors"))).await;
+        assert_eq!(campus.progress(), (1, Some(Ending::Aborted)), "{values:?}");
+        assert!(campus.reason().contains("check errors"), "{}", campus.reason());
+    }
+}
+
+#[tokio::test]
+async fn rare_failures_and_gaps_do_not_stop_a_change() {
+    for values in [&[9.0, 0.0, 0.0, 0.0, 0.0][..], &[f64::NAN, 0.0]] {
+        let mut campus = campus(values).await;
+        run(&mut campus, Some(checked_by("errors"))).await;
+        assert_eq!(campus.progress(), (2, Some(Ending::Applied)), "{values:?}");
+    }
+}
