@@ -73,6 +73,8 @@ async fn a_variable_that_would_not_be_replaced_is_refused() {
     for (query, cause) in [
         (MISSPELT, "unknown variable ${instance}; use one of ${project}"),
         (r#"up{a="${project}",b="${environment}"}"#, "unknown variable ${environment};"),
+        (r#"up{a=~"$instances"}"#, "must be written as ${instances}"),
+        (r#"up{a="{{ project }}"}"#, "must be written as ${project}"),
         ("up + ${change", "without its }"),
         (&r#"up{a=~"${instances}"} or "#.repeat(9), "more than 8 times"),
     ] {
