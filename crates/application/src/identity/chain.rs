@@ -3,7 +3,7 @@
 //! The anchor is a checkpoint of the chain's start and end in the replicated state. It reveals removed records.
 
 use crate::ports::identity::{
-    AuditLog, AuditOutcome, AuditRecord, ChainPage, ChainPosition, IdentityError, NewAuditRecord,
+    AuditLog, AuditRecord, ChainPage, ChainPosition, IdentityError, NewAuditRecord,
 };
 use domain::{AuditAnchor, Digest};
 use serde::Serialize;
@@ -27,22 +27,6 @@ struct Canonical<'a> {
     revision: Option<(u64, u32)>,
     trace_id: &'a str,
     user_agent: &'a str,
-}
-
-impl AuditOutcome {
-    /// The outcome in its wire form.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Success => "success",
-            Self::Denied => "denied",
-            Self::Failure => "failure",
-        }
-    }
-
-    /// Parses the wire form; `None` if there is no such outcome.
-    pub fn parse(text: &str) -> Option<Self> {
-        [Self::Success, Self::Denied, Self::Failure].into_iter().find(|one| one.as_str() == text)
-    }
 }
 
 /// Computes the head of the record with this number from the previous head.

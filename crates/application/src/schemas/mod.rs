@@ -3,23 +3,22 @@
 mod built_in;
 mod followers;
 mod listing;
+mod register;
 mod secret_marks;
 
 pub use followers::{PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX};
 
-use crate::commit::{ChangeResult, CommitMode};
 use crate::debug::debug_by_name;
 use crate::error::{BrokenDocuments, DocumentFailure, Error};
-use crate::ports::{CompiledSchema, Freshness, SchemaEngine, SchemaWarnings, Validator, View};
+use crate::ports::{Freshness, SchemaEngine, SchemaWarnings, Validator, View};
 use crate::replica::LocalReplica;
 use crate::request::{Page, PageRequest, RequestContext};
 use crate::schemas::followers::{FollowerCheck, PlanBounds};
 use crate::secrets::SecretValues;
-use crate::write::{Attempts, WriteOutcome, Writer};
+use crate::write::{WriteOutcome, Writer};
 use domain::{
-    Command, ConfigId, Content, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind,
-    Revision, Schema, SchemaCreation, SchemaId, SchemaMode, SchemaName, SchemaRevision, SchemaUpdate,
-    SchemaUse, SchemaVersion,
+    Command, ConfigId, Content, Permission, ProjectName, Resource, ResourceKind, Revision, Schema, SchemaId,
+    SchemaMode, SchemaName, SchemaRevision, SchemaVersion,
 };
 use std::sync::Arc;
 
@@ -100,188 +99,6 @@ pub struct FailuresPage {
 impl Schemas {
     pub(crate) fn new(writer: Arc<Writer>, engine: Arc<dyn SchemaEngine>) -> Self {
         Self { replica: writer.replica.clone(), secrets: writer.checks.secrets.clone(), writer, engine }
-    }
-
-    /// Creates a schema with its first version.
-    pub async fn create(
-        &self,
-        ctx: &RequestContext,
-        request: CreateSchema,
-    ) -> Result<WriteOutcome<SchemaDetail>, Error> {
-        let CreateSchema { id, schema, mode } = request;
-        if let Some(earlier) = self.writer.replayed(ctx).await? {
-            return earlier.and_then_async(|earlier| self.read_back(earlier)).await;
-        }
-        let resource = Resource::Project(&id.project);
-        let mut attempts = Attempts::linearizable(&self.writer, ctx);
-        loop {
-            let freshness = attempts.start()?;
-            let view =
-                self.replica.authorized_view(ctx, freshness, Permission::SchemaWrite, resource).await?;
-            let CompiledSchema { dialect, uses, validator } =
-                self.engine.compile(&id, &schema, &view).await?;
-            let warnings = self.admit_schema(ctx, &view, &id, &validator).await?;
-            let body = Body { schema: schema.clone(), uses: uses.clone(), warnings };
-            let id = id.clone();
-            let schema = schema.clone();
-            let command = Command::CreateSchema(SchemaCreation { id, schema, dialect, mode, uses });
-            let changed = self.writer.commit(ctx, command).await;
-            if let Some(changed) = attempts.committed(changed, is_outdated).await? {
-                return changed.and_then_async(|changed| self.detailed(changed, body)).await;
-            }
-        }
-    }
-
-    /// Registers a new version.
-    ///
-    /// - Under [`SchemaMode::Strict`], all documents that follow the schema (are bound to it without a pinned version)
-    ///   are checked first. If documents change during the check, only the changed documents are checked again.
-    /// - Under [`SchemaMode::Ratchet`] only a dry run checks documents, to list those that would fail.
-    /// - If documents change faster than they can be checked, writes to them are briefly blocked.
-    pub async fn update(
-        &self,
-        ctx: &RequestContext,
-        request: UpdateSchema,
-    ) -> Result<WriteOutcome<UpdatedSchema>, Error> {
-        let id = request.id.clone();
-        let mut held = false;
-        let done = self.update_holding(ctx, request, &mut held).await;
-        if held && !matches!(done, Ok(WriteOutcome::Changed(_))) {
-            // The block on writes expires by itself; this only releases it earlier.
-            drop(self.hold(ctx, &id, false).await);
-        }
-        done
-    }
-
-    /// Blocks or unblocks writes of documents that follow the schema.
-    async fn hold(&self, ctx: &RequestContext, id: &SchemaId, hold: bool) -> Result<(), Error> {
-        let ctx = RequestContext { idempotency: None, ..ctx.clone() };
-        self.writer.commit(&ctx, Command::HoldSchema { id: id.clone(), hold }).await.map(drop)
-    }
-
-    async fn update_holding(
-        &self,
-        ctx: &RequestContext,
-        request: UpdateSchema,
-        held: &mut bool,
-    ) -> Result<WriteOutcome<UpdatedSchema>, Error> {
-        let UpdateSchema { id, schema, mode, expected } = request;
-        if let Some(earlier) = self.writer.replayed(ctx).await? {
-            let earlier = earlier.and_then_async(|earlier| self.read_back(earlier)).await?;
-            return earlier.map(|detail| Ok(UpdatedSchema { detail, breaks: None }));
-        }
-        let resource = Resource::Project(&id.project);
-        let mut view = self
-            .replica
-            .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::SchemaWrite, resource)
-            .await?;
-        let mut offered = self.engine.compile(&id, &schema, &view).await?;
-        let mut warnings = self.admit_schema(ctx, &view, &id, &offered.validator).await?;
-        let mut checked = None;
-        let mut attempts = Attempts::linearizable(&self.writer, ctx);
-        loop {
-            attempts.start()?;
-            let Some(current) = view.state.schema(&id) else {
-                return Err(Error::no_schema(&id));
-            };
-            self.secrets.require_secrets(ctx, &view, view.state.secrets_checked_by(&id))?;
-            let strict = mode.unwrap_or(current.mode) == SchemaMode::Strict;
-            let mut breaks = None;
-            if strict || ctx.dry_run {
-                let found = self.breaks(ctx, &view, &id, &*offered.validator, checked).await?;
-                if strict && found.total > 0 {
-                    return Err(Error::SchemaBreaksDocuments(found));
-                }
-                checked = Some(view.state.revision());
-                breaks = ctx.dry_run.then_some(found);
-            }
-
-            let body =
-                Body { schema: schema.clone(), uses: offered.uses.clone(), warnings: warnings.clone() };
-            let command = Command::UpdateSchema(SchemaUpdate {
-                id: id.clone(),
-                schema: schema.clone(),
-                dialect: offered.dialect,
-                mode,
-                expected,
-                // A dry run commits nothing, so it need not be retried if documents change. The highest revision makes
-                // its check count as current.
-                checked: if ctx.dry_run { Revision(u64::MAX) } else { checked.unwrap_or_default() },
-                uses: offered.uses.clone(),
-            });
-            let changed = self.writer.commit(ctx, command).await;
-            let outdated = matches!(changed, Err(Error::Rejected(Rejection::ReferencesOutdated(_))));
-            if let Some(changed) = attempts.committed(changed, is_outdated).await? {
-                let changed = changed.and_then_async(|changed| self.detailed(changed, body)).await?;
-                return changed.map(|detail| Ok(UpdatedSchema { detail, breaks }));
-            }
-            if attempts.needs_hold() {
-                self.hold(ctx, &id, true).await?;
-                *held = true;
-            }
-            view = self.replica.view(Freshness::LINEARIZABLE).await?;
-            if outdated {
-                // The references resolve differently now, so the results of the check are no longer valid.
-                offered = self.engine.compile(&id, &schema, &view).await?;
-                warnings = self.admit_schema(ctx, &view, &id, &offered.validator).await?;
-                checked = None;
-            }
-        }
-    }
-
-    /// Adds the registered body to the receipt of a change.
-    async fn detailed(
-        &self,
-        changed: ChangeResult<Receipt>,
-        body: Body,
-    ) -> Result<ChangeResult<SchemaDetail>, Error> {
-        if matches!(changed.mode, CommitMode::Replayed) {
-            return self.read_back(changed).await;
-        }
-        let revision = changed.revision;
-        changed.map(|receipt| {
-            let Receipt::Schema { schema, bound_documents } = receipt else {
-                return Err(Error::unexpected_receipt());
-            };
-            let version = SchemaRevision {
-                id: schema.id.clone(),
-                version: schema.latest,
-                revision: schema.revision,
-                schema: body.schema,
-                dialect: schema.dialect,
-                at: schema.created_at,
-                by: schema.created_by.clone(),
-                uses: body.uses,
-            };
-            let warnings = body.warnings;
-            Ok(SchemaDetail { schema, version, bound_documents, revision, stale_for_ms: None, warnings })
-        })
-    }
-
-    /// Rebuilds the result of a replayed change from the version that the change registered.
-    async fn read_back(&self, earlier: ChangeResult<Receipt>) -> Result<ChangeResult<SchemaDetail>, Error> {
-        let revision = earlier.revision;
-        let freshness = Freshness { min_revision: Some(revision), ..Freshness::STALE };
-        let view = self.replica.view(freshness).await?;
-        let mut warnings = SchemaWarnings::default();
-        // The change is committed, so a busy engine costs only the warnings.
-        if let Receipt::Schema { schema, .. } = &earlier.item
-            && let Ok(validator) = self.engine.committed(&schema.id, schema.latest, &*view.archive).await
-        {
-            warnings = validator.warnings();
-        }
-        earlier.map(|receipt| {
-            let Receipt::Schema { schema, bound_documents } = receipt else {
-                return Err(Error::unexpected_receipt());
-            };
-            let id = &schema.id;
-            let version = schema.latest;
-            // The lookup cannot find a different schema: version numbers are never reused, not even by a later schema
-            // of the same name.
-            let gone = || Error::ReplayedSchemaGone { schema: id.clone(), version, revision };
-            let version = view.archive.schema_revision(id, version)?.ok_or_else(gone)?;
-            Ok(SchemaDetail { schema, version, bound_documents, revision, stale_for_ms: None, warnings })
-        })
     }
 
     /// Checks the documents that changed after `since`, and counts the failing ones. Lists only the failures that the
@@ -379,18 +196,6 @@ impl Schemas {
             page.items.iter().map(|schema| detail(&view, schema, schema.latest)).collect::<Result<_, _>>()?;
         Ok(Page { items, next: page.next, revision: page.revision, stale_for_ms: page.stale_for_ms })
     }
-}
-
-/// Whether documents or references changed after the schema was checked.
-fn is_outdated(rejection: &Rejection) -> bool {
-    matches!(rejection, Rejection::BoundDocumentsChanged(_) | Rejection::ReferencesOutdated(_))
-}
-
-/// The registered body of a schema version.
-struct Body {
-    schema: Content,
-    uses: Vec<SchemaUse>,
-    warnings: SchemaWarnings,
 }
 
 fn detail(view: &View, schema: &Schema, version: SchemaVersion) -> Result<SchemaDetail, Error> {

@@ -19,6 +19,22 @@ pub enum AuditOutcome {
     Failure,
 }
 
+impl AuditOutcome {
+    /// The outcome in its wire form.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Success => "success",
+            Self::Denied => "denied",
+            Self::Failure => "failure",
+        }
+    }
+
+    /// Parses the wire form; `None` if there is no such outcome.
+    pub fn parse(text: &str) -> Option<Self> {
+        [Self::Success, Self::Denied, Self::Failure].into_iter().find(|one| one.as_str() == text)
+    }
+}
+
 /// An audit record before it has a number. Its fields are text for two reasons. The chain hashes them exactly as
 /// written. Also, a record must stay readable after the rules for ids or actions have changed.
 #[derive(Clone, Debug, Eq, PartialEq)]
