@@ -195,13 +195,11 @@ async fn a_check_without_data_holds_a_rollout_until_its_timeout() {
         scene.held(*id, "waiting", &json!("no_data")).await;
     }
 
-    let mut impatient = Vec::new();
+    // One at a time, because an environment has at most eight rollouts.
     for (key, server, query, _) in cases {
         let (key, mut plan) = (format!("{key}-soon"), plan(0, server, query));
         plan["timeout_seconds"] = json!(2);
-        impatient.push((scene.roll(&key, &key, &plan).await, key));
-    }
-    for (id, key) in impatient {
+        let id = scene.roll(&key, &key, &plan).await;
         let aborted = scene.ended(id, "aborted").await;
         assert_eq!(aborted["stage"], 1, "{aborted}");
         assert_has(&aborted["reason"], "2 s");
