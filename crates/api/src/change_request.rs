@@ -146,6 +146,9 @@ pub struct ChangeRequestBody {
     /// The progress, once its rollout has started. Absent in lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rollout: Option<Box<crate::RolloutBody>>,
+    /// The guard, once a request whose plan has `guard_seconds` is applied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guard: Option<crate::GuardBody>,
     /// The diffs. While it can be applied, those of the effective documents in every environment that it reaches;
     /// otherwise those of the layers that it writes. A policy or a setting appears as a document.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -157,7 +160,7 @@ pub struct ChangeRequestBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<ChangeCheckBody>>,
     /// What the caller may do now: `approve`, `apply`, `comment`, `reject`, `withdraw`, `pause`, `resume`, `advance`,
-    /// `abort`.
+    /// `abort`, `undo`, `retry`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actions: Option<Vec<String>>,
 }

@@ -6,17 +6,18 @@ use crate::{
     AccessRolePut, AuditRetentionChange, BindingBody, BindingField, BindingsBody, BootstrapBody,
     CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut, ContractPut, DiscardSeedBody,
     Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback,
-    EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, InstanceAssertionBody,
-    InstanceReportBody, InvitationRole, KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody,
-    MemberChange, MemberPut, MetricCheckBody, NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody,
-    NewChangeRequestBody, NewCommentBody, NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody,
-    NewProject, NewSchema, NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody,
-    OrganisationPut, PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyPut,
-    ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody,
-    RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody,
-    RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret, StageBody,
-    TokenExchangeBody, TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody,
-    UserChangeBody, WebhookChangeBody,
+    EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, HealthStateBody, InstanceAssertionBody,
+    InstanceHealthBody, InstanceReportBody, InvitationRole, KeyChallengeRequestBody, KeyResponseBody,
+    LogFilterChange, LoginBody, MemberChange, MemberPut, MetricCheckBody, NamedEnvironmentChange,
+    NewApiKeyBody, NewApprovalBody, NewChangeRequestBody, NewCommentBody, NewEnvironment, NewInvitationBody,
+    NewJoinTokenBody, NewMemberBody, NewProject, NewSchema, NewSecurityKeyBody, NewTrustRuleBody,
+    NewUserBody, NewWebhookBody, OrganisationPut, PasswordBody, PasswordProofBody, PasswordResetBody,
+    PlanBody, PlanStepBody, PolicyExceptionBody, PolicyPut, ProjectChange, PromotionBody, PurgeBody,
+    PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody,
+    RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody, RotateSecretKeyBody, SchemaChange,
+    SecondFactorBody, SecondFactorCodeBody, Secret, SignalCountsBody, StageBody, TokenExchangeBody,
+    TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody, UserChangeBody,
+    WebhookChangeBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -57,6 +58,7 @@ constructors! {
     FreezeBody(from: String, until: String, reason: String;)
     GroupPut(display_name: String; parent)
     InstanceAssertionBody(assertion: Secret;)
+    InstanceHealthBody(state: HealthStateBody; reason)
     InvitationRole(role: String; project, organisation)
     KeyChallengeRequestBody(challenge: Secret;)
     KeyResponseBody(challenge: Secret, credential: Document;)
@@ -86,6 +88,7 @@ constructors! {
     PasswordResetBody(token: Secret, new_password: Secret;)
     PlanBody(steps: Vec<PlanStepBody>;)
     PlanStepBody(; create_environment, update_environment, put_schema, transaction)
+    PolicyExceptionBody(; keys, prefixes, schema, approvals, min_plan)
     ProjectChange(; display_name, quotas, retention)
     PromotionBody(from: String, to: String; keys, prefix, after_revision, strategy, exclude, deletes,
         expected_revision, message)
@@ -99,7 +102,8 @@ constructors! {
     RegisterBody(email: String, name: String, password: Secret; invitation)
     RejectedKeyBody(key: String, reason: String;)
     RetentionChange(; versions, age_days)
-    RolloutPlanBody(stages: Vec<StageBody>; checks, abort_after_failures, timeout_seconds, enrolled_only)
+    RolloutPlanBody(stages: Vec<StageBody>; checks, abort_after_failures, timeout_seconds, enrolled_only,
+        max_unavailable_percent, guard_seconds, untested, signals, min_events)
     RotateSecretKeyBody(; skip_unreported)
     SchemaChange(schema: Document; mode)
     SecondFactorBody(challenge: Secret; code, recovery_code)
@@ -139,21 +143,27 @@ impl RollbackBody {
 impl PolicyPut {
     /// A body with the required field. The other fields are not set.
     pub fn new(approvals: u32) -> Self {
-        Self { approvals, approvers: None, freezes: Vec::new(), min_plan: None }
+        Self { approvals, approvers: None, freezes: Vec::new(), min_plan: None, exceptions: None }
     }
 }
 
 impl StageBody {
     /// A body with the required field. The other fields are not set.
     pub fn new(bake_seconds: u32) -> Self {
-        Self { percent: None, selector: std::collections::BTreeMap::new(), bake_seconds, manual: None }
+        Self {
+            percent: None,
+            selector: std::collections::BTreeMap::new(),
+            bake_seconds,
+            manual: None,
+            environments: Vec::new(),
+        }
     }
 }
 
 impl CandidateReportBody {
     /// A body with the required fields. The other fields are not set.
     pub fn new(id: u64, state: CandidateStateBody) -> Self {
-        Self { id, state, reason: None }
+        Self { id, state, reason: None, proven_ms: None }
     }
 }
 
@@ -169,6 +179,20 @@ impl InstanceReportBody {
             keys: Vec::new(),
             prefixes: Vec::new(),
             consumers: Vec::new(),
+            health: None,
+            stopping: false,
+            pending: Vec::new(),
+            signals: std::collections::BTreeMap::new(),
+            sdk: None,
+            reloads_by_restart: false,
+            restart_for: None,
         }
+    }
+}
+
+impl SignalCountsBody {
+    /// A body with the required fields.
+    pub fn new(total: u64, bad: u64) -> Self {
+        Self { total, bad }
     }
 }

@@ -9,8 +9,14 @@ use utoipa::ToSchema;
 pub const INSTANCE_HEADER: &str = "guardian-instance";
 /// The response header that lists the change requests whose candidates a read includes: `7, 9`.
 pub const CHANGE_REQUESTS_HEADER: &str = "guardian-change-requests";
+/// The response header that says after how many milliseconds an instance should report again. A server that sends it
+/// accepts every member of [`InstanceReportBody`], and a goodbye with `boot_id`.
+pub const REPORT_AFTER_HEADER: &str = "guardian-report-after-ms";
+/// The response header that answers `restart_for` with `now` or `wait`.
+pub const RESTART_HEADER: &str = "guardian-restart";
 
-/// The whole state of an instance. It replaces the previous report.
+/// The whole state of an instance. It replaces the previous report. Send the members from `health` on, and `proven_ms`,
+/// only to a server that has responded with `Guardian-Report-After-Ms`.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"labels": {"zone": "a"}, "boot_id": "7f3a9c", "applied_revision": 1042})))]
 #[non_exhaustive]
@@ -45,6 +51,30 @@ pub struct InstanceReportBody {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(max_items = 16))]
     pub consumers: Vec<String>,
+    /// The result of its health check, on stable configs too. Default: `ok`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub health: Option<InstanceHealthBody>,
+    /// Whether the process was asked to stop. Its end then counts as a goodbye.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stopping: bool,
+    /// The change requests whose candidates it takes, or has taken without being ready yet.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 16))]
+    pub pending: Vec<u64>,
+    /// At most 8 kinds of events, counted since the start of the process. A name has the form of a label's name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub signals: BTreeMap<String, SignalCountsBody>,
+    /// The client and its version, such as `rust/0.3.0`. A client that sends it must send `pending` too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 64))]
+    pub sdk: Option<String>,
+    /// Whether its application must restart to take a change.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reloads_by_restart: bool,
+    /// Asks whether the application may restart now for the configs of this revision. `Guardian-Restart` answers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(maximum = 9_223_372_036_854_775_807_i64))]
+    pub restart_for: Option<u64>,
 }
 
 /// A config that an instance refuses.
@@ -75,6 +105,10 @@ pub struct CandidateReportBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_length = 500))]
     pub reason: Option<String>,
+    /// Only in a report: the time from taking the candidate to the start of the last successful health check.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(maximum = 9_223_372_036_854_775_807_i64))]
+    pub proven_ms: Option<u64>,
 }
 
 /// Whether an instance runs a candidate.
@@ -131,6 +165,18 @@ pub struct InstanceBody {
     /// In a list with `key`: what it runs of that config.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub runs: Option<RunningVersionBody>,
+    /// The result of its health check. The reason is shown to a caller who may read all configs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub health: Option<InstanceHealthBody>,
+    /// Whether the process was asked to stop.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stopping: bool,
+    /// Its events since the start of the process.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub signals: BTreeMap<String, SignalCountsBody>,
+    /// Its client, with the version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sdk: Option<String>,
 }
 
 /// What an instance runs of one config.
@@ -192,4 +238,46 @@ pub struct InstanceCountsBody {
     pub rejected: u64,
     /// They have been silent for 45 seconds.
     pub lost: u64,
+}
+
+/// The health of an instance.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct InstanceHealthBody {
+    /// The result of the last check.
+    pub state: HealthStateBody,
+    /// Why it fails, in at most 500 bytes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(max_length = 500))]
+    pub reason: Option<String>,
+}
+
+/// The result of a health check.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(rename_all = "snake_case")]
+pub enum HealthStateBody {
+    /// The application is ready.
+    Ok,
+    /// The application has started or reloaded, and is not ready yet.
+    Starting,
+    /// The check fails.
+    Failing,
+}
+
+/// Numbers of events of one kind. They never fall while the process runs.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct SignalCountsBody {
+    /// All events.
+    #[cfg_attr(feature = "openapi", schema(maximum = 100_000_000_000_000_i64))]
+    pub total: u64,
+    /// Those that went wrong.
+    #[cfg_attr(feature = "openapi", schema(maximum = 100_000_000_000_000_i64))]
+    pub bad: u64,
 }

@@ -43,6 +43,7 @@ mod promotion;
 mod purge;
 mod role;
 mod rollout;
+mod rollout_evidence;
 mod schema;
 mod schema_warning;
 mod secret;
@@ -92,8 +93,9 @@ pub use group::{GroupBody, GroupMemberBody, GroupPut, OrganisationBody, Organisa
 pub use health::{Health, HealthCheck};
 pub use history::{HistoryItem, HistoryVersion};
 pub use instance::{
-    CHANGE_REQUESTS_HEADER, CandidateReportBody, CandidateStateBody, INSTANCE_HEADER, InstanceBody,
-    InstanceCountsBody, InstanceListBody, InstanceReportBody, RejectedKeyBody, RunningVersionBody,
+    CHANGE_REQUESTS_HEADER, CandidateReportBody, CandidateStateBody, HealthStateBody, INSTANCE_HEADER,
+    InstanceBody, InstanceCountsBody, InstanceHealthBody, InstanceListBody, InstanceReportBody,
+    REPORT_AFTER_HEADER, RESTART_HEADER, RejectedKeyBody, RunningVersionBody, SignalCountsBody,
     SilentReaderBody,
 };
 pub use job::{JobBody, JobListBody, JobProgressBody, JobRunBody};
@@ -110,7 +112,9 @@ pub use overview::{
 };
 pub use patch::{DiffBody, DiffOperation, JsonPatch, PatchOperation};
 pub use plan::{NamedEnvironmentChange, PlanBody, PlanCheckBody, PlanStepBody};
-pub use policy::{FreezeBody, ImpactAnswer, ImpactBody, PolicyBody, PolicyDemandBody, PolicyPut};
+pub use policy::{
+    FreezeBody, ImpactAnswer, ImpactBody, PolicyBody, PolicyDemandBody, PolicyExceptionBody, PolicyPut,
+};
 pub use problem::{DocumentFailureBody, ProblemBody, ProblemType, ViolationBody};
 pub use project::{
     NewProject, ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange,
@@ -124,8 +128,9 @@ pub use purge::{PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody};
 pub use role::{AccessRoleBody, AccessRolePut};
 pub use rollout::{
     CohortCountsBody, CohortInstanceBody, MetricCheckBody, MetricResultBody, ReadersBody, ResetCandidates,
-    RolloutBody, RolloutPlanBody, StageBody, StageProgressBody, Staged,
+    RolloutBody, RolloutPlanBody, StageBody, StageProgressBody, Staged, UntestedBody,
 };
+pub use rollout_evidence::{CohortGroupBody, GuardBody, MeasurementBody, SignalBody, UntestedKeyBody};
 pub use schema::{
     FailureListBody, NewSchema, SchemaChange, SchemaItem, SchemaModeBody, SchemaUseBody, SchemaVersionBody,
     UpdatedSchemaBody,

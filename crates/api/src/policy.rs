@@ -25,6 +25,10 @@ pub struct PolicyPut {
     /// Changes to documents need a rollout whose plan is at least as careful as this one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_plan: Option<crate::RolloutPlanBody>,
+    /// Other rules for some keys; the first match counts. Default: those that the policy has. `[]` removes them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 20))]
+    pub exceptions: Option<Vec<PolicyExceptionBody>>,
 }
 
 /// A time in which an environment accepts only emergency changes.
@@ -70,6 +74,12 @@ pub struct PolicyBody {
     /// Changes to documents need a rollout whose plan is at least as careful as this one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_plan: Option<crate::RolloutPlanBody>,
+    /// Other rules for some keys; the first match counts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exceptions: Vec<PolicyExceptionBody>,
+    /// After a write: the exceptions that match no config.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// What a change reaches, and what the policies there demand.
@@ -117,4 +127,30 @@ pub struct ImpactAnswer<B> {
     /// Absent for a change that no policy can concern.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub impact: Option<ImpactBody>,
+}
+
+/// Rules that replace those of a policy for the documents of some keys. It needs `keys`, `prefixes` or `schema`.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct PolicyExceptionBody {
+    /// The keys that it matches.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 100))]
+    pub keys: Vec<String>,
+    /// The prefixes of further keys that it matches.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 100))]
+    pub prefixes: Vec<String>,
+    /// It matches only configs that have this schema before and after the change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schema: Option<String>,
+    /// How many users must approve. Default: as many as the policy demands.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(maximum = 10))]
+    pub approvals: Option<u32>,
+    /// The least careful plan. Default: no rollout is needed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_plan: Option<crate::RolloutPlanBody>,
 }

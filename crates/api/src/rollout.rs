@@ -1,5 +1,6 @@
 //! Bodies of rollouts: their plans and their progress.
 
+use crate::{CohortGroupBody, UntestedKeyBody};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 #[cfg(feature = "openapi")]
@@ -29,6 +30,24 @@ pub struct RolloutPlanBody {
     /// Whether only enrolled instances take part. Default: false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enrolled_only: Option<bool>,
+    /// The share of a service's healthy instances that may be taking a change at one time, at least one. Default: 25.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 100))]
+    pub max_unavailable_percent: Option<u8>,
+    /// For how long a failure after the last stage undoes the change. Default: 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(maximum = 604_800))]
+    pub guard_seconds: Option<u32>,
+    /// What happens to keys that no instance reads. Default: the rollout waits if that is true of all its keys.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub untested: Option<UntestedBody>,
+    /// Whether the error rates that instances report are judged. Default: true.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub signals: Option<bool>,
+    /// How many events the members of each group with signals must count before a stage ends. Default: 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(maximum = 1_000_000_000))]
+    pub min_events: Option<u32>,
 }
 
 /// One stage of a plan. Its cohort includes those of the earlier stages.
@@ -37,7 +56,7 @@ pub struct RolloutPlanBody {
 #[non_exhaustive]
 #[serde(deny_unknown_fields)]
 pub struct StageBody {
-    /// The share of the selected instances, rounded up. Default: 100.
+    /// The share of the selected instances in each group, rounded up. Default: 100.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 100))]
     pub percent: Option<u8>,
@@ -50,6 +69,10 @@ pub struct StageBody {
     /// Whether the stage ends only after `advance`. Default: false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub manual: Option<bool>,
+    /// The environments whose instances it selects. Default: all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 100))]
+    pub environments: Vec<String>,
 }
 
 /// A Prometheus query whose every result must stay within bounds. Three failures in a row abort the rollout.
@@ -96,7 +119,7 @@ pub struct RolloutBody {
     /// `waiting` for instances or metrics, `baking`, `manual`, `paused`, `blocked` by a policy or the cluster, or
     /// `ended`. Later releases may add phases.
     pub phase: String,
-    /// What happens now, as a sentence.
+    /// What it waits for or why it stopped, and what to do next.
     pub detail: String,
     /// When the bake of the stage ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -114,6 +137,15 @@ pub struct RolloutBody {
     pub instances: Vec<CohortInstanceBody>,
     /// The last result of each check.
     pub checks: Vec<MetricResultBody>,
+    /// The groups of instances, as far as the caller may read their configs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<CohortGroupBody>,
+    /// The first 100 changed configs that no instance reads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub untested: Vec<UntestedKeyBody>,
+    /// After an abort or an undo: the first 200 instances that still run the change.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub still_running: Vec<CohortInstanceBody>,
 }
 
 /// The progress of one stage.
@@ -146,6 +178,9 @@ pub struct CohortCountsBody {
     pub restarted: u32,
     /// They are outside the cohort.
     pub stable: u32,
+    /// They were unwell before the change, and decide nothing.
+    #[serde(default)]
+    pub sick: u32,
 }
 
 /// One instance in a rollout.
@@ -156,11 +191,14 @@ pub struct CohortInstanceBody {
     pub id: String,
     /// The environment that it reads.
     pub environment: String,
-    /// `applied`, `pending`, `rejected`, `lost`, `restarted` or `stable`.
+    /// `applied`, `pending`, `rejected`, `lost`, `restarted`, `stable`, or `sick` if it was unwell before the change.
     pub state: String,
-    /// What it said about its rejection.
+    /// What it said about its rejection, or why it is sick.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
+    /// The name of its group.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
 }
 
 /// The last result of a metric check.
@@ -181,6 +219,9 @@ pub struct MetricResultBody {
     /// Why there is no data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
+    /// The last 30 results of the stage, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub history: Vec<crate::MeasurementBody>,
 }
 
 /// The readers that a change reaches.
@@ -197,6 +238,12 @@ pub struct ReadersBody {
     /// The contracts of the changed configs, as far as the caller may read them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub contracts: Vec<crate::ContractVerdictBody>,
+    /// The first 100 changed configs that no instance reads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub untested: Vec<UntestedKeyBody>,
+    /// The drop-in endpoints through which these environments are read. Their clients get a change all at once.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub dialects: Vec<String>,
 }
 
 /// The data of a watch's `reset` as an instance reads it.
@@ -216,4 +263,16 @@ pub struct Staged<T> {
     /// For a candidate: its change request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_request: Option<u64>,
+}
+
+/// What a rollout does about keys that no instance reads.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(rename_all = "snake_case")]
+pub enum UntestedBody {
+    /// They pass after the bakes and the metric checks.
+    Allow,
+    /// The rollout aborts at once.
+    Refuse,
 }

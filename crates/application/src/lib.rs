@@ -46,6 +46,8 @@ pub mod enrolment;
 mod housekeeping;
 pub mod overview;
 mod plans;
+#[doc(hidden)]
+pub mod planted;
 mod projects;
 mod review;
 mod rollouts;

@@ -77,13 +77,19 @@ pub use entities::member::{
 pub use entities::policy::{Freeze, Policy, PolicyCommand, PolicyEvent, PolicyRules};
 pub use entities::project::{Project, ProjectBounds, ProjectUpdate};
 pub use entities::receipt::NewReceipt;
+pub use entities::rollout::cohort::{
+    ChurnCounts, Cohort, CohortSeat, CohortTag, CohortWave, EventCounts, GroupBaseline, Sickness,
+    SignalCounts,
+};
 pub use entities::rollout::commands::{CohortPlacement, RolloutAction, RolloutCommand};
 pub use entities::rollout::events::{RolloutEvent, RolloutStep};
-pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan};
-pub use entities::rollout::progress::{
-    CohortCounts, CohortMember, CohortStanding, MetricResult, MetricVerdict, Rollout, StageFindings,
-    StageStart,
+pub use entities::rollout::findings::{
+    CohortCounts, CohortMember, CohortStanding, GroupFindings, MetricResult, MetricVerdict, SignalResult,
+    SignalVerdict, StageFindings, TimedValue,
 };
+pub use entities::rollout::guard::{GuardState, RolloutGuard};
+pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan, UntestedRule};
+pub use entities::rollout::progress::{Rollout, StageStart};
 pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };

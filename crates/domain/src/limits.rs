@@ -149,6 +149,8 @@ pub const EPOCHS_RAISED_MAX: usize = 1000;
 pub const COMMAND_CONTENT_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// The format version of policies, change requests, alerts and webhooks.
 pub const REVIEW_FORMAT_VERSION: u32 = 3;
+/// The format version of cohorts with named members, of guards, and of exceptions in policies.
+pub const COHORT_FORMAT_VERSION: u32 = 4;
 /// Maximum number of approvals that a policy demands.
 pub const APPROVALS_MAX: usize = 10;
 /// Maximum number of approvers that a policy lists, and of approvals of one change request.

@@ -54,8 +54,10 @@ impl Candidates {
         else {
             return Ok(StagedConfigs(staged));
         };
+        let tag = domain::CohortTag::of_instance(&environment.name, &ctx.actor, &instance.name);
         let is_in_cohort = |one: &&ChangeRequest| {
-            one.covers(&instance.name, &instance.labels, instance.is_enrolled) || domain::is_cohort_ignored()
+            one.covers(tag, &instance.name, &instance.labels, instance.is_enrolled)
+                || domain::is_cohort_ignored()
         };
         let requests: Vec<_> = view.state.rollouts_in(environment).filter(is_in_cohort).collect();
         for request in requests {

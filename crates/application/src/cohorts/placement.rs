@@ -123,70 +123,17 @@ pub(crate) fn cohort_status(basis: StatusBasis<'_>, readers: &[KeyReader]) -> Co
             status.gone += u32::from(stage.is_some() && has_just_left);
             continue;
         };
-        let counts = &mut status.counts;
-        *match standing {
-            CohortStanding::Rejected => &mut counts.rejected,
-            CohortStanding::Restarted => &mut counts.restarted,
-            CohortStanding::Lost => &mut counts.lost,
-            CohortStanding::Pending => &mut counts.pending,
-            CohortStanding::Applied => &mut counts.applied,
-            CohortStanding::Stable => &mut counts.stable,
-        } += 1;
+        status.counts.add(standing);
         status.members.push(CohortMember {
             name: identity.name.clone(),
             environment: environment.clone(),
             standing,
             reason,
+            group: None,
         });
     }
     status.members.sort_by(|one, other| (one.standing, &one.name).cmp(&(other.standing, &other.name)));
     let [(silent_outside, outside), (silent_inside, inside)] = silence;
     status.is_outage = silent_outside > 0 && 2 * silent_outside * inside >= silent_inside * outside;
     status
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::fleet::InstanceReport;
-    use crate::request::InstanceIdentity;
-    use domain::{Actor, InstanceName, Labels, PlanStage};
-
-    #[test]
-    fn a_few_known_instances_do_not_open_a_small_stage_to_the_rest() {
-        let start = Revision(7);
-        let name = |number: u32| InstanceName::parse(&format!("web-{number}")).expect("a name");
-        let last = (0..1000).map(name).max_by_key(|name| Rollout::rank(start, name)).expect("some");
-        let report = InstanceReport {
-            identity: InstanceIdentity { name: last, labels: Labels::new(), is_enrolled: false },
-            boot_id: "b".to_owned(),
-            applied: start,
-            reads: crate::KeyFilter::default(),
-            rejected: Vec::new(),
-            changes: std::collections::BTreeMap::new(),
-            consumers: std::collections::BTreeSet::new(),
-        };
-        let seen = KnownInstance {
-            credential: Actor::System,
-            report: report.into(),
-            silent: Duration::ZERO,
-            has_left: false,
-            restarted: None,
-            restarts: 0,
-            is_duplicate: false,
-        };
-        let known = [KeyReader { environment: EnvironmentName::parse("prod").expect("a name"), seen }];
-        let plan = RolloutPlan::new(vec![PlanStage {
-            bake_seconds: 0,
-            manual: false,
-            percent: 1,
-            selector: Labels::new(),
-        }]);
-        let reached = |is_partial| {
-            let (threshold, _) = place_cohorts(&plan, start, &[], &known, is_partial)[0];
-            (0..1000).filter(|number| Rollout::rank(start, &name(*number)) < threshold).count()
-        };
-        assert_eq!(reached(false), 1000);
-        assert!(reached(true) < 40, "{}", reached(true));
-    }
 }

@@ -16,6 +16,10 @@ pub struct RolloutProgress {
     pub expected: Vec<u32>,
     /// Without the members that the caller may not see.
     pub findings: StageFindings,
+    /// The changed configs that no instance reads.
+    pub untested: Vec<domain::ConfigId>,
+    /// After an abort or an undo: the instances that still run the change.
+    pub still_running: Vec<domain::CohortMember>,
 }
 
 /// What a rollout is doing.
@@ -80,5 +84,6 @@ pub(crate) fn pending_result(check: &MetricCheck) -> MetricResult {
         verdict: MetricVerdict::Pending,
         value: None,
         failures: 0,
+        history: Vec::new(),
     }
 }

@@ -38,6 +38,7 @@ pub(crate) fn findings(found: &CohortStatus, checks: Vec<MetricResult>) -> Stage
         counts: found.counts,
         members: found.members.iter().filter(|one| is_suspect(one)).take(RETAINED_MAX).cloned().collect(),
         checks,
+        groups: Vec::new(),
     }
 }
 
@@ -104,7 +105,7 @@ impl Cohorts {
             instances: u32::try_from(readers.iter().filter(|one| one.is_live()).count()).unwrap_or(u32::MAX),
             silent_watchers: changed.keys().map(watchers).sum(),
             stages: stages.into_iter().map(|(_, size)| size).collect(),
-            contracts: Vec::new(),
+            ..Readers::default()
         }
     }
 
@@ -151,6 +152,8 @@ impl Cohorts {
         let mut progress = RolloutProgress {
             phase: RolloutPhase::Ended,
             detail: String::new(),
+            untested: Vec::new(),
+            still_running: Vec::new(),
             bake_ends_at: None,
             deadline_at: None,
             expected: vec![0; plan.stages.len()],

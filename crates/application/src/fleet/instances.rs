@@ -44,7 +44,7 @@ impl Fleet {
         ctx: &RequestContext,
         environment: &EnvironmentId,
         mut report: InstanceReport,
-    ) -> Result<(), ReportRefusal> {
+    ) -> Result<super::ReportReply, ReportRefusal> {
         let now = self.replica.now();
         let check = |view: &View| {
             let scope = report.reads.is_everything().then(|| scope_of(ctx, view));
@@ -68,7 +68,8 @@ impl Fleet {
         }
         let key = InstanceKey(environment.clone(), (report.identity.name.clone(), ctx.actor.clone()));
         let enrolment = ctx.enrolled.as_ref().and_then(|enrolled| enrolled.revision);
-        self.table().accept(key, created, report, enrolment).map_err(ReportRefusal::Quota)
+        self.table().accept(key, created, report, enrolment).map_err(ReportRefusal::Quota)?;
+        Ok(super::ReportReply { report_after: std::time::Duration::from_secs(15), may_restart: None })
     }
 
     /// The goodbye of the caller's instance with this id. If the caller has no such instance and may manage enrolments,
@@ -78,6 +79,7 @@ impl Fleet {
         ctx: &RequestContext,
         environment: &EnvironmentId,
         name: &InstanceName,
+        _boot_id: Option<&str>,
     ) -> Result<(), Error> {
         ctx.identity(name.clone(), Labels::new())?;
         let now = self.replica.now();

@@ -22,7 +22,9 @@ pub use quota::FleetQuota;
 pub(crate) use readers::ReaderNews;
 pub use readers::SilentReader;
 pub(crate) use record::{Arrival, InstanceRecord, Micros, age};
-pub use report::{CandidateVerdict, InstanceReport, KnownInstance, LOST_AFTER};
+pub use report::{
+    CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, ReportReply,
+};
 pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
 pub use standing::{InstanceCounts, InstanceState};
 pub(crate) use table::locked;

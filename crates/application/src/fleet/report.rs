@@ -2,7 +2,7 @@
 
 use crate::key_filter::KeyFilter;
 use crate::request::InstanceIdentity;
-use domain::{Actor, ConfigKey, ConsumerName, Revision};
+use domain::{Actor, ConfigKey, ConsumerName, Revision, SignalCounts};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -28,6 +28,47 @@ pub struct InstanceReport {
     pub changes: BTreeMap<u64, CandidateVerdict>,
     /// The consumers whose contracts it relies on; empty for all contracts of its keys.
     pub consumers: BTreeSet<ConsumerName>,
+    /// Members and clients of format version 3 do not know it.
+    #[serde(default)]
+    pub vitals: InstanceVitals,
+}
+
+/// What a report says about the process.
+#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(default)]
+pub struct InstanceVitals {
+    /// `None` without a health check.
+    pub health: Option<InstanceHealth>,
+    pub is_stopping: bool,
+    /// The change requests whose candidates it takes, or has taken without being ready yet.
+    pub pending: BTreeSet<u64>,
+    /// By change request: the time from taking the candidate to the start of the last successful check.
+    pub proven_ms: BTreeMap<u64, u64>,
+    /// Since the start of the process.
+    pub signals: SignalCounts,
+    /// A client that names itself also reports `pending`.
+    pub sdk: Option<String>,
+    pub reloads_by_restart: bool,
+    /// The revision for which it asks to restart.
+    pub restart_for: Option<Revision>,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum InstanceHealth {
+    Ok,
+    Starting,
+    /// With the reason, which may be empty.
+    Failing(String),
+}
+
+/// What a node answers to a report.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub struct ReportReply {
+    /// When the instance should report again.
+    pub report_after: Duration,
+    /// `None` unless the report asks.
+    pub may_restart: Option<bool>,
 }
 
 /// What an instance did with a candidate.

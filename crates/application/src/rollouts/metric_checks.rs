@@ -100,7 +100,7 @@ impl RunningCheck {
         };
         let name = check.name.clone();
         let query = cut(query, CHECK_QUERY_BYTES_MAX);
-        measured.last = MetricResult { name, query, verdict, value, failures };
+        measured.last = MetricResult { name, query, verdict, value, failures, history: Vec::new() };
         measured.began = began;
         state.is_running = false;
     }

@@ -55,11 +55,12 @@ impl Campus {
             rejected: Vec::new(),
             changes: BTreeMap::new(),
             consumers: BTreeSet::new(),
+            vitals: application::fleet::InstanceVitals::default(),
         }
     }
 
     async fn send(&self, ctx: &RequestContext, report: InstanceReport) -> Result<(), ReportRefusal> {
-        self.world.test.application.fleet.report(ctx, &environment("default"), report).await
+        self.world.test.application.fleet.report(ctx, &environment("default"), report).await.map(drop)
     }
 
     /// Lets the instances report and runs the jobs that are due, `times` times, with `seconds` before each.
@@ -157,7 +158,7 @@ impl Campus {
 
 /// To zone `a`, then to everyone.
 pub fn plan(bake_seconds: u32) -> RolloutPlan {
-    RolloutPlan::new(vec![PlanStage { bake_seconds, manual: false, percent: 100, selector: zone("a") }])
+    RolloutPlan::new(vec![PlanStage { selector: zone("a"), ..PlanStage::new(100, bake_seconds) }])
 }
 
 fn first() -> ChangeRequestId {

@@ -126,6 +126,7 @@ impl ChangeAction {
             | A::InstanceEnrol
             | A::JoinTokenCreate
             | A::JoinTokenDelete
+            | A::RolloutAdmit
             | A::RolloutPause
             | A::RolloutRelease
             | A::RolloutResume

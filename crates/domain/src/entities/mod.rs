@@ -327,6 +327,7 @@ change_actions! {
     ProjectPurgePolicy = "project.purge_policy",
     ProjectUpdate = "project.update",
     RightsVersion = "rights.version",
+    RolloutAdmit = "rollout.admit",
     RolloutPause = "rollout.pause",
     RolloutRelease = "rollout.release",
     RolloutResume = "rollout.resume",

@@ -77,6 +77,10 @@ pub struct Readers {
     /// With a plan: the size of the cohort of each stage.
     pub stages: Vec<u32>,
     pub contracts: Vec<ContractResult>,
+    /// The changed configs that no instance reads.
+    pub untested: Vec<crate::ConfigId>,
+    /// The drop-in endpoints through which the environments are read.
+    pub dialects: std::collections::BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, Eq, PartialEq)]

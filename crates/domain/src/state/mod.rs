@@ -79,6 +79,8 @@ state_tables! {
         open_changes: OrdSet<ChangeRequestId>,
         /// The change requests that are rolling.
         rolling: OrdSet<ChangeRequestId>,
+        /// The change requests whose guards watch.
+        guarding: OrdSet<ChangeRequestId>,
         /// API keys by the digest of their secrets.
         keys_by_hash: OrdMap<Digest, KeyRef>,
         /// For each base, the environments that inherit from it directly.

@@ -54,6 +54,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         plan: request.plan.as_deref().map(rollout_plan_body),
         waive: request.waive.iter().map(ToString::to_string).collect(),
         stage: stage_number(summary),
+        guard: summary.request.guard().map(super::rollout::guard_body),
         rollout: rollout_body(summary),
         applied_revision: end.filter(|end| end.ending == Ending::Applied).map(|end| end.revision.0),
         replaces: request.replaces,

@@ -4,13 +4,15 @@ use super::invalid;
 use crate::problem::Problem;
 use application::{ChangeSummary, RolloutPhase};
 use domain::{
-    CheckName, CohortCounts, CohortMember, ConsumerName, ContractResult, Ending, LabelName, LabelValue,
-    MetricCheck, MetricResult, MetricServerName, MetricValue, MetricVerdict, NameError, PlanStage, Readers,
-    RolloutPlan,
+    CheckName, CohortCounts, CohortMember, ConfigId, ConsumerName, ContractResult, Ending, EnvironmentName,
+    GroupFindings, GuardState, LabelName, LabelValue, MetricCheck, MetricResult, MetricServerName,
+    MetricValue, MetricVerdict, NameError, PlanStage, Readers, RolloutGuard, RolloutPlan, SignalResult,
+    SignalVerdict, TimedValue, UntestedRule,
 };
 use guardian_api::{
-    CohortCountsBody, CohortInstanceBody, ContractVerdictBody, MetricCheckBody, MetricResultBody,
-    ReadersBody, RolloutBody, RolloutPlanBody, StageBody, StageProgressBody,
+    CohortCountsBody, CohortGroupBody, CohortInstanceBody, ContractVerdictBody, GuardBody, MeasurementBody,
+    MetricCheckBody, MetricResultBody, ReadersBody, RolloutBody, RolloutPlanBody, SignalBody, StageBody,
+    StageProgressBody, UntestedBody, UntestedKeyBody,
 };
 use std::collections::BTreeSet;
 
@@ -25,6 +27,11 @@ pub(crate) fn rollout_plan(field: &str, body: &RolloutPlanBody) -> Result<Rollou
         };
         Ok(PlanStage {
             bake_seconds: stage.bake_seconds,
+            environments: stage
+                .environments
+                .iter()
+                .map(|name| EnvironmentName::parse(name))
+                .collect::<Result<_, _>>()?,
             manual: stage.manual.unwrap_or_default(),
             percent: stage.percent.unwrap_or(100),
             selector: stage.selector.iter().map(label).collect::<Result<_, _>>()?,
@@ -50,6 +57,13 @@ pub(crate) fn rollout_plan(field: &str, body: &RolloutPlanBody) -> Result<Rollou
         enrolled_only: body.enrolled_only.unwrap_or_default(),
         timeout_seconds: body.timeout_seconds.unwrap_or(plain.timeout_seconds),
         stages: plain.stages,
+        guard_seconds: body.guard_seconds,
+        max_unavailable_percent: body.max_unavailable_percent,
+        min_events: body.min_events,
+        signals: body.signals,
+        untested: body
+            .untested
+            .map(|rule| if rule == UntestedBody::Allow { UntestedRule::Allow } else { UntestedRule::Refuse }),
     };
     whole.fault().map_or(Ok(whole), |fault| Err(refused(&fault)))
 }
@@ -60,11 +74,12 @@ pub(crate) fn waived<'a>(
     consumers.into_iter().map(ConsumerName::parse).collect()
 }
 
-/// The plan with all its defaults.
+/// The members of format version 4 are present only if they were given, because older clients refuse them.
 pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
     let stage = |stage: &PlanStage| {
         let mut body = StageBody::new(stage.bake_seconds);
         (body.percent, body.manual) = (Some(stage.percent), stage.manual.then_some(true));
+        body.environments = stage.environments.iter().map(ToString::to_string).collect();
         body.selector =
             stage.selector.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
         body
@@ -80,6 +95,14 @@ pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
         (plan.checks.iter().map(check).collect(), plan.enrolled_only.then_some(true));
     (body.abort_after_failures, body.timeout_seconds) =
         (Some(plan.abort_after_failures), Some(plan.timeout_seconds));
+    body.guard_seconds = plan.guard_seconds;
+    body.max_unavailable_percent = plan.max_unavailable_percent;
+    body.min_events = plan.min_events;
+    body.signals = plan.signals;
+    body.untested = plan.untested.map(|rule| match rule {
+        UntestedRule::Allow => UntestedBody::Allow,
+        UntestedRule::Refuse => UntestedBody::Refuse,
+    });
     body
 }
 
@@ -107,8 +130,9 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
         environment: one.environment.to_string(),
         state: one.standing.name().to_owned(),
         reason: one.reason.clone(),
+        group: one.group.clone(),
     };
-    let CohortCounts { applied, pending, rejected, lost, restarted, stable } = progress.findings.counts;
+
     let is_before_end =
         matches!(progress.phase, RolloutPhase::Baking | RolloutPhase::Waiting | RolloutPhase::Paused);
     Some(Box::new(RolloutBody {
@@ -121,10 +145,71 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
         bake_ends_at: progress.bake_ends_at.filter(|_| is_before_end).map(|at| at.to_string()),
         deadline_at: progress.deadline_at.map(|at| at.to_string()),
         stages: progress.expected.iter().zip(1..).map(stage_body).collect(),
-        counts: CohortCountsBody { applied, pending, rejected, lost, restarted, stable },
+        counts: counts_body(progress.findings.counts),
+        groups: progress.findings.groups.iter().map(group_body).collect(),
+        untested: progress.untested.iter().map(untested_body).collect(),
+        still_running: progress.still_running.iter().map(member).collect(),
         instances: progress.findings.members.iter().map(member).collect(),
         checks: progress.findings.checks.iter().map(result_body).collect(),
     }))
+}
+
+pub(super) fn guard_body(guard: &RolloutGuard) -> GuardBody {
+    GuardBody {
+        state: guard.state.name().to_owned(),
+        reason: (!guard.reason.is_empty()).then(|| guard.reason.as_str().to_owned()),
+        ends_at: guard.ends_at.to_string(),
+        undone_revision: (guard.state == GuardState::Undone).then_some(guard.revision.0),
+    }
+}
+
+fn counts_body(counts: CohortCounts) -> CohortCountsBody {
+    let CohortCounts { applied, pending, rejected, lost, restarted, stable, sick } = counts;
+    CohortCountsBody { applied, pending, rejected, lost, restarted, stable, sick }
+}
+
+fn untested_body(id: &ConfigId) -> UntestedKeyBody {
+    UntestedKeyBody { environment: id.environment.to_string(), key: id.key.to_string() }
+}
+
+fn group_body(group: &GroupFindings) -> CohortGroupBody {
+    CohortGroupBody {
+        name: group.name.clone(),
+        environment: group.environment.to_string(),
+        keys: group.keys.iter().map(ToString::to_string).collect(),
+        share: group.share,
+        counts: counts_body(group.counts),
+        untested: group.is_untested,
+        signals: group.signals.iter().map(signal_body).collect(),
+    }
+}
+
+fn signal_body(signal: &SignalResult) -> SignalBody {
+    let state = match signal.verdict {
+        SignalVerdict::Pending => "pending",
+        SignalVerdict::Passing => "passing",
+        SignalVerdict::Failing => "failing",
+        SignalVerdict::Shared => "shared",
+    };
+    SignalBody {
+        name: signal.name.to_string(),
+        state: state.to_owned(),
+        events: signal.events,
+        rate: signal.rate.map(MetricValue::get),
+        earlier_rate: signal.earlier_rate.map(MetricValue::get),
+        stable_rate: signal.stable_rate.map(MetricValue::get),
+        limit: signal.limit.map(MetricValue::get),
+        history: history_body(&signal.history),
+    }
+}
+
+fn history_body(history: &[TimedValue]) -> Vec<MeasurementBody> {
+    let body = |one: &TimedValue| MeasurementBody {
+        at: one.at.to_string(),
+        value: one.value.map(MetricValue::get),
+        failing: one.is_failing,
+    };
+    history.iter().map(body).collect()
 }
 
 fn result_body(result: &MetricResult) -> MetricResultBody {
@@ -140,6 +225,7 @@ fn result_body(result: &MetricResult) -> MetricResultBody {
         state: state.to_owned(),
         value: result.value.map(MetricValue::get),
         failures: result.failures,
+        history: history_body(&result.history),
         detail,
     }
 }
@@ -155,6 +241,8 @@ pub(super) fn readers_body(readers: &Readers) -> ReadersBody {
         instances: readers.instances,
         silent_watchers: readers.silent_watchers,
         stages: readers.stages.clone(),
+        untested: readers.untested.iter().map(untested_body).collect(),
+        dialects: readers.dialects.iter().cloned().collect(),
         contracts: readers.contracts.iter().map(contract).collect(),
     }
 }

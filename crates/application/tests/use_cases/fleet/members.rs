@@ -52,6 +52,7 @@ pub fn report(id: &str, boot: &str) -> InstanceReport {
         rejected: Vec::new(),
         changes: BTreeMap::new(),
         consumers: BTreeSet::new(),
+        vitals: application::fleet::InstanceVitals::default(),
     }
 }
 

@@ -115,6 +115,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 state.changes.remove(id);
                 state.open_changes.remove(id);
                 state.rolling.remove(id);
+                state.guarding.remove(id);
             }
         }
     }

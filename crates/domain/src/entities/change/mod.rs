@@ -170,9 +170,27 @@ impl ChangeRequest {
     }
 
     /// Whether the instance is in the cohort of its rollout.
-    pub fn covers(&self, name: &InstanceName, labels: &Labels, is_enrolled: bool) -> bool {
-        let begun = self.plan.as_ref().zip(self.rollout.as_ref());
-        begun.is_some_and(|(plan, rollout)| rollout.stage_of(plan, name, labels, is_enrolled).is_some())
+    pub fn covers(
+        &self,
+        tag: crate::CohortTag,
+        name: &InstanceName,
+        labels: &Labels,
+        is_enrolled: bool,
+    ) -> bool {
+        let Some((plan, rollout)) = self.plan.as_ref().zip(self.rollout.as_ref()) else { return false };
+        match &rollout.cohort {
+            Some(cohort) => cohort.has(tag) && (is_enrolled || !plan.enrolled_only),
+            None => rollout.stage_of(plan, name, labels, is_enrolled).is_some(),
+        }
+    }
+
+    pub fn guard(&self) -> Option<&crate::RolloutGuard> {
+        self.rollout.as_ref()?.guard.as_ref()
+    }
+
+    /// Whether it is applied, and its guard still watches.
+    pub fn is_guarded(&self) -> bool {
+        self.guard().is_some_and(|guard| guard.state == crate::GuardState::Watching)
     }
 
     /// The layers that it writes or deletes.

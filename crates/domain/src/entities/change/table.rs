@@ -64,7 +64,13 @@ impl State {
         }
     }
 
-    pub(crate) fn insert_change(&mut self, request: ChangeRequest) {
+    pub(crate) fn insert_change(&mut self, mut request: ChangeRequest) {
+        if request.is_guarded() {
+            self.guarding.insert(request.id.clone());
+        } else if let Some(rollout) = request.rollout.as_mut().filter(|_| request.end.is_some()) {
+            rollout.cohort = None;
+            self.guarding.remove(&request.id);
+        }
         if request.end.is_none() {
             self.open_changes.insert(request.id.clone());
         } else {

@@ -2,10 +2,10 @@
 
 use super::events::{RolloutEvent, RolloutStep};
 use crate::entities::rules::{Decision, EntityCommand, within};
-use crate::limits::{REVIEW_FORMAT_VERSION, ROLLOUTS_PER_ENVIRONMENT_MAX};
+use crate::limits::{COHORT_FORMAT_VERSION, REVIEW_FORMAT_VERSION, ROLLOUTS_PER_ENVIRONMENT_MAX};
 use crate::{
-    AlertCause, AlertKind, ChangeRequest, ChangeRequestId, CommandProperties, CommandWeight, Ending,
-    EnvironmentId, Event, Limit, Message, Permission, PlanStage, Rejection, Resource, ReviewRefusal,
+    AlertCause, AlertKind, ChangeRequest, ChangeRequestId, CohortWave, CommandProperties, CommandWeight,
+    Ending, EnvironmentId, Event, Limit, Message, Permission, PlanStage, Rejection, Resource, ReviewRefusal,
     Revision, Rollout, RolloutPlan, StageFindings, StageStart, Timestamp,
 };
 use serde::{Deserialize, Serialize};
@@ -22,6 +22,8 @@ pub struct RolloutCommand {
 pub enum RolloutAction {
     /// Begins the next stage, or widens the cohort of the present one. System actor only.
     Place(CohortPlacement),
+    /// As `Place`, for a cohort with named members.
+    Admit(Box<CohortWave>),
     Pause,
     Resume,
     /// Lets a manual stage end.
@@ -45,17 +47,31 @@ pub struct CohortPlacement {
 impl<'a> EntityCommand<'a> for &'a RolloutCommand {
     fn properties(&self) -> CommandProperties<'a> {
         let weight = match self.action {
-            RolloutAction::Place(_) | RolloutAction::Resume | RolloutAction::Release => CommandWeight::Steady,
+            RolloutAction::Place(_)
+            | RolloutAction::Admit(_)
+            | RolloutAction::Resume
+            | RolloutAction::Release => CommandWeight::Steady,
             RolloutAction::Pause | RolloutAction::Abort { .. } => CommandWeight::Upkeep,
         };
-        CommandProperties::new(Some(&self.id.project), weight, REVIEW_FORMAT_VERSION)
+        let is_released = match &self.action {
+            RolloutAction::Admit(_) => false,
+            RolloutAction::Abort { findings, .. } => {
+                findings.clone().in_format(REVIEW_FORMAT_VERSION) == *findings
+            }
+            RolloutAction::Place(_)
+            | RolloutAction::Pause
+            | RolloutAction::Resume
+            | RolloutAction::Release => true,
+        };
+        let version = if is_released { REVIEW_FORMAT_VERSION } else { COHORT_FORMAT_VERSION };
+        CommandProperties::new(Some(&self.id.project), weight, version)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
         let (state, who, at) = (decision.state, decision.proposal.principal(), decision.proposal.at);
         let request = state.visible_change(who, &self.id, at)?;
         match self.action {
-            RolloutAction::Place(_) => decision.require_system()?,
+            RolloutAction::Place(_) | RolloutAction::Admit(_) => decision.require_system()?,
             RolloutAction::Resume | RolloutAction::Release => state.may_steer(who, request, at)?,
             RolloutAction::Pause | RolloutAction::Abort { .. } => {
                 state.may_steer(who, request, at).or_else(|denied| {
@@ -68,6 +84,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
         let (plan, rollout) = request.require_rolling(at)?;
         let step = match &self.action {
             RolloutAction::Place(placement) => placed(request, *placement, at)?,
+            RolloutAction::Admit(wave) => admitted(request, wave, at)?,
             RolloutAction::Pause => RolloutStep::Paused,
             RolloutAction::Resume => RolloutStep::Resumed,
             RolloutAction::Release => {
@@ -93,7 +110,10 @@ fn baked<'a>(
     at: Timestamp,
 ) -> Result<&'a PlanStage, ReviewRefusal> {
     let present = rollout.stages.iter().zip(&plan.stages).next_back();
-    let (begun, stage) = present.filter(|(begun, _)| begun.expected > 0).ok_or(ReviewRefusal::EmptyCohort)?;
+    // With named members, only the leader knows whether a stage has anything to test.
+    let (begun, stage) = present
+        .filter(|(begun, _)| begun.expected > 0 || rollout.cohort.is_some())
+        .ok_or(ReviewRefusal::EmptyCohort)?;
     let end = Timestamp(begun.at.0.saturating_add(i64::from(stage.bake_seconds) * 1000));
     if at < end { Err(ReviewRefusal::Baking(end)) } else { Ok(stage) }
 }
@@ -107,7 +127,7 @@ fn placed(
     let (plan, rollout) = request.require_rolling(at)?;
     let is_wider = rollout.stages.get(stage).is_some_and(|begun| begun.threshold <= threshold);
     let is_in_order = stage == rollout.stages.len() || (stage + 1 == rollout.stages.len() && is_wider);
-    if after != rollout.stepped || !is_in_order || stage >= plan.stages.len() {
+    if after != rollout.stepped || !is_in_order || stage >= plan.stages.len() || rollout.cohort.is_some() {
         return Err(ReviewRefusal::StepOutdated);
     }
     if rollout.is_paused {
@@ -118,6 +138,25 @@ fn placed(
     }
     let threshold = if plan.stages[stage].percent == 100 { u64::MAX } else { threshold };
     Ok(RolloutStep::Placed { stage, start: StageStart { threshold, expected, at } })
+}
+
+fn admitted(request: &ChangeRequest, wave: &CohortWave, at: Timestamp) -> Result<RolloutStep, ReviewRefusal> {
+    let (plan, rollout) = request.require_rolling(at)?;
+    let begins = wave.stage == rollout.stages.len();
+    let is_in_order = wave.stage < plan.stages.len()
+        && (begins || wave.stage + 1 == rollout.stages.len())
+        && (!wave.opens || wave.stage + 1 == plan.stages.len());
+    let has_thresholds = rollout.cohort.is_none() && !rollout.stages.is_empty();
+    if wave.after != rollout.stepped || !is_in_order || has_thresholds {
+        return Err(ReviewRefusal::StepOutdated);
+    }
+    if rollout.is_paused {
+        return Err(ReviewRefusal::StageHeld);
+    }
+    if begins && wave.stage > 0 {
+        request.require_stage_ended(wave.after, at)?;
+    }
+    Ok(RolloutStep::Admitted { wave: Box::new(wave.clone()), begins })
 }
 
 impl ChangeRequest {

@@ -3,11 +3,12 @@
 use crate::audit::change::AuditChange;
 use crate::entities::rules::EntityEvent;
 use crate::{
-    ChangeAction, ChangeLabel, Commit, EffectAction, Event, EventEffect, Permission, Receipt, Resource,
-    ResourceKind, Rollout, SchemaName, StageFindings, StageStart, State,
+    ChangeAction, ChangeLabel, CohortWave, Commit, EffectAction, Event, EventEffect, Permission, Receipt,
+    Resource, ResourceKind, Rollout, SchemaName, StageFindings, StageStart, State,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct RolloutEvent {
@@ -26,6 +27,11 @@ pub enum RolloutStep {
         stage: usize,
         start: StageStart,
     },
+    Admitted {
+        wave: Box<CohortWave>,
+        /// Whether the wave is the first of its stage.
+        begins: bool,
+    },
     Paused,
     Resumed,
     Released,
@@ -36,7 +42,10 @@ pub enum RolloutStep {
 impl RolloutEvent {
     /// Whether the step lets the change reach more instances, so that policies apply to it.
     pub(crate) fn spreads(&self) -> bool {
-        matches!(self.step, RolloutStep::Started { .. } | RolloutStep::Placed { .. })
+        matches!(
+            self.step,
+            RolloutStep::Started { .. } | RolloutStep::Placed { .. } | RolloutStep::Admitted { .. }
+        )
     }
 }
 
@@ -54,6 +63,9 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     is_paused: false,
                     is_released: false,
                     findings: None,
+                    cohort: None,
+                    guard: None,
+                    returns_at_once: false,
                 })
             });
             rollout.stepped = committed.revision;
@@ -65,6 +77,17 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     rollout.stages.truncate(*stage);
                     rollout.stages.push(*start);
                     rollout.is_released &= is_same;
+                }
+                RolloutStep::Admitted { wave, begins } => {
+                    // The clock of the leader before may have been ahead.
+                    let at = rollout
+                        .stages
+                        .get(wave.stage)
+                        .map_or(committed.at, |begun| begun.at.min(committed.at));
+                    rollout.stages.truncate(wave.stage);
+                    rollout.stages.push(StageStart { threshold: 0, expected: wave.expected, at });
+                    rollout.is_released &= !begins;
+                    Arc::make_mut(rollout.cohort.get_or_insert_default()).admit(wave, committed.at);
                 }
                 RolloutStep::Paused => rollout.is_paused = true,
                 RolloutStep::Resumed => rollout.is_paused = false,
@@ -83,6 +106,10 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
             RolloutStep::Started { .. } => event.label.audited(ChangeAction::RolloutStart),
             RolloutStep::Placed { stage, .. } => {
                 AuditChange { stage: Some(stage + 1), ..event.label.audited(ChangeAction::RolloutStage) }
+            }
+            RolloutStep::Admitted { ref wave, begins } => {
+                let action = if begins { ChangeAction::RolloutStage } else { ChangeAction::RolloutAdmit };
+                AuditChange { stage: Some(wave.stage + 1), ..event.label.audited(action) }
             }
             RolloutStep::Paused => event.label.audited(ChangeAction::RolloutPause),
             RolloutStep::Resumed => event.label.audited(ChangeAction::RolloutResume),

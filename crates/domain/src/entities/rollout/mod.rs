@@ -2,8 +2,11 @@
 //! as they are, and the change is only a candidate. The rollout is a part of the row of its request.
 
 mod candidate;
+pub(crate) mod cohort;
 pub(crate) mod commands;
 pub(crate) mod events;
+pub(crate) mod findings;
+pub(crate) mod guard;
 mod locks;
 pub(crate) mod plan;
 pub(crate) mod progress;

@@ -4,8 +4,9 @@ use crate::limits::{
     BAKE_SECONDS_MAX, CHECK_INTERVAL_SECONDS_MAX, CHECK_QUERY_BYTES_MAX, CHECKS_PER_PLAN_MAX,
     FAILURES_TOLERATED_MAX, LABELS_MAX, STAGE_TIMEOUT_SECONDS_MAX, STAGES_PER_PLAN_MAX,
 };
-use crate::{CheckName, Labels, MetricServerName};
+use crate::{CheckName, EnvironmentName, Labels, MetricServerName};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct RolloutPlan {
@@ -14,21 +15,47 @@ pub struct RolloutPlan {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<MetricCheck>,
     pub enrolled_only: bool,
+    /// For how long a failure after the last stage undoes the change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guard_seconds: Option<u32>,
+    /// See [`Self::pace_percent`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_unavailable_percent: Option<u8>,
+    /// How many events the members of each group with signals must count in a stage.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_events: Option<u32>,
+    /// Signals are judged unless this is false.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub signals: Option<bool>,
     /// The last one is everyone.
     pub stages: Vec<PlanStage>,
     /// How long a stage may wait for instances or for metrics.
     pub timeout_seconds: u32,
+    /// Without it, a rollout waits if no instance reads any of its keys.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub untested: Option<UntestedRule>,
 }
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct PlanStage {
     pub bake_seconds: u32,
+    /// Empty for all.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub environments: BTreeSet<EnvironmentName>,
     /// Whether the stage ends only after somebody has released it.
     pub manual: bool,
     /// The share of the selected instances, from 1 to 100.
     pub percent: u8,
     #[serde(default, skip_serializing_if = "Labels::is_empty")]
     pub selector: Labels,
+}
+
+/// What a rollout does about keys that no instance reads.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum UntestedRule {
+    Allow,
+    Refuse,
 }
 
 /// A query whose results must stay within bounds.
@@ -77,8 +104,17 @@ impl From<MetricValue> for String {
 }
 
 impl PlanStage {
+    /// A stage for this share of all instances, which ends by itself.
+    pub fn new(percent: u8, bake_seconds: u32) -> Self {
+        Self { bake_seconds, environments: BTreeSet::new(), manual: false, percent, selector: Labels::new() }
+    }
+
+    pub fn reaches(&self, environment: &EnvironmentName) -> bool {
+        self.environments.is_empty() || self.environments.contains(environment)
+    }
+
     pub fn is_everyone(&self) -> bool {
-        self.percent == 100 && self.selector.is_empty()
+        self.percent == 100 && self.selector.is_empty() && self.environments.is_empty()
     }
 
     pub fn selects(&self, labels: &Labels) -> bool {
@@ -122,16 +158,29 @@ impl RolloutPlan {
     /// A plan with the default limits. Unless the last stage is everyone, such a stage is added with the same bake.
     pub fn new(mut stages: Vec<PlanStage>) -> Self {
         if let Some(last) = stages.last().filter(|last| !last.is_everyone()) {
-            let bake_seconds = last.bake_seconds;
-            stages.push(PlanStage { bake_seconds, manual: false, percent: 100, selector: Labels::new() });
+            stages.push(PlanStage::new(100, last.bake_seconds));
         }
         Self {
             abort_after_failures: 1,
             checks: Vec::new(),
             enrolled_only: false,
+            guard_seconds: None,
+            max_unavailable_percent: None,
+            min_events: None,
+            signals: None,
             stages,
             timeout_seconds: 600,
+            untested: None,
         }
+    }
+
+    /// The share of a service's healthy instances that may be taking a change at one time.
+    pub fn pace_percent(&self) -> u8 {
+        self.max_unavailable_percent.unwrap_or(25)
+    }
+
+    pub fn judges_signals(&self) -> bool {
+        self.signals != Some(false)
     }
 
     /// Why the plan cannot be used; `None` if it can.
@@ -214,12 +263,7 @@ mod tests {
     use super::*;
 
     fn plan(stages: &[(u8, u32)]) -> RolloutPlan {
-        let stage = |&(percent, bake_seconds)| PlanStage {
-            bake_seconds,
-            manual: false,
-            percent,
-            selector: Labels::new(),
-        };
+        let stage = |&(percent, bake_seconds)| PlanStage::new(percent, bake_seconds);
         RolloutPlan::new(stages.iter().map(stage).collect())
     }
 

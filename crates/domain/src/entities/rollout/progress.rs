@@ -1,9 +1,10 @@
 //! How far a rollout has come, and who is in its cohort.
 
-use super::plan::{MetricValue, RolloutPlan};
-use crate::{Actor, CheckName, EnvironmentName, InstanceName, Labels, Revision, SchemaName, Timestamp};
+use super::{cohort::Cohort, findings::StageFindings, guard::RolloutGuard, plan::RolloutPlan};
+use crate::{Actor, InstanceName, Labels, Revision, SchemaName, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Rollout {
@@ -23,112 +24,26 @@ pub struct Rollout {
     /// What the last stage showed when the rollout was aborted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub findings: Option<StageFindings>,
+    /// `None` if the stages have thresholds, as before format version 4, and after the end of the rollout and its guard.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cohort: Option<Arc<Cohort>>,
+    /// `None` until a request whose plan has a guard is applied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guard: Option<RolloutGuard>,
+    /// Whether instances return to the stable configs all at once after the abort.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub returns_at_once: bool,
 }
 
 /// The cohort of a stage.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct StageStart {
-    /// A selected instance is in the cohort if its [rank](Rollout::rank) is below this.
+    /// A selected instance is in the cohort if its [rank](Rollout::rank) is below this. It is 0 if the
+    /// leader admits by name.
     pub threshold: u64,
     /// The live instances in the cohort at that time.
     pub expected: u32,
     pub at: Timestamp,
-}
-
-/// What the instances and the metrics say about a stage.
-#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
-pub struct StageFindings {
-    pub counts: CohortCounts,
-    pub members: Vec<CohortMember>,
-    pub checks: Vec<MetricResult>,
-}
-
-/// The instances that read a key of a rollout, by standing.
-#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
-pub struct CohortCounts {
-    pub applied: u32,
-    pub pending: u32,
-    pub rejected: u32,
-    pub lost: u32,
-    pub restarted: u32,
-    pub stable: u32,
-}
-
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct CohortMember {
-    pub name: InstanceName,
-    pub environment: EnvironmentName,
-    pub standing: CohortStanding,
-    /// The words of the instance. They may quote a document.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub reason: Option<String>,
-}
-
-/// In the order in which instances are listed.
-#[derive(Clone, Copy, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum CohortStanding {
-    Rejected,
-    Restarted,
-    Lost,
-    Pending,
-    Applied,
-    /// Outside the cohort.
-    Stable,
-}
-
-/// The last result of a metric check.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct MetricResult {
-    pub name: CheckName,
-    /// As it was sent, cut to the length of a query in a plan.
-    pub query: String,
-    pub verdict: MetricVerdict,
-    pub value: Option<MetricValue>,
-    /// The failures in a row.
-    pub failures: u32,
-}
-
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum MetricVerdict {
-    Pending,
-    Passing,
-    Failing,
-    /// With the cause.
-    NoData(String),
-}
-
-impl CohortCounts {
-    pub fn failed(self) -> u32 {
-        self.rejected + self.lost + self.restarted
-    }
-}
-
-impl CohortStanding {
-    /// The name in the API.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Rejected => "rejected",
-            Self::Restarted => "restarted",
-            Self::Lost => "lost",
-            Self::Pending => "pending",
-            Self::Applied => "applied",
-            Self::Stable => "stable",
-        }
-    }
-
-    pub fn is_failure(self) -> bool {
-        self <= Self::Lost
-    }
-}
-
-impl StageFindings {
-    /// Roughly its size, in bytes.
-    pub(crate) fn bytes(&self) -> usize {
-        let members = self.members.iter().map(|one| 256 + one.reason.as_ref().map_or(0, String::len));
-        members.chain(self.checks.iter().map(|one| 256 + one.query.len())).sum()
-    }
 }
 
 impl Rollout {

@@ -9,6 +9,15 @@ impl State {
         self.rolling.iter().filter_map(|id| self.change(id))
     }
 
+    /// The requests whose guards watch, sorted by id.
+    pub fn guards(&self) -> impl Iterator<Item = &ChangeRequest> {
+        self.guarding.iter().filter_map(|id| self.change(id))
+    }
+
+    pub fn guards_of(&self, project: &ProjectName) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
+        self.guarding.range(ChangeRequestId::all(project)).filter_map(|id| self.change(id))
+    }
+
     pub fn has_rollouts(&self) -> bool {
         !self.rolling.is_empty()
     }

@@ -3,14 +3,17 @@
 use crate::problem::{Code, Problem};
 use crate::times::rfc3339;
 use application::fleet::{
-    CandidateVerdict, InstanceCounts, InstanceReport, InstanceState, ListedInstance, RunningVersion,
+    CandidateVerdict, InstanceCounts, InstanceHealth, InstanceReport, InstanceState, InstanceVitals,
+    ListedInstance, RunningVersion,
 };
 use application::{KeyFilter, RequestContext};
 use domain::limits::LABELS_MAX;
-use domain::{ConfigKey, ConsumerName, InstanceName, LabelName, LabelValue, Labels, Revision};
+use domain::{
+    ConfigKey, ConsumerName, EventCounts, InstanceName, LabelName, LabelValue, Labels, Revision, SignalCounts,
+};
 use guardian_api::{
-    CandidateReportBody, CandidateStateBody, InstanceBody, InstanceCountsBody, InstanceReportBody,
-    RejectedKeyBody, RunningVersionBody,
+    CandidateReportBody, CandidateStateBody, HealthStateBody, InstanceBody, InstanceCountsBody,
+    InstanceHealthBody, InstanceReportBody, RejectedKeyBody, RunningVersionBody, SignalCountsBody,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -22,6 +25,10 @@ const REASON_BYTES_MAX: usize = 500;
 const ITEMS_MAX: usize = 16;
 /// Maximum number of keys, and of prefixes.
 const KEYS_MAX: usize = 100;
+const SIGNALS_MAX: usize = 8;
+/// More events than a process can count in years.
+const EVENTS_MAX: u64 = 100_000_000_000_000;
+const SDK_BYTES_MAX: usize = 64;
 const NUMBER_MAX: u64 = i64::MAX as u64;
 
 fn invalid(field: &str, rule: impl Display) -> Problem {
@@ -38,6 +45,8 @@ pub(super) fn instance_report(
         ("labels", body.labels.len(), LABELS_MAX),
         ("rejected", body.rejected.len(), ITEMS_MAX),
         ("changes", body.changes.len(), ITEMS_MAX),
+        ("pending", body.pending.len(), ITEMS_MAX),
+        ("signals", body.signals.len(), SIGNALS_MAX),
         ("consumers", body.consumers.len(), ITEMS_MAX),
         ("keys", body.keys.len(), KEYS_MAX),
         ("prefixes", body.prefixes.len(), KEYS_MAX),
@@ -48,9 +57,7 @@ pub(super) fn instance_report(
             );
         }
     }
-    if !(1..=BOOT_ID_CHARS_MAX).contains(&body.boot_id.chars().count()) {
-        return Err(invalid("boot_id", format!("must have 1 to {BOOT_ID_CHARS_MAX} characters")));
-    }
+    check_boot_id(&body.boot_id)?;
     if body.applied_revision > NUMBER_MAX {
         return Err(invalid("applied_revision", format!("must be at most {NUMBER_MAX}")));
     }
@@ -58,6 +65,7 @@ pub(super) fn instance_report(
         let (max, pattern) = (ConfigKey::BYTES_MAX, ConfigKey::PREFIX_PATTERN);
         return Err(invalid("prefixes", format!("a prefix must be at most {max} bytes and match {pattern}")));
     }
+    let vitals = vitals(&body)?;
     let mut labels = Labels::new();
     for (name, value) in &body.labels {
         let name = LabelName::parse(name).map_err(|error| invalid("labels", error))?;
@@ -71,6 +79,7 @@ pub(super) fn instance_report(
     let consumers: Result<_, _> = body.consumers.iter().map(|name| ConsumerName::parse(name)).collect();
     Ok(InstanceReport {
         identity: ctx.identity(name, labels)?,
+        vitals,
         boot_id: body.boot_id,
         applied: Revision(body.applied_revision),
         reads: KeyFilter::new(
@@ -80,6 +89,50 @@ pub(super) fn instance_report(
         rejected: rejected.collect::<Result<_, Problem>>()?,
         changes: verdicts(body.changes)?,
         consumers: consumers.map_err(|error| invalid("consumers", error))?,
+    })
+}
+
+pub(super) fn check_boot_id(id: &str) -> Result<(), Problem> {
+    if (1..=BOOT_ID_CHARS_MAX).contains(&id.chars().count()) {
+        Ok(())
+    } else {
+        Err(invalid("boot_id", format!("must have 1 to {BOOT_ID_CHARS_MAX} characters")))
+    }
+}
+
+fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
+    let is_plain = |text: &str| (1..=SDK_BYTES_MAX).contains(&text.len()) && !text.contains(char::is_control);
+    if !body.sdk.as_deref().is_none_or(is_plain) {
+        return Err(invalid(
+            "sdk",
+            format!("must have 1 to {SDK_BYTES_MAX} bytes, and no control characters"),
+        ));
+    }
+    let mut signals = SignalCounts::new();
+    for (name, counts) in &body.signals {
+        let name = LabelName::parse(name).map_err(|error| invalid("signals", error))?;
+        if counts.bad > counts.total {
+            return Err(invalid("signals", format!("{name} has more bad events than its total")));
+        }
+        if counts.total > EVENTS_MAX {
+            return Err(invalid("signals", format!("the total of {name} must be at most {EVENTS_MAX}")));
+        }
+        signals.insert(name, EventCounts { total: counts.total, bad: counts.bad });
+    }
+    let health = |health: &InstanceHealthBody| match health.state {
+        HealthStateBody::Ok => Ok(InstanceHealth::Ok),
+        HealthStateBody::Starting => Ok(InstanceHealth::Starting),
+        _ => reason("health", health.reason.clone().unwrap_or_default()).map(InstanceHealth::Failing),
+    };
+    Ok(InstanceVitals {
+        health: body.health.as_ref().map(health).transpose()?,
+        is_stopping: body.stopping,
+        pending: body.pending.iter().copied().collect(),
+        proven_ms: body.changes.iter().filter_map(|one| Some((one.id, one.proven_ms?))).collect(),
+        signals,
+        sdk: body.sdk.clone(),
+        reloads_by_restart: body.reloads_by_restart,
+        restart_for: body.restart_for.map(Revision),
     })
 }
 
@@ -132,6 +185,27 @@ pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
         silent_ms: u64::try_from(instance.silent.as_millis()).unwrap_or(u64::MAX),
         restarts: instance.restarts,
         runs: listed.runs.map(running_body),
+        health: report.vitals.health.as_ref().map(health_body),
+        stopping: report.vitals.is_stopping,
+        signals: report
+            .vitals
+            .signals
+            .iter()
+            .map(|(name, counts)| (name.to_string(), SignalCountsBody::new(counts.total, counts.bad)))
+            .collect(),
+        sdk: report.vitals.sdk.clone(),
+    }
+}
+
+fn health_body(health: &InstanceHealth) -> InstanceHealthBody {
+    match health {
+        InstanceHealth::Ok => InstanceHealthBody::new(HealthStateBody::Ok),
+        InstanceHealth::Starting => InstanceHealthBody::new(HealthStateBody::Starting),
+        InstanceHealth::Failing(reason) => {
+            let mut body = InstanceHealthBody::new(HealthStateBody::Failing);
+            body.reason = Some(reason.clone()).filter(|reason| !reason.is_empty());
+            body
+        }
     }
 }
 

@@ -16,8 +16,8 @@ use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use bodies::{counts_body, instance_body, instance_report};
 use domain::InstanceName;
-use guardian_api::{InstanceBody, InstanceListBody, InstanceReportBody};
-use http::{StatusCode, Uri};
+use guardian_api::{InstanceBody, InstanceListBody, InstanceReportBody, REPORT_AFTER_HEADER, RESTART_HEADER};
+use http::{HeaderValue, StatusCode, Uri};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -122,11 +122,14 @@ async fn get_instance(
 
 /// Report the state of an instance
 ///
-/// Send it to any node every 15 seconds, and after each change. It replaces the previous report, is kept only in
+/// Send it to any node when the response says, and after each change. It replaces the previous report, is kept only in
 /// memory, and needs no leader. Needs `fleet:instance:report`, the permission to read its keys, and format version 3.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
     tag = "fleet", params(InstancePath), request_body = InstanceReportBody,
-    responses((status = 204, description = "Stored"), ReportRefusals))]
+    responses((status = 204, description = "Stored", headers(
+        ("Guardian-Report-After-Ms" = u64, description = "When to report again, in milliseconds."),
+        ("Guardian-Restart" = String, description = "For `restart_for`: `now`, or `wait` while others restart."))),
+        ReportRefusals))]
 async fn report_instance(
     State(api): State<Api>,
     Caller(ctx): Caller,
@@ -136,7 +139,18 @@ async fn report_instance(
     let (environment, name) = path.id();
     let report = instance_report(&ctx, name, bytes.parse().await?)?;
     match api.app.fleet.report(&ctx, &environment, report).await {
-        Ok(()) => Ok(Reply::empty(StatusCode::NO_CONTENT).done()),
+        Ok(reply) => {
+            let mut response = Reply::empty(StatusCode::NO_CONTENT).done();
+            let after = u64::try_from(reply.report_after.as_millis()).unwrap_or(u64::MAX);
+            response.headers_mut().insert(REPORT_AFTER_HEADER, after.into());
+            if let Some(may_restart) = reply.may_restart {
+                response.headers_mut().insert(
+                    RESTART_HEADER,
+                    HeaderValue::from_static(if may_restart { "now" } else { "wait" }),
+                );
+            }
+            Ok(response)
+        }
         Err(ReportRefusal::Failed(error)) => Err(error.into()),
         Err(refusal @ ReportRefusal::Quota(quota)) => {
             Err(Problem::new(Code::QuotaExceeded, refusal.to_string())
@@ -146,20 +160,30 @@ async fn report_instance(
     }
 }
 
+#[derive(serde::Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+struct GoodbyeQuery {
+    /// The process that leaves, so that its goodbye cannot remove a successor with the same id.
+    #[param(min_length = 1, max_length = 64, example = "7f3a9c")]
+    boot_id: Option<String>,
+}
+
 /// Say goodbye, or forget an instance
 ///
 /// An instance sends this on a clean stop, so that it counts neither as lost nor as restarted. A caller with
 /// `project:enrolment:write` and no instance of this id forgets the instances of all credentials. Their next report
 /// brings them back. An unknown id is no error.
 #[utoipa::path(delete, path = "/api/v1/projects/{project}/environments/{environment}/instances/{instance}",
-    tag = "fleet", params(InstancePath),
+    tag = "fleet", params(InstancePath, GoodbyeQuery),
     responses((status = 204, description = "The instance has left"), GoodbyeRefusals))]
 async fn delete_instance(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: InstancePath,
+    Query(query): Query<GoodbyeQuery>,
 ) -> Result<Response, Problem> {
     let (environment, name) = path.id();
-    api.app.fleet.remove(&ctx, &environment, &name).await?;
+    query.boot_id.as_deref().map_or(Ok(()), bodies::check_boot_id)?;
+    api.app.fleet.remove(&ctx, &environment, &name, query.boot_id.as_deref()).await?;
     Ok(Reply::empty(StatusCode::NO_CONTENT).done())
 }

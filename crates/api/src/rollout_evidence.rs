@@ -1,0 +1,92 @@
+//! Bodies of what a rollout is judged by: its groups, their signals, and the guard after its last stage.
+
+use serde::{Deserialize, Serialize};
+#[cfg(feature = "openapi")]
+use utoipa::ToSchema;
+
+/// The instances of one service in one environment that read the same changed keys.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct CohortGroupBody {
+    /// The `service` label, or else the credential; `others` for single instances and small groups.
+    pub name: String,
+    /// The environment that they read.
+    pub environment: String,
+    /// The first 5 changed keys that they read.
+    pub keys: Vec<String>,
+    /// How many of them the present stage takes.
+    pub share: u32,
+    /// Its instances, by standing.
+    pub counts: crate::CohortCountsBody,
+    /// Whether all of them are sick, and none has taken the change.
+    pub untested: bool,
+    /// Its error rates.
+    pub signals: Vec<SignalBody>,
+}
+
+/// The rate of bad events of one kind in a group. Rates are from 0 to 1.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct SignalBody {
+    /// The name under which the instances count.
+    pub name: String,
+    /// `passing`, `failing`, `shared` if the stable instances fail too, or `pending` without events.
+    pub state: String,
+    /// The events of the cohort in this stage.
+    pub events: u64,
+    /// The recent rate of the cohort.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rate: Option<f64>,
+    /// The rate before the change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_rate: Option<f64>,
+    /// The recent rate of the instances outside the cohort.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stable_rate: Option<f64>,
+    /// The highest rate that passes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit: Option<f64>,
+    /// The rate of the cohort in the last 30 windows, the oldest first.
+    pub history: Vec<MeasurementBody>,
+}
+
+/// One value of a signal or of a metric check.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct MeasurementBody {
+    /// When it was measured.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub at: String,
+    /// Absent without data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub value: Option<f64>,
+    /// Whether it was out of bounds.
+    pub failing: bool,
+}
+
+/// A changed config that no instance reads, so that a rollout cannot test it.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct UntestedKeyBody {
+    /// Its environment.
+    pub environment: String,
+    /// The config key.
+    pub key: String,
+}
+
+/// The time after the last stage in which a failure undoes the change.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct GuardBody {
+    /// `watching`, `passed`, `undone`, or `failed` if the undo was refused. Later releases may add states.
+    pub state: String,
+    /// Why it undid the change, failed, or ended early.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// The earliest time at which it passes; after its end, the time of the end.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub ends_at: String,
+    /// The revision that undid the change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub undone_revision: Option<u64>,
+}

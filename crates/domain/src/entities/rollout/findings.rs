@@ -1,0 +1,197 @@
+//! What the instances, their signals and the metrics say about a stage. A request retains it when it is stopped.
+
+use super::plan::MetricValue;
+use crate::{CheckName, ConfigKey, EnvironmentName, InstanceName, LabelName, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// What the instances and the metrics say about a stage.
+#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+pub struct StageFindings {
+    pub counts: CohortCounts,
+    pub members: Vec<CohortMember>,
+    pub checks: Vec<MetricResult>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<GroupFindings>,
+}
+
+/// The instances that read a key of a rollout, by standing.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+pub struct CohortCounts {
+    pub applied: u32,
+    pub pending: u32,
+    pub rejected: u32,
+    pub lost: u32,
+    pub restarted: u32,
+    pub stable: u32,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub sick: u32,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct CohortMember {
+    pub name: InstanceName,
+    pub environment: EnvironmentName,
+    pub standing: CohortStanding,
+    /// The words of the instance. They may quote a document.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// The name of its group.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
+}
+
+/// In the order in which instances are listed.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CohortStanding {
+    Rejected,
+    Restarted,
+    Lost,
+    /// Unwell before it got the candidate.
+    Sick,
+    Pending,
+    Applied,
+    /// Outside the cohort.
+    Stable,
+}
+
+/// The last result of a metric check.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct MetricResult {
+    pub name: CheckName,
+    /// As it was sent, cut to the length of a query in a plan.
+    pub query: String,
+    pub verdict: MetricVerdict,
+    pub value: Option<MetricValue>,
+    /// The failures in a row.
+    pub failures: u32,
+    /// The last results of the stage, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub history: Vec<TimedValue>,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MetricVerdict {
+    Pending,
+    Passing,
+    Failing,
+    /// With the cause.
+    NoData(String),
+}
+
+/// The instances of one service in one environment that read the same changed keys.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct GroupFindings {
+    pub tag: super::cohort::CohortTag,
+    pub name: String,
+    pub environment: EnvironmentName,
+    /// The first few.
+    pub keys: Vec<ConfigKey>,
+    /// How many of them the stage takes.
+    pub share: u32,
+    pub counts: CohortCounts,
+    /// Whether all of them are sick, and none has taken the candidate.
+    pub is_untested: bool,
+    pub signals: Vec<SignalResult>,
+}
+
+/// The rate of bad events of one kind in a group.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct SignalResult {
+    pub name: LabelName,
+    pub verdict: SignalVerdict,
+    /// The events of the members in this stage.
+    pub events: u64,
+    pub rate: Option<MetricValue>,
+    pub earlier_rate: Option<MetricValue>,
+    pub stable_rate: Option<MetricValue>,
+    pub limit: Option<MetricValue>,
+    pub history: Vec<TimedValue>,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum SignalVerdict {
+    Pending,
+    Passing,
+    Failing,
+    /// The stable instances are above their earlier rate too.
+    Shared,
+}
+
+/// One measurement of a signal or a check.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct TimedValue {
+    pub at: Timestamp,
+    pub value: Option<MetricValue>,
+    pub is_failing: bool,
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+impl CohortCounts {
+    pub fn add(&mut self, standing: CohortStanding) {
+        *match standing {
+            CohortStanding::Rejected => &mut self.rejected,
+            CohortStanding::Restarted => &mut self.restarted,
+            CohortStanding::Lost => &mut self.lost,
+            CohortStanding::Sick => &mut self.sick,
+            CohortStanding::Pending => &mut self.pending,
+            CohortStanding::Applied => &mut self.applied,
+            CohortStanding::Stable => &mut self.stable,
+        } += 1;
+    }
+
+    pub fn failed(self) -> u32 {
+        self.rejected + self.lost + self.restarted
+    }
+}
+
+impl CohortStanding {
+    /// The name in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Rejected => "rejected",
+            Self::Restarted => "restarted",
+            Self::Lost => "lost",
+            Self::Sick => "sick",
+            Self::Pending => "pending",
+            Self::Applied => "applied",
+            Self::Stable => "stable",
+        }
+    }
+
+    pub fn is_failure(self) -> bool {
+        self <= Self::Lost
+    }
+}
+
+impl StageFindings {
+    /// Roughly its size, in bytes.
+    pub(crate) fn bytes(&self) -> usize {
+        let members = self.members.iter().map(|one| 256 + one.reason.as_ref().map_or(0, String::len));
+        let checks = self.checks.iter().map(|one| 256 + one.query.len() + 64 * one.history.len());
+        let signals = self.groups.iter().flat_map(|one| &one.signals).map(|one| 256 + 64 * one.history.len());
+        members.chain(checks).chain(signals).sum::<usize>() + 512 * self.groups.len()
+    }
+
+    /// Without what this format version cannot store.
+    #[must_use]
+    pub fn in_format(mut self, version: u32) -> Self {
+        if version < crate::limits::COHORT_FORMAT_VERSION {
+            self.groups.clear();
+            self.counts.sick = 0;
+            self.members.retain(|one| one.standing != CohortStanding::Sick);
+            for member in &mut self.members {
+                member.group = None;
+            }
+            for check in &mut self.checks {
+                check.history.clear();
+            }
+        }
+        self
+    }
+}
