@@ -130,6 +130,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     // `e2e` contains only tests, whose dependencies are not restricted.
     ("e2e", &[]),
     ("faults", &["proof", "testkit"]),
+    ("fleet-sim", &["application", "domain"]),
     ("planted", &[]),
     ("postgres-fixture", &[]),
     ("proof", &[]),

@@ -1,0 +1,351 @@
+//! A process and its client: what it reads, runs and reports. It follows the documented protocol, and shares no code
+//! with the product's client.
+
+use crate::cluster::{Served, TIMEOUT, config, environment};
+use crate::scenario::{SECOND, START, Weather};
+use crate::world::{Ailment, PRESENT, ProcessEvent, World};
+use application::KeyFilter;
+use application::fleet::{CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals};
+use domain::{ConfigKey, EventCounts, LabelName, Revision};
+use futures::executor::block_on;
+use rand::Rng;
+use std::collections::{BTreeMap, BTreeSet};
+
+const INTERVAL: u32 = 15 * SECOND;
+const COARSE_INTERVAL: u32 = 240 * SECOND;
+
+#[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the conditions are independent")]
+pub struct Process {
+    pub started: u32,
+    pub watch_node: usize,
+    report_node: usize,
+    pub reports: u32,
+    pub loads: u32,
+    pub changes: [ChangeUse; 2],
+    seen: Revision,
+    applied: Revision,
+    restart_for: Option<Revision>,
+    pub is_starting: bool,
+    /// Whether a rollout or its return has taken it out of service.
+    pub is_taken_away: bool,
+    pub is_failing: bool,
+    pub is_hung: bool,
+    pub is_stopping: bool,
+    pub errs_since: Option<u32>,
+    checked_at: u32,
+    counted_at: u32,
+    events: EventCounts,
+}
+
+/// What a process does with one change.
+#[derive(Clone, Copy, Default)]
+pub struct ChangeUse {
+    served: Served,
+    /// Since when it really runs the new value.
+    pub since: Option<u32>,
+    pub is_candidate: bool,
+    is_confirmed: bool,
+    pub is_rejected: bool,
+}
+
+impl ChangeUse {
+    fn is_wanted(&self) -> bool {
+        self.served == Served::Applied || (self.served == Served::Candidate && !self.is_rejected)
+    }
+}
+
+impl World<'_> {
+    pub fn boot(&mut self, slot: usize) {
+        let node = self.cluster.good_node(self.rng.random_range(0..self.cluster.nodes.len()));
+        self.slots[slot].boots += 1;
+        self.slots[slot].process = Some(Process {
+            started: self.now,
+            watch_node: node,
+            report_node: node,
+            is_starting: true,
+            ..Process::default()
+        });
+        self.note_of(slot, format_args!("starts at node {node}"));
+        self.schedule_ordinary_end(slot);
+        self.read(slot);
+        self.load(slot);
+    }
+
+    /// The watch of a process delivers the present state, if it can.
+    pub fn watch(&mut self, slot: usize) {
+        let Process { watch_node, is_stopping, seen, .. } = *self.process(slot);
+        let is_deaf =
+            self.cluster.fault_of(watch_node).is_some() || self.slots[slot].ailment == Some(Ailment::Stuck);
+        if is_deaf || is_stopping || seen == self.cluster.revision {
+            return;
+        }
+        let has_changed = self.read(slot);
+        let deployment = self.deployment(slot);
+        let process = self.process(slot);
+        if process.changes.iter().all(|one| one.is_wanted() == one.since.is_some()) {
+            process.adopt();
+            if has_changed {
+                self.report(slot);
+            }
+        } else if deployment.restarts
+            && !deployment.is_old
+            && process.is_serving()
+            && !process.has_new_candidate()
+        {
+            if has_changed {
+                process.restart_for = Some(process.seen);
+                self.report(slot);
+            }
+        } else {
+            self.load(slot);
+        }
+    }
+
+    /// Returns whether the process is served something else than before.
+    fn read(&mut self, slot: usize) -> bool {
+        let deployment = self.deployment(slot);
+        let node = self.process(slot).watch_node;
+        self.process(slot).seen = self.cluster.revision;
+        if self.now < START {
+            return false;
+        }
+        let mut has_changed = false;
+        for (change, keys) in self.scenario.changes.iter().enumerate() {
+            if let Some(key) = keys.iter().find(|key| deployment.keys.contains(key)) {
+                let served =
+                    self.cluster.read(node, &self.slots[slot].ctx, &config(deployment.environment, key));
+                has_changed |=
+                    std::mem::replace(&mut self.process(slot).changes[change].served, served) != served;
+            }
+        }
+        has_changed
+    }
+
+    /// Hands the served configs to the application.
+    pub fn load(&mut self, slot: usize) {
+        self.count_events(slot);
+        self.record_runs(slot);
+        let now = self.now;
+        let deployment = self.deployment(slot);
+        let ailment = self.slots[slot].ailment;
+        let process = self.process(slot);
+        let returns = process.changes.iter().any(|one| one.since.is_some() && one.served == Served::Earlier);
+        let is_paced = process.has_new_candidate() || (returns && deployment.restarts && !deployment.is_old);
+        process.is_taken_away =
+            is_paced && ailment.is_none() && (process.is_serving() || process.is_taken_away);
+        for one in &mut process.changes {
+            one.since = one.is_wanted().then(|| one.since.unwrap_or(now));
+            one.is_confirmed &= one.since.is_some();
+        }
+        process.adopt();
+        process.loads += 1;
+        process.is_starting |= deployment.restarts;
+        process.is_failing = ailment == Some(Ailment::Failing);
+        process.is_hung = false;
+        let runs = process.changes.map(|one| one.since.is_some());
+        process.errs_since = process.errs_since.filter(|_| runs[0]);
+        let load = process.loads;
+        let startup = if process.is_starting { deployment.startup } else { 0 };
+        self.oracle.has_news = true;
+        self.note_of(slot, format_args!("loads; new values: {:?}", &runs[..self.scenario.changes.len()]));
+        self.expose(slot);
+        if ailment == Some(Ailment::Crashing) || (ailment == Some(Ailment::CrashingOnStable) && !runs[0]) {
+            self.after(SECOND / 2, slot, ProcessEvent::Crash { load });
+        } else {
+            let delay = self.rng.random_range(startup * 4 / 5..=startup);
+            self.after(delay, slot, ProcessEvent::Ready { load });
+        }
+        if !deployment.is_old || load == 1 {
+            self.report(slot);
+        }
+    }
+
+    pub fn become_ready(&mut self, slot: usize) {
+        self.count_events(slot);
+        let has_health = self.deployment(slot).has_health;
+        let process = self.process(slot);
+        if process.is_hung && has_health {
+            return;
+        }
+        process.is_starting = false;
+        process.is_taken_away = false;
+        for one in &mut process.changes {
+            one.is_confirmed |= one.since.is_some() && !process.is_failing;
+        }
+        self.note_of(slot, format_args!("has loaded"));
+        self.report(slot);
+    }
+
+    pub fn leave_node(&mut self, slot: usize) {
+        let node = self.process(slot).watch_node;
+        let node = self.cluster.good_node(node);
+        self.note_of(slot, format_args!("moves to node {node}"));
+        self.process(slot).watch_node = node;
+        self.process(slot).report_node = node;
+        self.watch(slot);
+        self.report(slot);
+    }
+
+    pub fn report(&mut self, slot: usize) {
+        let deployment = self.deployment(slot);
+        let process = self.process(slot);
+        process.reports += 1;
+        let next = ProcessEvent::Report { number: process.reports };
+        let node = process.report_node;
+        if let Some(fault @ (Weather::LeaderKilled | Weather::NodeFrozen)) = self.cluster.fault_of(node) {
+            self.process(slot).report_node = self.cluster.good_node(node);
+            return self.after(if fault == Weather::NodeFrozen { TIMEOUT } else { 0 }, slot, next);
+        }
+        let report = self.compose_report(slot);
+        let fleet = &self.cluster.nodes[node].app.fleet;
+        let within = environment(deployment.environment);
+        let send =
+            |report| block_on(fleet.report(&self.slots[slot].ctx, &within, report)).expect("a stored report");
+        if self.slots[slot].ailment == Some(Ailment::Duplicate) {
+            send(InstanceReport { boot_id: "twin".to_owned(), ..report.clone() });
+        }
+        let reply = send(report);
+        let asked = u32::try_from(reply.report_after.as_millis()).unwrap_or(INTERVAL);
+        let delay = if self.now + 2 * INTERVAL < PRESENT {
+            COARSE_INTERVAL.min(PRESENT - self.now - self.rng.random_range(0..INTERVAL))
+        } else if deployment.is_old || asked >= INTERVAL {
+            self.rng.random_range(INTERVAL * 9 / 10..=INTERVAL)
+        } else {
+            asked.max(250)
+        };
+        self.after(delay, slot, next);
+        let process = self.process(slot);
+        let may_restart = reply.may_restart != Some(false) || process.is_failing;
+        if process.restart_for.is_some() && may_restart && !process.is_stopping {
+            self.load(slot);
+        }
+    }
+
+    fn compose_report(&mut self, slot: usize) -> InstanceReport {
+        self.count_events(slot);
+        let now = self.now;
+        let deployment = self.deployment(slot);
+        let process = self.process(slot);
+        if !deployment.has_health || (process.is_serving() && !process.is_hung) {
+            process.checked_at = now;
+        }
+        let health = if process.is_failing {
+            Some(InstanceHealth::Failing("the check fails".to_owned()))
+        } else if process.is_starting {
+            Some(InstanceHealth::Starting)
+        } else {
+            deployment.has_health.then_some(InstanceHealth::Ok)
+        };
+        let mut vitals = InstanceVitals {
+            health,
+            is_stopping: process.is_stopping,
+            sdk: Some("simulation/1".to_owned()),
+            reloads_by_restart: deployment.restarts,
+            restart_for: process.restart_for,
+            ..InstanceVitals::default()
+        };
+        if deployment.events_per_second > 0 {
+            vitals.signals.insert(LabelName::parse("http").expect("a name"), process.events);
+        }
+        let mut changes = BTreeMap::new();
+        for (number, one) in (1..).zip(process.changes).filter(|(_, one)| one.is_candidate) {
+            if one.is_rejected {
+                changes.insert(number, CandidateVerdict::Rejected("it fails".to_owned()));
+            } else if let Some(since) = one.since.filter(|_| one.is_confirmed) {
+                changes.insert(number, CandidateVerdict::Applied);
+                vitals.proven_ms.insert(number, process.checked_at.saturating_sub(since).into());
+            } else {
+                vitals.pending.insert(number);
+            }
+        }
+        let keys = deployment.keys.iter().map(|key| ConfigKey::parse(key).expect("a key"));
+        InstanceReport {
+            applied: process.applied,
+            identity: self.slots[slot].identity().clone(),
+            boot_id: self.boot_id(slot),
+            reads: KeyFilter::new(keys.collect(), BTreeSet::new()),
+            rejected: Vec::new(),
+            changes,
+            consumers: BTreeSet::new(),
+            vitals: if deployment.is_old { InstanceVitals::default() } else { vitals },
+        }
+    }
+
+    fn boot_id(&self, slot: usize) -> String {
+        format!("{slot}-{}", self.slots[slot].boots)
+    }
+
+    /// Counts the events since the last call. Each is bad by chance.
+    pub fn count_events(&mut self, slot: usize) {
+        let deployment = self.deployment(slot);
+        let process = self.slots[slot].process.as_mut().expect("the slot has a process");
+        let since = std::mem::replace(&mut process.counted_at, self.now);
+        if process.is_starting || process.is_hung {
+            return;
+        }
+        let until = |time: u32| time / 10 * deployment.events_per_second / 100;
+        let total = until(self.now) - until(since);
+        process.events.total += u64::from(total);
+        let harm = self.scenario.harm.filter(|_| process.errs_since.is_some());
+        let rate = harm.map_or(deployment.error_rate, |harm| harm.error_rate);
+        let mut left = f64::from(total);
+        while rate > 0.0 && left > 0.0 {
+            // The gaps between bad events are geometric.
+            left -= self.rng.random::<f64>().log(1.0 - rate).floor() + 1.0;
+            process.events.bad += u64::from(left >= 0.0);
+        }
+    }
+
+    /// The process gets TERM.
+    pub fn stop(&mut self, slot: usize, is_renamed: bool) {
+        self.note_of(slot, format_args!("gets TERM"));
+        self.process(slot).is_stopping = true;
+        if !self.deployment(slot).is_old || self.now < PRESENT {
+            self.report(slot);
+        }
+        let drain = self.rng.random_range(100..2 * SECOND);
+        self.after(drain, slot, ProcessEvent::Drained { is_renamed });
+    }
+
+    pub fn say_goodbye(&mut self, slot: usize) {
+        let deployment = self.deployment(slot);
+        let mut node = self.process(slot).report_node;
+        if self.cluster.fault_of(node) != Some(Weather::NodeCutOff) {
+            node = self.cluster.good_node(node);
+        }
+        let boot_id = (!deployment.is_old).then(|| self.boot_id(slot));
+        let within = environment(deployment.environment);
+        let own = &self.slots[slot];
+        let fleet = &self.cluster.nodes[node].app.fleet;
+        block_on(fleet.remove(&own.ctx, &within, &own.identity().name, boot_id.as_deref()))
+            .expect("a goodbye");
+    }
+
+    pub fn end(&mut self, slot: usize) {
+        self.note_of(slot, format_args!("has ended"));
+        self.record_runs(slot);
+        self.slots[slot].process = None;
+    }
+}
+
+impl Process {
+    fn is_serving(&self) -> bool {
+        !self.is_starting && !self.is_failing
+    }
+
+    fn has_new_candidate(&self) -> bool {
+        self.changes
+            .iter()
+            .any(|one| one.served == Served::Candidate && one.is_wanted() && one.since.is_none())
+    }
+
+    /// From now on, reports describe the state that was last served.
+    fn adopt(&mut self) {
+        self.applied = self.seen;
+        self.restart_for = None;
+        for one in &mut self.changes {
+            one.is_candidate = one.served == Served::Candidate;
+        }
+    }
+}

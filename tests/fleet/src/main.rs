@@ -1,0 +1,143 @@
+//! The fleet simulation. It drives the real controller of rollouts with simulated instances in virtual time, and judges
+//! it by what those instances really ran. A seed determines the whole run.
+
+#![expect(clippy::print_stdout, reason = "the program prints its results")]
+
+mod client;
+mod cluster;
+mod groups;
+mod harm;
+mod oracle;
+mod promises;
+mod scenario;
+mod summary;
+mod weather;
+mod world;
+
+use application::planted::RolloutFault;
+use clap::Parser;
+use oracle::{RunResult, Violation};
+use scenario::Scenario;
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Instant;
+use summary::SeedRun;
+use world::World;
+
+/// The most commands that a rollout to 10,000 instances may write.
+const LARGE_COMMANDS_MAX: u64 = 50;
+
+/// Simulates rollouts to fleets in virtual time.
+#[derive(Parser)]
+enum FleetCommand {
+    /// Runs many seeds, and prints their figures. Fails on a violation.
+    Many {
+        #[arg(long, default_value_t = 1000)]
+        count: u64,
+        #[arg(long, default_value_t = 0)]
+        first: u64,
+        #[arg(long, default_value_t = 2)]
+        jobs: usize,
+        /// Begins no further seed after this time.
+        #[arg(long)]
+        seconds: Option<u64>,
+    },
+    /// Prints the scenario of a seed, and what happens in it.
+    One { seed: u64 },
+    /// Finds, for each planted fault, a seed that fails only with it.
+    Mutants {
+        /// The most seeds to try for each fault.
+        #[arg(long, default_value_t = 2000)]
+        count: u64,
+    },
+    /// Counts the commands of a whole rollout to 10,000 instances.
+    Large,
+}
+
+fn main() -> ExitCode {
+    let has_passed = match FleetCommand::parse() {
+        FleetCommand::Many { count, first, jobs, seconds } => many(count, first, jobs, seconds),
+        FleetCommand::One { seed } => one(seed),
+        FleetCommand::Mutants { count } => mutants(count),
+        FleetCommand::Large => large(),
+    };
+    if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+fn run(seed: u64, fault: Option<RolloutFault>) -> SeedRun {
+    RolloutFault::plant(fault);
+    let scenario = Scenario::new(seed);
+    let result = std::panic::catch_unwind(|| World::run(&scenario, false)).unwrap_or_else(|_| RunResult {
+        violations: [(Violation::Panic, "the message is on standard error".to_owned())].into(),
+        ..RunResult::default()
+    });
+    SeedRun { scenario, result }
+}
+
+fn many(count: u64, first: u64, jobs: usize, seconds: Option<u64>) -> bool {
+    let began = Instant::now();
+    let next = AtomicU64::new(0);
+    let work = || {
+        std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed))
+            .take_while(|at| *at < count && seconds.is_none_or(|most| began.elapsed().as_secs() < most))
+            .map(|at| run(first.wrapping_add(at), None))
+            .collect::<Vec<_>>()
+    };
+    let mut runs: Vec<_> = std::thread::scope(|scope| {
+        let workers: Vec<_> = (0..jobs).map(|_| scope.spawn(work)).collect();
+        workers.into_iter().flat_map(|worker| worker.join().expect("panics are caught")).collect()
+    });
+    runs.sort_by_key(|run| run.scenario.seed);
+    println!("{} scenarios from seed {first} in {:.0?}", runs.len(), began.elapsed());
+    summary::print(&runs);
+    !runs.is_empty() && !runs.iter().any(SeedRun::has_violation)
+}
+
+fn one(seed: u64) -> bool {
+    let scenario = Scenario::new(seed);
+    let Scenario { layout, changes, weather, harm, plan, .. } = &scenario;
+    println!("{layout:?}, changes {changes:?}, weather {weather:?}\nharm: {harm:?}");
+    let stages: Vec<_> = plan.stages.iter().map(|stage| (stage.percent, &stage.environments)).collect();
+    println!(
+        "stages {stages:?}, bake {} ms, pace {} %, guard {:?}",
+        scenario.bake(),
+        scenario.pace(100),
+        plan.guard_seconds
+    );
+    for deployment in &scenario.deployments {
+        println!("{deployment:?}");
+    }
+    let result = World::run(&scenario, true);
+    println!(
+        "{}\n{} commands, violations: {:?}",
+        result.trace.join("\n"),
+        result.commands,
+        result.violations.keys()
+    );
+    result.violations.is_empty()
+}
+
+fn mutants(count: u64) -> bool {
+    let fails = |run: &SeedRun| run.has_violation() || run.is_false_alarm();
+    let mut are_all_found = true;
+    for fault in RolloutFault::ALL {
+        let mut planted = (0..count).map(|seed| run(seed, Some(*fault)));
+        if let Some(found) = planted.find(|one| fails(one) && !fails(&run(one.scenario.seed, None))) {
+            let first = found.result.violations.keys().next();
+            let how = first.map_or("a harmless change is stopped".to_owned(), |kind| format!("{kind:?}"));
+            println!("{fault:?}: found by seed {}: {how}", found.scenario.seed);
+        } else {
+            println!("{fault:?}: NOT FOUND in {count} seeds");
+            are_all_found = false;
+        }
+    }
+    are_all_found
+}
+
+fn large() -> bool {
+    let RunResult { commands, violations, stops, duration_ratio, .. } = World::run(&Scenario::large(), false);
+    println!(
+        "{commands} commands; duration ratio {duration_ratio:.2?}; stops {stops:?}; violations {violations:?}"
+    );
+    commands <= LARGE_COMMANDS_MAX && violations.is_empty() && stops.is_empty()
+}
