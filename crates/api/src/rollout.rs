@@ -244,6 +244,10 @@ pub struct ReadersBody {
     /// The drop-in endpoints through which these environments are read. Their clients get a change all at once.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dialects: Vec<String>,
+    /// The first 100 instances, as `ENVIRONMENT/ID`, that read a changed config with secret values and lack
+    /// `config:secret:read`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub without_secret_permission: Vec<String>,
 }
 
 /// The data of a watch's `reset` as an instance reads it.

@@ -1,7 +1,7 @@
 //! The candidates of the rollouts in progress, as this node has derived them from the stored commands.
 
 use crate::commit::{PlannedConfigs, TrialArchive, planned_configs};
-use crate::layers::MergeCache;
+use crate::layers::{MergeCache, present_blocking};
 use crate::ports::View;
 use domain::{
     ChangeRequest, ChangeRequestId, Commit, ConfigKey, EnvironmentName, Event, ProjectName, Revision, State,
@@ -23,6 +23,8 @@ pub(crate) struct Candidate {
     /// The revision of its start.
     pub(crate) start: Revision,
     pub(crate) keys: AffectedKeys,
+    /// Those of the keys whose documents differ, so that their readers can test the change.
+    pub(crate) differing: Arc<AffectedKeys>,
     /// Its versions may later belong to other documents, so it shares no cache.
     pub(crate) merged: Arc<MergeCache>,
     after: Arc<State>,
@@ -30,10 +32,26 @@ pub(crate) struct Candidate {
 }
 
 impl Candidate {
-    pub(super) fn new(number: u64, start: Revision, before: &State, after: State, commit: &Commit) -> Self {
-        let keys = changed_keys(before, &after, &commit.events);
-        let layers = planned_configs(commit);
-        Self { number, start, keys, merged: Arc::default(), after: Arc::new(after), layers }
+    pub(super) fn new(
+        request: &ChangeRequest,
+        start: Revision,
+        before: &View,
+        after: State,
+        commit: &Commit,
+    ) -> Self {
+        let after = Arc::new(after);
+        let keys = changed_keys(&before.state, &after, &commit.events);
+        let mut differing = differing_keys(&request.id.project, before, after.clone(), commit);
+        differing.retain(|name, _| request.environments.contains(name));
+        Self {
+            number: request.id.number,
+            start,
+            keys,
+            differing: Arc::new(differing),
+            merged: Arc::default(),
+            after,
+            layers: planned_configs(commit),
+        }
     }
 
     /// The view after the change. Only the changed keys may be read in it: their other layers are locked.
@@ -41,6 +59,34 @@ impl Candidate {
         let archive = Arc::new(TrialArchive::with_planned(present.archive.clone(), self.layers.clone()));
         View { state: self.after.clone(), archive, stale_for_ms: present.stale_for_ms }
     }
+}
+
+/// The effective documents that differ after a commit. One that cannot be read counts as different. It merges documents,
+/// so large ones need a thread that serves no requests.
+pub(crate) fn differing_keys(
+    project: &ProjectName,
+    before: &View,
+    after: Arc<State>,
+    commit: &Commit,
+) -> AffectedKeys {
+    let mut changed = changed_keys(&before.state, &after, &commit.events);
+    let archive = Arc::new(TrialArchive::with_planned(before.archive.clone(), planned_configs(commit)));
+    let after = View { state: after, archive, stale_for_ms: None };
+    for (name, keys) in &mut changed {
+        let environment = domain::EnvironmentId { project: project.clone(), name: name.clone() };
+        // Without a base, a new layer is a new document.
+        if !crate::layers::is_based(before, &environment) {
+            continue;
+        }
+        keys.retain(|key| {
+            let document = |view| {
+                present_blocking(view, &environment.config(key), &MergeCache::default()).ok()??.config.content
+            };
+            document(before).is_none_or(|old| Some(old) != document(&after))
+        });
+    }
+    changed.retain(|_, keys| !keys.is_empty());
+    changed
 }
 
 /// The effective documents whose layers or binding differ after these events.

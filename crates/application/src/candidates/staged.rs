@@ -62,7 +62,7 @@ impl Candidates {
         let requests: Vec<_> = view.state.rollouts_in(environment).filter(is_in_cohort).collect();
         for request in requests {
             let candidate = self.candidate(ctx, view, request).await?;
-            if candidate.keys.get(&environment.name).is_some_and(|keys| keys.iter().any(&covers)) {
+            if candidate.differing.get(&environment.name).is_some_and(|keys| keys.iter().any(&covers)) {
                 staged.push(candidate);
             }
         }
@@ -83,7 +83,10 @@ impl Candidates {
         }
         let view = view.clone();
         let request = request.clone();
-        let bytes = usize::try_from(request.body_bytes).unwrap_or(usize::MAX);
+        // A small layer may be merged into large documents.
+        let is_layered = request.layers().any(|layer| view.state.is_layered(&layer.environment_id()));
+        let merged = if is_layered { domain::limits::DOCUMENT_BYTES_MAX } else { 0 };
+        let bytes = usize::try_from(request.body_bytes).unwrap_or(usize::MAX).max(merged);
         let derive = move || {
             let mut slot = slot.lock().unwrap_or_else(PoisonError::into_inner);
             if let Some(ready) = &*slot {
@@ -102,7 +105,7 @@ fn derived(view: &View, request: &ChangeRequest, start: domain::Revision) -> Res
     let command = body.ok_or_else(|| Error::Internal("a rollout has no stored command".into()))?.command;
     let (after, commit) =
         view.state.with_candidate(request, &command).map_err(|error| Error::Internal(error.into()))?;
-    Ok(Candidate::new(request.id.number, start, &view.state, after, &commit))
+    Ok(Candidate::new(request, start, view, after, &commit))
 }
 
 impl Candidate {

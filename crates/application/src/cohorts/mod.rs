@@ -1,11 +1,16 @@
-//! The instances that a change reaches: which cohort each one is in, and how it stands. Any node computes this from its
-//! own table. What follows from it is decided in the module `rollouts`.
+//! The instances that a change reaches: their groups, who is in the cohort, and how each one stands. Any node computes
+//! this from its own table. What follows from it is decided in the module `rollouts`.
 
-mod placement;
+mod groups;
+mod note;
+mod participant;
 mod progress;
 mod readers;
 
-pub(crate) use placement::{CohortStatus, KeyReader, StatusBasis, cohort_status, place_cohorts};
-pub use progress::{RolloutPhase, RolloutProgress};
-pub(crate) use progress::{StageNote, pending_result};
-pub(crate) use readers::{Cohorts, PresentStage, ages, findings};
+pub(crate) use groups::{FleetSurvey, ReaderGroup, count};
+pub use note::RolloutPhase;
+pub(crate) use note::{StageNote, pending_result};
+pub(crate) use participant::{CandidateUse, KeyReader, MemberMemory, RolloutMoment};
+pub use progress::RolloutProgress;
+pub(crate) use progress::{command_for, paused_sentence, retained};
+pub(crate) use readers::Cohorts;

@@ -1,46 +1,24 @@
-//! The instances that a change reaches, for dry runs and for the progress of a rollout.
+//! Finds the instances that a change reaches, for dry runs and for rollouts.
 
-use super::placement::{CohortStatus, KeyReader, OVERDUE, StatusBasis, cohort_status, place_cohorts};
-use super::progress::{RolloutPhase, RolloutProgress, StageNote, pending_result};
+use super::groups::{FleetSurvey, count, grouped, share_of};
+use super::participant::{KeyReader, MemberMemory, RolloutMoment};
 use crate::candidates::{AffectedKeys, Candidates};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::exchange::MemberExchange;
-use crate::fleet::FleetTable;
+use crate::fleet::{EnvironmentPace, FleetTable, InstanceHistory, InstanceJudge, KnownInstance, OVERDUE};
+use crate::key_filter::KeyFilter;
 use crate::ports::{Clock, View};
 use crate::request::RequestContext;
 use domain::{
-    ChangeRequest, CohortMember, Ending, EnvironmentId, EnvironmentName, MetricResult, Permission,
-    ProjectName, Readers, Resource, Rollout, RolloutPlan, StageFindings, State, Timestamp,
+    ChangeRequest, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Labels, Permission, ProjectName,
+    Readers, Resource, RolloutPlan, State,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
 
-/// Maximum number of instances in the progress of a rollout.
-const LISTED_MAX: usize = 200;
-/// Maximum number of failed instances that an aborted request retains.
-const RETAINED_MAX: usize = 10;
-
-/// The time since each stage began, by the wall clock.
-pub(crate) fn ages(rollout: &Rollout, now: Timestamp) -> Vec<Duration> {
-    let age = |at: Timestamp| Duration::from_millis(now.0.saturating_sub(at.0).try_into().unwrap_or(0));
-    rollout.stages.iter().map(|begun| age(begun.at)).collect()
-}
-
-/// What an aborted request retains of its cohort.
-pub(crate) fn findings(found: &CohortStatus, checks: Vec<MetricResult>) -> StageFindings {
-    let is_suspect = |one: &CohortMember| {
-        one.standing.is_failure()
-            || found.counts.failed() == 0 && one.standing == domain::CohortStanding::Pending
-    };
-    StageFindings {
-        counts: found.counts,
-        members: found.members.iter().filter(|one| is_suspect(one)).take(RETAINED_MAX).cloned().collect(),
-        checks,
-        groups: Vec::new(),
-    }
-}
+/// Maximum number of untested configs that are named.
+const UNTESTED_MAX: usize = 100;
 
 /// Joins the candidates with the reports of the instances.
 #[derive(Clone)]
@@ -53,32 +31,48 @@ pub(crate) struct Cohorts {
 
 debug_by_name!(Cohorts);
 
-/// The present stage of a rollout, as this node knows it.
-pub(crate) struct PresentStage {
-    pub(crate) status: CohortStatus,
-    /// The leader's note about this stage.
-    pub(crate) note: Option<StageNote>,
-    /// The estimated size of each stage's cohort.
-    sizes: Vec<u32>,
+fn reads_any(seen: &KnownInstance, keys: &BTreeSet<ConfigKey>) -> bool {
+    keys.iter().any(|key| seen.report.reads.covers(key))
+}
+
+/// The keys that none of the filters covers.
+fn unread<'a, 'b>(
+    keys: &'a BTreeSet<ConfigKey>,
+    filters: impl Iterator<Item = &'b KeyFilter>,
+) -> BTreeSet<&'a ConfigKey> {
+    let mut left: BTreeSet<_> = keys.iter().collect();
+    let mut previous = None;
+    for filter in filters {
+        if left.is_empty() {
+            break;
+        }
+        if previous.replace(filter) != Some(filter) {
+            left.retain(|key| !filter.covers(key));
+        }
+    }
+    left
+}
+
+/// Adds the size of each stage's cohort in one group, whose healthy instances have these labels.
+pub(super) fn add_sizes(
+    sizes: &mut [u32],
+    plan: &RolloutPlan,
+    environment: &EnvironmentName,
+    labels: &[&Labels],
+) {
+    let mut is_member = vec![false; labels.len()];
+    for (size, stage) in sizes.iter_mut().zip(&plan.stages) {
+        let mut selected: Vec<_> =
+            (0..labels.len()).filter(|at| stage.reaches(environment) && stage.selects(labels[*at])).collect();
+        selected.sort_by_key(|at| !is_member[*at]);
+        for at in &selected[..share_of(stage, selected.len())] {
+            is_member[*at] = true;
+        }
+        *size += count(is_member.iter().filter(|is| **is).count());
+    }
 }
 
 impl Cohorts {
-    pub(crate) fn readers_of(
-        &self,
-        state: &State,
-        project: &ProjectName,
-        changed: &AffectedKeys,
-    ) -> Vec<KeyReader> {
-        let mut readers = Vec::new();
-        for (name, keys) in changed {
-            let all =
-                self.fleet.instances(state, &EnvironmentId { project: project.clone(), name: name.clone() });
-            let reading = all.into_iter().filter(|seen| keys.iter().any(|key| seen.report.reads.covers(key)));
-            readers.extend(reading.map(|seen| KeyReader { environment: name.clone(), seen }));
-        }
-        readers
-    }
-
     /// Whether instances of the project may have run before this node started, and not have reported since.
     pub(crate) fn has_partial_fleet(&self, state: &State, project: &ProjectName) -> bool {
         let uptime = self.fleet.uptime();
@@ -87,125 +81,133 @@ impl Cohorts {
         uptime < OVERDUE && state.project(project).is_some_and(|project| project.created_at.0 < started)
     }
 
-    /// Who reads the keys that a change would write, without the contracts.
-    pub(crate) fn readers(
+    /// The keys whose effective documents a rollout changes, or has changed if its guard watches.
+    pub(crate) async fn affected(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &ChangeRequest,
+    ) -> Result<Arc<AffectedKeys>, Error> {
+        if request.is_rolling() {
+            return Ok(self.candidates.candidate(ctx, view, request).await?.differing.clone());
+        }
+        let cohort = request.rollout.as_ref().and_then(|rollout| rollout.cohort.as_ref());
+        let keys_in = |name: &EnvironmentName| {
+            let chain =
+                view.state.chain(&EnvironmentId { project: request.id.project.clone(), name: name.clone() });
+            let below =
+                request.changed_layers().filter(|layer| chain.iter().any(|id| id.name == layer.environment));
+            (name.clone(), below.map(|layer| layer.key.clone()).collect())
+        };
+        Ok(Arc::new(cohort.iter().flat_map(|cohort| &cohort.environments).map(keys_in).collect()))
+    }
+
+    pub(crate) fn survey(
+        &self,
+        state: &State,
+        affected: &AffectedKeys,
+        moment: &RolloutMoment<'_>,
+        memory: &MemberMemory,
+    ) -> FleetSurvey {
+        let request = moment.request;
+        let changed = request.changed_layers().map(|layer| &layer.key).collect();
+        let mut survey = FleetSurvey::default();
+        let mut unread_keys = BTreeMap::new();
+        for (name, keys) in affected {
+            let id = EnvironmentId { project: request.id.project.clone(), name: name.clone() };
+            let all = self.fleet.histories(state, &id);
+            let pace =
+                EnvironmentPace::new(state, &id, &all, Some(request.id.number), moment.now, moment.time);
+            let mut judge = InstanceJudge::new(state, &id);
+            let mut readers = Vec::with_capacity(all.len());
+            for (one, place) in all.into_iter().zip(pace.places).filter(|(one, _)| reads_any(&one.seen, keys))
+            {
+                let missing = one.is_present().then(|| judge.missing(&one.seen.report)).flatten();
+                readers.push(KeyReader::new(one, place, missing, moment, memory));
+            }
+            let known = readers.iter().filter(|one| !one.is_gone());
+            unread_keys.insert(name, unread(keys, known.map(|one| &one.report().reads)));
+            if readers.iter().any(|one| !one.is_gone()) {
+                survey.read.insert(name.clone());
+            }
+            readers.retain(|one| one.report().identity.is_enrolled || !moment.plan.enrolled_only);
+            survey.groups.extend(grouped(name, &changed, readers, |one| &one.history.seen));
+            survey.pace.insert(name.clone(), pace.services);
+        }
+        for group in &mut survey.groups {
+            let known = || group.readers.iter().filter(|one| !one.is_gone());
+            // A healthy instance that has just left is about to be replaced.
+            let has_healthy = group.readers.iter().any(|one| {
+                one.sickness.is_none()
+                    && (!one.is_gone() || one.history.seen.silent < OVERDUE && one.is_member())
+            });
+            group.is_only_sick = !has_healthy && known().next().is_some();
+        }
+        survey.untested = self.untested(state, &request.id.project, affected, &unread_keys);
+        survey
+    }
+
+    /// A key is untested where no instance reads it, if that is so everywhere, or if the environment is protected by a
+    /// plan or has other readers. So an idle preview environment does not count.
+    fn untested(
         &self,
         state: &State,
         project: &ProjectName,
-        changed: &AffectedKeys,
+        affected: &AffectedKeys,
+        unread: &BTreeMap<&EnvironmentName, BTreeSet<&ConfigKey>>,
+    ) -> Vec<ConfigId> {
+        let is_read =
+            |key| affected.iter().any(|(name, keys)| keys.contains(key) && !unread[name].contains(key));
+        let mut untested = Vec::new();
+        for (name, keys) in unread.iter().filter(|(_, keys)| !keys.is_empty()) {
+            let id = EnvironmentId { project: project.clone(), name: (*name).clone() };
+            let is_used = state.environment(&id).is_some_and(|found| !found.is_abstract())
+                && (state.policy(&id).is_some_and(|policy| policy.rules.min_plan.is_some())
+                    || !self.fleet.silent_readers(state, &id, self.clock.now()).is_empty());
+            let keys = keys.iter().filter(|key| is_used || !is_read(**key));
+            untested.extend(keys.take(UNTESTED_MAX - untested.len()).map(|key| id.config(key)));
+        }
+        untested
+    }
+
+    /// Who reads the keys that a change would write, without the contracts.
+    pub(crate) fn readers(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        project: &ProjectName,
+        affected: &AffectedKeys,
         plan: Option<&RolloutPlan>,
     ) -> Readers {
-        let readers = self.readers_of(state, project, changed);
-        let watchers = |name: &EnvironmentName| {
-            self.fleet.silent_watchers(&EnvironmentId { project: project.clone(), name: name.clone() })
-        };
-        let stages =
-            plan.map(|plan| place_cohorts(plan, state.revision(), &[], &readers, false)).unwrap_or_default();
-        Readers {
-            instances: u32::try_from(readers.iter().filter(|one| one.is_live()).count()).unwrap_or(u32::MAX),
-            silent_watchers: changed.keys().map(watchers).sum(),
-            stages: stages.into_iter().map(|(_, size)| size).collect(),
-            ..Readers::default()
-        }
-    }
-
-    /// Fails unless the request is rolling.
-    pub(crate) async fn present_stage(
-        &self,
-        ctx: &RequestContext,
-        view: &View,
-        request: &ChangeRequest,
-    ) -> Result<PresentStage, Error> {
-        let now = self.clock.now();
-        let (plan, rollout) =
-            request.require_rolling(now).map_err(|refusal| Error::Rejected(refusal.into()))?;
-        let candidate = self.candidates.candidate(ctx, view, request).await?;
-        let readers = self.readers_of(&view.state, &request.id.project, &candidate.keys);
-        let basis = StatusBasis {
-            number: request.id.number,
-            plan,
-            rollout,
-            ages: &ages(rollout, now),
-            counts_losses: true,
-        };
-        let note =
-            self.exchange.note(&request.id).and_then(|text| serde_json::from_str::<StageNote>(&text).ok());
-        let earlier: Vec<u64> = rollout.stages.iter().map(|begun| begun.threshold).collect();
-        let sizes = place_cohorts(plan, rollout.revision, &earlier, &readers, false)
-            .into_iter()
-            .map(|(_, size)| size)
-            .collect();
-        let note = note.filter(|note| note.stepped == rollout.stepped);
-        Ok(PresentStage { status: cohort_status(basis, &readers), note, sizes })
-    }
-
-    /// The progress of a request in this view; `None` if it has no rollout.
-    pub(crate) async fn progress(
-        &self,
-        ctx: &RequestContext,
-        view: &View,
-        request: &ChangeRequest,
-    ) -> Result<Option<Box<RolloutProgress>>, Error> {
-        let Some((plan, rollout)) = request.plan.as_ref().zip(request.rollout.as_ref()) else {
-            return Ok(None);
-        };
-        let mut progress = RolloutProgress {
-            phase: RolloutPhase::Ended,
-            detail: String::new(),
-            untested: Vec::new(),
-            still_running: Vec::new(),
-            bake_ends_at: None,
-            deadline_at: None,
-            expected: vec![0; plan.stages.len()],
-            findings: rollout.findings.clone().unwrap_or_default(),
-        };
-        match request.end.as_ref().map(|end| end.ending) {
-            Some(Ending::Applied) => {
-                "Every stage has passed, and the change is applied.".clone_into(&mut progress.detail);
-                progress.findings.counts.applied = rollout.stages.last().map_or(0, |last| last.expected);
-            }
-            Some(_) => "The rollout was stopped. Every instance gets the stable configs."
-                .clone_into(&mut progress.detail),
-            None => {
-                let PresentStage { status: found, note, sizes } =
-                    self.present_stage(ctx, view, request).await?;
-                progress.findings.counts = found.counts;
-                progress.findings.members = found.members;
-                progress.expected = sizes;
-                (progress.phase, progress.detail) = match &note {
-                    Some(note) => (note.phase, note.detail.clone()),
-                    None if rollout.is_paused => {
-                        (RolloutPhase::Paused, "It is paused. A failure still aborts it.".to_owned())
-                    }
-                    None => {
-                        (RolloutPhase::Waiting, "It waits for the leader to look at the stage.".to_owned())
-                    }
-                };
-                (progress.bake_ends_at, progress.deadline_at) =
-                    note.as_ref().map_or((None, None), |note| (note.bake_ends_at, note.deadline_at));
-                let pending = || plan.checks.iter().map(pending_result).collect();
-                progress.findings.checks =
-                    note.map(|note| note.checks).filter(|checks| !checks.is_empty()).unwrap_or_else(pending);
+        let time = self.clock.now();
+        let changed = affected.values().flatten().collect();
+        let mut found =
+            Readers { stages: vec![0; plan.map_or(0, |plan| plan.stages.len())], ..Readers::default() };
+        let mut unread_keys = BTreeMap::new();
+        for (name, keys) in affected {
+            let id = EnvironmentId { project: project.clone(), name: name.clone() };
+            let mut all = self.fleet.histories(&view.state, &id);
+            all.retain(|one| reads_any(&one.seen, keys));
+            let live = all.iter().filter(|one| one.is_present());
+            found.instances += count(live.clone().count());
+            found.silent_watchers += self.fleet.silent_watchers(&id);
+            found
+                .dialects
+                .extend(self.fleet.silent_readers(&view.state, &id, time).into_iter().map(|one| one.dialect));
+            unread_keys.insert(name, unread(keys, live.map(|one| &one.seen.report.reads)));
+            let Some(plan) = plan else { continue };
+            all.retain(|one| one.seen.report.identity.is_enrolled || !plan.enrolled_only);
+            for mut group in grouped(name, &changed, all, |one| &one.seen) {
+                group.readers.retain(InstanceHistory::is_present);
+                let labels: Vec<_> =
+                    group.readers.iter().map(|one| &one.seen.report.identity.labels).collect();
+                add_sizes(&mut found.stages, plan, name, &labels);
             }
         }
-        for (size, begun) in progress.expected.iter_mut().zip(&rollout.stages) {
-            *size = begun.expected;
-        }
-        // The words of an instance may quote a document.
-        let mut readable = BTreeMap::new();
-        let now = self.clock.now();
-        progress.findings.members.retain(|member| {
-            *readable.entry(member.environment.clone()).or_insert_with(|| {
-                let there = |layer: &domain::ConfigId| domain::ConfigId {
-                    environment: member.environment.clone(),
-                    ..layer.clone()
-                };
-                request.changed_layers().all(|layer| {
-                    ctx.require(view, Permission::DocumentRead, Resource::Config(&there(layer)), now).is_ok()
-                })
-            })
-        });
-        progress.findings.members.truncate(LISTED_MAX);
-        Ok(Some(Box::new(progress)))
+        found.untested = self.untested(&view.state, project, affected, &unread_keys);
+        found
+            .untested
+            .retain(|id| ctx.require(view, Permission::DocumentRead, Resource::Config(id), time).is_ok());
+        found
     }
 }

@@ -109,6 +109,7 @@ impl ExchangeNews {
         }
         for (key, mut record) in self.records {
             record.shift(offset);
+            record.complete();
             if record.silent(now) < FORGOTTEN_AFTER {
                 // An instance that finds no room is asked for again at its next contact.
                 _ = rows.merge(key, record, true, now);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// Maximum size of a note, in bytes.
-pub(crate) const NOTE_BYTES_MAX: usize = 16 * 1024;
+pub(crate) const NOTE_BYTES_MAX: usize = 64 * 1024;
 /// A note is dropped this long after it was last published.
 const NOTE_LIFETIME: Duration = Duration::from_secs(10);
 

@@ -45,7 +45,7 @@ impl MemberExchange {
     }
 
     /// Publishes the leader's note on the progress of a rollout. It is dropped after 10 seconds, unless it is published
-    /// again. A note of more than 16 KiB is ignored.
+    /// again. A note of more than 64 KiB is ignored.
     pub fn publish(&self, id: &ChangeRequestId, note: Arc<str>) {
         if note.len() > NOTE_BYTES_MAX {
             tracing::warn!(bytes = note.len(), "the progress of a rollout is too large to publish");
@@ -160,6 +160,7 @@ impl MemberExchange {
         }
         peer.cursor = news.cursor;
         peer.is_heard |= !has_more;
+        peer.heard_at = now;
         let mut rows = locked(&self.table.rows);
         let urgent = rows.urgent;
         news.merge(&mut rows, &mut locked(&self.notes), peer, now);

@@ -1,9 +1,8 @@
 //! The use cases of instances: reports and goodbyes. Neither writes to the replicated state, nor needs a leader.
 
-use super::quota::FleetQuota;
-use super::report::InstanceReport;
+use super::report::{InstanceReport, ReportReply};
 use super::rows::InstanceKey;
-use super::table::FleetTable;
+use super::table::{FleetTable, ReportRefusal};
 use crate::commit::Committer;
 use crate::error::Error;
 use crate::key_filter::KeyFilter;
@@ -23,15 +22,6 @@ pub struct Fleet {
     pub(crate) table: Arc<FleetTable>,
 }
 
-/// Why a report was not stored.
-#[derive(Debug, thiserror::Error)]
-pub enum ReportRefusal {
-    #[error("{0}; instances that say goodbye make room at once, lost ones after 5 minutes")]
-    Quota(FleetQuota),
-    #[error(transparent)]
-    Failed(#[from] Error),
-}
-
 impl Fleet {
     pub fn table(&self) -> &Arc<FleetTable> {
         &self.table
@@ -44,7 +34,7 @@ impl Fleet {
         ctx: &RequestContext,
         environment: &EnvironmentId,
         mut report: InstanceReport,
-    ) -> Result<super::ReportReply, ReportRefusal> {
+    ) -> Result<ReportReply, ReportRefusal> {
         let now = self.replica.now();
         let check = |view: &View| {
             let scope = report.reads.is_everything().then(|| scope_of(ctx, view));
@@ -60,26 +50,27 @@ impl Fleet {
             for (key, _) in &report.rejected {
                 ctx.require(view, Permission::DocumentRead, Resource::Config(&environment.config(key)), now)?;
             }
-            Ok((scope, created(view, environment)?))
+            Ok((scope, created(view, environment)?, view.state.clone()))
         };
-        let (scope, created) = self.checked(check).await?;
+        let (scope, created, state) = self.checked(check).await?;
         if let Some(scope) = scope {
             report.reads = scope;
         }
         let key = InstanceKey(environment.clone(), (report.identity.name.clone(), ctx.actor.clone()));
         let enrolment = ctx.enrolled.as_ref().and_then(|enrolled| enrolled.revision);
-        self.table().accept(key, created, report, enrolment).map_err(ReportRefusal::Quota)?;
-        Ok(super::ReportReply { report_after: std::time::Duration::from_secs(15), may_restart: None })
+        let report = Arc::new(report);
+        self.table().accept(key, created, report.clone(), enrolment)?;
+        Ok(self.table().reply(&state, environment, &ctx.actor, &report, now))
     }
 
     /// The goodbye of the caller's instance with this id. If the caller has no such instance and may manage enrolments,
-    /// the instances of all credentials with this id leave. An unknown id is no error.
+    /// the instances of all credentials with this id leave. An unknown id is no error. With `boot_id`, only that process leaves.
     pub async fn remove(
         &self,
         ctx: &RequestContext,
         environment: &EnvironmentId,
         name: &InstanceName,
-        _boot_id: Option<&str>,
+        boot_id: Option<&str>,
     ) -> Result<(), Error> {
         ctx.identity(name.clone(), Labels::new())?;
         let now = self.replica.now();
@@ -90,15 +81,22 @@ impl Fleet {
             if !manages {
                 ctx.require_keys(&scope_of(ctx, view), view, Permission::InstanceReport, environment, now)?;
             }
-            Ok((manages, created(view, environment)?))
+            // Older members would not see a goodbye that names its process.
+            let boot_id = boot_id
+                .filter(|_| view.state.header().active_version >= domain::limits::COHORT_FORMAT_VERSION);
+            Ok((manages, created(view, environment)?, boot_id))
         };
-        let (manages, created) = self.checked(check).await?;
+        let (manages, created, boot_id) = self.checked(check).await?;
         let mut credentials = self.table().credentials(environment, name);
         if !manages || credentials.is_empty() || credentials.contains(&ctx.actor) {
             credentials = vec![ctx.actor.clone()];
         }
         for credential in credentials {
-            self.table().leave(InstanceKey(environment.clone(), (name.clone(), credential)), created);
+            self.table().leave(
+                InstanceKey(environment.clone(), (name.clone(), credential)),
+                created,
+                boot_id,
+            );
         }
         Ok(())
     }

@@ -265,6 +265,9 @@ impl FleetReader<'_> {
             report.reads.keys().iter().filter(|key| has_key(key)).cloned().collect(),
             report.reads.prefixes().iter().filter(has_prefix).cloned().collect(),
         );
+        if let Some(super::report::InstanceHealth::Failing(reason)) = &mut report.vitals.health {
+            reason.clear();
+        }
         report.rejected.retain(|(key, _)| has_key(key));
         report.changes.retain(|number, _| {
             let configs = changed_configs(&self.view.state, self.environment, *number).into_iter().flatten();

@@ -4,28 +4,41 @@
 //! it the changes of the other members' tables.
 
 mod alerts;
+mod boot;
+mod counters;
+mod history;
 mod instances;
 mod listing;
+mod pace;
 mod peers;
 mod quota;
 mod readers;
 mod record;
+mod reply;
 mod report;
 mod rows;
 mod standing;
 mod table;
+mod time;
 
-pub use instances::{Fleet, ReportRefusal};
+pub(crate) use boot::CandidateTrial;
+pub(crate) use counters::counted_since;
+pub(crate) use history::{InstanceHistory, ProcessEnd, ProcessSpan};
+pub use instances::Fleet;
 pub use listing::{InstanceFilter, InstanceList, InstancePosition, ListedInstance, RunningVersion};
+pub(crate) use pace::{EnvironmentPace, PacePlace, PaceSlots, RecalledChange};
 pub(crate) use peers::{FleetPeer, PullCursor};
 pub use quota::FleetQuota;
 pub(crate) use readers::ReaderNews;
 pub use readers::SilentReader;
-pub(crate) use record::{Arrival, InstanceRecord, Micros, age};
+pub(crate) use record::InstanceRecord;
 pub use report::{
     CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, ReportReply,
 };
+pub(crate) use report::{OVERDUE, ServiceKey};
 pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
+pub(crate) use standing::InstanceJudge;
 pub use standing::{InstanceCounts, InstanceState};
 pub(crate) use table::locked;
-pub use table::{FleetTable, ReportCounts, WatcherMark};
+pub use table::{FleetTable, ReportCounts, ReportRefusal, WatcherMark};
+pub(crate) use time::{Arrival, Micros, SECOND, age, micros};

@@ -1,7 +1,7 @@
 //! What a node remembers about the table of another member.
 
-use super::record::Micros;
 use super::rows::InstanceKey;
+use super::time::Micros;
 use domain::EnvironmentId;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
@@ -27,6 +27,8 @@ pub(crate) struct FleetPeer {
     pub(crate) cursor: PullCursor,
     /// Whether this node has read the peer's whole table, and the last pull has succeeded.
     pub(crate) is_heard: bool,
+    /// When its last message arrived.
+    pub(crate) heard_at: Micros,
     /// Instances whose report the peer has left out, but this node lacks.
     pub(crate) wanted: Vec<InstanceKey>,
     /// The peer's watchers that do not report.

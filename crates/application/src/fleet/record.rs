@@ -3,7 +3,11 @@
 //! Restarts and duplicates are derived from the boots and goodbyes, not counted as they arrive. So nodes that learn the
 //! same facts in different orders agree.
 
-use super::report::{InstanceReport, KnownInstance, LOST_AFTER};
+use super::boot::{BootSpan, TRIAL_BYTES};
+use super::counters::CounterMarks;
+use super::history::{ProcessEnd, ProcessSpan};
+use super::report::{InstanceReport, KnownInstance, LOST_AFTER, OVERDUE};
+use super::time::{Arrival, Micros, age, micros};
 use domain::{Actor, Revision};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -18,48 +22,14 @@ const GOODBYES_MAX: usize = BOOTS_MAX + 1;
 /// What a record counts for besides the texts of its report, in bytes.
 const RECORD_BYTES: usize = 1280;
 
-/// A time on the steady clock of one node, in microseconds. Negative if it is before the start of that clock.
-pub(crate) type Micros = i64;
-
-pub(super) fn micros(duration: Duration) -> Micros {
-    Micros::try_from(duration.as_micros()).unwrap_or(Micros::MAX)
-}
-
-/// The time from `then` to `now`; zero if `then` is later.
-pub(crate) fn age(then: Micros, now: Micros) -> Duration {
-    Duration::from_micros(u64::try_from(now.saturating_sub(then)).unwrap_or_default())
-}
-
-/// The arrival of a report or a goodbye at a node.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
-pub(crate) struct Arrival {
-    /// The process that received it.
-    pub(crate) origin: u64,
-    /// Its position among the arrivals of that process.
-    pub(crate) sequence: u64,
-    pub(crate) at: Micros,
-}
-
-impl Arrival {
-    pub(super) fn id(self) -> (u64, u64) {
-        (self.origin, self.sequence)
-    }
-
-    pub(crate) fn is_after(self, other: Self) -> bool {
-        if self.origin == other.origin {
-            self.sequence > other.sequence
-        } else {
-            (self.at, self.origin) > (other.at, other.origin)
-        }
-    }
-}
-
 /// What an update did to a record.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) enum RecordChange {
     None,
     /// Only the time of the last contact is new.
     Contact,
+    /// Only counters have grown, which peers may learn a second later.
+    Counters,
     Content,
 }
 
@@ -73,15 +43,7 @@ pub(crate) struct LastReport {
     pub(crate) arrival: Arrival,
 }
 
-/// The first and the last report with one boot id.
-#[derive(Clone, Debug, Deserialize, Serialize)]
-struct BootSpan {
-    id: String,
-    first: Arrival,
-    last: Arrival,
-}
-
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
 pub(crate) struct InstanceRecord {
     /// The revision that created the environment.
     pub(super) created: Revision,
@@ -93,27 +55,57 @@ pub(crate) struct InstanceRecord {
     goodbyes: Vec<Arrival>,
     /// The restarts after boots that are no longer in the record.
     earlier_restarts: u32,
+    /// The goodbyes that name their process, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    named_goodbyes: Vec<(String, Arrival)>,
+    #[serde(skip)]
+    pub(super) marks: Option<Arc<CounterMarks>>,
 }
 
 impl InstanceRecord {
     pub(super) fn of_report(created: Revision, last: LastReport) -> Self {
-        let boot = BootSpan { id: last.report.boot_id.clone(), first: last.arrival, last: last.arrival };
-        Self { created, last: Some(last), boots: vec![boot], goodbyes: Vec::new(), earlier_restarts: 0 }
+        Self {
+            created,
+            boots: vec![BootSpan::of(&last.report, last.arrival)],
+            last: Some(last),
+            ..Self::default()
+        }
     }
 
-    pub(super) fn of_goodbye(created: Revision, arrival: Arrival) -> Self {
-        Self { created, last: None, boots: Vec::new(), goodbyes: vec![arrival], earlier_restarts: 0 }
+    pub(super) fn of_goodbye(created: Revision, boot_id: Option<&str>, arrival: Arrival) -> Self {
+        match boot_id {
+            Some(id) => Self { created, named_goodbyes: vec![(id.to_owned(), arrival)], ..Self::default() },
+            None => Self { created, goodbyes: vec![arrival], ..Self::default() },
+        }
+    }
+
+    /// Adds what a member of format version 3 does not record about the last report.
+    pub(crate) fn complete(&mut self) {
+        if let Some(last) = &self.last
+            && let Some(boot) = self.boots.iter_mut().find(|boot| boot.id == last.report.boot_id)
+        {
+            boot.merge(&BootSpan::of(&last.report, last.arrival));
+        }
     }
 
     /// What it counts for in the quotas, in bytes.
     pub(super) fn bytes(&self) -> usize {
-        RECORD_BYTES + self.last.as_ref().map_or(0, |last| last.report.bytes())
+        let trials: usize = self.boots.iter().map(|boot| boot.trials.len()).sum();
+        RECORD_BYTES + trials * TRIAL_BYTES + self.last.as_ref().map_or(0, |last| last.report.bytes())
     }
 
     /// The last report or goodbye.
     pub(super) fn newest(&self) -> Option<Arrival> {
-        let goodbye = self.goodbyes.last().copied();
-        if self.has_left() { goodbye } else { self.last.as_ref().map(|last| last.arrival) }
+        self.farewell().or(self.last.as_ref().map(|last| last.arrival))
+    }
+
+    /// The goodbye after the last report.
+    fn farewell(&self) -> Option<Arrival> {
+        let last = self.last.as_ref();
+        let named =
+            self.named_goodbyes.iter().filter(|(id, _)| last.is_none_or(|last| last.report.boot_id == *id));
+        let mut goodbyes = self.goodbyes.last().into_iter().chain(named.map(|(_, goodbye)| goodbye));
+        goodbyes.find(|goodbye| last.is_none_or(|last| goodbye.is_after(last.arrival))).copied()
     }
 
     pub(crate) fn silent(&self, now: Micros) -> Duration {
@@ -121,14 +113,16 @@ impl InstanceRecord {
     }
 
     pub(super) fn has_left(&self) -> bool {
-        let Some(last) = &self.last else { return true };
-        self.goodbyes.last().is_some_and(|goodbye| goodbye.is_after(last.arrival))
+        self.last.is_none() || self.farewell().is_some()
     }
 
     /// Converts all times to another clock.
     pub(crate) fn shift(&mut self, by: Micros) {
-        let boots = self.boots.iter_mut().flat_map(|boot| [&mut boot.first, &mut boot.last]);
-        for arrival in boots.chain(&mut self.goodbyes).chain(self.last.as_mut().map(|last| &mut last.arrival))
+        for boot in &mut self.boots {
+            boot.shift(by);
+        }
+        let named = self.named_goodbyes.iter_mut().map(|(_, goodbye)| goodbye);
+        for arrival in named.chain(&mut self.goodbyes).chain(self.last.as_mut().map(|last| &mut last.arrival))
         {
             arrival.at = arrival.at.saturating_add(by);
         }
@@ -156,40 +150,74 @@ impl InstanceRecord {
             *self = other;
             return RecordChange::Content;
         }
-        let (before, mut change) = (self.outline(), RecordChange::None);
-        if let Some(new) = other.last
-            && self.last.as_ref().is_none_or(|old| new.arrival.is_after(old.arrival))
-        {
-            let is_same = |old: &LastReport| old.report == new.report && old.enrolment == new.enrolment;
-            let is_repeated = self.last.as_ref().is_some_and(is_same);
-            change = if is_repeated { RecordChange::Contact } else { RecordChange::Content };
-            self.last = Some(new);
-        }
+        let before = self.outline();
         for goodbye in other.goodbyes {
             if self.goodbyes.iter().all(|known| known.id() != goodbye.id()) {
                 let after = self.goodbyes.iter().rposition(|known| goodbye.is_after(*known));
                 self.goodbyes.insert(after.map_or(0, |at| at + 1), goodbye);
             }
         }
+        for (id, goodbye) in other.named_goodbyes {
+            if self.named_goodbyes.iter().all(|(_, known)| known.id() != goodbye.id()) {
+                let after = self.named_goodbyes.iter().rposition(|(_, known)| goodbye.is_after(*known));
+                self.named_goodbyes.insert(after.map_or(0, |at| at + 1), (id, goodbye));
+            }
+        }
+        self.named_goodbyes.drain(..self.named_goodbyes.len().saturating_sub(GOODBYES_MAX));
         for boot in other.boots {
             self.add_boot(boot);
         }
+        let change = other.last.map_or(RecordChange::None, |new| self.replace_report(new));
         self.earlier_restarts = self.earlier_restarts.max(other.earlier_restarts);
         self.trim_goodbyes();
         if self.outline() == before { change } else { RecordChange::Content }
     }
 
+    /// Takes a report if it is the newer one. A process that still drains does not displace its successor.
+    fn replace_report(&mut self, new: LastReport) -> RecordChange {
+        let Some(old) = &self.last else {
+            self.last = Some(new);
+            return RecordChange::Content;
+        };
+        let place = |last: &LastReport| self.boots.iter().position(|boot| boot.id == last.report.boot_id);
+        let yields = |one: &LastReport, other| one.report.vitals.is_stopping && place(one) < place(other);
+        if yields(&new, old) || !(new.arrival.is_after(old.arrival) || yields(old, &new)) {
+            return RecordChange::None;
+        }
+        let change = if old.enrolment != new.enrolment || !old.report.differs_only_in_counters(&new.report) {
+            RecordChange::Content
+        } else if old.report.vitals == new.report.vitals {
+            RecordChange::Contact
+        } else {
+            RecordChange::Counters
+        };
+        if self.marks.is_some() || !new.report.vitals.signals.is_empty() {
+            Arc::make_mut(self.marks.get_or_insert_default()).follow(
+                &old.report,
+                &new.report,
+                new.arrival.at,
+            );
+        }
+        self.last = Some(new);
+        change
+    }
+
     /// What tells whether a merge has added a boot or a goodbye.
     fn outline(&self) -> (bool, Vec<(u64, u64)>) {
-        let arrivals = self.boots.iter().map(|boot| &boot.first).chain(&self.goodbyes);
+        let arrivals = self
+            .boots
+            .iter()
+            .map(|boot| &boot.first)
+            .chain(&self.goodbyes)
+            .chain(self.named_goodbyes.iter().map(|(_, goodbye)| goodbye));
         (self.has_left(), arrivals.map(|arrival| arrival.id()).collect())
     }
 
     fn add_boot(&mut self, mut boot: BootSpan) {
         if let Some(at) = self.boots.iter().position(|known| known.id == boot.id) {
-            let known = self.boots.remove(at);
-            boot.first = if known.first.is_after(boot.first) { boot.first } else { known.first };
-            boot.last = if boot.last.is_after(known.last) { boot.last } else { known.last };
+            let mut known = self.boots.remove(at);
+            known.merge(&boot);
+            boot = known;
         }
         let after = self.boots.iter().rposition(|known| boot.first.is_after(known.first));
         self.boots.insert(after.map_or(0, |at| at + 1), boot);
@@ -214,13 +242,58 @@ impl InstanceRecord {
 
     /// Whether the process `old` ended without a goodbye before `new` began.
     fn is_restart(&self, old: &BootSpan, new: &BootSpan) -> bool {
-        let is_between = |goodbye: &Arrival| goodbye.is_after(old.last) && new.first.is_after(*goodbye);
-        new.first.is_after(old.last) && !self.goodbyes.iter().any(is_between)
+        new.first.is_after(old.last) && self.goodbye_of(old, Some(new)).is_none()
+    }
+
+    /// When a process said that it leaves.
+    fn goodbye_of(&self, boot: &BootSpan, next: Option<&BootSpan>) -> Option<Micros> {
+        let named = self.named_goodbyes.iter().filter(|(id, _)| *id == boot.id).map(|(_, goodbye)| goodbye);
+        let unnamed =
+            self.goodbyes.iter().filter(|goodbye| next.is_none_or(|next| next.first.is_after(**goodbye)));
+        boot.stopping.or_else(|| {
+            named.chain(unnamed).find(|goodbye| goodbye.is_after(boot.last)).map(|goodbye| goodbye.at)
+        })
+    }
+
+    /// Its processes, the one of the last report last.
+    pub(super) fn processes(&self, seen: &KnownInstance, now: Micros) -> Vec<ProcessSpan> {
+        let span = |(at, boot): (usize, &BootSpan)| {
+            let next = self.boots.get(at + 1);
+            let overdue = boot.last.at + micros(OVERDUE);
+            let successor = next.filter(|next| next.first.is_after(boot.last)).map(|next| next.first.at);
+            let end = match (self.goodbye_of(boot, next), successor) {
+                (Some(at), _) => Some((ProcessEnd::Goodbye, at)),
+                (None, Some(at)) if age(at, now) < RESTART_CONFIRMED_AFTER => {
+                    Some((ProcessEnd::Suspected, at.min(overdue)))
+                }
+                (None, Some(at)) => Some((ProcessEnd::Restart, at.min(overdue))),
+                // Its credential was revoked, or it was one of two processes with this id.
+                (None, None) if seen.has_left || (now >= overdue && boot.id != seen.report.boot_id) => {
+                    Some((ProcessEnd::Goodbye, boot.last.at))
+                }
+                (None, None) if seen.silent >= LOST_AFTER => Some((ProcessEnd::Silence, overdue)),
+                (None, None) => (now >= overdue).then_some((ProcessEnd::Suspected, overdue)),
+            };
+            ProcessSpan {
+                began: boot.first.at,
+                heard: boot.last.at,
+                starting: boot.starting,
+                end,
+                trials: boot.trials.clone(),
+            }
+        };
+        let mut all: Vec<_> = self.boots.iter().enumerate().map(span).collect();
+        if let Some(at) = self.boots.iter().rposition(|boot| boot.id == seen.report.boot_id) {
+            all[at..].rotate_left(1);
+        }
+        all
     }
 
     /// Whether a process has reported after the start of a later one, and neither is lost.
     fn is_duplicate(&self, now: Micros) -> bool {
-        let live = || self.boots.iter().filter(|boot| age(boot.last.at, now) < LOST_AFTER);
+        let live = || {
+            self.boots.iter().filter(|boot| age(boot.last.at, now) < LOST_AFTER && boot.stopping.is_none())
+        };
         live().enumerate().any(|(at, old)| live().skip(at + 1).any(|new| old.last.is_after(new.first)))
     }
 
@@ -233,11 +306,15 @@ impl InstanceRecord {
                 (restarted, restarts) = (Some(since), restarts.saturating_add(1));
             }
         }
+        let report = self.last.as_ref()?.report.clone();
+        let silent = self.silent(now);
         Some(KnownInstance {
             credential: credential.clone(),
-            report: self.last.as_ref()?.report.clone(),
-            silent: self.silent(now),
-            has_left: self.has_left(),
+
+            // A process that was killed while it drained has still left in good order.
+            has_left: self.has_left() || (report.vitals.is_stopping && silent >= OVERDUE),
+            report,
+            silent,
             restarted,
             restarts,
             is_duplicate: self.is_duplicate(now),

@@ -10,6 +10,8 @@ use std::time::Duration;
 
 /// An instance that is silent for this long is lost.
 pub const LOST_AFTER: Duration = Duration::from_secs(45);
+/// An instance that is silent for this long has missed a report. It holds a stage, and no new cohort counts on it.
+pub(crate) const OVERDUE: Duration = Duration::from_secs(25);
 /// What each text of a report counts for besides its length, in bytes.
 const TEXT_OVERHEAD_BYTES: usize = 64;
 
@@ -97,7 +99,50 @@ pub struct KnownInstance {
     pub is_duplicate: bool,
 }
 
+/// What the instances of one service have in common.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub(crate) enum ServiceKey<'a> {
+    Label(&'a str),
+    Credential(&'a Actor),
+}
+
+impl KnownInstance {
+    pub(crate) fn service(&self) -> ServiceKey<'_> {
+        let label = self.report.identity.labels.iter().find(|(name, _)| name.as_str() == "service");
+        label.map_or(ServiceKey::Credential(&self.credential), |(_, value)| ServiceKey::Label(value.as_str()))
+    }
+}
+
 impl InstanceReport {
+    pub(crate) fn is_ready(&self) -> bool {
+        matches!(self.vitals.health, None | Some(InstanceHealth::Ok))
+    }
+
+    /// Why its health check fails, unless it is stopping, or blames a config or a candidate for that.
+    pub(crate) fn unexplained_failure(&self) -> Option<&str> {
+        let Some(InstanceHealth::Failing(reason)) = &self.vitals.health else { return None };
+        let blames = !self.rejected.is_empty()
+            || self.changes.values().any(|verdict| *verdict != CandidateVerdict::Applied);
+        (!blames && !self.vitals.is_stopping).then_some(reason)
+    }
+
+    pub(super) fn differs_only_in_counters(&self, other: &Self) -> bool {
+        let bare = |vitals: &InstanceVitals| InstanceVitals {
+            proven_ms: BTreeMap::new(),
+            signals: SignalCounts::new(),
+            ..vitals.clone()
+        };
+        let Self { identity, boot_id, applied, reads, rejected, changes, consumers, vitals } = self;
+        *identity == other.identity
+            && *boot_id == other.boot_id
+            && *applied == other.applied
+            && *reads == other.reads
+            && *rejected == other.rejected
+            && *changes == other.changes
+            && *consumers == other.consumers
+            && bare(vitals) == bare(&other.vitals)
+    }
+
     /// An estimate of the memory that its texts need, in bytes.
     pub(super) fn bytes(&self) -> usize {
         let labels = self.identity.labels.iter().flat_map(|(name, value)| [name.as_str(), value.as_str()]);
@@ -105,6 +150,11 @@ impl InstanceReport {
             CandidateVerdict::Applied => "",
             CandidateVerdict::Rejected(reason) => reason.as_str(),
         });
+        let failure = if let Some(InstanceHealth::Failing(reason)) = &self.vitals.health {
+            Some(reason.as_str())
+        } else {
+            None
+        };
         [self.identity.name.as_str(), self.boot_id.as_str()]
             .into_iter()
             .chain(labels)
@@ -112,6 +162,10 @@ impl InstanceReport {
             .chain(self.reads.prefixes().iter().map(String::as_str))
             .chain(self.rejected.iter().flat_map(|(key, reason)| [key.as_str(), reason.as_str()]))
             .chain(verdicts)
+            .chain(failure)
+            .chain(self.vitals.sdk.as_deref())
+            // A node keeps earlier readings of each signal too.
+            .chain(self.vitals.signals.keys().flat_map(|name| [name.as_str(); 3]))
             .chain(self.consumers.iter().map(ConsumerName::as_str))
             .map(|text| text.len() + TEXT_OVERHEAD_BYTES)
             .sum()

@@ -2,8 +2,9 @@
 //! this log, so there is no queue for each peer.
 
 use super::quota::{FleetLoads, FleetQuota, QuotaScope};
-use super::record::{Arrival, InstanceRecord, Micros, RecordChange, age};
-use domain::{Actor, EnvironmentId, InstanceName, ProjectName};
+use super::record::{InstanceRecord, RecordChange};
+use super::time::{Arrival, Micros, age};
+use domain::{Actor, CohortTag, EnvironmentId, InstanceName, ProjectName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -24,6 +25,7 @@ pub(crate) struct InstanceKey(pub(super) EnvironmentId, pub(super) (InstanceName
 pub(crate) struct InstanceRow {
     pub(crate) record: InstanceRecord,
     pub(crate) bytes: usize,
+    pub(super) tag: CohortTag,
     /// Its position in the log.
     position: u64,
     /// The position that it got when more than its last contact changed.
@@ -95,7 +97,8 @@ impl FleetRows {
         let (old, change, row) = if let Some(row) = rows.get_mut(&key.1) {
             ([1, row.bytes], row.record.merge(record), row)
         } else {
-            let row = InstanceRow { record, bytes: 0, position: 0, changed: 0 };
+            let tag = CohortTag::of_instance(&key.0.name, &key.1.1, &key.1.0);
+            let row = InstanceRow { record, tag, bytes: 0, position: 0, changed: 0 };
             ([0, 0], RecordChange::Content, rows.entry(key.1.clone()).or_insert(row))
         };
         row.bytes = row.record.bytes();
@@ -121,8 +124,10 @@ impl FleetRows {
         let position = self.next_position();
         let Some(row) = self.row_mut(&key) else { return };
         let before = std::mem::replace(&mut row.position, position);
-        if change == RecordChange::Content {
+        if change >= RecordChange::Counters {
             row.changed = position;
+        }
+        if change == RecordChange::Content {
             self.urgent = position;
         }
         self.log.remove(&before);

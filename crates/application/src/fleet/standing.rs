@@ -44,7 +44,7 @@ impl InstanceCounts {
 }
 
 /// Judges the instances of one environment. It searches each prefix only once.
-pub(super) struct InstanceJudge<'a> {
+pub(crate) struct InstanceJudge<'a> {
     state: &'a State,
     environment: &'a EnvironmentId,
     /// The environment and its bases.
@@ -57,7 +57,7 @@ pub(super) struct InstanceJudge<'a> {
 }
 
 impl<'a> InstanceJudge<'a> {
-    pub(super) fn new(state: &'a State, environment: &'a EnvironmentId) -> Self {
+    pub(crate) fn new(state: &'a State, environment: &'a EnvironmentId) -> Self {
         let chain = state.chain(environment);
         let links = chain.iter().filter_map(|id| state.environment(id)?.links.last());
         let linked = links.map(|link| link.revision).max().unwrap_or_default();
@@ -81,7 +81,7 @@ impl<'a> InstanceJudge<'a> {
 
     /// The last change to the keys of an instance, if it has not applied that change; or the end of an aborted
     /// rollout whose candidate it still runs.
-    pub(super) fn missing(&mut self, report: &InstanceReport) -> Option<Revision> {
+    pub(crate) fn missing(&mut self, report: &InstanceReport) -> Option<Revision> {
         let running =
             report.changes.iter().filter(|(_, verdict)| matches!(verdict, CandidateVerdict::Applied));
         let end = |(number, _): (&u64, _)| {

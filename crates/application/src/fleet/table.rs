@@ -1,20 +1,28 @@
 //! The table of instances on one node, with the number of silent watchers. All ages are measured on the steady clock.
 
+use super::counters::counter_fault;
+use super::history::InstanceHistory;
 use super::peers::FleetPeer;
 use super::quota::FleetQuota;
-use super::record::{InstanceRecord, LastReport, Micros, micros};
-use super::report::{InstanceReport, KnownInstance};
-use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
+use super::record::{InstanceRecord, LastReport};
+use super::report::{InstanceReport, KnownInstance, OVERDUE};
+use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey, InstanceRow};
+use super::time::{Micros, SECOND, micros};
 use crate::debug::debug_by_name;
+use crate::error::Error;
+use crate::planted::RolloutFault;
 use crate::request::Env;
-use domain::{Actor, EnrolledId, EnvironmentId, InstanceName, Revision, State, Timestamp};
-use std::collections::BTreeMap;
+use domain::{Actor, CohortTag, EnrolledId, EnvironmentId, InstanceName, Revision, State, Timestamp};
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 /// After this time, a node no longer waits for the tables of its peers.
 const WARM_AFTER: Duration = Duration::from_secs(3);
+
+/// A peer that is silent for this long may have reports that this node lacks, even if no pull has failed yet.
+const PEER_SILENCE: Micros = 20 * SECOND;
 
 /// The instances of all environments, as far as this node knows them.
 pub struct FleetTable {
@@ -28,9 +36,26 @@ pub struct FleetTable {
     /// Called after a change that the other members should learn at once.
     pub(crate) subscribers: Mutex<Vec<Box<dyn Fn() + Send>>>,
     reports: Mutex<ReportCounts>,
+    pub(super) turns: Mutex<BTreeMap<EnvironmentId, ReturnTurns>>,
 }
 
 debug_by_name!(FleetTable);
+
+/// The instances of an environment that had to wait for their turn to restart, at one moment.
+pub(super) struct ReturnTurns {
+    pub(super) at: Micros,
+    pub(super) revision: Revision,
+    pub(super) waiting: BTreeSet<CohortTag>,
+}
+
+/// Why a report was not stored.
+#[derive(Debug, thiserror::Error)]
+pub enum ReportRefusal {
+    #[error("{0}; instances that say goodbye make room at once, lost ones after 5 minutes")]
+    Quota(FleetQuota),
+    #[error(transparent)]
+    Failed(#[from] Error),
+}
 
 /// The numbers of reports that this node has received from instances since its start.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
@@ -63,12 +88,47 @@ impl FleetTable {
             readers: Mutex::default(),
             subscribers: Mutex::default(),
             reports: Mutex::default(),
+            turns: Mutex::default(),
         }
     }
 
     /// The instances of the environment, sorted by id, with those that left in the last hour. An instance whose API key
     /// or enrolment is no longer valid counts as left.
     pub fn instances(&self, state: &State, environment: &EnvironmentId) -> Vec<KnownInstance> {
+        self.collect(state, environment, |seen, _, _| Some(seen))
+    }
+
+    /// As [`Self::instances`], with their processes.
+    pub(crate) fn histories(&self, state: &State, environment: &EnvironmentId) -> Vec<InstanceHistory> {
+        let is_unheard = |peer: &&FleetPeer| !peer.is_heard || self.now() - peer.heard_at > PEER_SILENCE;
+        let unheard: BTreeMap<_, _> = locked(&self.peers)
+            .values()
+            .filter(is_unheard)
+            .map(|peer| (peer.cursor.origin, peer.heard_at))
+            .collect();
+        self.collect(state, environment, |mut seen, row, now| {
+            let arrival = row.record.last.as_ref()?.arrival;
+            let is_unheard = seen.silent >= OVERDUE
+                && !seen.has_left
+                && unheard.get(&arrival.origin).is_some_and(|heard| arrival.at + micros(OVERDUE) > *heard);
+            seen.has_left |= is_unheard && RolloutFault::UnheardExcused.is_planted();
+            let processes = row.record.processes(&seen, now);
+            (!processes.is_empty()).then(|| InstanceHistory {
+                seen,
+                tag: row.tag,
+                processes,
+                marks: row.record.marks.clone(),
+                is_unheard,
+            })
+        })
+    }
+
+    fn collect<T>(
+        &self,
+        state: &State,
+        environment: &EnvironmentId,
+        convert: impl Fn(KnownInstance, &InstanceRow, Micros) -> Option<T>,
+    ) -> Vec<T> {
         let Some(created) = state.environment(environment).map(|found| found.revision) else {
             return Vec::new();
         };
@@ -78,7 +138,8 @@ impl FleetTable {
         let found = rows.instances.get(environment).into_iter().flatten().filter_map(|(key, row)| {
             let mut instance = row.record.instance(&key.1, now)?;
             instance.has_left |= !is_admitted(state, key, row.record.last.as_ref()?.enrolment, time);
-            (row.record.created == created && instance.silent < FORGOTTEN_AFTER).then_some(instance)
+            (row.record.created == created && instance.silent < FORGOTTEN_AFTER)
+                .then(|| convert(instance, row, now))?
         });
         found.collect()
     }
@@ -130,9 +191,9 @@ impl FleetTable {
         &self,
         key: InstanceKey,
         created: Revision,
-        report: InstanceReport,
+        report: Arc<InstanceReport>,
         enrolment: Option<Revision>,
-    ) -> Result<(), FleetQuota> {
+    ) -> Result<(), ReportRefusal> {
         let origin = self.origin();
         let mut rows = locked(&self.rows);
         let now = self.now();
@@ -140,12 +201,17 @@ impl FleetTable {
         let arrival = rows.arrival(&key, origin, now);
         let known = rows.row(&key).filter(|row| row.record.created == created);
         let last = known.and_then(|row| row.record.last.as_ref());
-        let is_repeated = last.is_some_and(|last| *last.report == report && last.enrolment == enrolment);
+        if let Some(message) =
+            last.and_then(|last| counter_fault(&last.report, &report, now - last.arrival.at))
+        {
+            return Err(Error::Invalid { field: "signals", message }.into());
+        }
+        let is_repeated = last.is_some_and(|last| last.report == report && last.enrolment == enrolment);
         let stored = if is_repeated {
             rows.repeat(key, arrival);
             Ok(())
         } else {
-            let last = LastReport { report: Arc::new(report), enrolment, edition: arrival.id(), arrival };
+            let last = LastReport { report, enrolment, edition: arrival.id(), arrival };
             rows.merge(key, InstanceRecord::of_report(created, last), false, now)
         };
         let is_urgent = rows.urgent != urgent;
@@ -159,15 +225,15 @@ impl FleetTable {
             Ok(()) => counts.changed += 1,
             Err(_) => counts.refused += 1,
         }
-        stored
+        stored.map_err(ReportRefusal::Quota)
     }
 
     /// Records a goodbye, even of an unknown instance: its report may be on the way from another node.
-    pub(super) fn leave(&self, key: InstanceKey, created: Revision) {
+    pub(super) fn leave(&self, key: InstanceKey, created: Revision, boot_id: Option<&str>) {
         let origin = self.origin();
         let mut rows = locked(&self.rows);
         let now = self.now();
-        let record = InstanceRecord::of_goodbye(created, rows.arrival(&key, origin, now));
+        let record = InstanceRecord::of_goodbye(created, boot_id, rows.arrival(&key, origin, now));
         // At a quota, the goodbye of an unknown instance is dropped.
         _ = rows.merge(key, record, false, now);
         drop(rows);

@@ -1,11 +1,13 @@
 //! The metric checks of one rollout, as the leader runs them. Queries run beside the controller.
 
-use super::judge::Measurements;
+use super::signals::HISTORY_MAX;
+use super::words::cut;
 use crate::checks::check_variables;
-use crate::cohorts::{CohortStatus, pending_result};
+use crate::cohorts::{FleetSurvey, RolloutMoment, pending_result};
+use crate::fleet::{Micros, SECOND};
 use crate::ports::MetricSource;
 use domain::limits::CHECK_QUERY_BYTES_MAX;
-use domain::{ChangeRequest, CohortStanding, MetricCheck, MetricResult, MetricValue, MetricVerdict};
+use domain::{ChangeRequest, MetricCheck, MetricResult, MetricValue, MetricVerdict, TimedValue, Timestamp};
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -14,6 +16,17 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum length of the cause of missing data, in bytes.
 const CAUSE_BYTES_MAX: usize = 300;
 
+/// What this leader has measured for one check in the present stage.
+#[derive(Clone, Debug)]
+pub(super) struct Measurements {
+    pub(super) last: MetricResult,
+    /// When the query of `last` began.
+    pub(super) began: Micros,
+    /// The results within the bounds, and outside them. One without data is neither.
+    pub(super) passed: u32,
+    pub(super) failed: u32,
+}
+
 /// One check. A query that ends after its stage writes to a value that nobody reads.
 #[derive(Clone, Debug)]
 pub(super) struct RunningCheck(Arc<Mutex<CheckState>>);
@@ -21,20 +34,15 @@ pub(super) struct RunningCheck(Arc<Mutex<CheckState>>);
 #[derive(Debug)]
 struct CheckState {
     measured: Measurements,
-    /// The uptime at which the newest query began.
-    began: Option<Duration>,
+    /// When the newest query began.
+    began: Option<Micros>,
     is_running: bool,
 }
 
 impl RunningCheck {
     pub(super) fn new(check: &MetricCheck) -> Self {
         Self(Arc::new(Mutex::new(CheckState {
-            measured: Measurements {
-                last: pending_result(check),
-                began: Duration::ZERO,
-                passed: 0,
-                failed: 0,
-            },
+            measured: Measurements { last: pending_result(check), began: 0, passed: 0, failed: 0 },
             began: None,
             is_running: false,
         })))
@@ -48,18 +56,17 @@ impl RunningCheck {
     pub(super) fn poll(
         &self,
         source: Option<&Arc<dyn MetricSource>>,
-        request: &ChangeRequest,
+        moment: &RolloutMoment<'_>,
         check: &MetricCheck,
-        status: &CohortStatus,
-        now: Duration,
-        bake_end: Option<Duration>,
+        survey: &FleetSurvey,
+        bake_end: Option<Micros>,
     ) {
         let mut state = self.state();
-        let interval = Duration::from_secs(check.interval_seconds.into());
-        let is_due = |began: Duration| {
-            began + interval <= now || bake_end.is_some_and(|end| began < end && end <= now)
-        };
-        if state.is_running || !state.began.is_none_or(is_due) || status.counts.applied == 0 {
+        let RolloutMoment { request, now, time, .. } = *moment;
+        let interval = Micros::from(check.interval_seconds) * SECOND;
+        let is_due =
+            |began: Micros| began + interval <= now || bake_end.is_some_and(|end| began < end && end <= now);
+        if state.is_running || !state.began.is_none_or(is_due) {
             return;
         }
         state.began = Some(now);
@@ -67,24 +74,31 @@ impl RunningCheck {
         drop(state);
         // A policy or a request that an earlier release stored has not met this check.
         if let Err(cause) = check_variables(&check.query) {
-            return self.record(check, &check.query, Err(cause), now);
+            return self.record(check, &check.query, Err(cause), now, time);
         }
-        let query = resolved(&check.query, request, status);
+        let query = resolved(&check.query, request, survey);
         let check = check.clone();
         let Some(source) = source.filter(|source| source.serves(check.server.as_str(), &request.id.project))
         else {
             let cause = format!("the leader has no server {} for this project", check.server);
-            return self.record(&check, &query, Err(cause), now);
+            return self.record(&check, &query, Err(cause), now, time);
         };
         let own = self.clone();
         let asked = source.clone();
         source.detach(Box::pin(async move {
             let samples = asked.query(check.server.as_str(), &query, QUERY_TIMEOUT).await;
-            own.record(&check, &query, samples, now);
+            own.record(&check, &query, samples, now, time);
         }));
     }
 
-    fn record(&self, check: &MetricCheck, query: &str, samples: Result<Vec<f64>, String>, began: Duration) {
+    fn record(
+        &self,
+        check: &MetricCheck,
+        query: &str,
+        samples: Result<Vec<f64>, String>,
+        began: Micros,
+        at: Timestamp,
+    ) {
         let (verdict, value) = match samples {
             Ok(samples) => verdict(check, &samples),
             Err(cause) => (MetricVerdict::NoData(cut(&cause, CAUSE_BYTES_MAX)), None),
@@ -100,7 +114,10 @@ impl RunningCheck {
         };
         let name = check.name.clone();
         let query = cut(query, CHECK_QUERY_BYTES_MAX);
-        measured.last = MetricResult { name, query, verdict, value, failures, history: Vec::new() };
+        let mut history = std::mem::take(&mut measured.last.history);
+        history.drain(..history.len().saturating_sub(HISTORY_MAX - 1));
+        history.push(TimedValue { at, value, is_failing: verdict == MetricVerdict::Failing });
+        measured.last = MetricResult { name, query, verdict, value, failures, history };
         measured.began = began;
         state.is_running = false;
     }
@@ -130,9 +147,13 @@ fn verdict(check: &MetricCheck, samples: &[f64]) -> (MetricVerdict, Option<Metri
 }
 
 /// The query with its variables replaced. Of the characters in names, only the dot means something in an expression.
-fn resolved(query: &str, request: &ChangeRequest, status: &CohortStatus) -> String {
+fn resolved(query: &str, request: &ChangeRequest, survey: &FleetSurvey) -> String {
     let any = |names: BTreeSet<&str>| names.into_iter().collect::<Vec<_>>().join("|").replace('.', "[.]");
-    let cohort = status.members.iter().filter(|one| one.standing != CohortStanding::Stable);
+    let members = survey
+        .groups
+        .iter()
+        .flat_map(|group| group.readers.iter().filter(|one| one.sickness.is_none() || group.is_only_sick));
+    let cohort = members.filter(|one| one.is_member() && !one.is_gone());
     query
         .replace("${project}", request.id.project.as_str())
         .replace("${change}", &request.id.number.to_string())
@@ -140,10 +161,5 @@ fn resolved(query: &str, request: &ChangeRequest, status: &CohortStatus) -> Stri
             "${environments}",
             &any(request.environments.iter().map(domain::EnvironmentName::as_str).collect()),
         )
-        .replace("${instances}", &any(cohort.map(|one| one.name.as_str()).collect()))
-}
-
-/// The start of a text, at most `bytes_max` long.
-pub(super) fn cut(text: &str, bytes_max: usize) -> String {
-    text.char_indices().take_while(|(at, one)| at + one.len_utf8() <= bytes_max).map(|(_, one)| one).collect()
+        .replace("${instances}", &any(cohort.map(|one| one.report().identity.name.as_str()).collect()))
 }

@@ -2,7 +2,7 @@
 
 use super::summary::visible_impact;
 use super::writer::{Writer, changes_something};
-use crate::candidates::changed_keys;
+use crate::candidates::{AffectedKeys, differing_keys};
 use crate::commit::{ChangePreview, ChangeResult, apply_to_copy};
 use crate::error::Error;
 use crate::ports::View;
@@ -23,10 +23,7 @@ impl Writer {
         // A proposal shows the effects of the change itself. Wrappers choose their own authority.
         let (shown, authority) = match ctx.route {
             ChangeRoute::Propose(_) | ChangeRoute::Review(_) => (command.clone(), ctx.route.authority()),
-            ChangeRoute::Direct
-            | ChangeRoute::Emergency(_)
-            | ChangeRoute::Apply(_)
-            | ChangeRoute::Finish(..) => (self.routed(ctx, command.clone()), Authority::Own),
+            _ => (self.routed(ctx, command.clone()), Authority::Own),
         };
         let proposal = Arc::new(self.proposal(ctx, shown).await?);
         let mut preview = ChangePreview::new(&self.replica, ctx, &proposal, authority).await?;
@@ -36,7 +33,15 @@ impl Writer {
         if !ctx.route.is_proposal() && !request.is_some_and(ChangeRequest::is_rolling) {
             view.state.require_unlocked(preview.events()).map_err(Error::Rejected)?;
         }
-        let keys = changed_keys(&view.state, &preview.after, preview.events());
+        let keys = affected(ctx, &command, &preview).await?;
+        let without_secret_permission = crate::secrets::readers_without_permission(
+            ctx,
+            view,
+            &preview.after,
+            &self.cohorts.fleet,
+            preview.events(),
+            proposal.at,
+        );
         let mut impact = view.state.impact(&proposal, preview.events());
         if self.becomes_request(ctx, &command) && changes_something(preview.events()) {
             let (after, id) = self.previewed_submission(ctx, view, &command).await?;
@@ -55,8 +60,11 @@ impl Writer {
                     .is_ok()
             });
             let plan = request.and_then(|request| request.plan.as_deref());
-            impact.readers =
-                Some(Readers { contracts, ..self.cohorts.readers(&view.state, project, &keys, plan) });
+            impact.readers = Some(Readers {
+                contracts,
+                without_secret_permission,
+                ..self.cohorts.readers(ctx, view, project, &keys, plan)
+            });
         }
         Ok(ChangeResult { impact: Some(Box::new(impact)), ..preview.into_result() })
     }
@@ -90,4 +98,20 @@ impl Writer {
             _ => Err(Error::unexpected_receipt()),
         }
     }
+}
+
+/// The effective documents that the change would alter.
+async fn affected(
+    ctx: &RequestContext,
+    command: &Command,
+    preview: &ChangePreview,
+) -> Result<AffectedKeys, Error> {
+    let Some((project, commit)) = command.properties().project.cloned().zip(preview.committed.clone()) else {
+        return Ok(AffectedKeys::new());
+    };
+    let before = preview.before.clone();
+    let after = Arc::new(preview.after.clone());
+    let has_bases = after.environments(&project).any(|environment| environment.base().is_some());
+    let bytes = if has_bases { domain::limits::DOCUMENT_BYTES_MAX } else { 0 };
+    ctx.work(bytes, move || differing_keys(&project, &before, after, &commit)).await
 }

@@ -20,6 +20,12 @@ const CHECK_INTERVAL_SECONDS: u32 = 10;
 
 /// `field` names the plan in the request.
 pub(crate) fn rollout_plan(field: &str, body: &RolloutPlanBody) -> Result<RolloutPlan, Problem> {
+    let plan = unchecked_plan(field, body)?;
+    plan.fault().map_or(Ok(plan), |fault| Err(invalid(field, &format!("is refused: {fault}"))))
+}
+
+/// The plan, whether or not it is within the limits.
+pub(super) fn unchecked_plan(field: &str, body: &RolloutPlanBody) -> Result<RolloutPlan, Problem> {
     let refused = |why: &dyn std::fmt::Display| invalid(field, &format!("is refused: {why}"));
     let stage = |stage: &StageBody| {
         let label = |(name, value): (&String, &String)| {
@@ -51,7 +57,7 @@ pub(crate) fn rollout_plan(field: &str, body: &RolloutPlanBody) -> Result<Rollou
     let stages: Result<_, NameError> = body.stages.iter().map(stage).collect();
     let checks: Result<_, NameError> = body.checks.iter().map(check).collect();
     let plain = RolloutPlan::new(stages.map_err(|error| refused(&error))?);
-    let whole = RolloutPlan {
+    Ok(RolloutPlan {
         abort_after_failures: body.abort_after_failures.unwrap_or(plain.abort_after_failures),
         checks: checks.map_err(|error| refused(&error))?,
         enrolled_only: body.enrolled_only.unwrap_or_default(),
@@ -64,8 +70,7 @@ pub(crate) fn rollout_plan(field: &str, body: &RolloutPlanBody) -> Result<Rollou
         untested: body
             .untested
             .map(|rule| if rule == UntestedBody::Allow { UntestedRule::Allow } else { UntestedRule::Refuse }),
-    };
-    whole.fault().map_or(Ok(whole), |fault| Err(refused(&fault)))
+    })
 }
 
 pub(crate) fn waived<'a>(
@@ -241,6 +246,7 @@ pub(super) fn readers_body(readers: &Readers) -> ReadersBody {
         instances: readers.instances,
         silent_watchers: readers.silent_watchers,
         stages: readers.stages.clone(),
+        without_secret_permission: readers.without_secret_permission.clone(),
         untested: readers.untested.iter().map(untested_body).collect(),
         dialects: readers.dialects.iter().cloned().collect(),
         contracts: readers.contracts.iter().map(contract).collect(),

@@ -142,7 +142,7 @@ impl FleetMembers {
         node: usize,
         report: InstanceReport,
     ) -> Result<(), ReportRefusal> {
-        self.app(node).fleet.report(ctx, &environment("default"), report).await
+        self.app(node).fleet.report(ctx, &environment("default"), report).await.map(drop)
     }
 
     pub async fn report(&self, node: usize, report: InstanceReport) {
@@ -150,7 +150,7 @@ impl FleetMembers {
     }
 
     pub async fn goodbye(&self, ctx: &RequestContext, node: usize, id: &str) {
-        self.app(node).fleet.remove(ctx, &environment("default"), &name(id)).await.expect("permitted");
+        self.app(node).fleet.remove(ctx, &environment("default"), &name(id), None).await.expect("permitted");
     }
 
     pub fn instances(&self, node: usize) -> Vec<KnownInstance> {

@@ -1,0 +1,101 @@
+//! The leader's note on a rollout: what the other nodes cannot see in their own tables.
+
+use crate::exchange::NOTE_BYTES_MAX;
+use domain::{
+    ChangeRequest, CohortTag, MetricCheck, MetricResult, MetricVerdict, Revision, SignalResult,
+    SignalVerdict, Timestamp,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// What a rollout is doing.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RolloutPhase {
+    /// For instances or for metrics.
+    Waiting,
+    Baking,
+    /// It waits to be released.
+    Manual,
+    Paused,
+    /// A policy or the cluster refuses the next step.
+    Blocked,
+    Ended,
+}
+
+impl RolloutPhase {
+    /// The name in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Waiting => "waiting",
+            Self::Baking => "baking",
+            Self::Manual => "manual",
+            Self::Paused => "paused",
+            Self::Blocked => "blocked",
+            Self::Ended => "ended",
+        }
+    }
+}
+
+/// What only the leader knows about a rollout. It reaches the other members with the reports of the instances.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub(crate) struct StageNote {
+    /// The step of the rollout that it describes.
+    pub(crate) stepped: Revision,
+    pub(crate) phase: RolloutPhase,
+    pub(crate) detail: String,
+    pub(crate) bake_ends_at: Option<Timestamp>,
+    pub(crate) deadline_at: Option<Timestamp>,
+    pub(crate) checks: Vec<MetricResult>,
+    /// By group.
+    #[serde(default)]
+    pub(crate) signals: BTreeMap<CohortTag, Vec<SignalResult>>,
+}
+
+impl StageNote {
+    /// The revision of the last step, or of the start of the guard.
+    pub(crate) fn step_of(request: &ChangeRequest) -> Revision {
+        let stepped = request.rollout.as_ref().map(|rollout| rollout.stepped);
+        request.guard().map(|guard| guard.revision).or(stepped).unwrap_or_default()
+    }
+
+    /// A note that is too large loses the ends of its queries, then the past of its passing signals, then signals.
+    pub(crate) fn text(mut self) -> Arc<str> {
+        let mut round = 0;
+        loop {
+            let text = serde_json::to_string(&self).expect("notes always serialise");
+            if text.len() <= NOTE_BYTES_MAX || (round > 0 && self.signals.is_empty()) {
+                return text.into();
+            }
+            for check in self.checks.iter_mut().filter(|check| check.query.len() > 400) {
+                check.query = check.query.chars().take(400).chain(['…']).collect();
+            }
+            let is_good = |signal: &SignalResult| {
+                matches!(signal.verdict, SignalVerdict::Passing | SignalVerdict::Pending)
+            };
+            for signal in self.signals.values_mut().flatten().filter(|signal| is_good(signal)) {
+                signal.history.clear();
+            }
+            if round > 0 {
+                let mut groups: Vec<_> = self.signals.into_iter().collect();
+                groups.sort_by_key(|(_, signals)| signals.iter().all(is_good));
+                groups.truncate(groups.len() / 2);
+                self.signals = groups.into_iter().collect();
+            }
+            round += 1;
+        }
+    }
+}
+
+/// The result of a check before its first query has ended.
+pub(crate) fn pending_result(check: &MetricCheck) -> MetricResult {
+    MetricResult {
+        name: check.name.clone(),
+        query: check.query.clone(),
+        verdict: MetricVerdict::Pending,
+        value: None,
+        failures: 0,
+        history: Vec::new(),
+    }
+}

@@ -1,0 +1,123 @@
+//! One process of an instance, as its reports describe it. Its successor's reports do not erase what it did.
+
+use super::report::{CandidateVerdict, InstanceHealth, InstanceReport};
+use super::time::{Arrival, Micros};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Maximum number of candidates that a process is remembered with, beside those in its last report.
+const PAST_TRIALS_MAX: usize = 4;
+/// What a trial counts for in the quotas, in bytes.
+pub(super) const TRIAL_BYTES: usize = 64;
+
+/// The reports with one boot id.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub(super) struct BootSpan {
+    pub(super) id: String,
+    pub(super) first: Arrival,
+    pub(super) last: Arrival,
+    /// When it first said that it is stopping.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) stopping: Option<Micros>,
+    /// Since when it has been starting, if it still is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) starting: Option<Micros>,
+    /// By change request.
+    #[serde(default)]
+    pub(super) trials: Arc<BTreeMap<u64, CandidateTrial>>,
+}
+
+/// What one process did with one candidate.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
+pub(crate) struct CandidateTrial {
+    /// The first report that named the candidate.
+    pub(crate) took: Micros,
+    pub(crate) applied: Option<Micros>,
+    pub(crate) proven_ms: Option<u64>,
+    pub(crate) has_rejected: bool,
+    /// Whether a health check failed, and the process blamed nothing else.
+    pub(crate) was_failing: bool,
+    /// Whether its last report names the candidate.
+    pub(crate) is_held: bool,
+}
+
+fn earliest(one: Option<Micros>, other: Option<Micros>) -> Option<Micros> {
+    one.into_iter().chain(other).min()
+}
+
+impl BootSpan {
+    pub(super) fn of(report: &InstanceReport, arrival: Arrival) -> Self {
+        let vitals = &report.vitals;
+        let trial = |number: &u64| {
+            let verdict = report.changes.get(number);
+            let trial = CandidateTrial {
+                took: arrival.at,
+                applied: (verdict == Some(&CandidateVerdict::Applied)).then_some(arrival.at),
+                proven_ms: vitals.proven_ms.get(number).copied(),
+                has_rejected: matches!(verdict, Some(CandidateVerdict::Rejected(_))),
+                was_failing: report.unexplained_failure().is_some(),
+                is_held: true,
+            };
+            (*number, trial)
+        };
+        Self {
+            id: report.boot_id.clone(),
+            first: arrival,
+            last: arrival,
+            stopping: vitals.is_stopping.then_some(arrival.at),
+            starting: (vitals.health == Some(InstanceHealth::Starting)).then_some(arrival.at),
+            trials: Arc::new(report.changes.keys().chain(&vitals.pending).map(trial).collect()),
+        }
+    }
+
+    /// Adds what another report or node knows about the same process.
+    pub(super) fn merge(&mut self, other: &Self) {
+        let is_newer = other.last.is_after(self.last);
+        if self.first.is_after(other.first) {
+            self.first = other.first;
+        }
+        if is_newer {
+            self.last = other.last;
+            self.starting = other.starting.and(earliest(self.starting, other.starting));
+        }
+        self.stopping = earliest(self.stopping, other.stopping);
+        let trials = Arc::make_mut(&mut self.trials);
+        for (number, new) in &*other.trials {
+            let is_held = new.is_held && other.last.id() == self.last.id();
+            let known = trials.entry(*number).or_insert(CandidateTrial { is_held, ..*new });
+            known.took = known.took.min(new.took);
+            known.applied = earliest(known.applied, new.applied);
+            known.proven_ms = known.proven_ms.max(new.proven_ms);
+            known.has_rejected |= new.has_rejected;
+            known.was_failing |= new.was_failing;
+        }
+        let mut past = 0_usize;
+        for (number, known) in trials.iter_mut() {
+            let is_named = other.trials.get(number).is_some_and(|new| new.is_held);
+            if is_newer {
+                // A process that was removed from a cohort and admitted again begins anew.
+                if is_named && !known.is_held {
+                    *known = other.trials[number];
+                }
+                known.is_held = is_named;
+            }
+            past += usize::from(!known.is_held);
+        }
+        trials.retain(|_, known| {
+            let is_dropped = !known.is_held && past > PAST_TRIALS_MAX;
+            past -= usize::from(is_dropped);
+            !is_dropped
+        });
+    }
+
+    /// Converts all times to another clock.
+    pub(super) fn shift(&mut self, by: Micros) {
+        let trials = Arc::make_mut(&mut self.trials).values_mut();
+        let of_trials = trials.flat_map(|trial| trial.applied.iter_mut().chain([&mut trial.took]));
+        let own = [&mut self.first.at, &mut self.last.at];
+        for at in of_trials.chain(own).chain(&mut self.stopping).chain(&mut self.starting) {
+            *at = at.saturating_add(by);
+        }
+    }
+}

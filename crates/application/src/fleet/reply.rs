@@ -1,0 +1,99 @@
+//! The answer to a report: when to report again, and whether the instance may restart. Any node gives it without the
+//! leader.
+
+use super::pace::{EnvironmentPace, RecalledChange};
+use super::report::{InstanceReport, ReportReply};
+use super::table::{FleetTable, locked};
+use super::time::{Micros, SECOND};
+use crate::planted::RolloutFault;
+use domain::{Actor, ChangeRequest, CohortTag, EnvironmentId, Revision, State, Timestamp};
+use std::time::Duration;
+
+const USUAL_MS: i64 = 15_000;
+/// The longest pause of a member of a cohort, and of an instance whose signals a rollout compares.
+const JUDGED_MS: i64 = 5_000;
+const SHORTEST_MS: i64 = 250;
+/// The pause of an instance that waits for its turn to restart.
+const TURN_MS: i64 = 1_000;
+/// For this long, all reports of an environment get their turns from one look at its instances.
+const TURNS_LIFETIME: Micros = SECOND / 5;
+
+impl FleetTable {
+    pub(super) fn reply(
+        &self,
+        state: &State,
+        environment: &EnvironmentId,
+        credential: &Actor,
+        report: &InstanceReport,
+        time: Timestamp,
+    ) -> ReportReply {
+        let may_restart = report.vitals.restart_for.map(|revision| {
+            let tag = CohortTag::of_instance(&environment.name, credential, &report.identity.name);
+            RolloutFault::ReturnUnpaced.is_planted()
+                || self.has_turn(state, environment, tag, report, revision, time)
+        });
+        let guards =
+            state.guards_of(&environment.project).filter(|one| one.environments.contains(&environment.name));
+        let judging = state.rollouts_in(environment).chain(guards);
+        let pauses = judging.filter_map(|request| pause_ms(request, report, time));
+        let pause = pauses.chain((may_restart == Some(false)).then_some(TURN_MS)).min().unwrap_or(USUAL_MS);
+        ReportReply { report_after: Duration::from_millis(pause.unsigned_abs()), may_restart }
+    }
+
+    fn has_turn(
+        &self,
+        state: &State,
+        environment: &EnvironmentId,
+        tag: CohortTag,
+        report: &InstanceReport,
+        revision: Revision,
+        time: Timestamp,
+    ) -> bool {
+        if state.revision() < revision {
+            // This node has not seen the cause yet. It can be an abort or an undo only if there is something to stop.
+            let mut stoppable = state.rollouts_in(environment).chain(state.guards_of(&environment.project));
+            if stoppable.next().is_some() {
+                return false;
+            }
+        }
+        if !RecalledChange::paced(state, environment, time).iter().any(|change| change.is_run_by(report)) {
+            return true;
+        }
+        let now = self.now();
+        let mut turns = locked(&self.turns);
+        turns.retain(|id, known| {
+            now - known.at < TURNS_LIFETIME && (id != environment || known.revision >= revision)
+        });
+        let known = turns.entry(environment.clone()).or_insert_with(|| {
+            let instances = self.histories(state, environment);
+            let waiting = EnvironmentPace::new(state, environment, &instances, None, now, time).waiting;
+            super::table::ReturnTurns { at: now, revision: state.revision(), waiting }
+        });
+        !known.waiting.contains(&tag)
+    }
+}
+
+/// The pause that one rollout or guard asks for. Only the leader knows the end of a bake, so a member reports at the
+/// earliest time at which it can end, and then at growing intervals.
+fn pause_ms(request: &ChangeRequest, report: &InstanceReport, now: Timestamp) -> Option<i64> {
+    let plan = request.plan.as_ref()?;
+    let rollout = request.rollout.as_ref()?;
+    if !request.changed_layers().any(|layer| report.reads.covers(&layer.key)) {
+        return None;
+    }
+    let has_signals = plan.judges_signals() && !report.vitals.signals.is_empty();
+    let usual = if has_signals { JUDGED_MS } else { USUAL_MS };
+    if let Some(guard) = request.guard() {
+        let left = guard.ends_at.0.saturating_sub(now.0);
+        return Some(left.saturating_abs().saturating_add(SHORTEST_MS).min(usual));
+    }
+    let present = rollout.stages.iter().zip(&plan.stages).next_back();
+    let Some((begun, stage)) = present.filter(|_| report.changes.contains_key(&request.id.number)) else {
+        return Some(usual);
+    };
+    let bake = i64::from(stage.bake_seconds) * 1000;
+    let proven = report.vitals.proven_ms.get(&request.id.number).and_then(|ms| i64::try_from(*ms).ok());
+    let left = bake - now.0.saturating_sub(begun.at.0).max(0).min(proven.unwrap_or(i64::MAX));
+    let pause = if left > 0 { left } else { (-left / 4).max(bake / 30) };
+    Some(pause.clamp(SHORTEST_MS, JUDGED_MS))
+}
