@@ -31,6 +31,7 @@ mod schema_race;
 mod secret_keys;
 mod snapshot;
 mod starvation;
+mod state_stream;
 mod stopping;
 mod traces;
 mod watch;

@@ -54,6 +54,7 @@ mod transaction;
 mod transfer;
 mod user;
 mod watch;
+mod watch_state;
 mod webhook;
 
 pub use account::{
@@ -157,6 +158,9 @@ pub use user::{
     NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
 };
 pub use watch::{WatchBookmark, WatchDelete, WatchEvent, WatchMeta, WatchPut, WatchReset};
+pub use watch_state::{
+    HEARTBEAT_HEADER, HeartbeatBody, RETRY_HEADER, StateBody, StateCandidate, StateDeletion, UnreadableConfig,
+};
 pub use webhook::{
     NewWebhookBody, RedeliveryBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody, WebhookFormatBody,
 };

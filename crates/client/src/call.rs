@@ -1,6 +1,7 @@
 //! One call of the HTTP API.
 
 use crate::answer::{ApiResponse, Download};
+use crate::endpoints::Endpoints;
 use crate::error::Error;
 use crate::pages::Pages;
 use crate::precondition::CallPrecondition;
@@ -9,7 +10,7 @@ use crate::request::Request;
 use crate::secrets::{REVEAL, SecretReading, unquoted};
 use crate::transport::Transport;
 use futures_util::Stream;
-use guardian_api::ChangeRequestBody;
+use guardian_api::{ChangeRequestBody, Secret};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Body, Method};
 use serde::Serialize;
@@ -40,6 +41,14 @@ pub struct Call {
 impl Call {
     pub(crate) fn new(transport: Arc<Transport>, method: Method, path: String) -> Self {
         Self { transport, request: Request::new(method, path) }
+    }
+
+    pub(crate) fn endpoints(&self) -> &Endpoints {
+        &self.transport.nodes.endpoints
+    }
+
+    pub(crate) fn key_in_file(&self) -> Option<Secret> {
+        self.transport.credential.key_in_file()
     }
 
     pub fn query(mut self, name: &str, value: impl Display) -> Self {

@@ -40,6 +40,12 @@ impl Credential {
         })
     }
 
+    /// The present API key, if it is from a file that can be read and is not empty.
+    pub(crate) fn key_in_file(&self) -> Option<Secret> {
+        let Self::ApiKeyFile(path) = self else { return None };
+        Some(fs::read_to_string(path).ok()?.trim()).filter(|key| !key.is_empty()).map(Into::into)
+    }
+
     /// Replaces a token that was refused. Returns false if no other token is available.
     pub(crate) async fn renew(&self, nodes: &Nodes, refused: &Secret) -> Result<bool, Error> {
         match self {

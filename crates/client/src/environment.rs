@@ -19,11 +19,12 @@ use reqwest::Method;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 /// An environment: its configs can be read, changed and followed.
 #[derive(Clone, Debug)]
 pub struct EnvironmentClient {
-    transport: Arc<Transport>,
+    pub(crate) transport: Arc<Transport>,
     project: String,
     name: String,
     secrets: SecretReading,
@@ -178,6 +179,36 @@ impl EnvironmentClient {
         Watch::start(self.instance_calls(options, &selection)?).await
     }
 
+    /// As [`Self::watch`] or [`Self::watch_as`], for a program that needs the newest state and not every change.
+    ///
+    /// - Versions that were replaced meanwhile may be skipped.
+    /// - A secret that cannot be read fails only its config: see [`Watch::unreadable`] and
+    ///   [`OfferedCandidates::error`](crate::OfferedCandidates::error).
+    /// - The whole client leaves a node that hangs or has lost its leader.
+    ///
+    /// With a server that has no state stream, it behaves as the other two.
+    pub async fn watch_state(
+        &self,
+        instance: Option<&InstanceOptions>,
+        selection: Selection,
+    ) -> Result<Watch, Error> {
+        let calls = match instance {
+            Some(options) => self.instance_calls(options, &selection)?,
+            None => self.watch_call(&selection),
+        };
+        Watch::start(WatchCalls { wants_state: true, ..calls }).await
+    }
+
+    /// Whether the node of the client's last state stream accepts every member of a report.
+    pub(crate) fn takes_new_reports(&self) -> bool {
+        self.transport.nodes.endpoints.takes_new_reports.load(Ordering::Relaxed)
+    }
+
+    /// Waits until a state stream of the client has connected again. Its earlier node may have lost reports.
+    pub(crate) async fn reconnected(&self) {
+        self.transport.nodes.endpoints.reconnected.notified().await;
+    }
+
     /// Follows the selected configs as an instance, which reports what it runs and takes part in rollouts. Returns once
     /// the initial state is loaded. Without the permission `fleet:instance:report`, it gets only stable configs.
     pub async fn instance(
@@ -185,7 +216,8 @@ impl EnvironmentClient {
         options: InstanceOptions,
         selection: Selection,
     ) -> Result<InstanceClient, Error> {
-        let snapshot = Snapshot::start(self.instance_calls(&options, &selection)?, |_| {}).await?;
+        let calls = WatchCalls { wants_state: true, ..self.instance_calls(&options, &selection)? };
+        let snapshot = Snapshot::start(calls, |_| {}).await?;
         let environment = self.clone();
         let reporter = InstanceReporter::start(&options, &selection, move || environment.clone())?;
         Ok(InstanceClient::start(options, snapshot, reporter))
@@ -193,11 +225,21 @@ impl EnvironmentClient {
 
     fn instance_calls(&self, options: &InstanceOptions, selection: &Selection) -> Result<WatchCalls, Error> {
         let watch = self.selecting("watch", selection).header(INSTANCE_HEADER, options.header()?);
-        Ok(WatchCalls { watch, stable: Some(self.selecting("configs", selection)), secrets: self.secrets })
+        Ok(WatchCalls {
+            watch,
+            stable: Some(self.selecting("configs", selection)),
+            secrets: self.secrets,
+            wants_state: false,
+        })
     }
 
     fn watch_call(&self, selection: &Selection) -> WatchCalls {
-        WatchCalls { watch: self.selecting("watch", selection), stable: None, secrets: self.secrets }
+        WatchCalls {
+            watch: self.selecting("watch", selection),
+            stable: None,
+            secrets: self.secrets,
+            wants_state: false,
+        }
     }
 
     fn selecting(&self, resource: &str, selection: &Selection) -> Call {

@@ -4,7 +4,7 @@ use crate::error::Error;
 use crate::secrets::mismatch;
 use crate::watch::{ConfigDeletion, OfferedCandidates, Watch, WatchCalls, WatchUpdate};
 use futures_util::StreamExt as _;
-use guardian_api::{Document, SchemaRefBody, WatchPut};
+use guardian_api::{Document, SchemaRefBody, UnreadableConfig, WatchPut};
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
@@ -26,6 +26,7 @@ pub struct SnapshotState {
     error: Option<Arc<Error>>,
     /// For an instance: the candidates, which are not among the items.
     candidates: Arc<OfferedCandidates>,
+    unreadable: Arc<BTreeMap<String, UnreadableConfig>>,
 }
 
 /// A config in a [`SnapshotState`].
@@ -47,9 +48,15 @@ impl From<WatchPut> for Item {
 }
 
 impl SnapshotState {
-    /// Deserializes a document; `None` if the config does not exist.
+    /// Deserializes a document; `None` if the config does not exist. Fails for a config that is
+    /// [unreadable](Self::unreadable) and has no earlier document.
     pub fn get<T: DeserializeOwned>(&self, key: &str) -> Result<Option<T>, Error> {
-        let Some(Item { content, .. }) = self.item(key) else { return Ok(None) };
+        let Some(Item { content, .. }) = self.item(key) else {
+            return self
+                .unreadable
+                .get(key)
+                .map_or(Ok(None), |error| Err(Error::Invalid(error.detail.clone())));
+        };
         content.parse().map(Some).map_err(|source| mismatch(key, source, !content.secrets().is_empty()))
     }
 
@@ -72,8 +79,10 @@ impl SnapshotState {
         self.error.as_deref()
     }
 
-    pub(crate) fn has_secrets(&self) -> bool {
-        self.items.values().any(|item| !item.content.secrets().is_empty())
+    /// For an instance: the configs whose newest documents it cannot get, for example a secret value without the
+    /// permission. Each keeps its earlier document, if it had one.
+    pub fn unreadable(&self) -> impl Iterator<Item = &UnreadableConfig> {
+        self.unreadable.values()
     }
 
     pub(crate) fn candidates(&self) -> &OfferedCandidates {
@@ -156,6 +165,7 @@ impl Snapshot {
             first.apply(event);
         }
         first.candidates = watch.candidates();
+        first.unreadable = watch.unreadable();
         let (sender, view) = watch::channel(Arc::new(first));
         let task = tokio::spawn(async move {
             let (mut watch, mut is_new) = (Ok(watch), false);
@@ -216,11 +226,14 @@ async fn follow(
                 let mut events = mem::take(&mut pending);
                 if mem::take(&mut is_new) {
                     events = sender.borrow().changes_to(events, revision);
+                    let unreadable = watch.unreadable();
+                    events.retain(|event| !matches!(event, WatchUpdate::Deleted(gone) if unreadable.contains_key(&gone.key)));
                 }
                 events.push(WatchUpdate::Synced { revision, origin });
                 sender.send_modify(|view| {
                     let view = Arc::make_mut(view);
                     (view.error, view.candidates) = (None, watch.candidates());
+                    view.unreadable = watch.unreadable();
                     events.iter().cloned().for_each(|event| view.apply(event));
                 });
                 events.iter().for_each(on_change);

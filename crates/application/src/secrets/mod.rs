@@ -4,6 +4,7 @@
 mod keys;
 mod keys_job;
 mod opener;
+mod readers;
 mod reveal;
 mod reveal_log;
 mod schemas;
@@ -13,6 +14,7 @@ mod values;
 
 pub use keys::{KeyStatus, MemberKeys, RootKeyRotation, SecretKeys};
 pub(crate) use opener::{Opener, redacted};
+pub(crate) use readers::readers_without_permission;
 pub use reveal::require_reveal_choice;
 pub(crate) use schemas::first_exposed;
 pub(crate) use seal::{SealOutcome, WriteSealer};

@@ -52,6 +52,11 @@ impl SecretValues {
         Opener::new(self.keyring.as_ref(), state.clone(), project).await
     }
 
+    /// Whether this node can open the secrets of the project.
+    pub(crate) async fn has_key(&self, view: &View, project: &ProjectName) -> bool {
+        self.opener(&view.state, project).await.cipher().is_ok()
+    }
+
     /// The keyring, if it has a root key.
     pub(super) fn usable_keyring(&self, state: &State) -> Result<&dyn Keyring, SecretError> {
         let keyring = self.keyring.as_deref().ok_or(KeyFault::NotConfigured);

@@ -1,21 +1,13 @@
 //! How an open watch reads its next part: a snapshot page by page, then the changes after its position.
 
+use super::stable::{RESET_COST, reset_request, stable_changes, stable_page};
 use super::{ActiveWatch, Stage, WatchPart, require_watchable};
 use crate::candidates::{PageSelection, StagedConfigs};
-use crate::documents::history::{Instant, PageCost};
-use crate::documents::{ConfigList, Moment};
 use crate::error::Error;
-use crate::layers::{is_based, is_relinked, layered_changes, list_resolved};
 use crate::ports::{ChangePosition, ChangeQuery, Changes, Freshness, View};
-use crate::request::{PageRequest, yield_now};
+use crate::request::yield_now;
 use domain::Revision;
 use std::sync::Arc;
-
-/// Maximum number of configs in one part of a reset. A reset sends the complete current state to the watcher.
-const RESET_ITEMS_MAX: usize = 64;
-
-/// The limits of one part of a reset.
-const RESET_COST: PageCost = PageCost { content_bytes_max: 256 * 1024, reads_max: 256 };
 
 impl ActiveWatch {
     /// The revision at which the watch was opened. For a stale read, also returns the time since this node last heard
@@ -122,26 +114,10 @@ impl ActiveWatch {
                     return Ok(Some(WatchPart::ResetBegins(at)));
                 }
                 Stage::Resetting(at, after) => {
-                    let request = PageRequest { size: RESET_ITEMS_MAX, after: after.clone(), at: Some(*at) };
+                    let request = reset_request(*at, after.clone());
                     let environment = &self.environment;
-                    let list = ConfigList {
-                        filter: self.filter.clone(),
-                        with_content: true,
-                        moment: Moment::Revision(*at),
-                        deleted: false,
-                        own: false,
-                    };
-                    let instant = Instant { revision: *at, time: None };
-                    let mut page = list_resolved(
-                        &view,
-                        environment,
-                        &list,
-                        &request,
-                        instant,
-                        RESET_COST,
-                        self.replica.merger(&self.ctx),
-                    )
-                    .await?;
+                    let merger = self.replica.merger(&self.ctx);
+                    let mut page = stable_page(&view, environment, &self.filter, &request, merger).await?;
                     if let Some(staged) = &self.staged {
                         let bytes_max = RESET_COST.content_bytes_max;
                         let selection =
@@ -189,17 +165,8 @@ impl ActiveWatch {
     }
 
     async fn read(&mut self, view: &View, after: ChangePosition, through: Revision) -> Result<(), Error> {
-        if is_relinked(view, &self.environment, after.revision) {
-            self.stage = Stage::ResetDue;
-            return Ok(());
-        }
         let wanted = ChangeQuery { environment: &self.environment, filter: &self.filter, after, through };
-        let found = if is_based(view, &self.environment) {
-            layered_changes(view, &wanted, self.replica.merger(&self.ctx)).await?
-        } else {
-            view.archive.config_changes(&wanted)?
-        };
-        match found {
+        match stable_changes(view, &wanted, self.replica.merger(&self.ctx)).await? {
             Changes::Retained { mut changes, up_to } => {
                 for change in &mut changes {
                     if change.config.content.as_ref().is_some_and(domain::Content::has_secrets)

@@ -4,6 +4,12 @@
 //! watcher therefore costs little, and affects no other watcher.
 
 mod active;
+mod stable;
+mod state;
+mod state_mark;
+
+pub use state::{StateEntries, StateEntry, StatePart, StateWatch};
+pub use state_mark::StateMark;
 
 use crate::candidates::{Candidates, StagedConfigs};
 use crate::documents::history;
@@ -93,23 +99,8 @@ enum Stage {
 impl Watches {
     /// Opens a watch. Fails with [`Error::Behind`] if this node does not reach `after` in time.
     pub async fn open(&self, ctx: &RequestContext, request: OpenWatch) -> Result<ActiveWatch, Error> {
-        let OpenWatch { environment, filter, after, consistency } = request;
-        let resumed = Freshness { consistency: Consistency::Stale, min_revision: after };
-        let mut freshness =
-            if after.is_some() { resumed } else { Freshness { consistency, min_revision: None } };
-        let view = loop {
-            let view = self.replica.view(freshness).await?;
-            match require_watchable(ctx, &view, &environment, &filter, self.replica.now()) {
-                Ok(()) => break view,
-                // The error may be caused by this node lagging behind, so retry on a view of the requested consistency.
-                Err(_)
-                    if freshness.consistency == Consistency::Stale && consistency != Consistency::Stale =>
-                {
-                    freshness.consistency = consistency;
-                }
-                Err(error) => return Err(error),
-            }
-        };
+        let view = self.first_view(ctx, &request).await?;
+        let OpenWatch { environment, filter, after, .. } = request;
         // If the project or environment was recreated since `after`, the watch cannot resume and starts with a reset.
         let resume_after = after.filter(|after| history::belongs(&view, &environment, after.next()));
         let takes_part = self.candidates.takes_part(ctx, &view, &environment);
@@ -139,6 +130,27 @@ impl Watches {
             watch.servable_in(&view).await?;
         }
         Ok(watch)
+    }
+
+    /// A view that is fresh enough for the start of a watch, and in which the caller may watch.
+    async fn first_view(&self, ctx: &RequestContext, request: &OpenWatch) -> Result<View, Error> {
+        let OpenWatch { ref environment, ref filter, after, consistency } = *request;
+        let resumed = Freshness { consistency: Consistency::Stale, min_revision: after };
+        let mut freshness =
+            if after.is_some() { resumed } else { Freshness { consistency, min_revision: None } };
+        loop {
+            let view = self.replica.view(freshness).await?;
+            match require_watchable(ctx, &view, environment, filter, self.replica.now()) {
+                Ok(()) => return Ok(view),
+                // The error may be caused by this node lagging behind, so retry on a view of the requested consistency.
+                Err(_)
+                    if freshness.consistency == Consistency::Stale && consistency != Consistency::Stale =>
+                {
+                    freshness.consistency = consistency;
+                }
+                Err(error) => return Err(error),
+            }
+        }
     }
 
     /// Returns a signal that fires when the environment changes. Use [`Self::tag`] or [`crate::Configs::fingerprint`]

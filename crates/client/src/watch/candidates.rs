@@ -1,6 +1,6 @@
 //! The candidates in the watch of an instance, kept apart from the stable configs that they cover.
 
-use guardian_api::WatchPut;
+use guardian_api::{StateCandidate, UnreadableConfig, WatchPut};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -9,27 +9,46 @@ type RequestConfigs = BTreeMap<String, Option<Arc<WatchPut>>>;
 
 /// The candidates that an instance is offered: the configs of the rollouts whose cohort it is in.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct OfferedCandidates(BTreeMap<u64, RequestConfigs>);
+pub struct OfferedCandidates {
+    configs: BTreeMap<u64, RequestConfigs>,
+    /// The first unreadable config of each request that has one.
+    pub(super) errors: BTreeMap<u64, UnreadableConfig>,
+}
 
 impl OfferedCandidates {
     /// The ids of the change requests, in ascending order.
     pub fn requests(&self) -> impl Iterator<Item = u64> {
-        self.0.keys().copied()
+        self.configs.keys().copied()
     }
 
     /// Whether this change request is among them.
     pub fn contains(&self, request: u64) -> bool {
-        self.0.contains_key(&request)
+        self.configs.contains_key(&request)
     }
 
     /// The configs of a change request by key, with `None` for a config that it deletes.
     pub fn configs(&self, request: u64) -> impl Iterator<Item = (&str, Option<&Arc<WatchPut>>)> {
-        let configs = self.0.get(&request).into_iter().flatten();
+        let configs = self.configs.get(&request).into_iter().flatten();
         configs.map(|(key, config)| (key.as_str(), config.as_ref()))
     }
 
-    /// The requests that must be rejected together with these. A watch does not say which request deletes a config, so
-    /// requests that arrive together share their deletions.
+    /// Why the instance cannot get all configs of a change request. It must then reject the request with this reason.
+    pub fn error(&self, request: u64) -> Option<&str> {
+        self.errors.get(&request).map(|error| error.detail.as_str())
+    }
+
+    /// Adds a candidate of a state stream, or a part of one.
+    pub(super) fn add(&mut self, part: StateCandidate) {
+        let configs = self.configs.entry(part.id).or_default();
+        configs.extend(part.put.into_iter().map(|put| (put.meta.key.clone(), Some(Arc::new(put)))));
+        configs.extend(part.delete.into_iter().map(|deletion| (deletion.key, None)));
+        if let Some(error) = part.errors.into_iter().next() {
+            self.errors.entry(part.id).or_insert(error);
+        }
+    }
+
+    /// The requests that must be rejected together with these. Only a state stream says which request deletes a config.
+    /// In other watches, requests that arrive together share their deletions.
     pub fn inseparable(&self, requests: impl IntoIterator<Item = u64>) -> BTreeSet<u64> {
         let mut found: BTreeSet<u64> = requests.into_iter().filter(|id| self.contains(*id)).collect();
         let keys: BTreeSet<&str> =
@@ -49,7 +68,8 @@ pub(super) struct MixedSnapshot {
 
 impl MixedSnapshot {
     pub(super) fn new(requests: Vec<u64>) -> Self {
-        let candidates = OfferedCandidates(requests.into_iter().map(|id| (id, BTreeMap::new())).collect());
+        let configs = requests.into_iter().map(|id| (id, BTreeMap::new())).collect();
+        let candidates = OfferedCandidates { configs, errors: BTreeMap::new() };
         Self { candidates, stable: Vec::new() }
     }
 
@@ -57,7 +77,11 @@ impl MixedSnapshot {
     pub(super) fn add(&mut self, put: WatchPut, request: Option<u64>) {
         match request {
             Some(id) => {
-                self.candidates.0.entry(id).or_default().insert(put.meta.key.clone(), Some(Arc::new(put)));
+                self.candidates
+                    .configs
+                    .entry(id)
+                    .or_default()
+                    .insert(put.meta.key.clone(), Some(Arc::new(put)));
             }
             None => self.stable.push(put),
         }
@@ -75,13 +99,13 @@ impl MixedSnapshot {
         let sent: BTreeSet<String> = stable.iter().map(|put| put.meta.key.clone()).collect();
         for put in listed.into_iter().filter(|put| !sent.contains(&put.meta.key)) {
             let key = &put.meta.key;
-            if !candidates.0.values().any(|configs| configs.contains_key(key)) {
+            if !candidates.configs.values().any(|configs| configs.contains_key(key)) {
                 if put.meta.revision > revision {
                     // It was created after the snapshot, so the watch will deliver it.
                     continue;
                 }
                 for id in deleting(key, &candidates, previous) {
-                    candidates.0.entry(id).or_default().insert(key.clone(), None);
+                    candidates.configs.entry(id).or_default().insert(key.clone(), None);
                 }
             }
             stable.push(put);
@@ -92,7 +116,7 @@ impl MixedSnapshot {
 
 /// The requests that may be the one that deletes a config: those that did so before, or else the new ones.
 fn deleting(key: &str, present: &OfferedCandidates, previous: &OfferedCandidates) -> Vec<u64> {
-    let had_key = |id: &u64| previous.0.get(id).is_some_and(|configs| configs.contains_key(key));
+    let had_key = |id: &u64| previous.configs.get(id).is_some_and(|configs| configs.contains_key(key));
     let earlier: Vec<u64> = present.requests().filter(had_key).collect();
     let new: Vec<u64> = present.requests().filter(|id| !previous.contains(*id)).collect();
     [earlier, new].into_iter().find(|ids| !ids.is_empty()).unwrap_or_else(|| present.requests().collect())

@@ -52,7 +52,18 @@ impl DeliveredConfigs {
     pub(super) fn receive(&mut self, event: WatchEvent, id: Option<u64>, out: &mut VecDeque<WatchUpdate>) {
         match event {
             WatchEvent::Put(put) => self.put(put, out),
-            WatchEvent::Delete(deletion) => self.delete(deletion.meta, out),
+            WatchEvent::Delete(deletion) => {
+                let WatchMeta { key, revision, updated_by, updated_at, .. } = deletion.meta;
+                self.delete(
+                    ConfigDeletion {
+                        key,
+                        revision,
+                        deleted_by: Some(updated_by),
+                        deleted_at: Some(updated_at),
+                    },
+                    out,
+                );
+            }
             WatchEvent::Reset(reset) => {
                 self.begin_snapshot();
                 reset.items.into_iter().for_each(|item| self.put(item, out));
@@ -73,7 +84,7 @@ impl DeliveredConfigs {
         self.snapshot.is_some()
     }
 
-    fn put(&mut self, put: WatchPut, out: &mut VecDeque<WatchUpdate>) {
+    pub(super) fn put(&mut self, put: WatchPut, out: &mut VecDeque<WatchUpdate>) {
         let (key, revision) = (&put.meta.key, put.meta.revision);
         let known = self.revisions.insert(key.clone(), revision);
         let is_new = match &mut self.snapshot {
@@ -88,15 +99,18 @@ impl DeliveredConfigs {
         }
     }
 
-    fn delete(&mut self, meta: WatchMeta, out: &mut VecDeque<WatchUpdate>) {
+    /// Notes that a config exists, although its document was not sent.
+    pub(super) fn keep(&mut self, key: &str) {
+        self.revisions.entry(key.to_owned()).or_default();
+        if let Some(keys) = &mut self.snapshot {
+            keys.insert(key.to_owned());
+        }
+    }
+
+    pub(super) fn delete(&mut self, deletion: ConfigDeletion, out: &mut VecDeque<WatchUpdate>) {
         // If the key is unknown, its deletion was already delivered, and this event is a duplicate.
-        if self.revisions.remove(&meta.key).is_some() {
-            out.push_back(WatchUpdate::Deleted(ConfigDeletion {
-                key: meta.key,
-                revision: meta.revision,
-                deleted_by: Some(meta.updated_by),
-                deleted_at: Some(meta.updated_at),
-            }));
+        if self.revisions.remove(&deletion.key).is_some() {
+            out.push_back(WatchUpdate::Deleted(deletion));
         }
     }
 

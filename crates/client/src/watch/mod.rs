@@ -5,6 +5,8 @@ mod connection;
 mod delivered;
 mod origin;
 mod silence;
+mod state_link;
+mod state_parts;
 
 use crate::call::Call;
 use crate::error::Error;
@@ -12,8 +14,9 @@ use crate::secrets::SecretReading;
 use connection::WatchConnection;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{Stream, StreamExt as _};
-use guardian_api::WatchPut;
+use guardian_api::{UnreadableConfig, WatchPut};
 use silence::LastArrival;
+use std::collections::BTreeMap;
 use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -92,10 +95,16 @@ pub struct ConfigDeletion {
 /// - An error ends the stream, for example when the API key was revoked or the project deleted, or when a config gets a
 ///   secret value that the credential may not read or that no node can open.
 pub struct Watch {
-    /// Each update comes with the candidates at that time.
-    events: BoxStream<'static, Result<(WatchUpdate, Arc<OfferedCandidates>), Error>>,
+    events: BoxStream<'static, Result<(WatchUpdate, WatchExtras), Error>>,
     arrival: LastArrival,
+    extras: WatchExtras,
+}
+
+/// What a state has beside its stable documents.
+#[derive(Clone, Debug, Default)]
+struct WatchExtras {
     candidates: Arc<OfferedCandidates>,
+    unreadable: Arc<BTreeMap<String, UnreadableConfig>>,
 }
 
 /// The calls of a watch.
@@ -105,27 +114,35 @@ pub(crate) struct WatchCalls {
     /// For an instance: the list of the same configs without candidates.
     pub(crate) stable: Option<Call>,
     pub(crate) secrets: SecretReading,
+    /// Whether to use the state stream at nodes that have it.
+    pub(crate) wants_state: bool,
 }
 
 impl Watch {
     pub(crate) async fn start(calls: WatchCalls) -> Result<Self, Error> {
         let arrival = LastArrival::default();
         let mut connection = WatchConnection::new(calls, arrival.clone());
-        connection.connect().await?;
+        Box::pin(connection.connect()).await?;
         let events = stream::unfold(Some(connection), async |connection| {
             let mut connection = connection?;
             match connection.next().await {
-                Ok(event) => Some((Ok((event, connection.candidates())), Some(connection))),
+                Ok(event) => Some((Ok((event, connection.extras())), Some(connection))),
                 Err(error) => Some((Err(error), None)),
             }
         });
-        Ok(Self { events: events.boxed(), arrival, candidates: Arc::default() })
+        Ok(Self { events: events.boxed(), arrival, extras: WatchExtras::default() })
     }
 
     /// The candidates that belong to the last [`WatchUpdate::Synced`]. Only the watch of an instance has any: see
     /// [`EnvironmentClient::watch_as`](crate::EnvironmentClient::watch_as).
     pub fn candidates(&self) -> Arc<OfferedCandidates> {
-        self.candidates.clone()
+        self.extras.candidates.clone()
+    }
+
+    /// The stable configs whose newest documents could not be read at the last [`WatchUpdate::Synced`], by key. Only
+    /// [`EnvironmentClient::watch_state`](crate::EnvironmentClient::watch_state) has any.
+    pub fn unreadable(&self) -> Arc<BTreeMap<String, UnreadableConfig>> {
+        self.extras.unreadable.clone()
     }
 
     /// The time since the watch last read bytes; `None` if it is disconnected, or if its connection has received
@@ -139,8 +156,8 @@ impl Stream for Watch {
     type Item = Result<WatchUpdate, Error>;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        self.events.poll_next_unpin(context).map_ok(|(event, candidates)| {
-            self.candidates = candidates;
+        self.events.poll_next_unpin(context).map_ok(|(event, extras)| {
+            self.extras = extras;
             event
         })
     }

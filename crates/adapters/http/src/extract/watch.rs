@@ -2,6 +2,7 @@
 
 use super::query::{NUMBER_MAX, consistency, invalid, number, one_of, parsed, revision_or_zero};
 use crate::problem::Problem;
+use application::StateMark;
 use application::ports::Consistency;
 use axum::extract::FromRequestParts;
 use domain::Revision;
@@ -37,6 +38,10 @@ pub(crate) struct WatchQuery {
     #[param(value_type = Option<String>, pattern = "^(many|one)$", example = "many")]
     #[serde(deserialize_with = "snapshot")]
     pub(crate) snapshot: SnapshotForm,
+    /// `state`: the state stream, to which `snapshot` does not apply.
+    #[param(value_type = Option<String>, pattern = "^state$")]
+    #[serde(deserialize_with = "form", rename = "form")]
+    pub(crate) is_state: bool,
 }
 
 /// The form of the initial state of a watch.
@@ -64,6 +69,23 @@ pub(crate) struct WaitQuery {
 
 /// Extractor: the revision to resume after (`Last-Event-ID`).
 pub(crate) struct LastEventId(pub(crate) Option<Revision>);
+
+/// Extractor: the state that `Last-Event-ID` names, if it is the id of an event of a state stream.
+pub(crate) struct LastStateMark(pub(crate) Option<StateMark>);
+
+impl<S: Send + Sync> FromRequestParts<S> for LastStateMark {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
+        let mut values = parts.headers.get_all(LAST_EVENT_ID).iter();
+        let only = values.next().filter(|_| values.next().is_none());
+        Ok(Self(only.and_then(|value| StateMark::parse(value.to_str().ok()?))))
+    }
+}
+
+fn form<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
+    one_of(deserializer, &[("state", true)])
+}
 
 fn snapshot<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SnapshotForm, D::Error> {
     one_of(deserializer, &[("many", SnapshotForm::Many), ("one", SnapshotForm::One)])

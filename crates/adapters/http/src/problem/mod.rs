@@ -122,6 +122,20 @@ impl Problem {
         self.limit.or_else(|| self.members.get("limit")?.as_str()).unwrap_or_default()
     }
 
+    /// Whether and where the same request may succeed.
+    pub(crate) fn retry(&self) -> &'static str {
+        let is_watcher_quota = self.code == Code::QuotaExceeded && self.limit() == "watchers";
+        if matches!(self.code, Code::ReadOnly | Code::DiskFull | Code::RequestTimeout) {
+            "later"
+        } else if self.status().is_server_error() || is_watcher_quota {
+            "next-node"
+        } else if self.retry_after.is_some() {
+            "later"
+        } else {
+            "never"
+        }
+    }
+
     pub(crate) fn status(&self) -> StatusCode {
         StatusCode::from_u16(self.code.status()).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
     }
@@ -166,6 +180,7 @@ impl Problem {
                 HeaderValue::from(number.as_u64().unwrap_or_default()),
             );
         }
+        headers.insert(guardian_api::RETRY_HEADER, HeaderValue::from_static(self.retry()));
         if let Some(seconds) = self.retry_after {
             headers.insert(RETRY_AFTER, HeaderValue::from(seconds));
         }

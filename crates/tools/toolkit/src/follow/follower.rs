@@ -8,11 +8,12 @@ use crate::output::note;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, Stream, StreamExt as _};
-use guardian_client::api::Code;
+use guardian_client::api::{Code, UnreadableConfig};
 use guardian_client::{
     EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, Selection, Watch,
     WatchUpdate,
 };
+use std::collections::BTreeMap;
 use std::future::{pending, ready};
 use std::mem;
 use std::sync::Arc;
@@ -42,6 +43,11 @@ pub trait UpdateStream: Stream<Item = Result<WatchUpdate, Error>> + Send + Unpin
         self.idle_time().is_some()
     }
 
+    /// See [`Watch::unreadable`].
+    fn unreadable(&self) -> Arc<BTreeMap<String, UnreadableConfig>> {
+        Arc::default()
+    }
+
     /// See [`Watch::candidates`].
     fn candidates(&self) -> Arc<OfferedCandidates> {
         Arc::default()
@@ -55,6 +61,10 @@ impl UpdateStream for Watch {
 
     fn candidates(&self) -> Arc<OfferedCandidates> {
         Watch::candidates(self)
+    }
+
+    fn unreadable(&self) -> Arc<BTreeMap<String, UnreadableConfig>> {
+        Watch::unreadable(self)
     }
 }
 
@@ -103,10 +113,7 @@ impl Upstream for ClusterUpstream {
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
         let Self { environment, selection, instance } = self;
         let watch = async move {
-            let watch = match instance {
-                Some(options) => environment.watch_as(options, selection.clone()).await?,
-                None => environment.watch(selection.clone()).await?,
-            };
+            let watch = environment.watch_state(instance.as_ref(), selection.clone()).await?;
             Ok(Box::new(watch) as Events)
         };
         watch.boxed()
@@ -221,7 +228,9 @@ impl<U: Upstream> Follower<U> {
             match event {
                 Some(Ok(WatchUpdate::Synced { revision, origin })) => {
                     let changes = mem::take(&mut changes);
-                    self.apply(EventBatch { whole, changes, revision, origin }, events.candidates());
+                    let batch =
+                        EventBatch { whole, changes, revision, origin, unreadable: events.unreadable() };
+                    self.apply(batch, events.candidates());
                     whole = false;
                 }
                 Some(Ok(event)) => changes.push(event),

@@ -13,7 +13,7 @@ mod state_folder;
 pub use acceptance::ClusterAcceptance;
 pub use follower::{ClusterUpstream, Events, Follower, UpdateStream, Upstream, log_outages, log_retention};
 pub use outage::{OutageLog, next_event, obstacle};
-pub use participant::{Participant, blamed_keys, instance_options};
+pub use participant::*;
 pub use pattern::{Pattern, selection};
 pub use replica::Replica;
 pub use state::{ConfigsByKey, EventBatch, ReplicaState};

@@ -1,6 +1,6 @@
 //! The local copy of an environment: its stable configs and, for an instance, the candidates that cover them.
 
-use super::{ClusterAcceptance, EventBatch, Pattern, ReplicaState, secrets};
+use super::{ClusterAcceptance, EventBatch, Pattern, ReplicaState};
 use crate::failure::Failure;
 use crate::output::note;
 use guardian_client::OfferedCandidates;
@@ -74,12 +74,6 @@ impl Replica {
     /// The configs without candidates.
     pub fn stable(&self) -> Option<&Arc<ReplicaState>> {
         self.offer.as_ref().map(|offer| &offer.stable).or(self.state.as_ref())
-    }
-
-    /// Whether a stable config or a running candidate has secret values.
-    pub fn has_secrets(&self) -> bool {
-        let states = self.state.iter().chain(self.offer.as_ref().map(|offer| &offer.stable));
-        states.flat_map(|state| state.configs.values()).any(|config| secrets::has_secrets(config))
     }
 
     /// The change requests whose candidates are in `state`.
@@ -172,7 +166,15 @@ impl Replica {
             (None, state) => (state.unwrap_or_default(), Arc::default()),
         };
         // Often only the revision has changed. In that case, skip rebuilding the state.
-        let changed = batch.whole || !batch.changes.is_empty() || *batch.origin != stable.origin;
+        let changed = batch.whole
+            || !batch.changes.is_empty()
+            || *batch.origin != stable.origin
+            || *batch.unreadable != stable.unreadable;
+        for error in
+            batch.unreadable.values().filter(|error| stable.unreadable.get(&error.key) != Some(error))
+        {
+            note(&error.detail);
+        }
         if changed {
             stable = Arc::new(stable.next(batch, protected));
         } else {
@@ -184,7 +186,9 @@ impl Replica {
         }
         let is_new_offer = earlier != candidates;
         for id in earlier.requests().filter(|id| !candidates.contains(*id)) {
-            note(&format!("change request {id}: the rollout has ended; the stable configs apply"));
+            note(&format!(
+                "change request {id}: the rollout has ended for this instance; the stable configs apply"
+            ));
         }
         self.verdicts.retain(|id, _| candidates.contains(*id));
         self.state = Some(stable.clone());
@@ -206,16 +210,20 @@ impl Replica {
         true
     }
 
-    /// Puts the running candidates into `state`. Rejects one that deletes a config which would be retained.
+    /// Puts the running candidates into `state`. Rejects one that is unreadable, or deletes a config which would be
+    /// retained.
     fn cover(&mut self) {
         let running = self.running();
         self.state = self.state_with(&running);
         let (Some(offer), Some(state)) = (&self.offer, &self.state) else { return };
-        let retained = running.into_iter().find_map(|id| {
+        let unusable = running.into_iter().find_map(|id| {
+            if let Some(error) = offer.candidates.error(id) {
+                return Some((id, error.to_owned()));
+            }
             let mut keys = offer.candidates.configs(id).map(|(key, _)| key);
             Some((id, keys.find_map(|key| Some(state.retained.get(key)?.explain(key)))?))
         });
-        if let Some((id, reason)) = retained {
+        if let Some((id, reason)) = unusable {
             self.drop_candidates(&[id].into(), &reason);
         }
     }

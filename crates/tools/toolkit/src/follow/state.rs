@@ -4,8 +4,10 @@
 //! cases: the config may have been lost rather than deleted, or it is the last config of a target (a file or folder
 //! that the agent writes). The first case ends when an operator accepts the cluster.
 
-use super::Pattern;
-use guardian_client::api::WatchPut;
+use super::{Pattern, secrets};
+use crate::exit;
+use crate::failure::Failure;
+use guardian_client::api::{UnreadableConfig, WatchPut};
 use guardian_client::{ConfigOrigin, OfferedCandidates, WatchUpdate};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,6 +27,9 @@ pub struct ReplicaState {
     pub configs: ConfigsByKey,
     /// The retained configs, which the server no longer has, by key.
     pub retained: BTreeMap<String, RetentionReason>,
+    /// The configs whose newest documents the server does not send, by key. Each keeps its earlier document.
+    #[serde(skip)]
+    pub unreadable: BTreeMap<String, UnreadableConfig>,
 }
 
 /// The reason for retaining a config that the server no longer has.
@@ -56,13 +61,15 @@ pub struct EventBatch {
     pub revision: u64,
     /// The cluster that sent the events.
     pub origin: Arc<ConfigOrigin>,
+    /// All configs that are unreadable at the revision.
+    pub unreadable: Arc<BTreeMap<String, UnreadableConfig>>,
 }
 
 impl ReplicaState {
     /// The state after a batch. A `protected` pattern never loses its last config.
     #[must_use]
     pub fn next(&self, batch: EventBatch, protected: &[Pattern]) -> Self {
-        let EventBatch { whole, changes, revision, origin } = batch;
+        let EventBatch { whole, changes, revision, origin, unreadable } = batch;
         let doubt = self.doubt(revision, &origin);
         let missing =
             || RetentionReason { reason: format!("missing since revision {revision}"), doubt: doubt.clone() };
@@ -94,6 +101,8 @@ impl ReplicaState {
                 WatchUpdate::Synced { .. } => {}
             }
         }
+        next.retained.retain(|key, _| !unreadable.contains_key(key));
+        next.unreadable = Arc::unwrap_or_clone(unreadable);
         next.remove_gone(protected);
         next
     }
@@ -108,6 +117,7 @@ impl ReplicaState {
         let mut covered = self.clone();
         for id in requests {
             for (key, config) in candidates.configs(*id) {
+                covered.unreadable.remove(key);
                 if let Some(config) = config {
                     covered.retained.remove(key);
                     covered.configs.insert(key.to_owned(), config.clone());
@@ -162,6 +172,27 @@ impl ReplicaState {
         let meant =
             self.configs.iter().filter(|(key, _)| patterns.iter().any(|pattern| pattern.matches(key)));
         meant.map(|(key, config)| (key.clone(), config.clone())).collect()
+    }
+
+    /// The unreadable configs that match a pattern.
+    pub fn unreadable_among(&self, patterns: &[Pattern]) -> impl Iterator<Item = &UnreadableConfig> {
+        self.unreadable.values().filter(|error| patterns.iter().any(|pattern| pattern.matches(&error.key)))
+    }
+
+    /// Whether there is a document for the key, be it an earlier one.
+    pub fn has_document(&self, key: &str) -> bool {
+        self.configs.get(key).is_some_and(|config| !secrets::is_withheld(config))
+    }
+
+    /// Fails with the cause if an unreadable config has no earlier document.
+    pub fn require_readable(&self) -> Result<(), Failure> {
+        let Some(error) = self.unreadable.values().find(|error| !self.has_document(&error.key)) else {
+            return Ok(());
+        };
+        Err(Failure::new(
+            if error.is_forbidden() { exit::FORBIDDEN } else { exit::UNAVAILABLE },
+            error.detail.clone(),
+        ))
     }
 
     /// Treats the configs that may have been lost as deleted.

@@ -1,8 +1,11 @@
 //! Watches of an environment as Server-Sent Events. Events are written as fast as the client reads.
 
+mod state;
+
 use crate::convert::watch::changed;
 use crate::extract::{
-    EnvironmentPath, KeyQuery, LastEventId, Query, ReadingCaller, RevealQuery, SnapshotForm, WatchQuery,
+    EnvironmentPath, KeyQuery, LastEventId, LastStateMark, Query, ReadingCaller, RevealQuery, SnapshotForm,
+    WatchQuery,
 };
 use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, REVEAL, refusals};
 use crate::problem::{Code, Problem};
@@ -55,16 +58,22 @@ refusals! {
 /// Without `reveal`, the stream also ends before a document with secrets, and the next request gets 409.
 ///
 /// For an instance, candidates come and go only with a `reset`, which lists their `change_requests`.
+///
+/// With `form=state`, the events are `state` and `heartbeat` instead. A `state` has `revision`, `full`, `more`, `put`,
+/// `delete`, `errors` and `candidates`, and its `id` is opaque. `docs/state-stream.md` has the protocol.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/watch", tag = "configs",
     extensions(("x-handling" = json!("watch"))),
     params(EnvironmentPath, KeyQuery, WatchQuery, RevealQuery,
         ("Guardian-Instance" = Option<String>, Header, pattern = "instance", example = "\"web-1\";zone=\"a\"", description = "The id and the labels of an instance that takes part in rollouts"),
-        ("Last-Event-ID" = Option<String>, Header, pattern = "^[0-9]{1,19}$", example = "1",
-            description = "Resume after this revision")),
+        ("Last-Event-ID" = Option<String>, Header, example = "1",
+            description = "Resume after the event with this id")),
     responses((status = 200, description = "The stream of events. The schema describes the `data` of an event",
         body = WatchEvent, content_type = "text/event-stream",
-        headers(("Guardian-Environment-Revision" = u64, description = "The revision that created the environment"))),
+        headers(("Guardian-Environment-Revision" = u64, description = "The revision that created the environment"),
+            ("Guardian-Heartbeat-Ms" = Option<u64>, description = "With `form=state`: the longest time until the first event"),
+            ("Guardian-Report-After-Ms" = Option<u64>, description = "With `form=state`: the longest time between two reports"))),
         WatchRefusals))]
+#[expect(clippy::too_many_arguments, reason = "each is an extractor")]
 async fn watch_configs(
     State(api): State<Api>,
     ReadingCaller(ctx): ReadingCaller,
@@ -72,14 +81,21 @@ async fn watch_configs(
     Query(keys): Query<KeyQuery>,
     Query(query): Query<WatchQuery>,
     Query(form): Query<RevealQuery>,
-    LastEventId(last): LastEventId,
+    last: Result<LastEventId, Problem>,
+    LastStateMark(known): LastStateMark,
 ) -> Result<Response, Problem> {
     let ctx = form.of(ctx);
-    let after = last.or(query.after_revision);
+    let after = match known.filter(|_| query.is_state) {
+        Some(known) => Some(known.revision),
+        None => last?.0.or(query.after_revision),
+    };
     let consistency = query.consistency;
     let environment = path.id();
     let project = environment.project.clone();
     let request = OpenWatch { environment, filter: keys.filter()?, after, consistency };
+    if query.is_state {
+        return Box::pin(state::respond(&api, &ctx, request, known)).await;
+    }
     let watch = api.app.watches.open(&ctx, request).await?;
     // Take the slot after authorisation: unauthorised callers must not learn anything about the project.
     let watching = enter(&api, &ctx.actor, &project).await?;

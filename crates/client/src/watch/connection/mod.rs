@@ -1,9 +1,13 @@
-//! The connection of a watch, which is opened again after a failure.
+//! The connection of a watch, which is opened again after a failure. Each time it may meet a node with the state stream
+//! or one without it.
 
-use super::candidates::{MixedSnapshot, OfferedCandidates};
+mod state;
+
+use super::candidates::MixedSnapshot;
 use super::delivered::DeliveredConfigs;
 use super::silence::{LastArrival, Silence};
-use super::{ConfigOrigin, WatchCalls, WatchUpdate};
+use super::state_link::StateLink;
+use super::{ConfigOrigin, WatchCalls, WatchExtras, WatchUpdate};
 use crate::answer::Download;
 use crate::call::Call;
 use crate::error::Error;
@@ -18,6 +22,7 @@ use serde::Deserialize;
 use sse_stream::{Sse, SseByteStream};
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -30,8 +35,14 @@ type ServerEvents = BoxStream<'static, Result<Sse, sse_stream::Error>>;
 pub(super) struct WatchConnection {
     calls: WatchCalls,
     delivered: DeliveredConfigs,
-    /// The candidates of the last complete snapshot.
-    candidates: Arc<OfferedCandidates>,
+    /// Belongs to the last complete state.
+    extras: WatchExtras,
+    /// Present while the stream is a state stream.
+    link: Option<StateLink>,
+    /// The id of the last complete state, if it came from a state stream.
+    state_id: Option<String>,
+    /// The number of nodes in a row that were left because they lack a leader or the root key.
+    moves: usize,
     /// The snapshot that is being received, if it has candidates.
     mixed: Option<MixedSnapshot>,
     ready: VecDeque<WatchUpdate>,
@@ -52,7 +63,10 @@ impl WatchConnection {
         Self {
             calls,
             delivered: DeliveredConfigs::default(),
-            candidates: Arc::default(),
+            extras: WatchExtras::default(),
+            link: None,
+            state_id: None,
+            moves: 0,
             mixed: None,
             ready: VecDeque::new(),
             stream: None,
@@ -62,13 +76,31 @@ impl WatchConnection {
         }
     }
 
-    pub(super) fn candidates(&self) -> Arc<OfferedCandidates> {
-        self.candidates.clone()
+    pub(super) fn extras(&self) -> WatchExtras {
+        self.extras.clone()
+    }
+
+    pub(super) async fn connect(&mut self) -> Result<(), Error> {
+        if self.calls.wants_state {
+            match Box::pin(self.connect_state()).await {
+                Err(error) if error.code() == Some(Code::UnknownParameter) => {}
+                connected => return connected,
+            }
+            self.calls.watch.endpoints().takes_new_reports.store(false, Ordering::Relaxed);
+            if !self.extras.unreadable.is_empty() {
+                // A resumed watch would not send the missing documents.
+                self.delivered.forget_revisions();
+            }
+        }
+        self.connect_changes().await?;
+        self.state_id = None;
+        self.extras.unreadable = Arc::default();
+        Ok(())
     }
 
     /// Resumes the stream after the last complete revision. Starts a new watch if the cluster does not have that
     /// revision.
-    pub(super) async fn connect(&mut self) -> Result<(), Error> {
+    async fn connect_changes(&mut self) -> Result<(), Error> {
         let mut answer = self.open().await;
         if matches!(&answer, Err(error) if error.code() == Some(Code::Behind)) {
             // No node has reached the resume point, so the cluster was restored from a backup. Start a new watch. This
@@ -122,8 +154,13 @@ impl WatchConnection {
                     _ => continue,
                 }
             };
-            let Some(event) = next_event(stream, &self.arrival, self.silence.limit()).await else {
+            let limit = self.link.as_ref().map_or_else(|| self.silence.limit(), StateLink::silence_limit);
+            let began = Instant::now();
+            let Some(event) = next_event(stream, &self.arrival, limit).await else {
                 // The stream ended, the connection broke, or the idle timeout passed.
+                if self.arrival.elapsed().unwrap_or_else(|| began.elapsed()) >= limit {
+                    self.leave_node();
+                }
                 self.disconnect();
                 continue;
             };
@@ -137,6 +174,7 @@ impl WatchConnection {
     }
 
     fn disconnect(&mut self) {
+        self.link = None;
         (self.stream, self.mixed) = (None, None);
         self.arrival.set(None);
         self.delivered.interrupt();
@@ -149,12 +187,12 @@ impl WatchConnection {
         let list = list.query("include", "content").query("page_size", PAGE_SIZE_MAX);
         let list = list.query("consistency", "stale").query("min_revision", revision);
         let listed = stable_configs(list, self.calls.secrets).await?;
-        let (stable, candidates) = mixed.separate(revision, listed, &self.candidates);
+        let (stable, candidates) = mixed.separate(revision, listed, &self.extras.candidates);
         for put in stable {
             self.delivered.receive(WatchEvent::Put(put), None, &mut self.ready);
         }
         self.delivered.complete(revision, &mut self.ready);
-        self.candidates = Arc::new(candidates);
+        self.extras.candidates = Arc::new(candidates);
         Ok(())
     }
 
@@ -168,6 +206,12 @@ impl WatchConnection {
         let id = event.id.as_ref().and_then(|id| id.parse().ok());
         self.silence.end(name == "bookmark");
         self.pauses = pauses();
+        if let Some(link) = &mut self.link {
+            if let Some(news) = link.receive(name, data).map_err(invalid)? {
+                self.receive_news(news, event.id.as_deref());
+            }
+            return Ok(None);
+        }
         match (WatchEvent::parse(name, data).map_err(invalid)?, &mut self.mixed) {
             (Some(WatchEvent::Bookmark(_)), _) if name == "reset" => {
                 let requests =
@@ -187,7 +231,7 @@ impl WatchConnection {
             }
             (Some(event), None) => {
                 if id.is_some() && self.delivered.is_in_snapshot() {
-                    self.candidates = Arc::default();
+                    self.extras.candidates = Arc::default();
                 }
                 self.delivered.receive(event, id, &mut self.ready);
             }
@@ -252,6 +296,7 @@ mod tests {
             watch: client.call(Method::GET, &["projects"]),
             stable: None,
             secrets: SecretReading::OnDemand,
+            wants_state: false,
         };
         let mut connection = WatchConnection::new(calls, LastArrival::default());
         connection.attach(Response::from(axum::http::Response::new(body)));

@@ -1,0 +1,124 @@
+//! The state stream as Server-Sent Events: states when they differ, and heartbeats between them.
+
+use super::{BUFFERING, ENVIRONMENT_REVISION, EVENT_STREAM, enter};
+use crate::convert::watch::state_body;
+use crate::problem::Problem;
+use crate::reply::Reply;
+use crate::state::Api;
+use crate::watchers::WatchSlot;
+use application::ports::Freshness;
+use application::{OpenWatch, RequestContext, StateMark, StateWatch};
+use axum::body::Body;
+use axum::response::Response;
+use bytes::Bytes;
+use guardian_api::{HEARTBEAT_HEADER, HeartbeatBody, REPORT_AFTER_HEADER};
+use http::{HeaderValue, StatusCode};
+use serde::Serialize;
+use std::convert::Infallible;
+use std::time::Duration;
+use tokio::time::{Instant, sleep_until};
+
+/// The interval of heartbeats while an abort or an undo may come, and while the node has no leader.
+const URGENT_HEARTBEAT: Duration = Duration::from_secs(2);
+/// The longest time in which an idle stream does not look whether the node has a leader.
+const LEADER_CHECK: Duration = Duration::from_secs(5);
+/// The reply to a report may ask for the next one sooner.
+const REPORT_AFTER_MS: u64 = 15_000;
+
+pub(super) async fn respond(
+    api: &Api,
+    ctx: &RequestContext,
+    request: OpenWatch,
+    known: Option<StateMark>,
+) -> Result<Response, Problem> {
+    let project = request.environment.project.clone();
+    let freshness = if request.after.is_some() {
+        Freshness::STALE
+    } else {
+        Freshness { consistency: request.consistency, min_revision: None }
+    };
+    let watch = api.app.watches.open_state(ctx, request, known).await?;
+    let slot = enter(api, &ctx.actor, &project).await?;
+    let (revision, stale_for_ms) = watch.opened_at();
+    let created_at = watch.environment_revision();
+    let events =
+        StateEvents { watch, slot, heartbeat: api.watchers.heartbeat, sent_at: None, due: Instant::now() };
+    let heartbeat_ms = events.interval_ms();
+    let body = futures::stream::unfold(Box::new(events), async |mut events| {
+        let ended = |problem: &Problem| tracing::debug!(code = problem.code().as_str(), "watch ended");
+        let text = events.next().await.inspect_err(ended).ok()??;
+        Some((Ok::<_, Infallible>(text), events))
+    });
+    let reply = Reply::body(StatusCode::OK, EVENT_STREAM, Body::from_stream(body));
+    let mut response = reply.seen(revision, freshness, stale_for_ms).staged(&[]).done();
+    let headers = response.headers_mut();
+    headers.insert(BUFFERING, HeaderValue::from_static("no"));
+    headers.insert(ENVIRONMENT_REVISION, created_at.0.into());
+    headers.insert(HEARTBEAT_HEADER, heartbeat_ms.into());
+    headers.insert(REPORT_AFTER_HEADER, REPORT_AFTER_MS.into());
+    Ok(response)
+}
+
+struct StateEvents {
+    watch: StateWatch,
+    slot: WatchSlot,
+    /// The interval of heartbeats in the settings.
+    heartbeat: Duration,
+    sent_at: Option<Instant>,
+    /// The time by which the reader was promised the next event.
+    due: Instant,
+}
+
+impl StateEvents {
+    /// The next event; `None` if the node is stopping.
+    async fn next(&mut self) -> Result<Option<Bytes>, Problem> {
+        loop {
+            let part = tokio::select! {
+                biased;
+                () = self.slot.stopped() => return Ok(None),
+                part = self.watch.read() => part?,
+            };
+            if let Some(part) = part {
+                let mut body = state_body(part);
+                body.heartbeat_ms = self.interval_ms();
+                return self.event("state", &body, !body.more).map(Some);
+            }
+            let due = self.sent_at.map_or(self.due, |at| self.due.min(at + self.interval()));
+            if Instant::now() >= due {
+                let mut body = HeartbeatBody::default();
+                body.revision = self.watch.mark().revision.0;
+                body.leaderless = self.watch.is_leaderless();
+                body.heartbeat_ms = self.interval_ms();
+                return self.event("heartbeat", &body, true).map(Some);
+            }
+            tokio::select! {
+                () = self.slot.stopped() => return Ok(None),
+                goes_on = self.watch.changed() => if !goes_on { return Ok(None) },
+                () = sleep_until(due.min(Instant::now() + LEADER_CHECK)) => {}
+            }
+        }
+    }
+
+    fn interval(&self) -> Duration {
+        let is_urgent = self.watch.is_urgent() || self.watch.is_leaderless();
+        if is_urgent { self.heartbeat.min(URGENT_HEARTBEAT) } else { self.heartbeat }
+    }
+
+    fn interval_ms(&self) -> u64 {
+        u64::try_from(self.interval().as_millis()).unwrap_or(u64::MAX)
+    }
+
+    /// Only an event after which the reader has a complete state gets an id.
+    fn event(
+        &mut self,
+        name: &'static str,
+        body: &impl Serialize,
+        is_complete: bool,
+    ) -> Result<Bytes, Problem> {
+        let id = if is_complete { format!("id: {}\n", self.watch.mark()) } else { String::new() };
+        let data = serde_json::to_string(body).map_err(Problem::internal)?;
+        self.slot.sent(name);
+        self.due = *self.sent_at.insert(Instant::now()) + self.interval();
+        Ok(format!("event: {name}\ndata: {data}\n{id}\n").into())
+    }
+}

@@ -1,0 +1,337 @@
+//! The state stream: takes a reader from the state that it has to the newest one, with the candidates beside the stable
+//! configs. It skips states that a slow reader has missed, and a secret that cannot be served fails only its key.
+
+use super::stable::{RESET_COST, RESET_ITEMS_MAX, reset_request, stable_changes, stable_page};
+use super::state_mark::{StateMark, candidates_digest, scope_digest};
+use super::{OpenWatch, Watches};
+use crate::candidates::StagedConfigs;
+use crate::documents::history;
+use crate::error::{Error, SecretError};
+use crate::fleet::WatcherMark;
+use crate::key_filter::KeyFilter;
+use crate::ports::{ChangePosition, ChangeQuery, ChangeSignal, Changes, Consistency, Freshness, View};
+use crate::request::{RequestContext, yield_now};
+use domain::{ConfigKey, ConfigRevision, Content, EnvironmentId, Permission, Revision};
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+/// A node that has heard no leader for this long tells its readers. An election takes less time.
+const LEADERLESS_MS: u64 = 3000;
+
+/// What a reader gets for one key.
+#[derive(Debug)]
+pub enum StateEntry {
+    /// A document, or a deletion.
+    Version(Arc<ConfigRevision>),
+    /// The candidate deletes the config.
+    Absent,
+    Unreadable(Error),
+}
+
+pub type StateEntries = BTreeMap<ConfigKey, StateEntry>;
+
+/// A state, or a part of a large one.
+#[derive(Debug, Default)]
+pub struct StatePart {
+    pub revision: Revision,
+    /// Whether it replaces everything that was sent before.
+    pub is_full: bool,
+    pub has_more: bool,
+    pub stable: StateEntries,
+    /// By change request.
+    pub candidates: BTreeMap<u64, StateEntries>,
+    items: usize,
+    bytes: usize,
+}
+
+/// An open state stream.
+#[derive(Debug)]
+pub struct StateWatch {
+    watches: Watches,
+    ctx: RequestContext,
+    environment: EnvironmentId,
+    filter: KeyFilter,
+    signal: Box<dyn ChangeSignal>,
+    /// The revision that created the environment.
+    created_at: Revision,
+    /// The revision of the first view, and its staleness.
+    opened_at: (Revision, Option<u64>),
+    /// The last complete state that the reader has.
+    mark: StateMark,
+    is_full_due: bool,
+    transfer: Option<StateTransfer>,
+    is_urgent: bool,
+    is_leaderless: bool,
+    _silent: Option<WatcherMark>,
+}
+
+/// A state that is being sent.
+#[derive(Debug)]
+struct StateTransfer {
+    revision: Revision,
+    staged: StagedConfigs,
+    cursor: TransferCursor,
+    /// Stable configs that were read and not yet sent.
+    pending: VecDeque<Arc<ConfigRevision>>,
+    /// Whether it is known to differ from the reader's state.
+    differs: bool,
+}
+
+/// What is read next.
+#[derive(Debug)]
+enum TransferCursor {
+    /// All stable configs after this key.
+    Configs(Option<ConfigKey>),
+    Changes(ChangePosition),
+    /// The candidate with this index, from the key with this index.
+    Candidate {
+        index: usize,
+        skipped: usize,
+    },
+}
+
+const FIRST_CANDIDATE: TransferCursor = TransferCursor::Candidate { index: 0, skipped: 0 };
+
+impl Watches {
+    /// Opens a state stream for a reader that has the state `known`, or else the stable configs at `request.after`.
+    /// Fails with [`Error::Behind`] if this node does not reach that state in time.
+    pub async fn open_state(
+        &self,
+        ctx: &RequestContext,
+        mut request: OpenWatch,
+        known: Option<StateMark>,
+    ) -> Result<StateWatch, Error> {
+        let now = self.replica.now();
+        if let Some(known) = known {
+            let local = self.replica.view(Freshness::STALE).await?;
+            // A revision of another cluster cannot be compared, but no state is newer than a linearizable one.
+            request.after =
+                (known.scope == scope_digest(ctx, &local, &request, now)).then_some(known.revision);
+            request.consistency = Consistency::Linearizable;
+        }
+        // The permission for secrets is checked for each key.
+        let view = self.first_view(&RequestContext { reveal: None, ..ctx.clone() }, &request).await?;
+        let scope = scope_digest(ctx, &view, &request, now);
+        let OpenWatch { environment, filter, after, .. } = request;
+        let after = after.filter(|after| {
+            history::belongs(&view, &environment, after.next())
+                && known.is_none_or(|known| known.scope == scope)
+        });
+        let present =
+            view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
+        let takes_part = self.candidates.takes_part(ctx, &view, &environment);
+        let mut watch = StateWatch {
+            watches: self.clone(),
+            ctx: ctx.clone(),
+            signal: self.replica.state.follow(&environment),
+            created_at: present.revision,
+            opened_at: (view.state.revision(), view.stale_for_ms),
+            mark: StateMark {
+                revision: after.unwrap_or_default(),
+                scope,
+                // Unknown candidates differ from any.
+                candidates: known.map_or(u64::MAX, |known| known.candidates),
+                lacks_root_key: known.is_some_and(|known| known.lacks_root_key),
+            },
+            is_full_due: after.is_none(),
+            transfer: None,
+            is_urgent: false,
+            is_leaderless: false,
+            _silent: (!takes_part).then(|| self.fleet.watching(&environment)),
+            environment,
+            filter,
+        };
+        watch.transfer = Some(watch.begin(&view).await?);
+        Ok(watch)
+    }
+}
+
+impl StateWatch {
+    /// See [`super::ActiveWatch::opened_at`].
+    pub fn opened_at(&self) -> (Revision, Option<u64>) {
+        self.opened_at
+    }
+
+    /// The revision that created the environment.
+    pub fn environment_revision(&self) -> Revision {
+        self.created_at
+    }
+
+    /// The name of the last complete state.
+    pub fn mark(&self) -> StateMark {
+        self.mark
+    }
+
+    /// Whether an abort or an undo may come: the reader has a candidate, or a guard watches its environment.
+    pub fn is_urgent(&self) -> bool {
+        self.is_urgent
+    }
+
+    /// Whether the node had lost its leader at the last [`Self::read`].
+    pub fn is_leaderless(&self) -> bool {
+        self.is_leaderless
+    }
+
+    /// Waits until there may be something to read. Returns `false` if the node is stopping. Cancel-safe.
+    pub async fn changed(&mut self) -> bool {
+        self.signal.changed().await
+    }
+
+    /// The next part; `None` if the reader has the newest state. Fails if the caller may no longer watch, or the
+    /// environment was deleted. Not cancel-safe.
+    pub async fn read(&mut self) -> Result<Option<StatePart>, Error> {
+        let replica = &self.watches.replica;
+        let view = replica.view(Freshness::STALE).await?;
+        self.ctx.require_keys(
+            &self.filter,
+            &view,
+            Permission::DocumentRead,
+            &self.environment,
+            replica.now(),
+        )?;
+        if !history::belongs(&view, &self.environment, self.created_at) {
+            return Err(Error::no_environment(&self.environment));
+        }
+        self.is_leaderless = view.stale_for_ms.is_none_or(|ms| ms > LEADERLESS_MS);
+        loop {
+            let mut transfer = match self.transfer.take() {
+                Some(transfer) => transfer,
+                None => self.begin(&view).await?,
+            };
+            let part = Box::pin(self.fill(&view, &mut transfer)).await?;
+            if self.is_full_due {
+                continue;
+            }
+            if part.has_more {
+                self.transfer = Some(transfer);
+                return Ok(Some(part));
+            }
+            self.mark.revision = transfer.revision;
+            self.mark.candidates = candidates_digest(&transfer.staged);
+            if transfer.differs || transfer.revision >= view.state.revision() {
+                return Ok(transfer.differs.then_some(part));
+            }
+        }
+    }
+
+    /// Begins the way from the reader's state to that of the view.
+    async fn begin(&mut self, view: &View) -> Result<StateTransfer, Error> {
+        let Self { watches, ctx, environment, filter, .. } = self;
+        let staged =
+            Box::pin(watches.candidates.staged(ctx, view, environment, |key| filter.covers(key))).await?;
+        let has_key_again =
+            self.mark.lacks_root_key && Box::pin(watches.secrets.has_key(view, &environment.project)).await;
+        self.is_urgent = !staged.all().is_empty()
+            || view
+                .state
+                .guards_of(&environment.project)
+                .any(|one| one.environments.contains(&environment.name));
+        let is_full = std::mem::take(&mut self.is_full_due) || has_key_again;
+        let cursor = if is_full {
+            self.mark.lacks_root_key = false;
+            TransferCursor::Configs(None)
+        } else if self.signal.newest().min(view.state.revision()) <= self.mark.revision {
+            // The signal is read after the view was taken, so it covers all changes in the view.
+            FIRST_CANDIDATE
+        } else {
+            TransferCursor::Changes(ChangePosition::end_of(self.mark.revision))
+        };
+        let differs = is_full || candidates_digest(&staged) != self.mark.candidates;
+        Ok(StateTransfer {
+            revision: view.state.revision(),
+            staged,
+            cursor,
+            pending: VecDeque::new(),
+            differs,
+        })
+    }
+
+    /// Reads until a part is large enough or the state is complete. Sets `is_full_due` if changes are not retained.
+    async fn fill(&mut self, view: &View, transfer: &mut StateTransfer) -> Result<StatePart, Error> {
+        let mut part = StatePart { revision: transfer.revision, ..StatePart::default() };
+        while !part.is_large() {
+            if let Some(config) = transfer.pending.pop_front() {
+                transfer.differs = true;
+                let key = config.id.key.clone();
+                let entry = part.counted(self.served(view, config).await?);
+                part.stable.insert(key, entry);
+                continue;
+            }
+            let Self { ref watches, ref ctx, ref environment, ref filter, .. } = *self;
+            let merger = watches.replica.merger(ctx);
+            transfer.cursor = match transfer.cursor {
+                TransferCursor::Configs(ref after) => {
+                    part.is_full |= after.is_none();
+                    let request = reset_request(transfer.revision, after.clone());
+                    let page = Box::pin(stable_page(view, environment, filter, &request, merger)).await?;
+                    transfer.pending.extend(page.items.into_iter().map(|item| Arc::new(item.config)));
+                    page.next.map_or(FIRST_CANDIDATE, |key| TransferCursor::Configs(Some(key)))
+                }
+                TransferCursor::Changes(after) => {
+                    let wanted = ChangeQuery { environment, filter, after, through: transfer.revision };
+                    let Changes::Retained { changes, up_to } = stable_changes(view, &wanted, merger).await?
+                    else {
+                        self.is_full_due = true;
+                        return Ok(part);
+                    };
+                    transfer.pending.extend(changes.into_iter().map(|change| change.config));
+                    let is_done = up_to >= ChangePosition::end_of(transfer.revision);
+                    if is_done { FIRST_CANDIDATE } else { TransferCursor::Changes(up_to) }
+                }
+                TransferCursor::Candidate { index, skipped } => {
+                    let Some(candidate) = transfer.staged.all().get(index).filter(|_| transfer.differs)
+                    else {
+                        return Ok(part);
+                    };
+                    let mut keys =
+                        candidate.keys.get(&environment.name).into_iter().flatten().enumerate().skip(skipped);
+                    if let Some((at, key)) = keys.find(|(_, key)| filter.covers(key)) {
+                        let found = Box::pin(candidate.config(ctx, view, &environment.config(key))).await?;
+                        let entry = part.counted(match found {
+                            Some(found) => self.served(view, Arc::new(found.config)).await?,
+                            None => StateEntry::Absent,
+                        });
+                        part.candidates.entry(candidate.number).or_default().insert(key.clone(), entry);
+                        TransferCursor::Candidate { index, skipped: at + 1 }
+                    } else {
+                        TransferCursor::Candidate { index: index + 1, skipped: 0 }
+                    }
+                }
+            };
+            if !matches!(transfer.cursor, TransferCursor::Candidate { .. }) {
+                yield_now().await;
+            }
+        }
+        part.has_more = true;
+        Ok(part)
+    }
+
+    /// The config in the form that the reader asks for, or why it cannot have that.
+    async fn served(&mut self, view: &View, mut config: Arc<ConfigRevision>) -> Result<StateEntry, Error> {
+        if !config.content.as_ref().is_some_and(Content::has_secrets) {
+            return Ok(StateEntry::Version(config));
+        }
+        match Box::pin(self.watches.secrets.serve(&self.ctx, view, Arc::make_mut(&mut config))).await {
+            Ok(()) => Ok(StateEntry::Version(config)),
+            Err(error @ (Error::Forbidden(_) | Error::Secret(_))) => {
+                self.mark.lacks_root_key |= matches!(error, Error::Secret(SecretError::KeyUnavailable(_)));
+                Ok(StateEntry::Unreadable(error))
+            }
+            Err(error) => Err(error),
+        }
+    }
+}
+
+impl StatePart {
+    fn is_large(&self) -> bool {
+        self.items >= RESET_ITEMS_MAX || self.bytes >= RESET_COST.content_bytes_max
+    }
+
+    fn counted(&mut self, entry: StateEntry) -> StateEntry {
+        self.items += 1;
+        if let StateEntry::Version(config) = &entry {
+            self.bytes += config.content.as_ref().map_or(0, |content| content.as_str().len());
+        }
+        entry
+    }
+}

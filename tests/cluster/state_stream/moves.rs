@@ -1,0 +1,211 @@
+//! An instance of the Rust client whose node is cut off, hangs, or lacks the root key or the state stream.
+
+use super::{MAY_REVEAL, READER, roll_out, seal, step};
+use axum::http::{StatusCode, Uri};
+use guardian_client::{Client, InstanceClient, InstanceOptions, InstanceSnapshot, Method, Selection};
+use serde_json::json;
+use std::time::Duration;
+use testkit::{EVENTUALLY, Options, Project, TestCluster, until};
+use tokio::io::copy_bidirectional;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
+use tokio::task::{JoinHandle, JoinSet};
+use tokio::time::timeout;
+
+/// The promised time in which an instance at a failed node learns of an abort.
+const TOLD_WITHIN: Duration = Duration::from_secs(15);
+
+struct MovingInstance {
+    client: InstanceClient,
+    /// The nodes that have answered its watches, in order.
+    watched: watch::Receiver<Vec<String>>,
+}
+
+impl MovingInstance {
+    /// Knows all nodes, and begins at this one.
+    async fn start(cluster: &TestCluster, project: &Project, at: usize) -> Self {
+        until("a client chooses the node", EVENTUALLY, async || {
+            let (nodes, watched) = watch::channel(Vec::new());
+            let urls = (0..cluster.size()).map(|at| cluster.node(at).url().to_owned());
+            let builder = Client::builder().endpoints(urls).api_key(project.client.key().expect("a key"));
+            let builder = builder.on_attempt(move |attempt| {
+                if attempt.method == Method::GET && attempt.status == Some(200) {
+                    nodes.send_modify(|nodes| nodes.push(attempt.endpoint.to_owned()));
+                }
+            });
+            let environment = builder.build().expect("a client").environment(&project.name, "default");
+            environment.watch(Selection::all().key("a")).await.expect("a watch");
+            if watched.borrow()[0] != cluster.node(at).url() {
+                return None;
+            }
+            let client = environment.instance(InstanceOptions::new("web-1"), Selection::all()).await;
+            Some(Self { client: client.expect("an instance"), watched })
+        })
+        .await
+    }
+
+    /// Accepts snapshots until the config `a` has this value.
+    async fn gets(&mut self, value: u64, limit: Duration) -> InstanceSnapshot {
+        let found = timeout(limit, async {
+            loop {
+                let snapshot = self.client.next().await;
+                snapshot.accept();
+                if snapshot.get("a").expect("a number") == Some(value) {
+                    return snapshot;
+                }
+            }
+        });
+        found.await.unwrap_or_else(|_| panic!("no {value} from {:?}", self.watched.borrow()))
+    }
+}
+
+/// Waits until the project's node lists an instance with this text, or without it.
+async fn is_listed(project: &Project, text: &str, is_wanted: bool) {
+    until(text, EVENTUALLY, async || {
+        let list = project.client.get(&project.path("/environments/default/instances")).send().await;
+        (list.status == 200 && list.json()["items"].get(0)?.to_string().contains(text) == is_wanted)
+            .then_some(())
+    })
+    .await;
+}
+
+/// Makes the other members reach a node through a task. Aborting the task cuts the node off.
+async fn relay(cluster: &TestCluster, at: usize) -> JoinHandle<()> {
+    let client = cluster.client(cluster.leader().await);
+    let status = client.get("/api/v1/cluster").send().await.is(200).json();
+    let mut members = status["members"].as_array().expect("members").iter();
+    let member = members.find(|member| member["name"] == cluster.node(at).name()).expect("the member");
+    let target = member["peer_addr"].as_str().expect("an address").to_owned();
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let change = json!({ "peer_addr": listener.local_addr().expect("an address") });
+    let task = tokio::spawn(async move {
+        let mut connections = JoinSet::new();
+        while let Ok((mut peer, _)) = listener.accept().await {
+            let Ok(mut node) = TcpStream::connect(&target).await else { continue };
+            connections.spawn(async move { copy_bidirectional(&mut peer, &mut node).await });
+        }
+    });
+    let path = format!("/api/v1/cluster/members/{}", member["id"].to_string().trim_matches('"'));
+    until("the member is moved", EVENTUALLY, async || {
+        (client.patch(&path).json(&change).send().await.status == 200).then_some(())
+    })
+    .await;
+    // Open connections keep the earlier address.
+    cluster.kill(at);
+    cluster.restart(at).await;
+    task
+}
+
+/// Aborts a rollout after the node of its only instance has failed.
+async fn check_abort(cluster: &TestCluster, at: usize, fail: impl AsyncFnOnce(&mut MovingInstance)) {
+    let project = Project::create(cluster.client((at + 1) % 3)).await;
+    project.create_config("a", &json!(1)).await;
+    let mut instance = MovingInstance::start(cluster, &project, at).await;
+    instance.gets(1, EVENTUALLY).await;
+    is_listed(&project, "current", true).await;
+    let id = roll_out(&project, json!([{ "op": "put", "key": "a", "content": 2 }])).await;
+    instance.gets(2, EVENTUALLY).await;
+    is_listed(&project, "changes", true).await;
+    fail(&mut instance).await;
+    until("a leader aborts", EVENTUALLY, async || {
+        (!step(&project, id, "abort").await.is_interrupted()).then_some(())
+    })
+    .await;
+    instance.gets(1, TOLD_WITHIN).await;
+    assert!(instance.watched.borrow().iter().any(|url| url != cluster.node(at).url()), "it has moved");
+    is_listed(&project, "changes", false).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_abort_reaches_an_instance_whose_node_hangs_or_is_cut_off() {
+    let cluster = TestCluster::start().await;
+    let at = (cluster.leader().await + 1) % 3;
+    check_abort(&cluster, at, async |_| cluster.pause(at)).await;
+    cluster.resume(at);
+    let relay = relay(&cluster, at).await;
+    check_abort(&cluster, at, async |_| relay.abort()).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_cluster_without_a_leader_changes_nothing() {
+    let cluster = TestCluster::start().await;
+    check_abort(&cluster, 0, async |instance| {
+        cluster.kill(0);
+        cluster.kill(2);
+        let before = instance.watched.borrow().len();
+        let searched = timeout(EVENTUALLY, instance.watched.wait_for(|nodes| nodes.len() >= before + 3));
+        tokio::select! {
+            snapshot = instance.client.next() => panic!("it changed to {snapshot:?}"),
+            searched = searched => assert!(searched.is_ok(), "it looks for a node with a leader"),
+        }
+        cluster.restart(2).await;
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_missing_root_key_stops_no_other_config() {
+    let settings = vec![("http.watch_heartbeat_ms".to_owned(), "200".to_owned())];
+    let cluster = TestCluster::with(Options { settings, ..Options::default() }).await;
+    let project = Project::create(cluster.client(0)).await;
+    project.create_config("a", &json!(1)).await;
+    seal(&project, "db", "").await;
+    let file = |at| cluster.node(at).folder().join("secrets/root-1.key");
+    let away = |at| cluster.node(at).folder().join("away");
+    let lose = async |at| {
+        cluster.kill(at);
+        std::fs::rename(file(at), away(at)).expect("a key");
+        cluster.restart(at).await;
+    };
+    lose(0).await;
+    let first = MovingInstance::start(&cluster, &project, 0).await.gets(1, EVENTUALLY).await;
+    assert_eq!(first.get("db").expect("another node has the key"), Some(json!({ "pin": 7 })));
+
+    lose(1).await;
+    lose(2).await;
+    let mut instance = MovingInstance::start(&cluster, &project, 0).await;
+    assert!(instance.gets(1, EVENTUALLY).await.get::<u64>("db").is_err());
+    project.write("a", &json!(2)).await;
+    instance.gets(2, EVENTUALLY).await;
+    is_listed(&project, "the secret values of db cannot be read", true).await;
+    (0..3).for_each(|at| std::fs::rename(away(at), file(at)).expect("a key"));
+    assert_eq!(instance.gets(2, EVENTUALLY).await.item("db"), first.item("db"));
+    is_listed(&project, "cannot be read", false).await;
+}
+
+#[tokio::test]
+async fn a_candidate_with_an_unreadable_secret_aborts_and_names_the_permission() {
+    let cluster = TestCluster::with(Options { nodes: 1, alone: false, ..Options::default() }).await;
+    let project = Project::create(cluster.client(0)).await;
+    project.create_config("a", &json!(1)).await;
+    let mut instance = MovingInstance::start(&cluster, &project.key_with(&READER).await, 0).await;
+    instance.gets(1, EVENTUALLY).await;
+    is_listed(&project, "current", true).await;
+    let put = json!({ "op": "put", "key": "db", "content": { "pin": 7 }, "secrets": ["/pin"] });
+    let path = project.path(&format!("/changes/{}", roll_out(&project, json!([put])).await));
+    let aborted =
+        async || Some(project.client.get(&path).send().await.json()).filter(|one| one["state"] == "aborted");
+    let request = until("it is aborted", EVENTUALLY, aborted).await;
+    assert!(request.to_string().contains(MAY_REVEAL), "{request}");
+}
+
+#[tokio::test]
+async fn a_node_without_the_state_stream_is_read_with_the_watch() {
+    let node = axum::Router::new().fallback(async |uri: Uri| {
+        if uri.query().is_some_and(|query| query.contains("form=")) {
+            let problem = json!({
+                "type": "/problems/unknown_parameter", "title": "", "status": 400, "detail": "", "instance": "",
+                "code": "unknown_parameter",
+            });
+            return (StatusCode::BAD_REQUEST, [("content-type", "application/problem+json")], problem.to_string());
+        }
+        let events = "event: synced\ndata: {\"revision\":7}\nid: 7\n\n";
+        (StatusCode::OK, [("content-type", "text/event-stream")], events.to_owned())
+    });
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let url = format!("http://{}", listener.local_addr().expect("an address"));
+    tokio::spawn(axum::serve(listener, node).into_future());
+    let environment = Client::builder().endpoints([url]).build().expect("a client").environment("p", "e");
+    let started = timeout(EVENTUALLY, environment.instance(InstanceOptions::new("web-1"), Selection::all()));
+    assert_eq!(started.await.expect("in time").expect("an instance").next().await.revision(), 7);
+}
