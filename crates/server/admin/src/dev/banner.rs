@@ -4,6 +4,7 @@ use super::CONTEXT_FILE;
 use super::folder::{DevFolder, quoted};
 use super::instances;
 use super::nodes::Pids;
+use super::process::CARD_CHECK_MS_MIN;
 use anyhow::Context as _;
 use std::fmt::Write as _;
 
@@ -63,11 +64,18 @@ pub(super) fn text(
     if matches!(demo, DemoState::Running) {
         writeln!(
             text,
-            "See a bad change stopped. The demo runs {} simulated instances. This timeout satisfies",
+            "See a bad change stopped. The demo runs {} simulated instances of two services. They accept",
             instances::COUNT
         )?;
-        writeln!(text, "the schema, but the first instances reject it, and the others never get it:\n")?;
+        writeln!(
+            text,
+            "this timeout, but the error rate of the first ones rises, and the others never get it:\n"
+        )?;
         writeln!(text, "{guardian} {}\n", instances::bad_change())?;
+        writeln!(
+            text,
+            "A timeout below {CARD_CHECK_MS_MIN} is rejected at once, and one of 3000 reaches everyone.\n"
+        )?;
     }
     writeln!(text, "1. Create a schema, and a config that must satisfy it:\n")?;
     writeln!(text, "{guardian} schema set web '{SCHEMA}'")?;

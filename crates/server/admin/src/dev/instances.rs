@@ -1,31 +1,31 @@
-//! The simulated instances of `guardian dev --demo`: the checkout service in production, made with the Rust client.
-//! They run in the process of `guardian dev`, and reject a timeout that the schema allows.
+//! The simulated instances of `guardian dev --demo`: two services in production that read the same config. They run
+//! in the process of `guardian dev`.
 
 use super::client::{AdminClient, ApiCall};
 use super::company::PROJECT;
 use super::folder::DevFolder;
-use guardian_client::{Client, InstanceClient, InstanceOptions, Selection, SnapshotState};
+use super::process::{DemoProcess, DemoService, KEY, LIFETIME};
+use guardian_client::Client;
 use serde_json::Value;
 use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-pub(super) const COUNT: u64 = 36;
+const CHECKOUT: DemoService = DemoService { name: "checkout", instances: 24, checks_cards: true };
+const CART: DemoService = DemoService { name: "cart", instances: 12, checks_cards: false };
+pub(super) const COUNT: u32 = CHECKOUT.instances + CART.instances;
 const ENVIRONMENT: &str = "prod";
-const KEY: &str = "checkout.service";
-/// The shortest `timeout_ms` that an instance accepts. The schema allows 50.
-const TIMEOUT_MS_MIN: u32 = 200;
 /// Maximum wait until every node lists the instances.
 const LISTED_WITHIN: Duration = Duration::from_secs(10);
 const RETRY_PAUSE: Duration = Duration::from_millis(100);
 /// Maximum wait for the goodbyes, which no node may be left to take.
 const GOODBYE_WITHIN: Duration = Duration::from_secs(1);
 
-/// The arguments of a command that rolls out a change which the instances reject.
+/// The arguments of a command that rolls out a change which only raises an error rate.
 pub(super) fn bad_change() -> String {
     format!(
-        r#"set {KEY} --merge '{{"timeout_ms": 80}}' -p {PROJECT} -e {ENVIRONMENT} --stages 5%,25% --bake 5s --wait"#
+        r#"set {KEY} --merge '{{"timeout_ms": 400}}' -p {PROJECT} -e {ENVIRONMENT} --stages 5%,25% --bake 1m --wait"#
     )
 }
 
@@ -45,18 +45,15 @@ impl DemoInstances {
             client = client.ca(user_files::fs::read_pem(file)?);
         }
         let environment = client.build()?.environment(PROJECT, ENVIRONMENT);
-        for (number, zone) in (1..=COUNT).zip(["a", "b", "c"].into_iter().cycle()) {
-            let options = InstanceOptions::new(format!("checkout-{number:02}"))
-                .label("service", "checkout")
-                .label("zone", zone)
-                // A killed node would fill the terminal with 36 equal notices.
-                .on_notice(|_| {});
-            let instance = environment.instance(options, Selection::all().prefix("checkout.")).await?;
-            self.tasks.spawn(serve(instance, self.stop.clone()));
+        for service in [CHECKOUT, CART] {
+            for number in 1..=service.instances {
+                let process = DemoProcess::start(environment.clone(), service, number).await?;
+                self.tasks.spawn(process.run(LIFETIME * number / service.instances, self.stop.clone()));
+            }
         }
-        let path = format!("/projects/{PROJECT}/environments/{ENVIRONMENT}/instances?label=service=checkout");
+        let path = format!("/projects/{PROJECT}/environments/{ENVIRONMENT}/instances");
         let (list, listed) = (ApiCall::new("GET", path, Value::Null), |list: Value| {
-            list["items"].as_array().is_some_and(|items| items.len() as u64 >= COUNT)
+            list["items"].as_array().is_some_and(|items| items.len() >= COUNT as usize)
         });
         let wait = async {
             for url in urls() {
@@ -75,21 +72,4 @@ impl DemoInstances {
         self.stop.cancel();
         drop(timeout(GOODBYE_WITHIN, self.tasks.join_all()).await);
     }
-}
-
-async fn serve(mut instance: InstanceClient, stop: CancellationToken) {
-    while let Some(snapshot) = stop.run_until_cancelled(instance.next()).await {
-        match objection(&snapshot) {
-            Some(reason) => snapshot.reject(reason),
-            None => snapshot.accept(),
-        }
-    }
-    instance.goodbye().await;
-}
-
-/// Why the service cannot run with these configs.
-fn objection(configs: &SnapshotState) -> Option<String> {
-    let timeout_ms = configs.get::<Value>(KEY).ok()??["timeout_ms"].as_f64()?;
-    (timeout_ms < f64::from(TIMEOUT_MS_MIN))
-        .then(|| format!("timeout_ms is {timeout_ms}, but a card check takes {TIMEOUT_MS_MIN} ms"))
 }

@@ -10,6 +10,7 @@ mod folder;
 mod instances;
 mod nodes;
 mod ports;
+mod process;
 mod tls;
 
 use crate::signals::{StopSignals, terminate_with_parent};
