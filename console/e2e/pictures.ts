@@ -111,12 +111,13 @@ test('a rollout', async ({ page, own }) => {
   };
   await openAs(page, own, 'ana', `${shop}/fleet`);
   await expect(link(page, /^Current 36/)).toBeVisible();
-  await propose('120', 'Fail fast when the bank is slow');
+  await propose('400', 'Fail fast when the bank is slow');
   await expect(page.getByRole('heading', { name: 'Stopped in stage 1' })).toBeVisible();
   await expect(page.locator('.toast')).toBeHidden();
+  await expect(button(page, 'Return all now')).toBeHidden();
   await inEveryLook(page, 'rollout-aborted');
   await page.emulateMedia({ colorScheme: 'light' });
-  await page.setViewportSize({ width: 1280, height: 768 });
+  await page.setViewportSize({ width: 1400, height: 810 });
   await page.reload();
   await expect(page.getByText('Live', { exact: true })).toBeVisible();
   await settled(page);

@@ -1,72 +1,18 @@
 // The fleet, rollouts, contracts and enrolment. Each test has its own project.
-import type { Locator, Page } from '@playwright/test';
 import { generateKeyPairSync } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import type { Cluster } from './kit/cluster';
-import { Instances } from './kit/instances';
-import { button, confirm, expect, expectAccessible, field, link, openAs, test as base } from './kit/test';
-
-const test = base.extend<{ instances: Instances; prometheus: { url: string; value: string } }>({
-  // It depends on `own`, so that it stops before that cluster.
-  instances: async ({ own }, use) => {
-    const instances = new Instances();
-    await use(instances);
-    await instances.stop();
-    await own.stop();
-  },
-  prometheus: async ({}, use) => {
-    const prometheus = { url: '', value: '0.002' };
-    const server = createServer((_, response) => {
-      const data = { resultType: 'vector', result: [{ metric: {}, value: [Date.now() / 1000, prometheus.value] }] };
-      response.writeHead(200, { 'Content-Type': 'application/json' }).end(JSON.stringify({ status: 'success', data }));
-    });
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    prometheus.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    await use(prometheus);
-    server.close().closeAllConnections();
-  },
-});
-
-const ADMIN = 'admin@localhost';
-const group = (page: Page, name: string): Locator => page.getByRole('group', { name, exact: true });
-const rollout = (page: Page): Locator => page.getByRole('region', { name: 'Rollout', exact: true });
-const stages = (page: Page): Locator => page.getByRole('list', { name: 'Stages' }).getByRole('listitem');
-
-/** A project with the config `limits` in `prod`. */
-async function createProject(cluster: Cluster, name: string) {
-  const root = `/projects/${name}`;
-  const config = `${root}/environments/prod/configs/limits`;
-  await cluster.api('POST', '/projects', { name });
-  await cluster.api('POST', `${root}/environments`, { name: 'prod' });
-  await cluster.api('PUT', `${config}?overwrite=true`, { content: { items: 10 } });
-  const items = async () => (await cluster.api('GET', config)).content.items;
-  return { root, config, items, editor: `${root}/edit?env=prod&key=limits` };
-}
-
-async function reviewItems(page: Page, items: number): Promise<void> {
-  await field(page, 'items').fill(String(items));
-  await button(page, /^Review/).click();
-}
-
-/** Clicks a button of the page, and the same one in its dialog. */
-async function choose(page: Page, name: string, reason?: string): Promise<void> {
-  await button(page, name).click();
-  if (reason) await field(page, 'Reason').fill(reason);
-  await button(page.getByRole('dialog'), name).click();
-  await expect(page.getByRole('dialog')).toBeHidden();
-}
-
-async function expectFitsDarkPhone(page: Page): Promise<void> {
-  await page.emulateMedia({ colorScheme: 'dark' });
-  await page.setViewportSize({ width: 390, height: 844 });
-  await expectAccessible(page);
-  const boxes = page.locator('main, dialog');
-  expect(await boxes.evaluateAll((all) => all.filter((box) => box.scrollWidth > box.clientWidth).length)).toBe(0);
-  await page.emulateMedia({ colorScheme: 'light' });
-  await page.setViewportSize({ width: 1440, height: 900 });
-}
+import {
+  ADMIN,
+  choose,
+  createProject,
+  expectFitsDarkPhone,
+  group,
+  list,
+  reviewItems,
+  rollout,
+  stages,
+  test,
+} from './kit/rollouts';
+import { button, confirm, expect, field, link, openAs } from './kit/test';
 
 test('a bad change stops in its first cohort, and the fleet shows who rejects a config', async ({
   page,
@@ -102,11 +48,11 @@ test('a bad change stops in its first cohort, and the fleet shows who rejects a 
     'Stopped in stage 1 of 2, at 1 of 4 instances',
   );
   await expect(stages(page)).toHaveText([/Stopped here/, /Never began/]);
-  await expect(group(page, 'Never reached')).toContainText('3 on the stable config');
+  await expect(group(page, 'web in prod')).toContainText('3 on the stable config');
   const [reached, ...others] = instances.reachedBy(500);
   expect([reached, others, await items()]).toEqual([expect.stringMatching(/web-[24]/), [], 10]);
   await expect(page.getByRole('list', { name: 'Failed instances' })).toHaveText(
-    `rejected${reached}<b>500</b> items do not fit`,
+    new RegExp(`^rejected${reached}(web)?<b>500</b> items do not fit$`),
   );
   await expectFitsDarkPhone(page);
   await link(page, /^Alerts/).click();
@@ -119,6 +65,12 @@ test('a bad change stops in its first cohort, and the fleet shows who rejects a 
   await choose(page, 'Start rollout');
   await expect(rollout(page)).toContainText('Rolled out to 4 instances');
   await expect(stages(page)).toHaveText([/50% Passed/, /Everyone Passed/]);
+
+  // Without a guard, an undo is an ordinary change.
+  await button(page, 'Undo').click();
+  await expect(page.getByRole('dialog').locator('.diff .added')).toContainText('10');
+  await confirm(page, 'Undo');
+  expect(await items()).toBe(10);
 
   // Without a rollout, the bad change reaches everyone.
   await demo.api('PUT', `${config}?overwrite=true`, { content: { items: 500 } });
@@ -145,9 +97,13 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   const { min_plan } = await own.api('PUT', policy, {
     approvals: 0,
     min_plan: {
-      stages: [{ percent: 25, bake_seconds: 0 }, { bake_seconds: 3601 }],
+      stages: [{ percent: 25, bake_seconds: 0, environments: ['prod'] }, { bake_seconds: 3601 }],
       checks: [{ name: 'errors', server: 'main', query, max: 0.01, interval_seconds: 1 }],
       timeout_seconds: 601,
+      max_unavailable_percent: 50,
+      guard_seconds: 61,
+      untested: 'refuse',
+      signals: false,
     },
   });
 
@@ -158,7 +114,7 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   await page.getByText('When to abort, with 1 metric check').click();
   await expectFitsDarkPhone(page);
   await button(page, 'Review').click();
-  await expect(page.locator('.diff .added')).toHaveText('+ rollout stage: 25%, bake 0s, manual');
+  await expect(page.locator('.diff .added')).toHaveText('+ rollout stage: 25% in prod, bake 0s, manual');
   await confirm(page, 'Save the policy', 'Look at the first cohort');
   min_plan.stages[0].manual = true;
   expect((await own.api('GET', policy)).min_plan).toEqual(min_plan);
@@ -175,9 +131,10 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   await expect(rollout(page)).toContainText('Waiting for Advance in stage 1 of 2, at 1 of 4 instances');
   const checks = page.getByRole('list', { name: 'Metric checks' });
   await expect(checks).toContainText(/passing.*instance=~"web-\d".*0\.002must be at most 0\.01/s);
+  await expect(checks.getByRole('img')).toHaveAccessibleName(/^errors over time: .* 0\.002, 0 out of bounds$/);
   await choose(page, 'Advance');
-  await expect(stages(page)).toHaveText([/Passed/, /Baking: .* left/]);
-  await expect(group(page, 'In the cohort')).toContainText('4 applied it');
+  await expect(stages(page)).toHaveText([/Passed/, /Baking: .* left/, /Guard Not begun/]);
+  await expect(group(page, 'web in prod')).toContainText('4 applied it');
   await choose(page, 'Pause');
   await expect(rollout(page)).toContainText('Paused in stage 2 of 2');
   await expectFitsDarkPhone(page);
@@ -193,11 +150,18 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   await expect(checks).toContainText(/failing.*0\.25/s);
 
   prometheus.value = '0';
-  await page.goto(`${own.url}/ui${editor}`);
-  await button(page, /^Review/).click();
-  await confirm(page, 'Propose', 'Another try');
+  await choose(page, 'Retry');
+  await expect(page).toHaveURL(/changes\/2$/);
   await choose(page, 'Start rollout');
+  await expect(group(page, 'web in prod')).toContainText('1 applied it');
+  instances.isStuck = true;
   await choose(page, 'Abort', 'Not today');
+  await expect(list(page, 'Still running the change').getByRole('link')).toHaveText([/web-\d/]);
+  const hurried = page.waitForResponse(/abort\?now=true$/);
+  await choose(page, 'Return all now');
+  expect((await hurried).status()).toBe(200);
+  instances.isStuck = false;
+  await expect(list(page, 'Still running the change')).toBeHidden();
   await expect(rollout(page)).toContainText(/Not today.*Administrator aborted the rollout/);
   await link(page, 'Change requests').click();
   await field(page, 'State').selectOption('aborted');

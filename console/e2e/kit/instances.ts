@@ -2,11 +2,15 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Cluster } from './cluster';
 
-const [READ_MS, REPORT_MS] = [500, 10_000];
+const PAUSE_MS = 300;
 
 export class Instances {
   /** The value of `items` that each instance was served, without repetitions. */
   readonly served = new Map<string, number[]>();
+  /** Why the health check of an instance fails, by its id. */
+  readonly failing = new Map<string, string>();
+  /** While this is set, the instances read nothing, and go on reporting what they run. */
+  isStuck = false;
   private loops: Promise<void>[] = [];
   private isStopped = false;
 
@@ -18,7 +22,7 @@ export class Instances {
       const step = this.player(`${cluster.url}/api/v1${root}/environments/prod`, key, number);
       await step();
       const loop = async () => {
-        while (!this.isStopped) await step().then(() => setTimeout(READ_MS));
+        while (!this.isStopped) await step().then(() => setTimeout(PAUSE_MS));
       };
       this.loops.push(loop());
     }
@@ -39,31 +43,45 @@ export class Instances {
     const headers = {
       Authorization: `Bearer ${key}`,
       'Content-Type': 'application/json',
-      'Guardian-Instance': `"${id}";zone="${zone}"`,
+      'Guardian-Instance': `"${id}";service="web";zone="${zone}"`,
     };
     const call = async (path: string, init = {}) => {
       const response = await fetch(environment + path, { headers, ...init });
       if (response.ok || [429, 503, 504].includes(response.status)) return response;
       throw new Error(`${id}: ${path}: ${response.status} ${await response.text()}`);
     };
-    let last = { body: '', at: 0 };
+    let running = { items: 0, change_request: undefined, revision: 0, since: 0 };
     this.served.set(id, values);
-    return async () => {
+    const read = async () => {
       const response = await call('/configs/limits');
       const { content, change_request } = await response.json();
       if (!response.ok) return;
       if (values.at(-1) !== content.items) values.push(content.items);
-      const reason = content.items > 100 ? `<b>${content.items}</b> items do not fit` : undefined;
+      const since = change_request === running.change_request ? running.since : Date.now();
+      running = {
+        items: content.items,
+        change_request,
+        revision: Number(response.headers.get('guardian-revision')),
+        since,
+      };
+    };
+    return async () => {
+      if (!this.isStuck) await read();
+      const { items, change_request, revision, since } = running;
+      const failure = this.failing.get(id);
+      const reason = items > 100 ? `<b>${items}</b> items do not fit` : undefined;
       const body = JSON.stringify({
-        labels: { zone },
+        labels: { service: 'web', zone },
         boot_id: 'first',
         keys: ['limits'],
-        applied_revision: Number(response.headers.get('guardian-revision')),
-        changes: change_request ? [{ id: change_request, state: reason ? 'rejected' : 'applied', reason }] : [],
+        applied_revision: revision,
+        health: { state: failure ? 'failing' : 'ok', reason: failure },
+        changes: change_request
+          ? [{ id: change_request, state: reason ? 'rejected' : 'applied', reason, proven_ms: Date.now() - since }]
+          : [],
         rejected: reason && !change_request ? [{ key: 'limits', reason }] : [],
       });
-      if (body === last.body && Date.now() - last.at < REPORT_MS) return;
-      if ((await call(`/instances/${id}`, { method: 'PUT', body })).ok) last = { body, at: Date.now() };
+      await call(`/instances/${id}`, { method: 'PUT', body });
     };
   }
 }

@@ -24,6 +24,9 @@ interface Props {
 function headingOf({ project, alert }: Props): [title: string, path: string] | undefined {
   const { kind, environment, webhook, change_request, count } = alert;
   const [root, env] = [`/projects/${project}`, environment ?? ''];
+  const requestPath = change_request
+    ? changeHref(project, change_request)
+    : href(`${root}/changes`, { env, state: 'all' });
   const headings: Record<string, [string, string]> = {
     emergency_change: [
       count > 1 ? `${count} emergency changes` : 'Emergency change',
@@ -33,6 +36,9 @@ function headingOf({ project, alert }: Props): [title: string, path: string] | u
     rollout_aborted: change_request
       ? [`The rollout of #${change_request} was aborted`, changeHref(project, change_request)]
       : ['A rollout was aborted', href(`${root}/changes`, { env, state: 'aborted' })],
+    change_undone: ['A change was undone', requestPath],
+    undo_failed: ['A failing change could not be undone', requestPath],
+    rollout_paused: ['A rollout has been paused for a day', requestPath],
     contract_suspended: ['A contract is suspended', href(`${root}/activity`, { env })],
     join_token_reused: ['A join token was used again', href(`${root}/access`, { tab: 'enrolment' })],
     instances_rejecting: ['Instances reject a config', fleetHref(project, { env, state: 'rejected' })],

@@ -33,6 +33,7 @@ export function ChangeList({
                 </>
               )}
               {change.state === 'aborted' && change.reason && ` · ${change.reason}`}
+              {change.guard?.reason && ` · ${change.guard.reason}`}
               {change.comment_count > 0 && ` · ${counted(change.comment_count, 'comment')}`}
             </small>
           </div>

@@ -20,6 +20,7 @@ import { Ending } from './actions';
 import { CHANGE, StateBadge, subject, targetText, titleOf, type ChangeRequest } from './change';
 import { Approvals, Checks } from './Checks';
 import { Discussion } from './Discussion';
+import { Sequel } from './Sequel';
 import './changes.css';
 
 /** The event stream reports only changes to what a request builds on, and none to the request itself. */
@@ -32,7 +33,8 @@ function useChange(
 ): [full: UseQueryResult<Reply<ChangeRequest>>, live: Partial<ChangeRequest>, lost: Error | null] {
   const path = { project, change: id };
   const full = useRead(request('get', CHANGE, { path }));
-  const isRolling = full.data?.body.state === 'rolling';
+  const shown = full.data?.body;
+  const isRolling = shown?.state === 'rolling' || shown?.guard?.state === 'watching';
   const polled = useRead(
     request('get', CHANGE, { path, query: { brief: true } }),
     isRolling ? ROLLING_POLL_MS : BRIEF_POLL_MS,
@@ -50,6 +52,8 @@ function useChange(
       one.impact.policies,
       one.stage,
       one.rollout?.phase,
+      one.guard,
+      !!one.rollout?.still_running?.length,
     ]);
   const isBehind = brief && full.data && digest(brief) !== digest(full.data.body);
   const { refetch } = full;
@@ -57,9 +61,14 @@ function useChange(
     if (isBehind) void refetch({ cancelRefetch: false });
   }, [isBehind, brief, refetch]);
   // The progress changes too often for a full reading.
-  const isNewer = isRolling && brief?.state === 'rolling' && polled.dataUpdatedAt >= full.dataUpdatedAt;
+  const isNewer = brief?.rollout && brief.state === shown?.state && polled.dataUpdatedAt >= full.dataUpdatedAt;
   const live = isNewer
-    ? { rollout: brief.rollout, stage: brief.stage, ...(brief.actions && { actions: brief.actions }) }
+    ? {
+        rollout: brief.rollout,
+        stage: brief.stage,
+        guard: brief.guard,
+        ...(brief.actions && { actions: brief.actions }),
+      }
     : {};
   return [full, live, isRolling && !full.error ? polled.error : null];
 }
@@ -118,7 +127,7 @@ function Differences({ change }: { change: ChangeRequest }): ReactElement {
 }
 
 function facts(change: ChangeRequest): Record<string, ReactNode> {
-  const { project, not_before, not_after, replaces, applied_revision, digest } = change;
+  const { project, not_before, not_after, replaces, applied_revision, digest, guard } = change;
   const isOpen = change.state === 'open';
   return {
     Reaches:
@@ -134,6 +143,7 @@ function facts(change: ChangeRequest): Record<string, ReactNode> {
       [not_after ? 'Not after' : 'Expires']: <At time={not_after ?? change.expires_at} />,
     }),
     ...(applied_revision && { Revision: applied_revision }),
+    ...(guard?.undone_revision && { 'Undone in revision': guard.undone_revision }),
     ...(replaces && { Replaces: <Link href={changeHref(project, replaces)}>#{replaces}</Link> }),
     ...(!!change.waive?.length && { 'Waives the contracts of': change.waive.join(', ') }),
     Digest: <code title={digest}>{digest.slice(0, 16)}</code>,
@@ -156,7 +166,7 @@ function Request({ change }: { change: ChangeRequest }): ReactElement {
       >
         <CopyAs call={request('get', CHANGE, { path: { project, change: id } })} />
         {revision && <Button to={revision}>Edit</Button>}
-        {change.state === 'open' && <Ending change={change} />}
+        {change.state === 'open' ? <Ending change={change} /> : <Sequel change={change} />}
       </PageHead>
       {change.stale && <Stale change={change} />}
       {change.plan && <Rollout change={change} plan={change.plan} />}

@@ -14,7 +14,7 @@ const STATES: [string, string][] = [
   ['open', 'Open or rolling out'],
   ['rolling', 'Rolling out'],
   ['closed', 'Ended in any way'],
-  ['applied', 'Applied'],
+  ['applied', 'Applied or undone'],
   ['aborted', 'Aborted'],
   ['rejected', 'Rejected'],
   ['withdrawn', 'Withdrawn'],

@@ -1,6 +1,7 @@
 // What must hold before a request is applied, and who has approved it.
 import type { ReactElement, ReactNode } from 'react';
 import type { Schemas } from '../api/request';
+import { useProjectName } from '../shell/links';
 import { At, Badge, EnvironmentBadge, When } from '../ui/controls';
 import { actorName, sentence } from '../ui/format';
 import { Icon } from '../ui/Icon';
@@ -25,11 +26,16 @@ const FAILED: Record<string, string> = {
 /** These checks pass in time, or with an approval. The others need a new change. */
 const WAITING = ['approvals', 'freeze', 'window'];
 
-/** A sentence of the server, with its times in the zone of the browser. */
+/** A sentence of the server, with its times in the zone of the browser, and its commands for the shown project. */
 export function Detail({ text }: { text: string }): ReactNode {
+  const project = useProjectName();
   return sentence(text)
-    .split(/(\d{4}-\d\d-\d\dT[\d:.]+Z)/)
-    .map((part, at) => (at % 2 === 1 && !isNaN(Date.parse(part)) ? <At key={at} time={part} /> : part));
+    .split(/(\d{4}-\d\d-\d\dT[\d:.]+Z|`guardian [\w -]+`)/)
+    .map((part, at) => {
+      if (at % 2 === 0) return part;
+      if (part.startsWith('`')) return <code key={at}>{`${part.slice(1, -1)} -p ${project}`}</code>;
+      return isNaN(Date.parse(part)) ? part : <At key={at} time={part} />;
+    });
 }
 
 function Check({ name, passed, detail, problem }: Schemas['ChangeCheck']): ReactElement {

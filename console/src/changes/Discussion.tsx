@@ -26,8 +26,14 @@ const ENDS: Record<string, Pick<Step, 'verb' | 'icon' | 'tone'>> = {
   withdrawn: { verb: 'withdrew the request', icon: 'hidden' },
 };
 
+const GUARD_ENDS: typeof ENDS = {
+  passed: { verb: 'The guard ended', icon: 'shield', tone: 'passed' },
+  undone: { verb: 'The change was undone', icon: 'restart', tone: 'failed' },
+  failed: { verb: 'The guard could not undo the change', icon: 'alert', tone: 'failed' },
+};
+
 function stepsOf(change: ChangeRequest): Step[] {
-  const { state, closed_at, closed_by, reason, rollout } = change;
+  const { state, closed_at, closed_by, reason, rollout, guard } = change;
   const steps: Step[] = [
     { at: change.created_at, actor: change.created_by, verb: 'proposed the change', icon: 'plus' },
     ...change.approvals.map((one): Step => ({
@@ -57,6 +63,8 @@ function stepsOf(change: ChangeRequest): Step[] {
       text: reason,
       ...(end ? { ...end, actor: closed_by } : { verb: `The request is ${state}`, icon: 'clock' }),
     });
+  const guardEnd = guard && GUARD_ENDS[guard.state];
+  if (guardEnd) steps.push({ at: guard.ends_at, text: guard.reason, ...guardEnd });
   return steps.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
 }
 

@@ -15,8 +15,15 @@ export const pathOf = ({ project, id }: ChangeRequest): { project: string; chang
   change: id,
 });
 
+/** Whether the instances were told to leave the change: after an abort, or an undo during the guard. */
+export const isTakenBack = ({ state, guard }: ChangeRequest): boolean =>
+  state === 'aborted' || guard?.state === 'undone';
+
 function standing(change: ChangeRequest): [text: string, icon: IconName, tone?: 'good' | 'bad' | 'warn' | 'accent'] {
-  const { state, impact } = change;
+  const { state, impact, guard } = change;
+  if (guard?.state === 'undone') return ['Undone', 'restart', 'bad'];
+  if (guard?.state === 'failed') return ['Undo failed', 'alert', 'bad'];
+  if (guard?.state === 'watching') return ['Applied, under guard', 'shield', 'accent'];
   if (state === 'applied') return ['Applied', 'check', 'good'];
   if (state === 'rejected') return ['Rejected', 'close', 'bad'];
   if (state === 'aborted') return ['Aborted', 'close', 'bad'];

@@ -1,4 +1,4 @@
-// The instances of an environment: their states, their labels, and which version of a config each runs.
+// The instances of an environment: their states, health and labels, and which version of a config each runs.
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import { Confirmed } from '../access/confirm';
@@ -12,6 +12,7 @@ import { counted, isProduction } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { PageHead, PagedList, Table } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
+import { Health } from './Health';
 import { SilentReaders } from './SilentReaders';
 import './fleet.css';
 
@@ -130,14 +131,15 @@ function Instances({
       label="Instances"
       items={items}
       columns={{
-        Instance: ({ id, credential, enrolled, duplicate }) => (
+        Instance: ({ id, credential, enrolled, duplicate, sdk }) => (
           <div className="row">
-            <code title={`Reported by ${credential}`}>{id}</code>
+            <code title={`Reported by ${credential}${sdk ? ` with ${sdk}` : ''}`}>{id}</code>
             {enrolled && <Badge>enrolled</Badge>}
             {duplicate && <Badge tone="warn">two processes have this id</Badge>}
           </div>
         ),
         State: (instance) => <State project={project} instance={instance} />,
+        Health: (instance) => <Health instance={instance} />,
         ...(key ? { Runs: (instance: Instance) => runsText(instance, key) } : { Reads: reads }),
         Labels: ({ labels }) => (
           <div className="row labels">

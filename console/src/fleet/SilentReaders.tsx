@@ -3,15 +3,8 @@ import type { ReactElement } from 'react';
 import { useAll, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { When } from '../ui/controls';
-import { actorName } from '../ui/format';
+import { actorName, dialectName } from '../ui/format';
 import { Section, Table } from '../ui/layout';
-
-const DIALECTS = new Map([
-  ['spring', 'Spring Cloud Config'],
-  ['consul', 'Consul KV'],
-  ['ofrep', 'OpenFeature'],
-  ['eso', 'External Secrets'],
-]);
 
 interface Props {
   project: string;
@@ -32,7 +25,7 @@ export function SilentReaders({ project, readers }: Props): ReactElement {
         items={readers}
         columns={{
           'API key': ({ credential }) => actorName(credential, names),
-          Endpoint: ({ dialect }) => DIALECTS.get(dialect) ?? dialect,
+          Endpoint: ({ dialect }) => dialectName(dialect),
           'Last read': ({ last_read_at }) => <When at={last_read_at} />,
         }}
       />

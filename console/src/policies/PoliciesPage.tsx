@@ -1,14 +1,15 @@
 // The environments of a project, and the policy that protects each.
 import type { ReactElement, ReactNode } from 'react';
-import { useEnvironments, usePolicies, useRefusals } from '../api/queries';
+import { useEnvironments, usePolicies, useRead, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
-import { cohortText } from '../rollout/plan';
+import { cohortText, duration } from '../rollout/plan';
 import { At, Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
-import { actorName, counted } from '../ui/format';
+import { actorName, counted, sentence } from '../ui/format';
 import { PageHead, Table } from '../ui/layout';
-import { Loaded } from '../ui/states';
-import { askForPolicy, removePolicy } from './edit';
+import { Loaded, Notice } from '../ui/states';
+import { POLICY, askForPolicy, removePolicy } from './edit';
+import { demandText, matchText } from './exceptions';
 import './policies.css';
 
 interface Row {
@@ -46,11 +47,34 @@ function Freezes({ policy }: Row): ReactNode {
 
 function MinPlan({ policy }: Row): ReactNode {
   if (!policy?.min_plan) return policy && <span className="muted">Optional</span>;
-  const { stages, checks = [] } = policy.min_plan;
+  const { stages, checks = [], guard_seconds } = policy.min_plan;
   return (
     <>
       {stages.map(cohortText).join(' → ')}
       {checks.length > 0 && <small>{counted(checks.length, 'metric check')}</small>}
+      {!!guard_seconds && <small>guard {duration(guard_seconds)}</small>}
+    </>
+  );
+}
+
+function Exceptions({ project, name, policy }: Row & { project: string }): ReactNode {
+  // The list of policies has no warnings.
+  const single = useRead(
+    policy?.exceptions?.length ? request('get', POLICY, { path: { project, environment: name } }) : undefined,
+  );
+  if (!policy?.exceptions?.length) return policy && <span className="muted">None</span>;
+  return (
+    <>
+      {policy.exceptions.map((exception, at) => (
+        <div key={at}>
+          {at + 1}. {matchText(exception)} <small>{demandText(exception)}</small>
+        </div>
+      ))}
+      {single.data?.body.warnings?.map((warning) => (
+        <Notice key={warning} tone="warn">
+          {sentence(warning)}
+        </Notice>
+      ))}
     </>
   );
 }
@@ -108,6 +132,7 @@ export default function PoliciesPage({ project }: { project: string }): ReactEle
                 (policy.approvers?.map((id) => actorName(`user:${id}`, policy.names)).join(', ') ??
                   'Any user who may approve'),
               Rollout: (row) => <MinPlan {...row} />,
+              Exceptions: (row) => <Exceptions project={project} {...row} />,
               Freezes: (row) => <Freezes {...row} />,
               Changed: ({ policy }) =>
                 policy && (

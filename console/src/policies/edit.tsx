@@ -10,8 +10,9 @@ import { PlanFields } from '../rollout/PlanFields';
 import { Button, Checkbox, Field } from '../ui/controls';
 import { ask, type FormValues } from '../ui/dialogs';
 import { absolute, actorName, listed, localTime, utcTime } from '../ui/format';
+import { ExceptionFields, exceptionLines, matchText, type Exception } from './exceptions';
 
-const POLICY = '/projects/{project}/environments/{environment}/policy';
+export const POLICY = '/projects/{project}/environments/{environment}/policy';
 
 type Policy = Schemas['Policy'];
 type Rules = Schemas['PolicyPut'];
@@ -49,7 +50,7 @@ function FreezeFields({ freezes }: { freezes: Schemas['Freeze'][] }): ReactEleme
   const [rows, setRows] = useState(freezes.map((freeze, id) => ({ id, ...freeze })));
   const add = (): void => setRows([...rows, { id: (rows.at(-1)?.id ?? 0) + 1, from: '', until: '', reason: '' }]);
   return (
-    <fieldset className="freezes">
+    <fieldset className="rules">
       <legend>Freezes</legend>
       {rows.map(({ id, from, until, reason }, at) => (
         <div key={id} className="panel" role="group" aria-label={`Freeze ${at + 1}`}>
@@ -113,6 +114,7 @@ function diffOf(before: Rules | undefined, after: Rules | undefined, nameOf: (id
             ({ from, until, reason }) => `freeze: ${absolute(from)} to ${absolute(until)}: ${reason}`,
           ),
           ...(rules.min_plan ? planLines(rules.min_plan).map((line) => `rollout ${line}`) : []),
+          ...exceptionLines(rules.exceptions ?? []),
         ];
   return diffArrays(lines(before), lines(after))
     .flatMap(({ added, removed, value }) =>
@@ -140,6 +142,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         />
         <ApproverFields project={project} policy={policy} />
         <MinPlanFields first={policy?.min_plan} />
+        <ExceptionFields exceptions={policy?.exceptions ?? []} />
         <FreezeFields freezes={policy?.freezes ?? []} />
       </>
     ),
@@ -152,10 +155,13 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         approvers: approvers.length > 0 ? approvers : undefined,
         freezes: freezesOf(values),
         min_plan: values.text('min_plan') ? (JSON.parse(values.text('min_plan')) as Plan) : undefined,
+        // Without this member, the server would keep what was removed from the plan.
+        exceptions: values.all('exceptions').map((text) => JSON.parse(text) as Exception),
       };
-      // The review would show this refusal too, but the form would be gone.
+      // The review would show these refusals too, but the form would be gone.
       if (body.approvers && approvers.length < body.approvals)
         throw new Error(`Choose at least ${body.approvals} approvers, or none.`);
+      if (!body.exceptions.every(matchText)) throw new Error('Give each exception keys, prefixes or a schema.');
       const headers = { 'If-Match': `"${policy?.version ?? 0}"` };
       review({
         title,

@@ -4,7 +4,7 @@ import type { Schemas } from '../api/request';
 import { SecretWarnings } from '../secrets/notices';
 import { Badge, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
 import { Diff } from '../ui/Diff';
-import { counted } from '../ui/format';
+import { counted, sentence } from '../ui/format';
 import { Failures, Notice } from '../ui/states';
 import type { DryRun } from './dryRun';
 import './review.css';
@@ -97,9 +97,15 @@ export function Effects({
           {unbound.map(({ environment, key }) => `${key} in ${environment}`).join(', ')}.
         </Notice>
       )}
-      {warnings.map(({ pointer, message }) => (
-        <Notice key={pointer} tone="warn">
-          <code>{pointer}</code> {message}
+      {warnings.map((warning, at) => (
+        <Notice key={at} tone="warn">
+          {typeof warning === 'string' ? (
+            sentence(warning)
+          ) : (
+            <>
+              <code>{warning.pointer}</code> {warning.message}
+            </>
+          )}
         </Notice>
       ))}
       {!!failing_documents && (

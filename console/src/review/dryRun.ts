@@ -4,7 +4,9 @@ import { send } from '../api/session';
 import { hasCode } from '../api/transport';
 
 export type DryRun = Partial<
-  Schemas['UpdatedSchemaResult'] & {
+  Omit<Schemas['UpdatedSchemaResult'], 'warnings'> & {
+    /** Those of a policy are sentences. */
+    warnings: ({ pointer: string; message: string } | string)[];
     unchanged: boolean;
     impact: Schemas['Impact'];
     secrets: string[];

@@ -5,24 +5,26 @@ import { useRefusals } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
 import { PlanFields } from '../rollout/PlanFields';
+import { Untested, otherReaders } from '../rollout/Untested';
 import { useProjectName } from '../shell/links';
 import { Badge, Button, Checkbox } from '../ui/controls';
 import { counted } from '../ui/format';
 import { Icon } from '../ui/Icon';
-import { Failure } from '../ui/states';
+import { Failure, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import { dryRun, type Bypass } from './dryRun';
 import type { Way } from './ways';
 
 export function Readers({ readers }: { readers?: Schemas['Readers'] | null }): ReactNode {
-  const { instances = 0, silent_watchers = 0, contracts = [] } = readers ?? {};
-  if (instances + silent_watchers + contracts.length === 0) return null;
+  const { instances = 0, contracts = [], without_secret_permission: denied = [] } = readers ?? {};
+  const others = otherReaders(readers);
+  if (instances + contracts.length === 0 && !others) return null;
   return (
     <div className="row" role="group" aria-label="Readers">
       <Icon name="fleet" />
       <span>
         Read by <strong>{counted(instances, 'live instance')}</strong>
-        {silent_watchers > 0 && `, and ${counted(silent_watchers, 'watcher')} without reports`}.
+        {others && `, and ${others}`}.
       </span>
       {contracts.map(({ consumer, environment, key, result }, at) => (
         <span key={at} title={`${key} in ${environment}`}>
@@ -32,6 +34,11 @@ export function Readers({ readers }: { readers?: Schemas['Readers'] | null }): R
           </Badge>
         </span>
       ))}
+      {denied.length > 0 && (
+        <Notice tone="warn">
+          These instances lack <code>config:secret:read</code>, and will not get the config: {denied.join(', ')}.
+        </Notice>
+      )}
     </div>
   );
 }
@@ -74,6 +81,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
             cohorts={trial.data?.result.impact?.readers?.stages ?? []}
             onChange={(next) => choose({ plan: next })}
           />
+          <Untested plan={plan} readers={trial.data?.result.impact?.readers} />
           {trial.error && <Failure error={trial.error} />}
         </>
       )}

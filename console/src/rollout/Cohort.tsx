@@ -1,4 +1,4 @@
-// The instances of a rollout by state: a square for each, and the failed ones by name.
+// The groups of a rollout, with a square for each instance and their signals, and the instances that matter by name.
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/request';
@@ -6,88 +6,100 @@ import { fleetHref } from '../shell/links';
 import { Badge, EnvironmentBadge } from '../ui/controls';
 import { counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
+import { Signals } from './Signals';
 
 type Progress = Schemas['Rollout'];
 type State = keyof Schemas['CohortCounts'];
 
 const FAILED: State[] = ['rejected', 'restarted', 'lost'];
 const COHORT: State[] = [...FAILED, 'applied', 'pending'];
+const STATES: State[] = [...COHORT, 'sick', 'stable'];
 const LOOKS: Record<State, [words: string, icon?: IconName]> = {
   rejected: ['rejected it', 'close'],
   restarted: ['restarted', 'restart'],
   lost: ['went silent', 'missing'],
   applied: ['applied it', 'check'],
-  pending: ['not answered', 'clock'],
+  pending: ['not ready', 'clock'],
+  sick: ['sick before it', 'alert'],
   stable: ['on the stable config'],
 };
 /** In a larger fleet, a square stands for several instances. */
 const SQUARES_MAX = 200;
-/** More failed instances than this are folded away. */
+/** More instances of a list than this are folded away. */
 const NAMED_MAX = 5;
 
-const sum = ({ counts }: Progress, states: State[]): number => states.reduce((all, state) => all + counts[state], 0);
+const sum = ({ counts }: Progress, states: State[]): number =>
+  states.reduce((all, state) => all + (counts[state] ?? 0), 0);
 
 /** The number of instances in the cohort, and of all that read a changed key. */
 export function reach(rollout: Progress): [cohort: number, all: number] {
-  return [sum(rollout, COHORT), sum(rollout, [...COHORT, 'stable'])];
+  return [sum(rollout, COHORT), sum(rollout, STATES)];
 }
 
-function Square({ state, name }: { state: State; name?: string }): ReactElement {
-  const [, icon] = LOOKS[state];
-  return (
-    <span className={`square ${state}`} title={name}>
-      {icon && <Icon name={icon} />}
-    </span>
-  );
-}
-
-interface GroupProps {
-  title: string;
-  rollout: Progress;
-  states: State[];
-  /** The instances per square. */
-  scale: number;
-}
-
-function Group({ title, rollout, states, scale }: GroupProps): ReactNode {
-  const present = states.filter((state) => rollout.counts[state] > 0);
-  if (present.length === 0) return null;
-  const squares = present.flatMap((state) => {
-    const named = scale === 1 ? rollout.instances.filter((one) => one.state === state) : [];
-    return Array.from({ length: Math.ceil(rollout.counts[state] / scale) }, (_, at) => (
-      <Square key={`${state} ${at}`} state={state} name={named[at]?.id} />
+/** `scale` is the number of instances per square. */
+function Squares({ counts, scale }: { counts: Progress['counts']; scale: number }): ReactElement {
+  const present = STATES.map((state) => ({ state, count: counts[state] ?? 0 })).filter(({ count }) => count > 0);
+  const squares = present.flatMap(({ state, count }) => {
+    const [words, icon] = LOOKS[state];
+    return Array.from({ length: Math.ceil(count / scale) }, (_, at) => (
+      <span key={`${state} ${at}`} className={`square ${state}`} title={words}>
+        {icon && <Icon name={icon} />}
+      </span>
     ));
   });
   return (
-    <div role="group" aria-label={title}>
-      <h3>{title}</h3>
+    <>
       <div className="squares" aria-hidden="true">
         {squares}
       </div>
       <ul className="row tally">
-        {present.map((state) => (
+        {present.map(({ state, count }) => (
           <li key={state} className={state}>
-            <strong>{rollout.counts[state].toLocaleString('en')}</strong> {LOOKS[state][0]}
+            <strong>{count.toLocaleString('en')}</strong> {LOOKS[state][0]}
           </li>
         ))}
       </ul>
+    </>
+  );
+}
+
+function Group({ group, scale }: { group: Schemas['CohortGroup']; scale: number }): ReactElement {
+  const { name, environment, keys, share, counts, untested, signals } = group;
+  return (
+    <div className="cohort-group" role="group" aria-label={`${name} in ${environment}`}>
+      <div className="cohort">
+        <div className="row">
+          <h3>{name}</h3>
+          <EnvironmentBadge name={environment} />
+          <small>
+            reads {keys.join(', ')} · the stage takes {share.toLocaleString('en')}
+          </small>
+          {untested && <Badge tone="warn">untested: all are sick</Badge>}
+        </div>
+        <Squares counts={counts} scale={scale} />
+      </div>
+      <Signals signals={signals} />
     </div>
   );
 }
 
-function Names({ project, label, items }: { project: string; label: string; items: Progress['instances'] }): ReactNode {
-  if (items.length === 0) return null;
+interface ListProps {
+  project: string;
+  label: string;
+  items: Progress['instances'];
+}
+
+function Names({ project, label, items }: ListProps): ReactElement {
   const isMixed = new Set(items.map(({ environment }) => environment)).size > 1;
   return (
     <ul className="named" aria-label={label}>
-      {items.map(({ id, environment, state, reason }, at) => (
+      {items.map(({ id, environment, state, reason, group }, at) => (
         <li key={at} className="row">
-          <Badge tone={FAILED.includes(state as State) ? 'bad' : state === 'applied' ? 'good' : undefined}>
-            {state}
-          </Badge>
+          <Badge tone={FAILED.includes(state as State) ? 'bad' : undefined}>{state}</Badge>
           <Link href={fleetHref(project, { env: environment })}>
             <code>{id}</code>
           </Link>
+          {group && <small>{group}</small>}
           {isMixed && <EnvironmentBadge name={environment} />}
           {reason && <p>{reason}</p>}
         </li>
@@ -96,32 +108,53 @@ function Names({ project, label, items }: { project: string; label: string; item
   );
 }
 
-export function Cohort({ project, rollout }: { project: string; rollout: Progress }): ReactNode {
-  const [, all] = reach(rollout);
-  if (all === 0 && rollout.instances.length === 0) return null;
-  const scale = Math.max(1, Math.ceil(all / SQUARES_MAX));
-  const failed = rollout.instances.filter(({ state }) => FAILED.includes(state as State)).slice(0, NAMED_MAX);
-  const others = rollout.instances.filter((one) => one.state !== 'stable' && !failed.includes(one));
-  const hasEnded = rollout.phase === 'ended';
+function Roster({ project, label, items }: ListProps): ReactNode {
+  if (items.length === 0) return null;
+  const rest = items.slice(NAMED_MAX);
   return (
     <div className="part">
-      <div className="cohorts">
-        <Group title={hasEnded ? 'Reached' : 'In the cohort'} rollout={rollout} states={COHORT} scale={scale} />
-        <Group
-          title={hasEnded ? 'Never reached' : 'Not reached yet'}
-          rollout={rollout}
-          states={['stable']}
-          scale={scale}
-        />
-      </div>
-      {scale > 1 && <small>A square stands for up to {scale} instances.</small>}
-      <Names project={project} label="Failed instances" items={failed} />
-      {others.length > 0 && (
+      <h3>{label}</h3>
+      <Names project={project} label={label} items={items.slice(0, NAMED_MAX)} />
+      {rest.length > 0 && (
         <details>
-          <summary>{counted(others.length, failed.length > 0 ? 'more instance' : 'instance')} by name</summary>
-          <Names project={project} label="Instances of the cohort" items={others} />
+          <summary>{counted(rest.length, 'more instance')} by name</summary>
+          <Names project={project} label={`${label}, continued`} items={rest} />
         </details>
       )}
     </div>
+  );
+}
+
+export function Cohort({ project, rollout }: { project: string; rollout: Progress }): ReactElement {
+  const { counts, instances, groups = [], still_running = [] } = rollout;
+  const [, all] = reach(rollout);
+  const scale = Math.max(1, Math.ceil(all / SQUARES_MAX));
+  const having = (states: string[]): Progress['instances'] => instances.filter(({ state }) => states.includes(state));
+  const members = having(['applied', 'pending']);
+  return (
+    <>
+      <Roster project={project} label="Still running the change" items={still_running} />
+      <Roster project={project} label="Failed instances" items={having(FAILED)} />
+      {all + groups.length > 0 && (
+        <div className="part">
+          {groups.map((group, at) => (
+            <Group key={at} group={group} scale={scale} />
+          ))}
+          {groups.length === 0 && (
+            <div className="cohort">
+              <Squares counts={counts} scale={scale} />
+            </div>
+          )}
+          {scale > 1 && <small>A square stands for up to {scale} instances.</small>}
+          {members.length > 0 && (
+            <details>
+              <summary>{counted(members.length, 'instance')} of the cohort by name</summary>
+              <Names project={project} label="Instances of the cohort" items={members} />
+            </details>
+          )}
+        </div>
+      )}
+      <Roster project={project} label="Sick before the change" items={having(['sick'])} />
+    </>
   );
 }

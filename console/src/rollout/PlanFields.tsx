@@ -1,13 +1,14 @@
 // The form of a plan. An input changes only its own member, so whatever is not edited stays exactly as it is.
 import { useState, type ReactElement } from 'react';
-import { Button, Checkbox, Field } from '../ui/controls';
-import { counted } from '../ui/format';
+import { Button, Checkbox, Field, Select } from '../ui/controls';
+import { counted, listed } from '../ui/format';
 import {
   DURATION,
   FAILURES,
   INTERVAL_SECONDS,
   LABELS,
   TIMEOUT_SECONDS,
+  UNAVAILABLE_PERCENT,
   duration,
   isEveryone,
   labelsOf,
@@ -61,6 +62,13 @@ function StageFields({ value, onChange }: Props<Stage>): ReactElement {
         defaultValue={labelsText(value.selector)}
         onChange={({ target }) => onChange({ ...value, selector: labelsOf(target.value) })}
       />
+      <Field
+        label="Environments"
+        placeholder="All"
+        title="Such as dev, staging"
+        defaultValue={value.environments?.join(', ')}
+        onChange={({ target }) => onChange({ ...value, environments: listed(target.value) })}
+      />
       <Duration
         label="Bake"
         value={value.bake_seconds}
@@ -110,6 +118,39 @@ function CheckFields({ value, onChange }: Props<MetricCheck>): ReactElement {
   );
 }
 
+/** The rules that hold for all stages, and after them. */
+function CareFields({ value, onChange }: Props<Plan>): ReactElement {
+  return (
+    <div className="filters">
+      <Field
+        label="Percent at a time"
+        title="The share of a service that may be taking the change"
+        type="number"
+        required
+        min={1}
+        max={100}
+        defaultValue={value.max_unavailable_percent ?? UNAVAILABLE_PERCENT}
+        onChange={({ target }) => onChange({ ...value, max_unavailable_percent: numberOf(target.value) })}
+      />
+      <Duration
+        label="Guard afterwards"
+        value={value.guard_seconds ?? 0}
+        onChange={(guard_seconds) => onChange({ ...value, guard_seconds })}
+      />
+      <Select
+        label="Untested keys"
+        options={[
+          ['', 'Wait if all are'],
+          ['allow', 'Allow'],
+          ['refuse', 'Refuse'],
+        ]}
+        value={value.untested ?? ''}
+        onChange={({ target }) => onChange({ ...value, untested: (target.value || undefined) as Plan['untested'] })}
+      />
+    </div>
+  );
+}
+
 /** `cohorts` are the numbers of instances that the stages would have now. */
 export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { cohorts?: number[] }): ReactElement {
   const { stages, checks = [] } = plan;
@@ -146,6 +187,7 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
         </Button>
         <small>A stage ends once its instances have run the change for its bake time. Everyone comes last.</small>
       </div>
+      <CareFields value={plan} onChange={onChange} />
       <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
         <summary>When to abort{checks.length > 0 && `, with ${counted(checks.length, 'metric check')}`}</summary>
         <div className="plan">
@@ -163,6 +205,22 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
               label="Longest wait of a stage"
               value={plan.timeout_seconds ?? TIMEOUT_SECONDS}
               onChange={(timeout_seconds) => onChange({ ...plan, timeout_seconds })}
+            />
+            <Field
+              label="Fewest events of a stage"
+              type="number"
+              required
+              min={0}
+              max={1_000_000_000}
+              defaultValue={plan.min_events ?? 0}
+              onChange={({ target }) => onChange({ ...plan, min_events: numberOf(target.value) })}
+            />
+          </div>
+          <div className="filters">
+            <Checkbox
+              label="Judge the error rates that instances report"
+              checked={plan.signals !== false}
+              onChange={({ target }) => onChange({ ...plan, signals: target.checked })}
             />
             <Checkbox
               label="Only enrolled instances take part"

@@ -1,5 +1,5 @@
-// The stages of a plan as a track, with the progress of its rollout once that has started.
-import { useEffect, useState, type ReactElement } from 'react';
+// The stages and the guard of a plan as a track, with the progress of its rollout once that has started.
+import { useEffect, useState, type ReactElement, type ReactNode } from 'react';
 import type { Schemas } from '../api/request';
 import { counted } from '../ui/format';
 import { Icon } from '../ui/Icon';
@@ -30,15 +30,53 @@ function activity({ bake_seconds }: Stage, rollout: Progress, now: number): [tex
   return [phase.charAt(0).toUpperCase() + phase.slice(1), baked];
 }
 
+interface LegProps {
+  /** As the state of a stage. */
+  state: string;
+  mark: ReactNode;
+  /** How much of it is done, from 0 to 1. */
+  share: number;
+  title: string;
+  text: ReactNode;
+  children: ReactNode;
+}
+
+function Leg({ state, mark, share, title, text, children }: LegProps): ReactElement {
+  return (
+    <li className={state} aria-current={state === 'running' ? 'step' : undefined}>
+      <div className="track" aria-hidden="true">
+        <b>{state === 'passed' ? <Icon name="check" /> : state === 'stopped' ? <Icon name="close" /> : mark}</b>
+        <span>
+          <span style={{ width: `${share * 100}%` }} />
+        </span>
+      </div>
+      <div className="row">
+        <strong>{title}</strong> <span className="doing">{text}</span>
+      </div>
+      <small>{children}</small>
+    </li>
+  );
+}
+
+function guarding(guard: Schemas['Guard'], seconds: number, now: number): Pick<LegProps, 'state' | 'share' | 'text'> {
+  if (guard.state === 'passed') return { state: 'passed', share: 1, text: guard.reason ? 'Ended early' : 'Passed' };
+  if (guard.state !== 'watching')
+    return { state: 'stopped', share: 1, text: guard.state === 'undone' ? 'Undone here' : 'Failed' };
+  const left = Math.min(seconds, Math.max(0, Math.ceil((Date.parse(guard.ends_at) - now) / 1000)));
+  return { state: 'running', share: 1 - left / seconds, text: left ? `Watching: ${duration(left)} left` : 'Watching' };
+}
+
 interface Props {
   plan: Plan;
   rollout?: Progress | null;
+  guard?: Schemas['Guard'] | null;
   /** Before the start: the numbers of instances that the stages would have. */
   cohorts?: number[];
 }
 
-export function Stages({ plan, rollout, cohorts }: Props): ReactElement {
+export function Stages({ plan, rollout, guard, cohorts }: Props): ReactElement {
   const now = useNow(!!rollout && rollout.phase !== 'ended');
+  const notBegun = rollout && (rollout.phase === 'ended' ? 'Never began' : 'Not begun');
   return (
     <ol className="stages" aria-label="Stages">
       {plan.stages.map((stage, at) => {
@@ -47,26 +85,24 @@ export function Stages({ plan, rollout, cohorts }: Props): ReactElement {
           rollout && state === 'running'
             ? activity(stage, rollout, now)
             : state === 'pending'
-              ? [rollout && (rollout.phase === 'ended' ? 'Never began' : 'Not begun'), 0]
+              ? [notBegun, 0]
               : [state === 'passed' ? 'Passed' : 'Stopped here', 1];
         const size = expected ? `${state === 'pending' ? 'about ' : ''}${counted(expected, 'instance')}` : undefined;
         return (
-          <li key={at} className={state} aria-current={state === 'running' ? 'step' : undefined}>
-            <div className="track" aria-hidden="true">
-              <b>{state === 'passed' ? <Icon name="check" /> : state === 'stopped' ? <Icon name="close" /> : at + 1}</b>
-              <span>
-                <span style={{ width: `${share * 100}%` }} />
-              </span>
-            </div>
-            <div className="row">
-              <strong>{cohortText(stage)}</strong> <span className="doing">{text}</span>
-            </div>
-            <small>
-              {[size, `bake ${duration(stage.bake_seconds)}`, stage.manual && 'manual'].filter(Boolean).join(' · ')}
-            </small>
-          </li>
+          <Leg key={at} state={state} mark={at + 1} share={share} title={cohortText(stage)} text={text}>
+            {[size, `bake ${duration(stage.bake_seconds)}`, stage.manual && 'manual'].filter(Boolean).join(' · ')}
+          </Leg>
         );
       })}
+      {!!plan.guard_seconds && (
+        <Leg
+          title="Guard"
+          mark={<Icon name="shield" />}
+          {...(guard ? guarding(guard, plan.guard_seconds, now) : { state: 'pending', share: 0, text: notBegun })}
+        >
+          a failure within {duration(plan.guard_seconds)} undoes the change
+        </Leg>
+      )}
     </ol>
   );
 }

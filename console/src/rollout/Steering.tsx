@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { request, withQuery, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { CHANGE, pathOf, type ChangeRequest } from '../changes/change';
-import { Button, Field } from '../ui/controls';
+import { Button, Checkbox, Field } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 
 const STEPS = {
@@ -13,6 +13,7 @@ const STEPS = {
   abort: ['Abort', 'is aborted', 'Every instance gets the stable config again. The request cannot be opened again.'],
 } as const;
 const NO_RIGHT = 'You need the right to propose this change, or to approve it.';
+const NO_APPROVER = 'The policy leaves this to an approver.';
 
 function Step({
   change,
@@ -35,17 +36,49 @@ function Step({
         <>
           <p>{consequence}</p>
           <Field label="Reason" name="reason" maxLength={1000} spellCheck />
+          {step === 'abort' && (
+            <Checkbox
+              name="now"
+              value="true"
+              label="Restart all instances that run it at once, even if the service goes down"
+            />
+          )}
         </>
       ),
       action: ({ text }) =>
         send(
-          withQuery(request('post', `${CHANGE}/${step}`, { path: pathOf(change) }), { message: text('reason').trim() }),
+          withQuery(request('post', `${CHANGE}/${step}`, { path: pathOf(change) }), {
+            message: text('reason').trim(),
+            now: text('now'),
+          }),
         ),
     });
   const tone = step === 'abort' ? 'danger' : step !== 'pause' && isAllowed ? 'primary' : undefined;
   return (
-    <Button tone={tone} refusal={!isAllowed && (early ?? NO_RIGHT)} onClick={open}>
+    <Button
+      tone={tone}
+      refusal={!isAllowed && (early ?? (change.actions?.includes('abort') ? NO_APPROVER : NO_RIGHT))}
+      onClick={open}
+    >
       {verb}
+    </Button>
+  );
+}
+
+/** Skips the pace at which instances return after an abort or an undo. */
+export function ReturnNow({ change }: { change: ChangeRequest }): ReactElement {
+  const open = (): void =>
+    ask({
+      title: `Return all instances from #${change.id} now?`,
+      submit: 'Return all now',
+      tone: 'danger',
+      done: 'The instances no longer wait for their turn.',
+      content: <p>Healthy instances restart a few at a time. If all restart at once, the service may go down.</p>,
+      action: () => send(request('post', `${CHANGE}/abort`, { path: pathOf(change), query: { now: true } })),
+    });
+  return (
+    <Button tone="danger" refusal={!change.actions?.includes('abort') && NO_RIGHT} onClick={open}>
+      Return all now
     </Button>
   );
 }

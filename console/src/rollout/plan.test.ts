@@ -24,3 +24,7 @@ test('a cohort is named by its share and its labels', () => {
     '5% of zone=a',
   ]);
 });
+
+test('a stage for some environments is not everyone', () => {
+  expect(cohortText({ environments: ['dev', 'staging'], bake_seconds: 0 })).toBe('All in dev, staging');
+});

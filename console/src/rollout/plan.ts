@@ -10,6 +10,7 @@ export type Labels = Record<string, string>;
 export const FIRST_PLAN: Plan = { stages: [5, 25, 100].map((percent) => ({ percent, bake_seconds: 300 })) };
 /** The server's defaults. */
 export const [FAILURES, TIMEOUT_SECONDS, INTERVAL_SECONDS] = [1, 600, 10];
+export const UNAVAILABLE_PERCENT = 25;
 
 const UNITS = { d: 86_400, h: 3600, m: 60, s: 1 };
 
@@ -44,13 +45,15 @@ export function labelsOf(text: string): Labels {
   return Object.fromEntries([...text.matchAll(/([^=,\s]+)=([^,]+)/g)].map(([, name, value]) => [name, value?.trim()]));
 }
 
-export const isEveryone = ({ percent, selector }: Stage): boolean => (percent ?? 100) === 100 && !labelsText(selector);
+export const isEveryone = ({ percent, selector, environments }: Stage): boolean =>
+  (percent ?? 100) === 100 && !labelsText(selector) && !environments?.length;
 
-/** The instances of a stage, such as "5% of zone=a". */
+/** The instances of a stage, such as "5% of zone=a in prod". */
 export function cohortText(stage: Stage): string {
   const [percent, labels] = [stage.percent ?? 100, labelsText(stage.selector)];
   if (isEveryone(stage)) return 'Everyone';
-  return labels ? `${percent === 100 ? 'All' : `${percent}%`} of ${labels}` : `${percent}%`;
+  const where = stage.environments?.length ? ` in ${stage.environments.join(', ')}` : '';
+  return `${percent === 100 ? 'All' : `${percent}%`}${labels && ` of ${labels}`}${where}`;
 }
 
 export function boundsText({ min, max }: MetricCheck): string {
@@ -62,11 +65,16 @@ export function boundsText({ min, max }: MetricCheck): string {
 /** When a rollout aborts by itself. */
 export function limitsText(plan: Plan): string {
   const failures = plan.abort_after_failures ?? FAILURES;
-  const who = failures === 1 ? 'one instance rejects it, restarts or is lost' : `${failures} instances fail`;
+  const who = failures === 1 ? 'a healthy instance rejects it or fails' : `${failures} instances fail`;
+  const signals = plan.signals === false ? '' : ' an error rate rises,';
   const checks = plan.checks?.length ? ' a check fails three times in a row,' : '';
   const timeout = duration(plan.timeout_seconds ?? TIMEOUT_SECONDS);
   const enrolled = plan.enrolled_only ? ' Only enrolled instances take part.' : '';
-  return `It aborts by itself if ${who},${checks} or a stage waits for ${timeout}.${enrolled}`;
+  const pace = ` It changes ${plan.max_unavailable_percent ?? UNAVAILABLE_PERCENT}% of a service at a time.`;
+  const events = plan.min_events
+    ? ` A stage needs ${counted(plan.min_events, 'event')} in each group with signals.`
+    : '';
+  return `It aborts by itself if ${who},${signals}${checks} or a stage waits for ${timeout}.${pace}${events}${enrolled}`;
 }
 
 /** Every rule of a plan, one per line. */
@@ -83,5 +91,10 @@ export function planLines(plan: Plan): string[] {
     `abort after: ${counted(plan.abort_after_failures ?? FAILURES, 'failed instance')}`,
     `timeout: ${duration(plan.timeout_seconds ?? TIMEOUT_SECONDS)}`,
     ...(plan.enrolled_only ? ['only enrolled instances'] : []),
+    `unavailable at a time: ${plan.max_unavailable_percent ?? UNAVAILABLE_PERCENT}%`,
+    ...(plan.guard_seconds ? [`guard: ${duration(plan.guard_seconds)}`] : []),
+    ...(plan.untested ? [`untested keys: ${plan.untested}`] : []),
+    ...(plan.signals === false ? ['signals are not judged'] : []),
+    ...(plan.min_events ? [`fewest events of a stage: ${plan.min_events}`] : []),
   ];
 }

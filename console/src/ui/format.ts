@@ -40,6 +40,20 @@ export function counted(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
 
+/** A rate from 0 to 1, such as "0.52%". */
+export function percentage(rate: number): string {
+  return rate.toLocaleString('en', { style: 'percent', maximumSignificantDigits: 2 });
+}
+
+const DIALECTS = new Map([
+  ['spring', 'Spring Cloud Config'],
+  ['consul', 'Consul KV'],
+  ['ofrep', 'OpenFeature'],
+  ['eso', 'External Secrets'],
+]);
+
+export const dialectName = (dialect: string): string => DIALECTS.get(dialect) ?? dialect;
+
 export function bytes(count: number): string {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(count, 1)) / 10));
   return `${Number((count / 1024 ** power).toFixed(1))} ${['bytes', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;

@@ -1,0 +1,108 @@
+// Health, the guard, keys that no instance tests, and the signals of the demo.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import {
+  ADMIN,
+  choose,
+  createProject,
+  expectFitsDarkPhone,
+  group,
+  list,
+  reviewItems,
+  rollout,
+  stages,
+  test,
+} from './kit/rollouts';
+import { button, confirm, expect, field, link, openAs } from './kit/test';
+
+test('a sick instance holds nothing up, and a guard undoes a change that fails late', async ({
+  page,
+  demo,
+  instances,
+}) => {
+  const { root, editor, items } = await createProject(demo, 'guarded');
+  instances.failing.set('web-3', '<i>The disk</i> is full');
+  await instances.start(demo, root, 3);
+  await openAs(page, demo, ADMIN, `${root}/fleet`);
+  await expect(page.getByRole('row', { name: /^web-/ })).toHaveText([/Healthy/, /Healthy/, /Failing<i>The disk/]);
+
+  await page.goto(`${demo.url}/ui${editor}`);
+  await reviewItems(page, 20);
+  await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
+  await button(page, 'Remove stage 2').click();
+  await button(page, 'Remove stage 1').click();
+  await field(page, 'Bake').fill('0s');
+  await field(page, 'Guard afterwards').fill('1h');
+  await confirm(page, 'Propose', 'Larger groups');
+  await choose(page, 'Start rollout');
+  await expect(stages(page)).toHaveText([/Passed/, /Guard Watching: .* left/]);
+  await expect(list(page, 'Sick before the change').getByRole('link')).toHaveText(['web-3']);
+  await choose(page, 'Undo', 'Too early');
+  await expect(rollout(page)).toContainText(/Undone after the last stage.*Too early/);
+  expect(await items()).toBe(10);
+
+  await choose(page, 'Retry');
+  await choose(page, 'Start rollout');
+  await expect(rollout(page)).toContainText('Applied, and under guard');
+  instances.failing.set('web-1', 'Out of memory');
+  await expect(rollout(page)).toContainText(/Undone after the last stage.*web-1/);
+  await expectFitsDarkPhone(page);
+  expect(await items()).toBe(10);
+  await page.goto(`${demo.url}/ui${root}/changes?state=all`);
+  await expect(list(page, 'Change requests').getByRole('listitem')).toHaveText([/Undone.*web-1/, /Undone.*Too early/]);
+});
+
+test('an exception frees a key from its policy, and a review names an untested key', async ({ page, demo }) => {
+  const { root, editor } = await createProject(demo, 'excepted');
+  const policy = `${root}/environments/prod/policy`;
+  const min_plan = { stages: [{ bake_seconds: 5 }], untested: 'allow', min_events: 7 };
+  const before = await demo.api('PUT', policy, {
+    approvals: 0,
+    min_plan,
+    exceptions: [{ prefixes: ['old.'], min_plan }],
+  });
+  await openAs(page, demo, ADMIN, `${root}/policies`);
+  await button(page, 'Change the policy of prod').click();
+  await field(page, 'Untested keys').first().selectOption('');
+  await button(page, 'Add an exception').click();
+  await button(page, 'Review').click();
+  await expect(page.getByRole('alert')).toContainText('Give each exception keys, prefixes or a schema.');
+  await field(group(page, 'Exception 2'), 'Keys').fill('limits');
+  await button(page, 'Move up exception 2').click();
+  await expectFitsDarkPhone(page);
+  await button(page, 'Review').click();
+  await expect(page.getByRole('dialog').getByRole('status').filter({ hasText: 'matches no config' })).toHaveCount(1);
+  await confirm(page, 'Propose', 'Limits change at once');
+  await choose(page, 'Apply');
+  await link(page, 'Policies').click();
+  await expect(page.getByRole('row', { name: /^prod/ })).toContainText(/1\. limits .*no rollout.*2 matches no config/);
+  const after = await demo.api('GET', policy);
+  expect(after.exceptions).toEqual([{ keys: ['limits'] }, ...before.exceptions]);
+  expect(after.min_plan).toEqual({ ...before.min_plan, untested: undefined });
+
+  await page.goto(`${demo.url}/ui${editor}`);
+  await reviewItems(page, 20);
+  await expect(field(page, 'Now')).toBeChecked();
+  await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
+  await field(page, 'Untested keys').selectOption('refuse');
+  await expect(group(page, 'Untested')).toContainText('No instance tests limits in prod. The plan refuses');
+});
+
+test('the command that the demo prints is stopped by the error rate of one service', async ({ page, own }) => {
+  await own.start(['--demo', '--nodes', '1']);
+  await expect.poll(() => own.output).toContain('--wait');
+  const command = /.* --stages .*/.exec(own.output)?.[0] ?? '';
+  const env = { ...own.env, GUARDIAN_CONFIG: join(own.folder, 'config.toml') };
+  const [status] = await once(spawn(command, { shell: true, env, stdio: 'ignore' }), 'exit');
+  expect(status).toBe(13);
+  await openAs(page, own, 'ana', '/projects/shop/changes/1');
+  await expect(rollout(page).locator('header')).toContainText(/Stopped in stage 1 of 3.*http.*retry 1 -p shop/);
+  await expect(
+    group(page, 'checkout in prod').getByRole('img', { name: /^http over time.* [1-9]\d* out of/ }),
+  ).toBeVisible();
+  await expect(group(page, 'cart in prod')).toContainText('http passing');
+  await expect(list(page, 'Failed instances')).toBeHidden();
+  expect((await own.get('prod/checkout.service')).content.timeout_ms).toBe(3500);
+  await expectFitsDarkPhone(page);
+});

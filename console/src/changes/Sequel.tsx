@@ -1,0 +1,66 @@
+// The buttons of a change request that has ended: undo and retry. The server says which are allowed.
+import type { ReactElement, ReactNode } from 'react';
+import { useLocation } from 'wouter';
+import { request, withQuery } from '../api/request';
+import { send } from '../api/session';
+import { review } from '../review/Review';
+import { changeHref } from '../shell/links';
+import { Button, Field } from '../ui/controls';
+import { ask } from '../ui/dialogs';
+import { CHANGE, isTakenBack, pathOf, subject, type ChangeRequest } from './change';
+
+/** The approval of a plan covers an undo during its guard. Any other undo is an ordinary change. */
+function undo(change: ChangeRequest): void {
+  const { id, guard } = change;
+  const call = request('post', `${CHANGE}/undo`, { path: pathOf(change) });
+  const texts = { title: `Undo #${id}?`, submit: 'Undo', done: `#${id} is undone.` };
+  if (guard?.state !== 'watching') return review({ ...texts, message: `Undo change request ${id}`, call: () => call });
+  ask({
+    ...texts,
+    tone: 'danger',
+    content: (
+      <>
+        <p>This returns {subject(change)} to the earlier documents at once, as a new version.</p>
+        <Field label="Reason" name="reason" maxLength={1000} spellCheck />
+      </>
+    ),
+    action: ({ text }) => send(withQuery(call, { message: text('reason').trim() })),
+  });
+}
+
+function Retry({ change }: { change: ChangeRequest }): ReactElement {
+  const [, navigate] = useLocation();
+  const retry = (): void =>
+    ask({
+      title: `Retry #${change.id}?`,
+      submit: 'Retry',
+      done: `The change of #${change.id} is proposed again.`,
+      content: (
+        <p>
+          This proposes the same change as a new request, and does not start it. Approvals can carry over only after an
+          automatic abort.
+        </p>
+      ),
+      action: async () => {
+        const { body } = await send(request('post', `${CHANGE}/retry`, { path: pathOf(change) }));
+        navigate(changeHref(body.project, body.id));
+      },
+    });
+  const refusal = 'A retry needs the right to propose this change, and nothing that it builds on may have changed.';
+  return (
+    <Button icon="restart" refusal={!change.actions?.includes('retry') && refusal} onClick={retry}>
+      Retry
+    </Button>
+  );
+}
+
+export function Sequel({ change }: { change: ChangeRequest }): ReactNode {
+  if (isTakenBack(change) || change.actions?.includes('retry')) return <Retry change={change} />;
+  if (change.state !== 'applied' || change.targets.some(({ kind }) => kind !== 'config')) return null;
+  const refusal = 'An undo needs the right to change these configs, and they must not have changed since.';
+  return (
+    <Button tone="danger" refusal={!change.actions?.includes('undo') && refusal} onClick={() => undo(change)}>
+      Undo
+    </Button>
+  );
+}

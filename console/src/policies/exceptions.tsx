@@ -1,0 +1,111 @@
+// The exceptions of a policy: their form, and their rules in words.
+import { useState, type ReactElement } from 'react';
+import type { Schemas } from '../api/request';
+import { FIRST_PLAN, cohortText, planLines } from '../rollout/plan';
+import { PlanFields } from '../rollout/PlanFields';
+import { Button, Checkbox, Field } from '../ui/controls';
+import { counted, listed } from '../ui/format';
+
+export type Exception = Schemas['PolicyException'];
+
+const EXCEPTIONS_MAX = 20;
+
+/** The configs that an exception matches, such as "banner, search.* with the schema flags". */
+export function matchText({ keys = [], prefixes = [], schema }: Exception): string {
+  const names = [...keys, ...prefixes.map((prefix) => `${prefix}*`)].join(', ');
+  return schema ? `${names || 'configs'} with the schema ${schema}` : names;
+}
+
+export function demandText({ approvals, min_plan }: Exception): string {
+  const approved = typeof approvals === 'number' ? counted(approvals, 'approval') : "the policy's approvals";
+  return `${approved}, ${min_plan ? min_plan.stages.map(cohortText).join(' → ') : 'no rollout'}`;
+}
+
+/** Every rule of the exceptions, one per line. They are numbered, because their order counts. */
+export function exceptionLines(exceptions: Exception[]): string[] {
+  return exceptions.flatMap((exception, at) => [
+    `exception ${at + 1}: ${matchText(exception)}: ${demandText(exception)}`,
+    ...(exception.min_plan ? planLines(exception.min_plan).map((line) => `exception ${at + 1} rollout ${line}`) : []),
+  ]);
+}
+
+/** An input changes only its own member. */
+function RuleFields({ first }: { first: Exception }): ReactElement {
+  const [value, setValue] = useState(first);
+  const change = (next: Exception): void => setValue({ ...value, ...next });
+  return (
+    <>
+      <input type="hidden" name="exceptions" value={JSON.stringify(value)} />
+      <Field
+        label="Keys"
+        defaultValue={first.keys?.join(', ')}
+        onChange={({ target }) => change({ keys: listed(target.value) })}
+      />
+      <Field
+        label="Prefixes"
+        defaultValue={first.prefixes?.join(', ')}
+        onChange={({ target }) => change({ prefixes: listed(target.value) })}
+      />
+      <Field
+        label="Only with the schema"
+        placeholder="Any"
+        defaultValue={first.schema ?? ''}
+        onChange={({ target }) => change({ schema: target.value.trim() || undefined })}
+      />
+      <Field
+        label="Approvals instead"
+        type="number"
+        min={0}
+        max={10}
+        placeholder="As the policy"
+        defaultValue={first.approvals ?? ''}
+        onChange={({ target }) => change({ approvals: target.value ? Number(target.value) : undefined })}
+      />
+      <Checkbox
+        label="These configs need a rollout"
+        checked={!!value.min_plan}
+        onChange={({ target }) => change({ min_plan: target.checked ? (first.min_plan ?? FIRST_PLAN) : undefined })}
+      />
+      {value.min_plan && <PlanFields value={value.min_plan} onChange={(min_plan) => change({ min_plan })} />}
+    </>
+  );
+}
+
+/** Gives its form one value `exceptions` for each exception, as JSON. */
+export function ExceptionFields({ exceptions }: { exceptions: Exception[] }): ReactElement {
+  const [rows, setRows] = useState(exceptions.map((first, id) => ({ id, first })));
+  const add = (): void => setRows([...rows, { id: Math.max(0, ...rows.map(({ id }) => id)) + 1, first: {} }]);
+  return (
+    <fieldset className="rules">
+      <legend>Exceptions</legend>
+      {rows.map((row, at) => (
+        <div key={row.id} className="panel" role="group" aria-label={`Exception ${at + 1}`}>
+          <RuleFields first={row.first} />
+          <div className="row">
+            <Button aria-label={`Remove exception ${at + 1}`} onClick={() => setRows(rows.toSpliced(at, 1))}>
+              Remove
+            </Button>
+            {at > 0 && (
+              <Button
+                aria-label={`Move up exception ${at + 1}`}
+                onClick={() => setRows(rows.toSpliced(at, 1).toSpliced(at - 1, 0, row))}
+              >
+                Move up
+              </Button>
+            )}
+          </div>
+        </div>
+      ))}
+      <div className="row">
+        <Button
+          icon="plus"
+          refusal={rows.length >= EXCEPTIONS_MAX && 'A policy has at most 20 exceptions.'}
+          onClick={add}
+        >
+          Add an exception
+        </Button>
+        <small>The first match of a key counts. Freezes still hold.</small>
+      </div>
+    </fieldset>
+  );
+}

@@ -1,0 +1,54 @@
+// What a rollout cannot test: keys that no instance reads, and readers that do not report.
+import type { ReactNode } from 'react';
+import type { Schemas } from '../api/request';
+import { counted, dialectName } from '../ui/format';
+import { Notice } from '../ui/states';
+import type { Plan } from './plan';
+
+/** More keys than this are folded away. */
+const NAMED_MAX = 5;
+const OUTCOMES = {
+  allow: 'The plan lets such keys pass after its bakes and metric checks.',
+  refuse: 'The plan refuses such keys, so the rollout aborts at once.',
+  wait: 'If that is true of all its keys, the rollout waits for an instance, and aborts after its longest wait.',
+};
+
+/** The readers that take no part in rollouts, in words; empty if there are none. */
+export function otherReaders(readers?: Schemas['Readers'] | null): string {
+  const { silent_watchers = 0, dialects = [] } = readers ?? {};
+  return new Intl.ListFormat('en').format([
+    ...(silent_watchers > 0 ? [`${counted(silent_watchers, 'watcher')} without reports`] : []),
+    ...dialects.map((dialect) => `clients of ${dialectName(dialect)}`),
+  ]);
+}
+
+interface Props {
+  plan: Plan;
+  readers?: Schemas['Readers'] | null;
+  rollout?: Schemas['Rollout'] | null;
+}
+
+export function Untested({ plan, readers, rollout }: Props): ReactNode {
+  const keys = ((rollout ?? readers)?.untested ?? []).map(({ environment, key }) => `${key} in ${environment}`);
+  const others = otherReaders(readers);
+  if (keys.length === 0 && !others) return null;
+  return (
+    <div className="part" role="group" aria-label="Untested">
+      <Notice tone="warn">
+        {keys.length > 0 && (
+          <p>
+            No instance tests <strong>{keys.slice(0, NAMED_MAX).join(', ')}</strong>.{' '}
+            {!rollout && OUTCOMES[plan.untested ?? 'wait']}
+          </p>
+        )}
+        {keys.length > NAMED_MAX && (
+          <details>
+            <summary>More untested keys</summary>
+            {keys.slice(NAMED_MAX).join(', ')}
+          </details>
+        )}
+        {others && <p>After the last stage, the change reaches {others} all at once.</p>}
+      </Notice>
+    </div>
+  );
+}
