@@ -15,6 +15,11 @@ pub fn zone_first() -> Value {
     json!({ "stages": [{ "selector": { "zone": "a" }, "bake_seconds": 0 }] })
 }
 
+/// As [`zone_first`], but the first stage waits until it is advanced.
+pub fn zone_held() -> Value {
+    json!({ "stages": [{ "selector": { "zone": "a" }, "bake_seconds": 0, "manual": true }, { "bake_seconds": 0 }] })
+}
+
 /// `base` with the members of `more`.
 pub fn with(mut base: Value, more: Value) -> Value {
     let Value::Object(more) = more else { panic!("no object: {more}") };
@@ -138,8 +143,23 @@ impl Farm {
 
     /// Returns the request once the condition holds.
     pub async fn once(&self, request: &Value, what: &str, holds: impl Fn(&Value) -> bool) -> Value {
-        let (path, mut last) = (format!("/changes/{}?brief=true", request["id"]), Value::Null);
+        self.play(request, &[], what, holds).await
+    }
+
+    /// As [`Self::once`], while these instances apply every candidate that they get.
+    pub async fn play(
+        &self,
+        request: &Value,
+        hosts: &[&FarmHost],
+        what: &str,
+        holds: impl Fn(&Value) -> bool,
+    ) -> Value {
+        let path = format!("/changes/{}?brief=true", request["id"]);
+        let mut last = Value::Null;
         let found = testkit::within(EVENTUALLY, async || {
+            for host in hosts {
+                host.follows().await;
+            }
             last = self.desk.get(&path).await.is(200).json();
             // Nothing changes after the end.
             (holds(&last) || last["closed_at"].is_string()).then_some(())
@@ -148,7 +168,7 @@ impl Farm {
         last
     }
 
-    /// Returns the request once this stage has its cohort.
+    /// Returns the request once this stage has its first wave.
     pub async fn reaches(&self, request: &Value, stage: usize) -> Value {
         let is_running = |found: &Value| found["rollout"]["stages"][stage - 1]["started_at"].is_string();
         let found = self.once(request, &format!("stage {stage} begins"), is_running).await;
@@ -166,9 +186,8 @@ impl Farm {
 
     /// Takes a rollout with [`zone_first`] to its end.
     pub async fn finish(&self, request: &Value, canary: &FarmHost, other: &FarmHost) -> Value {
-        canary.applies(request).await;
-        self.reaches(request, 2).await;
-        other.applies(request).await;
+        self.play(request, &[canary], "stage 2 begins", |found| found["stage"] == 2).await;
+        self.play(request, &[canary, other], "it ends", |found| found["state"] != "rolling").await;
         self.ends(request, "applied").await
     }
 
@@ -246,6 +265,21 @@ impl FarmHost {
     /// Reports that it has processed everything so far.
     pub async fn report(&self, more: Value) {
         self.send(self.list().await.revision(), more).await.is(204);
+    }
+
+    /// Reads its configs, and reports every candidate as applied. Returns whether it has any.
+    pub async fn follows(&self) -> bool {
+        self.follows_with(json!({})).await
+    }
+
+    /// As [`Self::follows`], with further members in the report.
+    pub async fn follows_with(&self, more: Value) -> bool {
+        let list = self.list().await;
+        let ids = list.header("guardian-change-requests").into_iter().flat_map(|ids| ids.split(", "));
+        let applied = |id: &str| json!({ "id": id.parse::<u64>().expect("an id"), "state": "applied" });
+        let changes: Vec<_> = ids.map(applied).collect();
+        self.send(list.revision(), with(json!({ "changes": changes }), more)).await.is(204);
+        !changes.is_empty()
     }
 
     pub async fn applies(&self, request: &Value) {

@@ -1,7 +1,7 @@
 //! What keeps a rollout valid and mandatory: locks, emergency changes, freezes, approvals and `min_plan`.
 
 use crate::change_fixture::{EMERGENCY, MAY_PROPOSE, PROPOSE, READ, WRITE, config_path, freeze, in_hours};
-use crate::fleet_fixture::{Farm, assert_mentions, deletion, with, zone_first};
+use crate::fleet_fixture::{Farm, assert_mentions, deletion, with, zone_first, zone_held};
 use crate::protection_paths::put;
 use serde_json::{Value, json};
 use testkit::Answer;
@@ -99,7 +99,8 @@ async fn an_environment_has_at_most_eight_rollouts_on_disjoint_keys() {
 async fn an_emergency_change_aborts_the_rollouts_that_it_overlaps() {
     let farm = Farm::new().await;
     let (canary, _) = farm.pair().await;
-    let overlapped = farm.roll(&[put("prod", "own", 2), put("prod", "new", 2)], zone_first()).await;
+    let overlapped = farm.roll(&[put("prod", "own", 2), put("prod", "new", 2)], zone_held()).await;
+    canary.applies(&overlapped).await;
     let apart = farm.roll(&[put("default", "shared", 2)], zone_first()).await;
     let mut watch = canary.watch("").watch().await;
     watch.next().await;
@@ -262,17 +263,20 @@ async fn every_end_of_a_request_takes_its_candidate_back() {
 }
 
 #[tokio::test]
-async fn the_tree_of_a_rollout_neither_gains_nor_loses_an_environment() {
+async fn environments_come_and_go_during_a_rollout_but_none_changes_its_base() {
     let farm = Farm::new().await;
     for (name, base) in [("eu", json!("prod")), ("dev", Value::Null)] {
         farm.desk.environment(&json!({ "name": name, "base": base })).await;
     }
-    farm.pair().await;
+    let (canary, other) = farm.pair().await;
     let request = farm.roll_own().await;
     let child = farm.desk.post("/environments").json(&json!({ "name": "us", "base": "prod" }));
-    assert_locked(child.send().await, &request);
+    child.send().await.is(201);
     assert_locked(farm.desk.redefine("dev", &json!({ "base": "prod" })).await, &request);
-    assert_locked(farm.desk.delete("/environments/eu?inherited=true").send().await, &request);
+    farm.desk.delete("/environments/eu?inherited=true").send().await.is(204);
+    assert_eq!(farm.desk.content("us/own").await["n"], 1);
+    farm.finish(&request, &canary, &other).await;
+    assert_eq!(farm.desk.content("us/own").await["n"], 2);
 }
 
 #[tokio::test]
@@ -293,5 +297,6 @@ async fn a_schedule_and_a_retry_start_a_rollout_and_skip_no_stage() {
         );
     }
     assert_eq!(other.sees().await, json!({ "own": 1, "shared": 1 }));
+    farm.abort(&retried).await;
     assert_eq!(farm.finish(&scheduled, &canary, &other).await["comment_count"], 0);
 }

@@ -1,7 +1,7 @@
 //! Rollouts and the fleet on nodes of their own: what they announce, the limits, and an operator's bad days.
 
 use crate::change_fixture::{READ, each};
-use crate::fleet_fixture::{Farm, INSTANCES, assert_mentions, zone_first};
+use crate::fleet_fixture::{Farm, INSTANCES, assert_mentions, zone_held};
 use crate::protection_paths::put;
 use axum::{Router, routing};
 use serde_json::{Value, json};
@@ -83,8 +83,9 @@ async fn a_read_only_cluster_still_aborts_and_a_restore_revives_no_rollout() {
     let old = TestCluster::with(options(1, &[])).await;
     let farm = Farm::on(old.clients()).await;
     let (canary, other) = farm.pair().await;
-    let (rejected, stopped) =
-        (farm.roll_own().await, farm.roll(&[put("prod", "new", 2)], zone_first()).await);
+    let stopped = farm.roll(&[put("prod", "new", 2)], zone_held()).await;
+    canary.applies(&stopped).await;
+    let rejected = farm.roll_own().await;
     let contract = "/environments/prod/configs/own/contracts/proxy";
     farm.desk.set(contract, &json!({ "schema": { "type": "object" } })).send().await.is(200);
     let file = old.home().join("state.backup").display().to_string();
@@ -95,7 +96,8 @@ async fn a_read_only_cluster_still_aborts_and_a_restore_revives_no_rollout() {
     assert!(output.as_ref().is_ok_and(|output| output.status.success()), "{output:?}");
 
     old.client(0).put("/api/v1/cluster/read-only").json(&json!({ "read_only": true })).send().await.is(204);
-    canary.applies(&rejected).await;
+    assert_eq!(canary.sees().await, json!({ "new": 2, "own": 2, "shared": 1 }));
+    canary.follows().await;
     assert_eq!(farm.in_phase(&rejected, "blocked").await["stage"], 1);
     assert_eq!(other.sees().await["own"], 1);
     canary.rejects(&rejected, "no").await;
@@ -147,6 +149,32 @@ async fn without_a_quorum_candidates_are_served_and_a_rejection_aborts_afterward
         })
         .await;
     }
+}
+
+#[tokio::test]
+async fn a_stage_waits_for_a_canary_whose_rejection_is_held_up_at_its_node() {
+    let cluster = TestCluster::with(options(3, &[])).await;
+    let leader = cluster.leader().await;
+    let farm = Farm::on((0..3).map(|at| cluster.client((leader + at) % 3)).collect()).await;
+    let (canary, other) = farm.pair().await;
+    let canary = canary.at(&farm.nodes[1].clone().timeout(EVENTUALLY));
+    let plan = json!({ "stages": [{ "selector": { "zone": "a" }, "bake_seconds": 1 }] });
+    let request = farm.roll(&[put("prod", "own", 2)], plan).await;
+    let revision = canary.list().await.revision();
+    canary.applies(&request).await;
+    farm.once(&request, "the leader knows", |found| found["rollout"]["counts"]["applied"] == 1).await;
+
+    cluster.pause((leader + 1) % 3);
+    let rejection = json!({ "changes": [{ "id": request["id"], "state": "rejected", "reason": "late" }] });
+    let held = async {
+        let is_held =
+            |found: &Value| found["rollout"]["detail"].to_string().contains("after the bake: canary");
+        farm.once(&request, "the bake is over", is_held).await;
+        assert_eq!(other.sees().await["own"], 1);
+        cluster.resume((leader + 1) % 3);
+    };
+    tokio::join!(canary.send(revision, rejection), held).0.is(204);
+    assert_eq!(farm.ends(&request, "aborted").await["stage"], 1);
 }
 
 #[tokio::test]

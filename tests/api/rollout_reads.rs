@@ -1,7 +1,7 @@
 //! Who gets a candidate, and in which form: reads, lists, waits and watches in and outside a cohort.
 
 use crate::change_fixture::{READ, config_path, each};
-use crate::fleet_fixture::{Farm, FarmHost, deletion, numbers, with, zone_first};
+use crate::fleet_fixture::{Farm, FarmHost, deletion, numbers, with, zone_first, zone_held};
 use crate::protection_paths::put;
 use serde_json::{Value, json};
 use testkit::{Answer, EventStream};
@@ -266,9 +266,15 @@ async fn a_deletion_a_new_key_and_a_layer_of_the_base_switch_together() {
 async fn two_rollouts_on_other_keys_have_their_own_cohorts_and_ends() {
     let farm = Farm::new().await;
     let (canary, other) = farm.pair().await;
-    let first = farm.roll_own().await;
-    let everyone = json!({ "stages": [{ "bake_seconds": 0 }] });
+    let first = farm.roll(&[put("prod", "own", 2)], zone_held()).await;
+    let everyone = json!({ "stages": [{ "bake_seconds": 3600 }] });
     let second = farm.roll(&[put("default", "shared", 2)], everyone).await;
+    let untouched = json!([canary.sees().await["shared"], other.sees().await["shared"]]);
+    assert_eq!(untouched, json!([1, 1]), "the pace holds over both rollouts");
+    farm.play(&second, &[&canary, &other], "both have it", |found| {
+        found["rollout"]["counts"]["applied"] == 2
+    })
+    .await;
     let list = canary.list().await;
     assert_eq!(
         (numbers(&list.json()), list.header(CHANGES)),
@@ -280,6 +286,7 @@ async fn two_rollouts_on_other_keys_have_their_own_cohorts_and_ends() {
 
     canary.rejects(&second, "no").await;
     expect_reset(&mut watch, &own(2), json!([1])).await;
+    farm.desk.act(&first, "advance").send().await.is(200);
     farm.finish(&first, &canary, &other).await;
     assert_eq!(other.sees().await, own(2));
 }

@@ -1,4 +1,4 @@
-//! How a rollout advances, holds and aborts. What needs 45 s of silence is tested with the use cases, on a fake clock.
+//! How a rollout advances, holds and aborts. What needs 45 s of silence is in `rollout_churn`.
 
 use crate::change_fixture::{READ, each};
 use crate::fleet_fixture::{Farm, FarmHost, INSTANCES, assert_mentions, with, zone_first};
@@ -27,7 +27,7 @@ async fn counted(farm: &Farm, request: &Value, applied: u32) -> Value {
 }
 
 #[tokio::test]
-async fn cohorts_have_their_share_and_only_grow() {
+async fn cohorts_grow_to_their_share_in_waves() {
     let farm = Farm::new().await;
     let zone = |n| if n < 4 { "a" } else { "b" };
     let hosts: Vec<_> = (0..20).map(|n| farm.host(&format!("web-{n}"), zone(n))).collect();
@@ -48,16 +48,26 @@ async fn cohorts_have_their_share_and_only_grow() {
 
     farm.start(&request).await;
     let mut before = Vec::new();
-    for (stage, size) in [(1, 1), (2, 4), (3, 12), (4, 20)] {
-        let found = farm.reaches(&request, stage).await;
+    for (stage, share, size) in [(1, 1, 1), (2, 4, 4), (3, 12, 9), (3, 12, 12), (4, 20, 17), (4, 20, 20)] {
+        let is_admitted =
+            |found: &Value| found["rollout"]["counts"]["pending"] != 0 && found["stage"] == stage;
+        let found = farm.once(&request, "the next wave is admitted", is_admitted).await;
         let members = cohort(&hosts).await;
-        assert_eq!((members.len(), &found["rollout"]["stages"][stage - 1]["expected"]), (size, &json!(size)));
+        assert_eq!(
+            (members.len(), &found["rollout"]["stages"][stage - 1]["expected"]),
+            (size, &json!(share))
+        );
         assert!(before.iter().all(|id| members.contains(id)), "{before:?} is not within {members:?}");
         assert_eq!(farm.desk.content("prod/own").await["n"], 1);
+        // The leader sees the answers of a wave together, so that the next wave has a known size.
+        farm.desk.act(&request, "pause").send().await.is(200);
         for host in hosts.iter().filter(|host| members.contains(&host.id) && !before.contains(&host.id)) {
             assert_eq!(host.zone, if stage < 3 { "a" } else { "b" });
-            host.applies(&request).await;
         }
+        for host in &hosts {
+            host.follows().await;
+        }
+        farm.desk.act(&request, "resume").send().await.is(200);
         before = members;
     }
     assert_eq!(
@@ -91,7 +101,9 @@ async fn a_rejection_aborts_and_says_who_and_why() {
     let aborted = farm.ends(&request, "aborted").await;
     assert_mentions(&aborted["reason"], &["canary", "the pool is <empty>"]);
     assert_eq!((&aborted["closed_by"], states(&aborted)), (&json!("system"), json!(["stopped", "pending"])));
-    let failed = json!([{ "id": "canary", "environment": "prod", "state": "rejected", "reason": "the pool is <empty>" }]);
+    let group = &baking["rollout"]["groups"][0]["name"];
+    let failed = json!([{ "id": "canary", "environment": "prod", "group": group,
+        "state": "rejected", "reason": "the pool is <empty>" }]);
     assert_eq!((&aborted["rollout"]["instances"], &aborted["rollout"]["phase"]), (&failed, &json!("ended")));
     assert_eq!(canary.sees().await["own"], 1);
     assert_eq!(each(&farm.desk.list("/changes?state=aborted").await, "id"), json!([1]));
@@ -112,19 +124,20 @@ async fn a_rejection_aborts_and_says_who_and_why() {
 async fn a_restart_in_the_cohort_aborts_and_other_restarts_do_not() {
     let farm = Farm::new().await;
     let (canary, other) = farm.pair().await;
-    let canary = canary.booted("before the start");
-    canary.report(json!({})).await;
+    let shaky = farm.host("shaky", "a");
+    farm.join(&[&shaky, &shaky.booted("before the start")]).await;
     let plan = json!({ "stages": [{ "selector": { "zone": "a" }, "bake_seconds": 3600 }] });
     let request = farm.roll(&[put("prod", "own", 2)], plan).await;
     other.booted("outside").report(json!({})).await;
     canary.leaves().await;
     canary.booted("after a goodbye").applies(&request).await;
     farm.in_phase(&request, "baking").await;
+    assert_eq!(shaky.sees().await["own"], 1, "a sick instance is no canary");
 
     canary.booted("after a crash").applies(&request).await;
     let aborted = farm.ends(&request, "aborted").await;
     assert_mentions(&aborted["reason"], &["canary", "restart"]);
-    assert_eq!(each(&aborted["rollout"]["instances"], "state"), json!(["restarted"]));
+    assert_eq!(each(&aborted["rollout"]["instances"], "state"), json!(["restarted", "sick", "sick"]));
 }
 
 #[tokio::test]
@@ -132,8 +145,9 @@ async fn failures_below_the_limit_of_the_plan_do_not_abort() {
     let farm = Farm::new().await;
     let hosts = ["first", "second", "third"].map(|id| farm.host(id, "a"));
     farm.join(&hosts.each_ref()).await;
-    let request =
-        farm.roll(&[put("prod", "own", 2)], with(zone_first(), json!({ "abort_after_failures": 2 }))).await;
+    let plan = with(zone_first(), json!({ "abort_after_failures": 2, "max_unavailable_percent": 100 }));
+    let request = farm.roll(&[put("prod", "own", 2)], plan).await;
+    hosts[1].applies(&request).await;
     for _ in 0..3 {
         hosts[0].rejects(&request, "no").await;
     }
@@ -185,15 +199,19 @@ async fn instances_may_come_and_go_during_a_stage() {
     let (canary, other) = farm.pair().await;
     let [leaving, newcomer] = ["leaving", "newcomer"].map(|id| farm.host(id, "a"));
     farm.join(&[&leaving]).await;
-    let request = farm.roll_own().await;
-    assert_eq!(newcomer.sees().await["own"], 2, "it is placed before its first report");
+    let plan = with(zone_first(), json!({ "max_unavailable_percent": 100 }));
+    let request = farm.roll(&[put("prod", "own", 2)], plan).await;
+    assert_eq!(newcomer.sees().await["own"], 1, "the leader has not chosen it yet");
     newcomer.report(json!({})).await;
+    farm.once(&request, "it is admitted", |found| found["rollout"]["counts"]["pending"] == 3).await;
+    assert_eq!(newcomer.sees().await["own"], 2);
     leaving.leaves().await;
     canary.applies(&request).await;
     let found = counted(&farm, &request, 1).await;
     assert_eq!(json!([found["stage"], found["rollout"]["counts"]["pending"]]), json!([1, 1]), "{found}");
     newcomer.applies(&request).await;
     farm.reaches(&request, 2).await;
+    assert_eq!(farm.host("stranger", "c").sees().await["own"], 2, "the last stage is open");
     other.leaves().await;
     farm.ends(&request, "applied").await;
 }

@@ -1,4 +1,4 @@
-//! A wall clock for real processes that the test moves, by libfaketime. Their monotonic clock is not affected.
+//! A clock for real processes that the test moves, by libfaketime.
 
 use crate::{RunFolder, skip_without};
 use std::fs;
@@ -25,7 +25,7 @@ impl ProcessClock {
         Some(clock)
     }
 
-    /// The environment variables that give a process this clock.
+    /// The environment variables that give a process this wall clock. Its monotonic clock is not affected.
     pub fn variables(&self) -> Vec<(&'static str, String)> {
         vec![
             ("LD_PRELOAD", self.library.display().to_string()),
@@ -33,6 +33,13 @@ impl ProcessClock {
             ("FAKETIME_NO_CACHE", "1".to_owned()),
             ("FAKETIME_DONT_FAKE_MONOTONIC", "1".to_owned()),
         ]
+    }
+
+    /// As [`Self::variables`], but the monotonic clock moves too. The offset must then only grow.
+    pub fn steady_variables(&self) -> Vec<(&'static str, String)> {
+        let mut variables = self.variables();
+        variables.retain(|(name, _)| *name != "FAKETIME_DONT_FAKE_MONOTONIC");
+        variables
     }
 
     /// Sets the offset from the real time, such as `+2h` or `-3y`.

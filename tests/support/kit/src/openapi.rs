@@ -302,8 +302,9 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
         let expected = match name.as_str() {
             "retry-after" => answer.status == 503,
             // Always optional. The rate limit headers are missing if the server has no rate limits, or if it
-            // refuses the request before authentication.
+            // refuses the request before authentication. Only a report with `restart_for` gets `Guardian-Restart`.
             "idempotent-replayed"
+            | "guardian-restart"
             | "guardian-dry-run"
             | "ratelimit"
             | "ratelimit-policy"
