@@ -88,7 +88,10 @@ pub use error::Error;
 pub use flag::{FLAG_SCHEMA, FlagEvaluation};
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
-pub use instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot, InstanceStatus};
+pub use instance::{
+    HealthFinding, InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals,
+    InstanceSnapshot, InstanceStatus, SecretMask,
+};
 pub use pages::{PAGE_SIZE_MAX, Pages};
 pub use precondition::CallPrecondition;
 pub use project::ProjectClient;

@@ -1,12 +1,12 @@
 //! What an instance was offered, and what its application answered. It does no I/O.
 
+use super::condition::{HealthFinding, InstanceCondition};
+use super::mask::SecretMask;
 use super::status::InstanceStatus;
 use crate::snapshot::SnapshotState;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-
-/// Replaces the reason of an application that has secret values.
-const REASON_WITHHELD: &str = "the application rejected the configs (details_withheld)";
+use tokio::time::Instant;
 
 /// The configs that an application is asked to run.
 #[derive(Clone, Debug, Default)]
@@ -29,7 +29,14 @@ pub(super) struct OfferLedger {
     answered: u64,
     /// The stable configs that were accepted last, and the keys in which they differed from those before.
     accepted: (Arc<SnapshotState>, Vec<String>),
-    pub(super) status: InstanceStatus,
+    /// The offer that the application has accepted last; `None` before its first answer.
+    running: Option<ConfigOffer>,
+    /// Whether `running` waits for a successful health check.
+    is_unproven: bool,
+    /// The change request that a health check has blamed, until the application answers an offer without it.
+    blamed: Option<u64>,
+    mask: SecretMask,
+    status: InstanceStatus,
 }
 
 impl OfferLedger {
@@ -43,6 +50,11 @@ impl OfferLedger {
         self.status
             .changes
             .retain(|id, verdict| state.candidates().contains(*id) || (is_refused && verdict.is_err()));
+        for id in state.candidates().requests() {
+            if let Some(reason) = state.candidates().error(id) {
+                self.status.changes.insert(id, Err(reason.to_owned()));
+            }
+        }
         self.newest = state;
         if !is_same {
             self.renew_offer();
@@ -53,7 +65,86 @@ impl OfferLedger {
         is_same
     }
 
-    pub(super) fn accept(&mut self, offer: &ConfigOffer) {
+    pub(super) fn status(&self) -> InstanceStatus {
+        let mut status = self.status.clone();
+        status
+            .rejected
+            .extend(self.newest.unreadable().map(|config| (config.key.clone(), config.detail.clone())));
+        status
+    }
+
+    pub(super) fn accept(&mut self, offer: &ConfigOffer, condition: &mut InstanceCondition) {
+        let newest = self.running.as_ref().map_or(0, |running| running.number).max(self.answered);
+        if offer.number < newest || self.has_rejected_candidate(offer) {
+            return;
+        }
+        if !offer.stable.differing_keys(&self.accepted.0).is_empty() {
+            condition.take_stable_change();
+        }
+        self.running = Some(offer.clone());
+        self.is_unproven = true;
+        self.note_answer(offer, condition);
+    }
+
+    /// Blames what was new in the offer: its newest untried candidate, or else its stable changes. If the offer was
+    /// accepted before, blames its newest candidate, or else the last stable change.
+    pub(super) fn reject(&mut self, offer: &ConfigOffer, reason: &str, condition: &mut InstanceCondition) {
+        if self.has_rejected_candidate(offer) {
+            return;
+        }
+        let reason = self.mask.apply(reason);
+        let is_outdated = offer.number < self.answered;
+        let mut suspects: Vec<u64> =
+            offer.candidates.iter().copied().filter(|id| !self.status.changes.contains_key(id)).collect();
+        if is_outdated || (suspects.is_empty() && offer.stable.differing_keys(&self.accepted.0).is_empty()) {
+            suspects.clone_from(&offer.candidates);
+        }
+        if let Some(id) = condition.newest(suspects) {
+            self.reject_candidate(id, &reason);
+        } else if !is_outdated {
+            self.reject_stable(offer, &reason);
+        }
+        self.is_unproven &= self.running.get_or_insert_default().number != offer.number;
+        self.note_answer(offer, condition);
+    }
+
+    /// The number of the offer about which a health check would tell; `None` while a check would tell nothing.
+    pub(super) fn offer_to_check(&self) -> Option<u64> {
+        self.running.as_ref().filter(|_| self.blamed.is_none()).map(|offer| offer.number)
+    }
+
+    pub(super) fn passed(&mut self, began: Instant, condition: &mut InstanceCondition) {
+        let offer = self.running.clone().unwrap_or_default();
+        condition.passed(began, &offer.candidates.iter().copied().collect());
+        if std::mem::take(&mut self.is_unproven) {
+            self.confirm(&offer);
+        }
+    }
+
+    pub(super) fn failed(&mut self, reason: &str, condition: &mut InstanceCondition) {
+        let reason = format!("the health check failed: {}", self.mask.apply(reason));
+        let offer = self.running.clone().unwrap_or_default();
+        match condition.failed(&reason) {
+            HealthFinding::Candidate(id) => {
+                self.blamed = Some(id);
+                self.reject_candidate(id, &reason);
+            }
+            HealthFinding::StableChange if offer.number > self.answered => {
+                self.reject_stable(&offer, &reason);
+            }
+            _ => {}
+        }
+    }
+
+    /// Without a health function, an application that answers is ready.
+    fn note_answer(&mut self, offer: &ConfigOffer, condition: &mut InstanceCondition) {
+        self.blamed.take_if(|id| !offer.candidates.contains(id));
+        if !condition.has_check {
+            self.passed(Instant::now(), condition);
+        }
+    }
+
+    fn confirm(&mut self, offer: &ConfigOffer) {
         if offer.number < self.answered || self.has_rejected_candidate(offer) {
             return;
         }
@@ -67,32 +158,19 @@ impl OfferLedger {
         self.answer(offer);
     }
 
-    /// Blames what was new in the offer: its untried candidates, or else its stable changes. If the offer was accepted
-    /// before, blames all its candidates, or else the last stable change.
-    pub(super) fn reject(&mut self, offer: &ConfigOffer, reason: &str) {
-        if self.has_rejected_candidate(offer) {
-            return;
+    fn reject_candidate(&mut self, request: u64, reason: &str) {
+        let blamed = self.newest.candidates().inseparable([request]);
+        self.status.changes.extend(blamed.into_iter().map(|id| (id, Err(reason.to_owned()))));
+        self.renew_offer();
+    }
+
+    fn reject_stable(&mut self, offer: &ConfigOffer, reason: &str) {
+        let mut keys = offer.stable.differing_keys(&self.accepted.0);
+        if keys.is_empty() {
+            keys.clone_from(&self.accepted.1);
         }
-        let known = [&offer.configs, &offer.stable, &self.offer.configs, &self.accepted.0];
-        let reason = if known.iter().any(|state| state.has_secrets()) { REASON_WITHHELD } else { reason };
-        let is_outdated = offer.number < self.answered;
-        let mut keys = if is_outdated { Vec::new() } else { offer.stable.differing_keys(&self.accepted.0) };
-        let mut blamed: Vec<u64> =
-            offer.candidates.iter().copied().filter(|id| !self.status.changes.contains_key(id)).collect();
-        if (blamed.is_empty() && keys.is_empty()) || is_outdated {
-            blamed.clone_from(&offer.candidates);
-        }
-        if !blamed.is_empty() {
-            let blamed = self.newest.candidates().inseparable(blamed);
-            self.status.changes.extend(blamed.into_iter().map(|id| (id, Err(reason.to_owned()))));
-            self.renew_offer();
-        } else if !is_outdated {
-            if keys.is_empty() {
-                keys.clone_from(&self.accepted.1);
-            }
-            self.status.rejected = keys.into_iter().map(|key| (key, reason.to_owned())).collect();
-            self.answer(offer);
-        }
+        self.status.rejected = keys.into_iter().map(|key| (key, reason.to_owned())).collect();
+        self.answer(offer);
     }
 
     fn answer(&mut self, offer: &ConfigOffer) {
@@ -120,6 +198,9 @@ impl OfferLedger {
             && candidates == self.offer.candidates
             && configs.differing_keys(&self.offer.configs).is_empty();
         if !is_same {
+            for state in [&self.accepted.0, &self.newest, &configs] {
+                state.iter().for_each(|(key, item)| self.mask.learn(key, &item.content));
+            }
             let (number, stable) = (self.offer.number + 1, self.newest.clone());
             self.offer = ConfigOffer { number, configs, stable, candidates };
         }

@@ -1,21 +1,36 @@
 //! An instance: a reader that reports what it runs, and takes part in rollouts.
 
+mod body;
+mod condition;
 mod ledger;
+mod link;
+mod mask;
 mod options;
 mod reporter;
+mod sender;
+mod signals;
 mod status;
 
 use crate::snapshot::{Snapshot, SnapshotState};
 use ledger::{ConfigOffer, OfferLedger};
+use link::InstanceLink;
+use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::ops::Deref;
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 use tokio::sync::watch;
-use tokio::task::JoinHandle;
+use tokio::task::JoinSet;
 
+pub use condition::{HealthFinding, InstanceCondition};
+pub use mask::SecretMask;
 pub use options::InstanceOptions;
 pub use reporter::InstanceReporter;
+pub use signals::InstanceSignals;
 pub use status::InstanceStatus;
+
+/// How long the health function may fail before its first success.
+const START_LIMIT: Duration = Duration::from_mins(1);
 
 /// Follows configs as a member of the fleet. The application accepts or rejects each snapshot, and the cluster learns
 /// the answer. In the cohort of a rollout, the snapshots have its candidates.
@@ -31,14 +46,7 @@ pub struct InstanceClient {
     ledger: watch::Receiver<OfferLedger>,
     /// The number of the offer that `next` returned last.
     delivered: u64,
-    task: JoinHandle<()>,
-}
-
-/// Connects the answers of the application with the reports.
-#[derive(Debug)]
-struct InstanceLink {
-    ledger: watch::Sender<OfferLedger>,
-    reporter: InstanceReporter,
+    tasks: JoinSet<()>,
 }
 
 /// The configs that an instance should run. It has the methods of [`SnapshotState`].
@@ -55,10 +63,19 @@ impl InstanceClient {
         reporter: InstanceReporter,
     ) -> Self {
         let (sender, ledger) = watch::channel(OfferLedger::default());
+        reporter.condition(|condition| {
+            condition.has_check = options.health.is_some();
+            condition.take(&BTreeSet::new());
+            condition.starting(START_LIMIT);
+        });
         let state = Arc::new(InstanceLink { ledger: sender, reporter });
         state.receive(snapshot.view());
         let link = state.clone();
-        let task = tokio::spawn(async move {
+        let mut tasks = JoinSet::new();
+        if let Some(health) = options.health.clone() {
+            tasks.spawn(state.clone().check_health(health));
+        }
+        tasks.spawn(async move {
             let mut is_refused = false;
             loop {
                 let view = snapshot.changed().await;
@@ -76,48 +93,52 @@ impl InstanceClient {
                 link.receive(view);
             }
         });
-        Self { state, ledger, delivered: 0, task }
+        Self { state, ledger, delivered: 0, tasks }
     }
 
-    /// Waits for configs that differ from those that it returned last. The first call returns at once. Snapshots that
-    /// were replaced meanwhile are skipped. The wait can be cancelled and repeated.
+    /// Waits for configs that differ from those that it returned last. The first call returns the present ones.
+    /// Snapshots that were replaced meanwhile are skipped. A new candidate is first announced to the cluster, for at
+    /// most 1 s. The wait can be cancelled and repeated.
     pub async fn next(&mut self) -> InstanceSnapshot {
         let delivered = self.delivered;
+        let reporter = &self.state.reporter;
         // The wait cannot fail, because `self` has the sender.
         drop(self.ledger.wait_for(|ledger| ledger.offer.number > delivered).await);
-        let offer = self.ledger.borrow().offer.clone();
-        self.delivered = offer.number;
-        InstanceSnapshot { offer, instance: Arc::downgrade(&self.state) }
+        if reporter.condition(|condition| condition.is_stopping()) {
+            return std::future::pending().await;
+        }
+        loop {
+            let candidates = self.ledger.borrow().offer.candidates.clone();
+            reporter.condition(|condition| condition.take(&candidates.iter().copied().collect()));
+            reporter.announced().await;
+            let offer = self.ledger.borrow().offer.clone();
+            if offer.candidates == candidates {
+                self.delivered = offer.number;
+                return InstanceSnapshot { offer, instance: Arc::downgrade(&self.state) };
+            }
+        }
+    }
+
+    /// See [`InstanceSignals::observe`].
+    pub fn observe(&self, name: &str, ok: bool) {
+        self.state.reporter.observe(name, ok);
+    }
+
+    /// A handle that counts events on other tasks and threads.
+    pub fn signals(&self) -> InstanceSignals {
+        self.state.reporter.signals()
+    }
+
+    /// Reports that the process was asked to stop. Call it at TERM, before the application drains. The end of the
+    /// process then counts as a goodbye even if it is killed, and [`Self::next`] returns no further snapshot.
+    pub fn stopping(&self) {
+        self.state.reporter.stopping();
     }
 
     /// Leaves the fleet. Waits at most 4 s for the cluster.
-    pub async fn goodbye(self) {
-        self.task.abort();
+    pub async fn goodbye(mut self) {
+        self.tasks.abort_all();
         self.state.reporter.goodbye().await;
-    }
-}
-
-impl Drop for InstanceClient {
-    fn drop(&mut self) {
-        self.task.abort();
-    }
-}
-
-impl InstanceLink {
-    fn receive(&self, state: Arc<SnapshotState>) {
-        self.ledger.send_modify(|ledger| {
-            if ledger.receive(state) {
-                self.reporter.advance(ledger.status.revision);
-            }
-            self.reporter.report(ledger.status.clone());
-        });
-    }
-
-    fn answer(&self, answer: impl FnOnce(&mut OfferLedger)) {
-        self.ledger.send_modify(|ledger| {
-            answer(ledger);
-            self.reporter.report(ledger.status.clone());
-        });
     }
 }
 
@@ -132,23 +153,23 @@ impl InstanceSnapshot {
         &self.offer.stable
     }
 
-    /// Reports that the application runs these configs.
+    /// Reports that the application runs these configs. With a health function, they count once that has succeeded.
     pub fn accept(&self) {
         if let Some(instance) = self.instance.upgrade() {
-            instance.answer(|ledger| ledger.accept(&self.offer));
+            instance.record(|ledger, condition| ledger.accept(&self.offer, condition));
         }
     }
 
     /// Reports that the application cannot run these configs. It may have accepted them before.
     ///
-    /// If candidates are to blame, [`InstanceClient::next`] returns the configs without them at once, even if no node
-    /// can be reached, and does not offer them again. After a stable change, the application should keep what it has.
-    /// Users who may read the configs see the first 500 bytes of the reason. If any selected config has secret
-    /// values, the reason is not sent, and they see the code `details_withheld`.
+    /// Among candidates, the newest is blamed. [`InstanceClient::next`] returns the configs without it, even if no node
+    /// can be reached, and does not offer it again. After a stable change, the application should keep what it has.
+    /// Users who may read the configs see the start and the end of the reason, 500 bytes in all, after
+    /// [`SecretMask::apply`].
     pub fn reject(&self, reason: impl Display) {
         if let Some(instance) = self.instance.upgrade() {
             let reason = reason.to_string();
-            instance.answer(|ledger| ledger.reject(&self.offer, &reason));
+            instance.record(|ledger, condition| ledger.reject(&self.offer, &reason, condition));
         }
     }
 }

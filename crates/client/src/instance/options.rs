@@ -1,6 +1,8 @@
-//! The identity of an instance.
+//! The identity of an instance, and its health function.
 
 use crate::error::Error;
+use futures_util::future::BoxFuture;
+use futures_util::{FutureExt as _, TryFutureExt as _};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write as _};
 use std::io::{self, Write as _};
@@ -13,6 +15,7 @@ const LABEL_NAME_BYTES_MAX: usize = 63;
 const LABEL_VALUE_BYTES_MAX: usize = 128;
 
 type NoticeHook = Arc<dyn Fn(&str) + Send + Sync>;
+pub(super) type HealthFunction = Arc<dyn Fn() -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
 
 /// The id and the labels of an instance.
 #[derive(Clone)]
@@ -21,6 +24,7 @@ pub struct InstanceOptions {
     id: String,
     pub(super) labels: BTreeMap<String, String>,
     pub(super) consumers: BTreeSet<String>,
+    pub(super) health: Option<HealthFunction>,
     on_notice: Option<NoticeHook>,
 }
 
@@ -28,7 +32,32 @@ impl InstanceOptions {
     /// An instance with this id, which must be unique among the instances that share a credential. It should stay the
     /// same after a restart, as a host name does.
     pub fn new(id: impl Into<String>) -> Self {
-        Self { id: id.into(), labels: BTreeMap::new(), consumers: BTreeSet::new(), on_notice: None }
+        Self {
+            id: id.into(),
+            labels: BTreeMap::new(),
+            consumers: BTreeSet::new(),
+            health: None,
+            on_notice: None,
+        }
+    }
+
+    /// Sets the label `service`. Each stage of a rollout takes its share of each service.
+    pub fn service(self, name: impl Into<String>) -> Self {
+        self.label("service", name)
+    }
+
+    /// Sets a function that an [`InstanceClient`](crate::InstanceClient) calls after each accepted snapshot, and then
+    /// every second. A call may take 10 s, and must not block its thread. Failures before the first success do not
+    /// count for a minute.
+    ///
+    /// A snapshot is reported as applied once a call has succeeded. If a healthy application fails, its newest
+    /// candidate, or the stable change that it has just accepted, is rejected.
+    pub fn health<F, E>(self, check: impl Fn() -> F + Send + Sync + 'static) -> Self
+    where
+        F: Future<Output = Result<(), E>> + Send + 'static,
+        E: fmt::Display + 'static,
+    {
+        Self { health: Some(Arc::new(move || check().map_err(|error| error.to_string()).boxed())), ..self }
     }
 
     /// Adds a label, by which the stage of a rollout can select the instance.
@@ -55,9 +84,6 @@ impl InstanceOptions {
 
     /// Fails if the id or a label has a form that the cluster refuses.
     pub fn check(&self) -> Result<(), Error> {
-        let is_name = |text: &str, max: usize, first: fn(char) -> bool, rest: fn(char) -> bool| {
-            text.len() <= max && text.starts_with(first) && text.chars().all(|c| first(c) || rest(c))
-        };
         let (id, count) = (&self.id, self.labels.len());
         if !is_name(id, ID_BYTES_MAX, |c| c.is_ascii_alphanumeric(), |c| "._:@-".contains(c)) {
             return Err(Error::Invalid(format!(
@@ -72,8 +98,7 @@ impl InstanceOptions {
             return Err(Error::Invalid(format!("an instance names at most {CONSUMERS_MAX} consumers")));
         }
         for (name, value) in &self.labels {
-            let rest = |c: char| c.is_ascii_digit() || "._-".contains(c);
-            if !is_name(name, LABEL_NAME_BYTES_MAX, |c| c.is_ascii_lowercase(), rest) {
+            if !is_label_name(name) {
                 return Err(Error::Invalid(format!(
                     "the label name {name:?} must have 1 to {LABEL_NAME_BYTES_MAX} lower-case letters, digits or \
                      `._-`, and begin with a letter"
@@ -106,6 +131,19 @@ impl InstanceOptions {
             None => drop(io::stderr().write_all(format!("{text}\n").as_bytes())),
         }
     }
+}
+
+pub(super) fn is_label_name(name: &str) -> bool {
+    is_name(
+        name,
+        LABEL_NAME_BYTES_MAX,
+        |c| c.is_ascii_lowercase(),
+        |c| c.is_ascii_digit() || "._-".contains(c),
+    )
+}
+
+fn is_name(text: &str, max: usize, first: fn(char) -> bool, rest: fn(char) -> bool) -> bool {
+    text.len() <= max && text.starts_with(first) && text.chars().all(|c| first(c) || rest(c))
 }
 
 impl fmt::Debug for InstanceOptions {

@@ -1,53 +1,35 @@
-//! Sends the reports of an instance: after each change, at an interval, and a goodbye at the end.
+//! The handle through which a program says what its reports contain.
 
+use super::condition::{InstanceCondition, ProcessStage};
 use super::options::InstanceOptions;
+use super::sender::{CLOSE_TIMEOUT, ReportOrder, ReportProgress, ReportSender};
+use super::signals::InstanceSignals;
 use super::status::InstanceStatus;
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::watch::Selection;
-use guardian_api::{CandidateReportBody, CandidateStateBody, Code, InstanceReportBody, RejectedKeyBody};
-use reqwest::Method;
+use guardian_api::HealthStateBody;
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::watch;
-use tokio::time::timeout;
-use uuid::Uuid;
+use tokio::sync::{Notify, watch};
+use tokio::time::{Instant, timeout, timeout_at};
 
-/// The longest time between two reports. The cluster counts an instance as lost after three times as long.
-const INTERVAL: Duration = Duration::from_secs(15);
-/// The first pause after a report that no node has taken.
-const RETRY_MIN: Duration = Duration::from_millis(500);
-/// The time for one report. After it, the next attempt goes to another node.
-const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
-/// The time for the last report, and for the goodbye. A process that stops must not wait long for a cluster.
-const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
-/// The limits of a report.
-const ITEMS_MAX: usize = 16;
-const REASON_BYTES_MAX: usize = 500;
+/// The longest time for which a candidate waits for the report that announces it.
+const ANNOUNCEMENT_TIMEOUT: Duration = Duration::from_secs(1);
+/// An application restarts without the permission if no node has answered for this time.
+const RESTART_TIMEOUT: Duration = Duration::from_secs(15);
+/// The time between two health checks, and the same while the application starts.
+const CHECK_PAUSE: Duration = Duration::from_secs(1);
+const START_CHECK_PAUSE: Duration = Duration::from_millis(250);
 
 /// Reports an instance to the cluster, until this is dropped. [`InstanceClient`](crate::InstanceClient) has one; a
 /// program that reads configs in another way can use its own.
 #[derive(Debug)]
 pub struct InstanceReporter {
     wanted: watch::Sender<ReportOrder>,
-    /// The number of the last order that the task has carried out, with or without success.
-    done: watch::Receiver<u64>,
-}
-
-/// What the task is asked to send.
-#[derive(Clone, Debug, Default)]
-struct ReportOrder {
-    number: u64,
-    status: Option<InstanceStatus>,
-    is_goodbye: bool,
-}
-
-struct ReportTask<F> {
-    options: InstanceOptions,
-    /// The parts of a report that never change.
-    fixed: InstanceReportBody,
-    environment: F,
-    /// The kind of the refusal that was announced last.
-    refusal: Option<(u16, Option<Code>)>,
+    progress: watch::Receiver<ReportProgress>,
+    signals: InstanceSignals,
+    check_wanted: Arc<Notify>,
 }
 
 impl InstanceReporter {
@@ -59,28 +41,42 @@ impl InstanceReporter {
         environment: impl Fn() -> EnvironmentClient + Send + Sync + 'static,
     ) -> Result<Self, Error> {
         options.check()?;
-        let mut fixed = InstanceReportBody::new(Uuid::now_v7().to_string(), 0);
-        fixed.labels.clone_from(&options.labels);
-        fixed.consumers = options.consumers.iter().cloned().collect();
-        if !selection.prefixes.iter().any(String::is_empty) {
-            fixed.keys.clone_from(&selection.keys);
-            fixed.prefixes.clone_from(&selection.prefixes);
-        }
-        let ((wanted, orders), (progress, done)) =
-            (watch::channel(ReportOrder::default()), watch::channel(0));
-        let task = ReportTask { options: options.clone(), fixed, environment, refusal: None };
-        tokio::spawn(task.run(orders, progress));
-        Ok(Self { wanted, done })
+        let sender = ReportSender::new(options.clone(), selection, Box::new(environment));
+        let (wanted, orders) = watch::channel(ReportOrder::default());
+        let reporter = Self {
+            wanted,
+            progress: sender.progress.subscribe(),
+            signals: sender.signals.clone(),
+            check_wanted: sender.check_wanted.clone(),
+        };
+        sender.spawn(orders);
+        Ok(reporter)
     }
 
     /// Reports a status at once, unless it is the present one.
     pub fn report(&self, status: InstanceStatus) {
-        self.wanted.send_if_modified(|order| {
-            let is_new = order.status.as_ref() != Some(&status);
-            order.number += u64::from(is_new);
-            order.status = Some(status);
-            is_new
-        });
+        self.amend(|order| order.status = Some(status));
+    }
+
+    /// Reads or changes the condition of the application. A change that matters to a rollout is reported at once. The
+    /// function must not use the reporter.
+    pub fn condition<T>(&self, change: impl FnOnce(&mut InstanceCondition) -> T) -> T {
+        self.amend(|order| change(&mut order.condition))
+    }
+
+    /// See [`InstanceSignals::observe`].
+    pub fn observe(&self, name: &str, ok: bool) {
+        self.signals.observe(name, ok);
+    }
+
+    /// A handle that counts events on other tasks and threads.
+    pub fn signals(&self) -> InstanceSignals {
+        self.signals.clone()
+    }
+
+    /// Reports that the process was asked to stop. Its end then counts as a goodbye, even if it is killed.
+    pub fn stopping(&self) {
+        self.condition(|condition| condition.stage = ProcessStage::Stopping);
     }
 
     /// Sends the present status again at once, for example after an outage.
@@ -98,123 +94,76 @@ impl InstanceReporter {
         });
     }
 
+    /// Waits until the cluster knows of the candidates of [`InstanceCondition::take`], for at most 1 s from that call.
+    /// If a candidate kills the process, the cluster can then tell why it died.
+    pub async fn announced(&self) {
+        let taken_at = self.wanted.borrow().condition.last_taken_at();
+        if let Some(at) = taken_at.filter(|at| at.elapsed() < ANNOUNCEMENT_TIMEOUT) {
+            let _ = timeout_at(at + ANNOUNCEMENT_TIMEOUT, self.flush()).await;
+        }
+    }
+
+    /// Waits until the next health check is due: a second after the previous one has `ended`, and earlier during a
+    /// start or when a report needs a new result.
+    pub async fn check_due(&self, ended: Instant) {
+        let is_starting = self.wanted.borrow().condition.state() == HealthStateBody::Starting;
+        let pause = if is_starting { START_CHECK_PAUSE } else { CHECK_PAUSE };
+        let _ = timeout_at(ended + pause, self.check_wanted.notified()).await;
+    }
+
+    /// Waits until the application may restart for the configs of this revision: when the cluster allows it, when no
+    /// node has answered for 15 s, or when the application is not healthy. The wait can be cancelled and repeated.
+    pub async fn restart_turn(&self, revision: u64) {
+        let mut progress = self.progress.clone();
+        let mut orders = self.wanted.subscribe();
+        loop {
+            let known = *progress.borrow_and_update();
+            let Some(answered_at) = known.extended_answer_at else { return };
+            let Some(request) = self.condition(|condition| condition.ask_to_restart(revision)) else {
+                return;
+            };
+            if known.allowed == Some(request) {
+                return;
+            }
+            let changed = async {
+                tokio::select! { changed = progress.changed() => changed, changed = orders.changed() => changed }
+            };
+            if !matches!(timeout_at(answered_at.max(request.at) + RESTART_TIMEOUT, changed).await, Ok(Ok(())))
+            {
+                return;
+            }
+        }
+    }
+
     /// Waits until the present status has been sent, for at most 2 s.
     pub async fn flush(&self) {
-        let (number, mut done) = (self.wanted.borrow().number, self.done.clone());
+        let number = self.wanted.borrow().number;
+        let mut progress = self.progress.clone();
         // A cluster that misses the report counts the instance as lost later.
-        let _ = timeout(CLOSE_TIMEOUT, done.wait_for(|done| *done >= number)).await;
+        let _ = timeout(CLOSE_TIMEOUT, progress.wait_for(|progress| progress.done >= number)).await;
     }
 
     /// Sends the present status and then a goodbye, so that the instance does not count as lost. Waits at most 2 s for
     /// each. No reports follow.
     pub async fn goodbye(&self) {
         self.flush().await;
-        self.wanted.send_modify(|order| (order.number, order.is_goodbye) = (order.number + 1, true));
+        self.wanted.send_modify(|order| {
+            order.number += 1;
+            order.is_goodbye = true;
+        });
         self.flush().await;
     }
-}
 
-impl<F: Fn() -> EnvironmentClient> ReportTask<F> {
-    /// Carries out orders, one at a time so that none overtakes another, until the reporter is dropped.
-    async fn run(mut self, mut orders: watch::Receiver<ReportOrder>, done: watch::Sender<u64>) {
-        let mut retry = RETRY_MIN;
-        loop {
-            let ReportOrder { number, status, is_goodbye } = orders.borrow_and_update().clone();
-            let mut pause = INTERVAL;
-            match status {
-                Some(_) if is_goodbye => {
-                    let call = (self.environment)().call(Method::DELETE, &["instances", self.options.id()]);
-                    // After a failure, the instance counts as lost later.
-                    let _ = call.timeout(CLOSE_TIMEOUT).send().await;
-                }
-                Some(status) => {
-                    if self.send(status).await {
-                        retry = RETRY_MIN;
-                    } else {
-                        (pause, retry) = (retry, (retry * 2).min(INTERVAL / 3));
-                    }
-                }
-                None => {}
-            }
-            done.send_replace(number);
-            if is_goodbye || matches!(timeout(jittered(pause), orders.changed()).await, Ok(Err(_))) {
-                return;
-            }
-        }
-    }
-
-    /// Sends a report. Returns whether the cluster has answered it, be it with a refusal.
-    async fn send(&mut self, status: InstanceStatus) -> bool {
-        let (environment, id) = ((self.environment)(), self.options.id());
-        let call = environment.call(Method::PUT, &["instances", id]).body(&body(&self.fixed, status));
-        let error = match call.timeout(REPORT_TIMEOUT).send().await {
-            Err(error) if error.is_temporary() => return false,
-            sent => sent.err(),
-        };
-        let kind = |error: &Error| (error.problem().map_or(0, |problem| problem.status), error.code());
-        let refusal = error.as_ref().map(kind);
-        if refusal != self.refusal {
-            let instance = format!("the instance {id} of the environment {}", environment.name());
-            self.options.notify(&match &error {
-                Some(error) if error.problem().is_none_or(|problem| problem.status == 401) => {
-                    format!("{instance} cannot report: {}", cause(error))
-                }
-                Some(error) => format!("{instance} cannot report, but goes on reading: {}", cause(error)),
-                None => format!("{instance} reports again"),
-            });
-            self.refusal = refusal;
-        }
-        true
-    }
-}
-
-/// Why a report was refused.
-fn cause(error: &Error) -> String {
-    match error.code() {
-        Some(Code::RouteNotFound) => "the server is of a release without a fleet".to_owned(),
-        _ => error.problem().map_or_else(|| error.to_string(), |problem| problem.detail.clone()),
-    }
-}
-
-fn body(fixed: &InstanceReportBody, status: InstanceStatus) -> InstanceReportBody {
-    let mut body = fixed.clone();
-    body.applied_revision = status.revision;
-    let rejected = status.rejected.into_iter().take(ITEMS_MAX);
-    body.rejected = rejected.map(|(key, reason)| RejectedKeyBody::new(key, one_line(&reason))).collect();
-    for (id, verdict) in status.changes.into_iter().take(ITEMS_MAX) {
-        let state = if verdict.is_ok() { CandidateStateBody::Applied } else { CandidateStateBody::Rejected };
-        let mut change = CandidateReportBody::new(id, state);
-        change.reason = verdict.err().map(|reason| one_line(&reason));
-        body.changes.push(change);
-    }
-    body
-}
-
-/// A reason in the form that a report allows.
-fn one_line(reason: &str) -> String {
-    let mut line = reason.replace(char::is_control, " ").trim().to_owned();
-    let end = (0..=REASON_BYTES_MAX).rev().find(|end| line.is_char_boundary(*end));
-    line.truncate(end.unwrap_or_default());
-    if line.is_empty() { "no reason was given".to_owned() } else { line }
-}
-
-/// Between 80 and 100 % of a pause, so that instances that started together drift apart.
-fn jittered(pause: Duration) -> Duration {
-    pause.mul_f64(1.0 - 0.2 * f64::from(Uuid::now_v7().as_bytes()[15]) / 255.0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_report_stays_within_the_limits() {
-        let rejected = (0..20).map(|at| (format!("k{at}"), format!("a\n\u{1b}{}", "é".repeat(400))));
-        let changes = [(7, Err(String::new()))].into();
-        let status = InstanceStatus { revision: 1, rejected: rejected.collect(), changes };
-        let body = body(&InstanceReportBody::new("b", 0), status);
-        assert_eq!(body.rejected.len(), 16);
-        assert_eq!(body.rejected[0].reason, format!("a  {}", "é".repeat(248)));
-        assert_eq!(body.changes[0].reason.as_deref(), Some("no reason was given"));
+    /// Changes the order in one step, so that no report has half of the change.
+    pub(super) fn amend<T>(&self, change: impl FnOnce(&mut ReportOrder) -> T) -> T {
+        let mut result = None;
+        self.wanted.send_if_modified(|order| {
+            let earlier = order.clone();
+            result = Some(change(order));
+            let is_news = order.status != earlier.status || order.condition.is_news(&earlier.condition);
+            order.number += u64::from(is_news);
+            is_news || order.condition.passed_at() != earlier.condition.passed_at()
+        });
+        result.expect("the channel has called the function")
     }
 }

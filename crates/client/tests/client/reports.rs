@@ -1,7 +1,8 @@
 //! When an instance reports. A small server records the reports; `tests/cli` has instances of real nodes.
 
 use axum::Router;
-use axum::http::{Method, StatusCode};
+use axum::http::{Method, StatusCode, Uri};
+use axum::response::IntoResponse as _;
 use guardian_client::{Client, InstanceOptions, InstanceReporter, InstanceStatus, Selection};
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -25,14 +26,17 @@ async fn reporter() -> (InstanceReporter, RecordedLines, RecordedLines) {
         let problem = json!({"type": "t", "title": "t", "status": 404, "detail": "d", "instance": "i", "code": "route_not_found"});
         (StatusCode::NOT_FOUND, problem.to_string())
     };
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    let url = format!("http://{}", listener.local_addr().expect("an address"));
-    tokio::spawn(axum::serve(listener, Router::new().fallback(answer)).into_future());
-    let environment = Client::builder().endpoints([url]).build().expect("a client").environment("p", "e");
     let options = InstanceOptions::new("web-1")
         .on_notice(move |text| collected.send_modify(|lines| lines.push(text.to_owned())));
-    let reporter = InstanceReporter::start(&options, &Selection::all(), move || environment.clone());
-    (reporter.expect("a valid id"), requests, notices)
+    (reporter_at(Router::new().fallback(answer), &options).await, requests, notices)
+}
+
+async fn reporter_at(server: Router, options: &InstanceOptions) -> InstanceReporter {
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let url = format!("http://{}", listener.local_addr().expect("an address"));
+    tokio::spawn(axum::serve(listener, server).into_future());
+    let environment = Client::builder().endpoints([url]).build().expect("a client").environment("p", "e");
+    InstanceReporter::start(options, &Selection::all(), move || environment.clone()).expect("a valid id")
 }
 
 async fn has(lines: &RecordedLines, count: usize) -> Vec<String> {
@@ -73,4 +77,32 @@ async fn a_server_without_a_fleet_is_mentioned_once() {
     let refusal =
         format!("{instance} cannot report, but goes on reading: the server is of a release without a fleet");
     assert_eq!(has(&notices, 2).await, [refusal, format!("{instance} reports again")]);
+}
+
+#[tokio::test]
+async fn new_members_are_sent_only_while_the_server_takes_them() {
+    let requests = RecordedLines::default();
+    let received = requests.clone();
+    // The server is of an older release for the revision 2.
+    let answer = async move |uri: Uri, body: String| {
+        let body = serde_json::from_str::<Value>(&body).unwrap_or_default();
+        let line = format!("{} {}", body["applied_revision"], body["pending"]);
+        received.send_modify(|lines| lines.push(uri.query().map_or(line, |query| query[..7].to_owned())));
+        if body["applied_revision"] != 2 {
+            return (StatusCode::NO_CONTENT, [("guardian-report-after-ms", "15000")]).into_response();
+        }
+        if body["sdk"].is_null() {
+            return StatusCode::NO_CONTENT.into_response();
+        }
+        let problem = json!({"type": "t", "title": "t", "status": 400, "detail": "d", "instance": "i", "code": "invalid_body"});
+        (StatusCode::BAD_REQUEST, problem.to_string()).into_response()
+    };
+    let reporter = reporter_at(Router::new().fallback(answer), &InstanceOptions::new("web-1")).await;
+    reporter.condition(|condition| condition.take(&[7].into()));
+    for (revision, count) in [(1, 2), (2, 4), (3, 6)] {
+        reporter.report(at(revision));
+        has(&requests, count).await;
+    }
+    reporter.goodbye().await;
+    assert_eq!(has(&requests, 7).await, ["1 null", "1 [7]", "2 [7]", "2 null", "3 null", "3 [7]", "boot_id"]);
 }

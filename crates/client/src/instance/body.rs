@@ -1,0 +1,67 @@
+//! Builds the body of a report, within the limits of the server.
+
+use super::condition::InstanceCondition;
+use super::signals::InstanceSignals;
+use super::status::InstanceStatus;
+use guardian_api::{CandidateReportBody, CandidateStateBody, InstanceReportBody, RejectedKeyBody};
+
+const ITEMS_MAX: usize = 16;
+const REASON_BYTES_MAX: usize = 500;
+/// The part of a long reason that is kept from its start, which says what failed. The end says why.
+const REASON_START_BYTES: usize = 140;
+const OMISSION: &str = " ... ";
+
+/// The form that every server with a fleet takes.
+pub(super) fn basic(fixed: &InstanceReportBody, status: &InstanceStatus) -> InstanceReportBody {
+    let mut body = fixed.clone();
+    body.applied_revision = status.revision;
+    let rejected = status.rejected.iter().take(ITEMS_MAX);
+    body.rejected = rejected.map(|(key, reason)| RejectedKeyBody::new(key, one_line(reason))).collect();
+    for (id, verdict) in status.changes.iter().take(ITEMS_MAX) {
+        let state = if verdict.is_ok() { CandidateStateBody::Applied } else { CandidateStateBody::Rejected };
+        let mut change = CandidateReportBody::new(*id, state);
+        change.reason = verdict.as_ref().err().map(|reason| one_line(reason));
+        body.changes.push(change);
+    }
+    body
+}
+
+/// The form for a server that has sent `Guardian-Report-After-Ms`.
+pub(super) fn extended(
+    mut body: InstanceReportBody,
+    condition: &InstanceCondition,
+    signals: &InstanceSignals,
+) -> InstanceReportBody {
+    condition.describe(&mut body);
+    body.changes.truncate(ITEMS_MAX);
+    body.pending.truncate(ITEMS_MAX);
+    body.signals = signals.counts();
+    body
+}
+
+/// A reason in the form that a report allows. A long one loses its middle.
+pub(super) fn one_line(reason: &str) -> String {
+    let mut line = reason.replace(char::is_control, " ").trim().to_owned();
+    if line.len() > REASON_BYTES_MAX {
+        let kept = REASON_BYTES_MAX - REASON_START_BYTES - OMISSION.len();
+        let middle = line.floor_char_boundary(REASON_START_BYTES)..line.ceil_char_boundary(line.len() - kept);
+        line.replace_range(middle, OMISSION);
+    }
+    if line.is_empty() { "no reason was given".to_owned() } else { line }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_report_stays_within_the_limits() {
+        let rejected = (0..20).map(|at| (format!("k{at}"), format!("a\n\u{1b}{} why", "é".repeat(400))));
+        let changes = [(7, Err(String::new()))].into();
+        let status = InstanceStatus { revision: 1, rejected: rejected.collect(), changes };
+        let body = basic(&InstanceReportBody::new("b", 0), &status);
+        assert_eq!(body.rejected.len(), 16);
+        assert_eq!(body.rejected[0].reason, format!("a  {} ... {} why", "é".repeat(68), "é".repeat(175)));
+        assert_eq!(body.changes[0].reason.as_deref(), Some("no reason was given"));
+    }
+}

@@ -1,0 +1,170 @@
+//! Masks secret values in the messages of an application. It prevents accidents; it cannot stop an application that
+//! wants to reveal a value.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use guardian_api::Document;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::fmt::Write as _;
+
+/// Parts of a value are masked from this length on, because programs shorten and wrap what they quote.
+const FRAGMENT_BYTES: usize = 6;
+/// The number of documents that are remembered for each key.
+const DOCUMENTS_MAX: usize = 16;
+const MASK: &str = "***";
+
+/// The secret values that an application has got.
+#[derive(Clone, Debug, Default)]
+pub struct SecretMask(BTreeMap<String, VecDeque<Document>>);
+
+impl SecretMask {
+    /// Remembers a document, if it has secret values. The 16 that were passed last are kept for each key.
+    pub fn learn(&mut self, key: &str, document: &Document) {
+        if !document.secrets().is_empty() {
+            let known = self.0.entry(key.to_owned()).or_default();
+            known.retain(|other| other != document);
+            known.push_front(document.clone());
+            known.truncate(DOCUMENTS_MAX);
+        }
+    }
+
+    /// The text with `***` for each secret value, and for each part of one that has at least 6 bytes. It ignores the
+    /// case of ASCII letters, and finds Base64, hex, and the escapes of JSON, URLs, HTML, Python and shells.
+    pub fn apply(&self, text: &str) -> String {
+        let lower = text.to_ascii_lowercase();
+        let mut fragments: HashMap<&[u8], Vec<usize>> = HashMap::new();
+        for (at, fragment) in lower.as_bytes().windows(FRAGMENT_BYTES).enumerate() {
+            fragments.entry(fragment).or_default().push(at);
+        }
+        let mut is_secret = vec![false; text.len()];
+        for form in self.values().iter().flat_map(|value| encodings(value)) {
+            for (at, _) in lower.match_indices(&form) {
+                is_secret[at..at + form.len()].fill(true);
+            }
+            let found = form.as_bytes().windows(FRAGMENT_BYTES).filter_map(|part| fragments.remove(part));
+            for at in found.flatten() {
+                is_secret[at..at + FRAGMENT_BYTES].fill(true);
+            }
+        }
+        let mut masked = String::new();
+        for (at, character) in text.char_indices() {
+            if !is_secret[at] {
+                masked.push(character);
+            } else if !masked.ends_with(MASK) {
+                masked.push_str(MASK);
+            }
+        }
+        masked
+    }
+
+    fn values(&self) -> BTreeSet<String> {
+        let mut values = BTreeSet::new();
+        for document in self.0.values().flatten() {
+            let Ok(root) = document.parse::<Value>() else {
+                // It is too deep or has too large a number, so all its parts count as secret.
+                values.extend(document.as_str().split(['"', ':', ',', '[', ']', '}']).map(str::to_owned));
+                continue;
+            };
+            for value in document.secrets().iter().filter_map(|pointer| root.pointer(pointer)) {
+                collect_texts(value, &mut values);
+            }
+        }
+        values
+    }
+}
+
+/// The names of members in a sealed object are secret too.
+fn collect_texts(value: &Value, texts: &mut BTreeSet<String>) {
+    match value {
+        Value::Array(items) => items.iter().for_each(|item| collect_texts(item, texts)),
+        Value::Object(members) => {
+            texts.extend(members.keys().cloned());
+            members.values().for_each(|member| collect_texts(member, texts));
+        }
+        Value::String(text) => texts.extend([text.clone(), text.trim().to_owned()]),
+        other => texts.extend([other.to_string()]),
+    }
+}
+
+/// The usual ways to write a value, in lower case.
+fn encodings(value: &str) -> BTreeSet<String> {
+    let json = json_escaped(value);
+    let mut forms = vec![value.to_owned(), json_escaped(&json), value.as_bytes().escape_ascii().to_string()];
+    let mut ascii = String::new();
+    let mut hex = String::new();
+    // Writing to a `String` cannot fail.
+    for unit in json.encode_utf16() {
+        let _ = match u8::try_from(unit) {
+            Ok(byte @ ..0x80) => ascii.write_char(byte.into()),
+            _ => write!(ascii, "\\u{unit:04x}"),
+        };
+    }
+    let _ = value.bytes().try_for_each(|byte| write!(hex, "{byte:02x}"));
+    let for_scripts = json.replace('&', r"\u0026").replace('<', r"\u003c").replace('>', r"\u003e");
+    forms.extend([json.replace('/', r"\/"), for_scripts, json, ascii, hex]);
+    forms.extend(["''", r"'\''"].map(|quote| value.replace('\'', quote)));
+    forms.push(value.replace('\\', r"\\").replace('\'', r"\'"));
+    let html = value.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
+    forms.extend(["'", "&#39;", "&#x27;", "&apos;"].map(|quote| html.replace('\'', quote)));
+    for kept in ["", "-._~", "-._~/", "-._*", "-._~!*'()"] {
+        let mut url = utf8_percent_encode(value, NON_ALPHANUMERIC).to_string();
+        for byte in kept.bytes() {
+            url = url.replace(&format!("%{byte:02X}"), &char::from(byte).to_string());
+        }
+        forms.extend([url.replace("%20", "+"), url]);
+    }
+    // Within a longer text, such as `user:password`, the value begins at any of three offsets.
+    for bytes in (0..3).filter_map(|skipped| value.as_bytes().get(skipped..)) {
+        for encoded in [STANDARD.encode(bytes), STANDARD.encode(&bytes[..bytes.len() / 3 * 3])] {
+            forms.extend([encoded.replace('+', "-").replace('/', "_"), encoded]);
+        }
+    }
+    forms.iter().map(|form| form.to_ascii_lowercase()).collect()
+}
+
+fn json_escaped(value: &str) -> String {
+    let quoted = Value::from(value).to_string();
+    quoted[1..quoted.len() - 1].to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    fn check(secret: impl Into<Value>, text: &str, expected: &str) {
+        let mut mask = SecretMask::default();
+        for secret in [secret.into(), json!("its successor")] {
+            let document = Document::from_value(&json!({"user": "public", "secret": secret})).expect("JSON");
+            mask.learn("db", &document.with_secrets(vec!["/secret".to_owned()]));
+        }
+        assert_eq!(mask.apply(text), expected);
+    }
+
+    #[test]
+    fn values_and_their_parts_are_masked() {
+        check("hunter2", "public: HUNTER2 is wrong", "public: *** is wrong");
+        check("correct horse battery staple", "input='correct h...y staple'", "input='***...***'");
+        check(json!({"pin": [4711]}), "pin is 4711", "*** is ***");
+        check("", "nothing", "nothing");
+    }
+
+    #[test]
+    fn encoded_values_are_masked() {
+        for text in [
+            r#"p\"ä &'/-"#,
+            r#"p\"\u00e4 &'/-"#,
+            r#"p"ä &\'/-"#,
+            r#"p"ä &'\''/-"#,
+            "p%22%C3%A4+%26%27%2F-",
+            "p&quot;ä &amp;&#x27;/-",
+            "7022c3a42026272f2d",
+            "cCLDpCAmJy8t",
+        ] {
+            check("p\"ä &'/-", text, "***");
+        }
+        check("hunter2", "Basic dXNlcjpodW50ZXIy", "Basic dXNlcjpo***");
+    }
+}

@@ -1,0 +1,277 @@
+//! Sends the reports of an instance: after each change, when the server wants the next one, and a goodbye at the end.
+
+use super::body;
+use super::condition::{InstanceCondition, RestartRequest};
+use super::options::InstanceOptions;
+use super::signals::InstanceSignals;
+use super::status::InstanceStatus;
+use crate::answer::ApiResponse;
+use crate::credential::Credential;
+use crate::environment::EnvironmentClient;
+use crate::error::Error;
+use crate::nodes::Extra;
+use crate::operation;
+use crate::request::Request;
+use crate::watch::Selection;
+use guardian_api::{Code, HealthStateBody, InstanceReportBody, REPORT_AFTER_HEADER, RESTART_HEADER, Secret};
+use reqwest::Method;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{Notify, watch};
+use tokio::time::{Instant, sleep, timeout};
+use uuid::Uuid;
+
+/// The longest time between two reports. The cluster counts an instance as lost after three times as long.
+const INTERVAL: Duration = Duration::from_secs(15);
+const INTERVAL_MIN: Duration = Duration::from_millis(250);
+/// The first and the longest pause after a report that no node has taken.
+const RETRY_MIN: Duration = Duration::from_millis(500);
+const RETRY_MAX: Duration = Duration::from_secs(5);
+/// The time for one report. After it, the next attempt goes to another node.
+const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The longest time for which a report that is due waits for a new health check.
+const CHECK_WAIT: Duration = Duration::from_secs(1);
+/// The time for the last report, and for the goodbye. A process that stops must not wait long for a cluster.
+pub(super) const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
+
+type EnvironmentSource = Box<dyn Fn() -> EnvironmentClient + Send + Sync>;
+
+/// What the sender is asked to send.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ReportOrder {
+    /// Grows with each change that must be sent at once.
+    pub(super) number: u64,
+    pub(super) status: Option<InstanceStatus>,
+    pub(super) condition: InstanceCondition,
+    pub(super) is_goodbye: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct ReportProgress {
+    /// The number of the last order that was carried out, with or without success.
+    pub(super) done: u64,
+    /// The time of the last answer, if it announced the extended form of reports.
+    pub(super) extended_answer_at: Option<Instant>,
+    /// The restart that the cluster has allowed last.
+    pub(super) allowed: Option<RestartRequest>,
+}
+
+pub(super) struct ReportSender {
+    pub(super) progress: watch::Sender<ReportProgress>,
+    pub(super) signals: InstanceSignals,
+    pub(super) check_wanted: Arc<Notify>,
+    options: InstanceOptions,
+    /// The parts of a report that never change.
+    fixed: InstanceReportBody,
+    environment: EnvironmentSource,
+    /// The kind of the refusal that was announced last.
+    refusal: Option<(u16, Option<Code>)>,
+    /// The API key of the last report, if it is from a file.
+    key: Option<Secret>,
+}
+
+impl ReportSender {
+    pub(super) fn new(
+        options: InstanceOptions,
+        selection: &Selection,
+        environment: EnvironmentSource,
+    ) -> Self {
+        let mut fixed = InstanceReportBody::new(Uuid::now_v7().to_string(), 0);
+        fixed.labels.clone_from(&options.labels);
+        fixed.consumers = options.consumers.iter().cloned().collect();
+        if !selection.prefixes.iter().any(String::is_empty) {
+            fixed.keys.clone_from(&selection.keys);
+            fixed.prefixes.clone_from(&selection.prefixes);
+        }
+        Self {
+            progress: watch::Sender::default(),
+            signals: InstanceSignals::new(options.clone()),
+            check_wanted: Arc::default(),
+            options,
+            fixed,
+            environment,
+            refusal: None,
+            key: None,
+        }
+    }
+
+    /// Carries out orders, one at a time so that none overtakes another, until the reporter is dropped.
+    pub(super) fn spawn(self, orders: watch::Receiver<ReportOrder>) {
+        tokio::spawn(self.run(orders));
+    }
+
+    async fn run(mut self, mut orders: watch::Receiver<ReportOrder>) {
+        let mut retry = RETRY_MIN;
+        loop {
+            let order = orders.borrow_and_update().clone();
+            let environment = (self.environment)();
+            let mut pause = INTERVAL;
+            match &order.status {
+                Some(_) if order.is_goodbye => self.say_goodbye(&environment).await,
+                Some(status) => {
+                    let wanted = tokio::select! {
+                        wanted = self.send(&environment, status, &order.condition) => wanted,
+                        // The watch may have left a node that hangs.
+                        () = environment.reconnected() => continue,
+                    };
+                    pause = wanted.unwrap_or_else(|| jittered(retry));
+                    retry = if wanted.is_some() { RETRY_MIN } else { (retry * 2).min(RETRY_MAX) };
+                }
+                None => {}
+            }
+            self.progress.send_modify(|progress| progress.done = order.number);
+            if order.is_goodbye {
+                return;
+            }
+            let due = self.due(pause, orders.clone());
+            tokio::select! {
+                next = orders.wait_for(|next| next.number > order.number) => if next.is_err() { return },
+                () = due => {}
+                () = environment.reconnected() => {}
+            }
+        }
+    }
+
+    /// Waits for the pause, and during a rollout for a health check that begins after it.
+    async fn due(&self, pause: Duration, mut orders: watch::Receiver<ReportOrder>) {
+        sleep(if pause < INTERVAL { pause } else { jittered(pause) }).await;
+        let condition = orders.borrow().condition.clone();
+        if condition.has_check
+            && condition.last_taken_at().is_some()
+            && condition.state() == HealthStateBody::Ok
+        {
+            let now = Instant::now();
+            self.check_wanted.notify_one();
+            // Without a new result, the report proves less.
+            let _ =
+                timeout(CHECK_WAIT, orders.wait_for(|order| order.condition.passed_at() >= Some(now))).await;
+        }
+    }
+
+    /// Sends a report. Returns the time until the next one if the cluster has answered, be it with a refusal.
+    async fn send(
+        &mut self,
+        environment: &EnvironmentClient,
+        status: &InstanceStatus,
+        condition: &InstanceCondition,
+    ) -> Option<Duration> {
+        self.follow_key(environment).await;
+        let sent = match self.put(environment, status, condition).await {
+            Err(error) if error.is_temporary() => return None,
+            sent => sent,
+        };
+        self.note_refusal(environment, sent.as_ref().err());
+        let after = sent.as_ref().ok().and_then(report_after);
+        let must_wait = sent.as_ref().is_ok_and(|answer| answer.header(RESTART_HEADER) == Some("wait"));
+        self.progress.send_modify(|progress| {
+            progress.extended_answer_at = after.map(|_| Instant::now());
+            if !must_wait {
+                progress.allowed = condition.restart;
+            }
+        });
+        Some(after.unwrap_or(INTERVAL).clamp(INTERVAL_MIN, if must_wait { RETRY_MAX } else { INTERVAL }))
+    }
+
+    /// Sends the form that the node is known to take, and then the other one if its answer says otherwise.
+    async fn put(
+        &self,
+        environment: &EnvironmentClient,
+        status: &InstanceStatus,
+        condition: &InstanceCondition,
+    ) -> Result<ApiResponse, Error> {
+        let put = |body: &InstanceReportBody| {
+            let call = environment.call(Method::PUT, &["instances", self.options.id()]);
+            Box::pin(call.body(body).timeout(REPORT_TIMEOUT).send())
+        };
+        let basic = body::basic(&self.fixed, status);
+        if !self.is_extended(environment) {
+            let answer = put(&basic).await?;
+            if report_after(&answer).is_none() {
+                return Ok(answer);
+            }
+        }
+        match put(&body::extended(basic.clone(), condition, &self.signals)).await {
+            Err(error) if is_not_understood(&error) => put(&basic).await,
+            sent => sent,
+        }
+    }
+
+    fn is_extended(&self, environment: &EnvironmentClient) -> bool {
+        self.progress.borrow().extended_answer_at.is_some() || environment.takes_new_reports()
+    }
+
+    /// After a failure, the instance counts as lost later.
+    async fn say_goodbye(&mut self, environment: &EnvironmentClient) {
+        self.follow_key(environment).await;
+        let call = environment.call(Method::DELETE, &["instances", self.options.id()]).timeout(CLOSE_TIMEOUT);
+        let boot_id = self.is_extended(environment).then_some(&self.fixed.boot_id);
+        let sent = Box::pin(call.another().query_if("boot_id", boot_id).send()).await;
+        if sent.is_err_and(|error| is_not_understood(&error)) {
+            let _ = Box::pin(call.send()).await;
+        }
+    }
+
+    /// Notices a new API key in the file of the credential. An empty file is being written.
+    async fn follow_key(&mut self, environment: &EnvironmentClient) {
+        let credential @ Credential::ApiKeyFile(_) = &environment.transport.credential else { return };
+        let Ok(Some(key)) = Box::pin(credential.token(&environment.transport.nodes)).await else { return };
+        if !key.expose().is_empty() && self.key.as_ref() != Some(&key) && self.retire_key(environment).await {
+            self.key = Some(key);
+        }
+    }
+
+    /// Says goodbye under an API key that was replaced, because each credential has its own instances. Returns false
+    /// if that must be tried again.
+    async fn retire_key(&self, environment: &EnvironmentClient) -> bool {
+        let Some(key) = &self.key else { return true };
+        let id = self.options.id();
+        let path = ["projects", environment.project(), "environments", environment.name(), "instances", id];
+        let mut request = Request::new(Method::DELETE, operation::path(&path));
+        if self.is_extended(environment) {
+            request.query.push(("boot_id".to_owned(), self.fixed.boot_id.clone()));
+        }
+        let request_id = Uuid::now_v7().to_string();
+        let extra = Extra { request_id: &request_id, token: Some(key), body: None, limit: CLOSE_TIMEOUT };
+        let sent = Box::pin(environment.transport.nodes.attempt(&request, extra, &ApiResponse::read)).await;
+        !sent.is_err_and(|failure| failure.into_error(String::new(), request_id).is_temporary())
+    }
+
+    /// Tells the program when the cluster begins or ceases to refuse the reports.
+    fn note_refusal(&mut self, environment: &EnvironmentClient, error: Option<&Error>) {
+        let refusal = error.map(|error| (error.problem().map_or(0, |problem| problem.status), error.code()));
+        if refusal != self.refusal {
+            let instance =
+                format!("the instance {} of the environment {}", self.options.id(), environment.name());
+            self.options.notify(&match error {
+                Some(error) if error.problem().is_none_or(|problem| problem.status == 401) => {
+                    format!("{instance} cannot report: {}", cause(error))
+                }
+                Some(error) => format!("{instance} cannot report, but goes on reading: {}", cause(error)),
+                None => format!("{instance} reports again"),
+            });
+            self.refusal = refusal;
+        }
+    }
+}
+
+fn report_after(answer: &ApiResponse) -> Option<Duration> {
+    answer.header(REPORT_AFTER_HEADER)?.parse().ok().map(Duration::from_millis)
+}
+
+/// Whether the node may be of a release that does not know a member or a parameter.
+fn is_not_understood(error: &Error) -> bool {
+    error.problem().is_some_and(|problem| matches!(problem.status, 400 | 422))
+}
+
+/// Why a report was refused.
+fn cause(error: &Error) -> String {
+    match error.code() {
+        Some(Code::RouteNotFound) => "the server is of a release without a fleet".to_owned(),
+        _ => error.problem().map_or_else(|| error.to_string(), |problem| problem.detail.clone()),
+    }
+}
+
+/// Between 80 and 100 % of a pause, so that instances that started together drift apart.
+fn jittered(pause: Duration) -> Duration {
+    pause.mul_f64(1.0 - 0.2 * f64::from(Uuid::now_v7().as_bytes()[15]) / 255.0)
+}
