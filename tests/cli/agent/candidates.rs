@@ -25,7 +25,7 @@ reload = { command = ["sh", "-c", "cat web.json >> loaded; ! grep unloadable web
 "#;
 
 /// A running agent that has reported the config `web` with the document 1.
-async fn started(settings: &str) -> (Machine, Operator) {
+pub async fn started(settings: &str) -> (Machine, Operator) {
     let mut machine = Machine::new(settings).await;
     let operator = Operator::of(&machine.shell).await;
     let revision = operator.set("web", json!(1)).await;
@@ -78,7 +78,7 @@ async fn a_candidate_is_not_served_or_reported_before_it_has_passed() {
     };
     let (check, health) = (wait("check"), wait("health"));
     let settings = format!(
-        "[instance]\nhealth = ['sh', '-c', '{health}']\nhealth_timeout_ms = 600000\n[[file]]\nkey = 'web'\n\
+        "[instance]\nhealth = ['sh', '-c', 'grep 1 web.json && exit; {health}']\nhealth_timeout_ms = 600000\n[[file]]\nkey = 'web'\n\
          path = 'web.json'\ncheck = ['sh', '-c', '{check}']\ncheck_timeout_ms = 600000"
     );
     let (machine, operator) = started(&settings).await;

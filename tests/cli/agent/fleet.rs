@@ -16,8 +16,13 @@ pub struct Operator {
 
 impl Operator {
     pub async fn of(shell: &Shell) -> Self {
-        let client = Client::builder().endpoints([cluster().await.url(0)]).api_key(cluster().await.api_key());
-        let (client, name) = (client.build().expect("a client"), shell.variable("GUARDIAN_PROJECT"));
+        Self::at(0, shell.variable("GUARDIAN_PROJECT")).await
+    }
+
+    async fn at(node: usize, name: &str) -> Self {
+        let client =
+            Client::builder().endpoints([cluster().await.url(node)]).api_key(cluster().await.api_key());
+        let client = client.build().expect("a client");
         Self { project: client.project(name), environment: client.environment(name, "default") }
     }
 
@@ -28,6 +33,12 @@ impl Operator {
 
     /// Starts a rollout to everyone that ends only after [`Self::finish`]. `null` deletes a config.
     pub async fn roll_out(&self, configs: Value) -> u64 {
+        // The second failure would abort. A test therefore sees what one instance does while the rollout goes on.
+        let plan = json!({"stages": [{"bake_seconds": 0, "manual": true}], "abort_after_failures": 2});
+        self.roll_out_by(configs, plan).await
+    }
+
+    pub async fn roll_out_by(&self, configs: Value, plan: Value) -> u64 {
         let mut operations = Vec::new();
         for (key, content) in configs.as_object().expect("configs by key") {
             let mut operation =
@@ -37,8 +48,6 @@ impl Operator {
             }
             operations.push(operation);
         }
-        // The second failure would abort. A test therefore sees what one instance does while the rollout goes on.
-        let plan = json!({"stages": [{"bake_seconds": 0, "manual": true}], "abort_after_failures": 2});
         let submit = self
             .project
             .call(Method::POST, &["changes"])
@@ -93,8 +102,41 @@ impl Operator {
         own(&instance).and_then(|change| change["reason"].as_str().map(str::to_owned)).unwrap_or_default()
     }
 
+    pub async fn sees_health(&self, state: &str) -> Value {
+        self.sees(state, |instance| instance["health"]["state"] == state).await
+    }
+
+    /// Waits until every node knows this many healthy instances, so that the leader does.
+    pub async fn sees_healthy(&self, count: usize) {
+        for node in 0..3 {
+            let observer = Self::at(node, self.environment.project()).await;
+            until(&format!("{count} instances are healthy"), EVENTUALLY, async || {
+                let instances = observer.instances().await;
+                (instances.iter().filter(|one| one["health"]["state"] == "ok").count() == count).then_some(())
+            })
+            .await;
+        }
+    }
+
+    pub async fn request(&self, id: u64) -> Value {
+        self.project.call(Method::GET, &["changes", &id.to_string()]).json().await.expect("the request")
+    }
+
+    /// Waits until a rollout ends, which must be in this state. Returns the request as text.
+    pub async fn sees_end(&self, id: u64, state: &str) -> String {
+        within(EVENTUALLY, async || (self.request(id).await["state"] != "rolling").then_some(())).await;
+        let request = self.request(id).await;
+        assert_eq!(request["state"], state, "{}\n{}", request["rollout"], json!(self.instances().await));
+        request.to_string()
+    }
+
     pub async fn sees_nobody(&self) {
         until("the fleet is empty", EVENTUALLY, async || self.instances().await.is_empty().then_some(()))
             .await;
     }
+}
+
+/// A plan with this stage, and one for everyone after it.
+pub fn one_stage(percent: u8, bake_seconds: u32) -> Value {
+    json!({"stages": [{"percent": percent, "bake_seconds": bake_seconds}]})
 }

@@ -17,7 +17,7 @@ use tokio::time::timeout;
 #[expect(dead_code, reason = "its main function is not used here")]
 mod example;
 
-async fn next(instance: &mut InstanceClient) -> InstanceSnapshot {
+pub async fn next(instance: &mut InstanceClient) -> InstanceSnapshot {
     timeout(EVENTUALLY, instance.next()).await.expect("a snapshot")
 }
 

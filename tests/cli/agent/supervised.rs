@@ -58,6 +58,10 @@ async fn invalid_instances_are_refused_with_the_reason() {
         ("--instance --label a=1 --label a=2", 125, "given twice"),
         ("--instance --label zone", 2, "NAME=VALUE"),
         ("--label zone=a", 2, "--instance"),
+        ("--service a --label service=b", 125, "given twice"),
+        ("--health=", 2, "a URL or a command"),
+        ("--health localhost:1/health", 2, "begins with http://"),
+        ("--job --restart", 2, "cannot be used with"),
         ("--instance --signal HUP", 2, "cannot be used with"),
     ] {
         let refused = shell.run_line(&format!("run {options} -k web -- true")).fails(status);

@@ -90,7 +90,7 @@ pub struct RunningAgent {
     pub followed: BTreeMap<String, FollowedEnvironment>,
     /// The state of the targets, in the order of the plan.
     pub board: Arc<Board>,
-    reloaders: Vec<Arc<Reloader>>,
+    pub reloaders: Vec<Arc<Reloader>>,
     tasks: JoinSet<()>,
     savers: JoinSet<()>,
     /// Tells the saver tasks to write the last known good state one final time.
@@ -196,6 +196,9 @@ impl RunningAgent {
         self.tasks.spawn(log_outages(name.clone(), receiver.clone()));
         self.tasks.spawn(log_retention(name.clone(), receiver.clone(), plan.accept_step.clone()));
         let (entries, mut reloaders) = (self.board.subscribe(), Vec::new());
+        let reporting = plan.instance.clone().zip(upstream.reporter()?.map(Arc::new));
+        let released =
+            if reporting.is_some() { watch::Sender::new(receiver.borrow().clone()) } else { replica.clone() };
         for group in groups(&targets) {
             let reload = group[0].1.reload.as_ref();
             let reloader =
@@ -208,7 +211,7 @@ impl RunningAgent {
             let keeper = Keeper {
                 reloader,
                 targets: group.into_iter().map(kept).collect(),
-                replica: receiver.clone(),
+                replica: released.subscribe(),
                 board: self.board.clone(),
                 processes: processes.clone(),
                 refresh: self.refresh.subscribe(),
@@ -236,12 +239,13 @@ impl RunningAgent {
             };
             self.tasks.spawn(keeper.run());
         }
-        if let Some((plan, reporter)) = plan.instance.clone().zip(upstream.reporter()?.map(Arc::new)) {
+        if let Some((plan, reporter)) = reporting {
             self.reporters.push((replica.clone(), reporter.clone()));
             let judge = CandidateJudge {
                 plan,
                 participant: Participant::new(replica.clone(), reporter),
                 replica: receiver.clone(),
+                released,
                 targets: targets.clone(),
                 reloaders,
                 board: self.board.clone(),
@@ -297,6 +301,7 @@ impl RunningAgent {
 
     /// Takes the candidates back, because nothing would do so after an abort, and leaves the fleet.
     async fn leave(&self) {
+        self.reporters.iter().for_each(|(_, reporter)| reporter.stopping());
         let changed = self.reporters.iter().filter(|(replica, _)| Replica::leave(replica)).count();
         let stable = async {
             while changed > 0 && !self.is_settled() {

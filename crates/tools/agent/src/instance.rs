@@ -1,67 +1,100 @@
-//! The agent as an instance: decides whether candidates work, and reports what the targets have.
+//! The agent as an instance: decides when the targets get a change and whether it works, and reports.
 
 use super::board::{Board, Entry, TargetState};
 use super::contracts::AgentContract;
-use super::processes::{CommandLine, Processes};
-use super::reload::Reloader;
-use super::settings::InstanceSettings;
+use super::processes::{CommandLine, Processes, conceal_secrets};
+use super::reload::{Reload, Reloader};
+use super::settings::{HealthSettings, InstanceSettings};
 use super::target::AgentTarget;
+use futures_util::FutureExt as _;
+use futures_util::future::OptionFuture;
 use guardian_client::InstanceOptions;
-use guardian_toolkit::failure::Result;
-use guardian_toolkit::follow::{Participant, Replica, blamed_keys, instance_options};
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::follow::{HealthStep, Participant, Replica, blamed_keys, instance_options};
+use guardian_toolkit::process::HealthUrl;
 use std::collections::{BTreeMap, BTreeSet};
+use std::future::ready;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 const HEALTH_TIMEOUT_MS: u64 = 10_000;
-/// The time between two runs of the health command.
-const HEALTH_PAUSE: Duration = Duration::from_secs(1);
-/// The health command waits for writes and reloads of stable changes, but at most this long.
-const HEALTH_DELAY_MAX: Duration = Duration::from_secs(10);
+/// How long `health` may fail by default after the start of the agent, for whose files the application may wait.
+const FIRST_START_LIMIT: Duration = Duration::from_mins(1);
+/// The time that an application gets to read a change, if no reload command says when it has. An earlier check would
+/// pass with the previous configs.
+const READ_TIME: Duration = Duration::from_secs(1);
 /// Interval at which unfinished reloads are looked at.
 const RELOAD_PAUSE: Duration = Duration::from_millis(20);
-/// Interval at which the revision in the reports is raised while nothing changes.
-const ADVANCE_PAUSE: Duration = Duration::from_secs(5);
 
 /// How an agent takes part in rollouts.
 #[derive(Clone, Debug)]
 pub struct InstancePlan {
     pub options: InstanceOptions,
     pub contracts: Vec<AgentContract>,
-    /// The command that must succeed as long as a candidate runs.
-    health: Option<CommandLine>,
-    /// How long `health` may fail before its first success with a candidate.
-    health_start: Duration,
+    health: Option<AgentHealth>,
+    health_timeout: Duration,
+    /// How long `health` may fail after a change.
+    health_start: Option<Duration>,
+}
+
+#[derive(Clone, Debug)]
+enum AgentHealth {
+    Url(HealthUrl),
+    Command(Vec<String>),
 }
 
 impl InstancePlan {
     /// Reads the settings. Paths are relative to `folder`.
     pub fn new(settings: InstanceSettings, default_environment: &str, folder: &Path) -> Result<Self> {
-        let InstanceSettings { id, labels, contracts, health, health_timeout_ms, health_start_ms } = settings;
+        let InstanceSettings {
+            id,
+            service,
+            mut labels,
+            contracts,
+            health,
+            health_timeout_ms,
+            health_start_ms,
+        } = settings;
+        if service.is_some_and(|service| labels.insert("service".to_owned(), service).is_some()) {
+            return Err(Failure::usage("[instance]: `service` is also among the `labels`"));
+        }
         let options =
             instance_options(id.as_deref(), labels).map_err(|failure| failure.during("[instance]"))?;
         let options =
             contracts.iter().fold(options, |options, contract| options.consumer(&contract.consumer));
         let contracts =
             contracts.into_iter().map(|contract| AgentContract::read(contract, default_environment, folder));
-        let limit = Duration::from_millis(health_timeout_ms.unwrap_or(HEALTH_TIMEOUT_MS));
+        let invalid = |reason| {
+            Failure::usage(format!("[instance]: `health`: {reason}"))
+                .advise("write a command as a list of words")
+        };
+        let health = match health {
+            Some(HealthSettings::Url(url)) => {
+                Some(AgentHealth::Url(HealthUrl::parse(&url).map_err(invalid)?))
+            }
+            Some(HealthSettings::Command(words)) if !words.is_empty() => Some(AgentHealth::Command(words)),
+            _ => None,
+        };
         Ok(Self {
             options,
             contracts: contracts.collect::<Result<_>>()?,
-            health: Some(CommandLine { words: health, limit }).filter(|health| !health.words.is_empty()),
-            health_start: Duration::from_millis(health_start_ms),
+            health,
+            health_timeout: Duration::from_millis(health_timeout_ms.unwrap_or(HEALTH_TIMEOUT_MS)),
+            health_start: health_start_ms.map(Duration::from_millis),
         })
     }
 }
 
-/// Judges the candidates of one environment after its targets have them, and reports.
+/// Passes the changes of one environment to its targets, judges them, and reports.
 pub struct CandidateJudge {
     pub plan: InstancePlan,
     pub participant: Participant,
     pub replica: watch::Receiver<Replica>,
+    /// The replica that the targets follow. It lags while a candidate is announced, or a restart waits for its turn.
+    pub released: watch::Sender<Replica>,
     /// The targets of the environment, with their indices on the board.
     pub targets: Vec<(usize, Arc<AgentTarget>)>,
     /// The reloaders of these targets.
@@ -70,83 +103,102 @@ pub struct CandidateJudge {
     pub processes: Arc<dyn Processes>,
 }
 
-/// The runs of the health command for one set of candidates.
-struct HealthRuns {
-    candidates: BTreeSet<u64>,
-    /// When the first run began.
-    began: Option<Instant>,
-    due: Instant,
-}
-
-impl HealthRuns {
-    fn new(candidates: BTreeSet<u64>) -> Self {
-        Self { candidates, began: None, due: Instant::now() }
-    }
-}
-
 impl CandidateJudge {
     /// Never returns.
     pub async fn run(mut self) {
-        let (mut entries, mut runs) = (self.board.subscribe(), HealthRuns::new(BTreeSet::new()));
+        self.participant.reporter().condition(|condition| {
+            condition.has_check = self.plan.health.is_some();
+            condition.reloads_by_restart = self.targets.iter().any(|(_, target)| restarts(target));
+            condition.starting(self.plan.health_start.unwrap_or(FIRST_START_LIMIT));
+        });
+        let mut entries = self.board.subscribe();
         loop {
-            let replica = self.replica.borrow_and_update().clone();
-            if replica.has_secrets() {
-                self.processes.withhold_output();
+            let is_handled = self.is_handled(&entries.borrow_and_update());
+            let is_reloading = self.is_reloading();
+            if is_reloading {
+                self.participant.starting(self.plan.health_start.unwrap_or_default());
+                self.participant.check_again(Duration::ZERO);
+            } else if is_handled {
+                self.judge_targets(&entries.borrow());
             }
-            let is_handled = {
-                let entries = entries.borrow_and_update();
-                replica.is_confirmed()
-                    && self.targets.iter().all(|(at, _)| entries[*at].has_handled(&replica))
-            };
-            let is_settled = is_handled && self.reloaders.iter().all(|reloader| reloader.is_settled());
-            if is_settled {
-                let failure = self.failed_reload(&replica, &entries.borrow());
-                if let Some((candidates, reason)) = failure {
-                    self.participant.reject(&candidates, &reason);
-                    continue;
-                }
-                let rejected = self.rejected_keys(&replica, &entries.borrow());
-                self.participant.processed(&replica, rejected);
-            }
-            self.participant.report();
-            if runs.candidates != replica.running() {
-                runs = HealthRuns::new(replica.running());
-            }
-            let is_new = !replica.untried().is_empty();
-            let mut pause = if is_handled && !is_settled { RELOAD_PAUSE } else { ADVANCE_PAUSE };
-            if is_new || (self.plan.health.is_some() && !runs.candidates.is_empty()) {
-                let now = Instant::now();
-                if now >= runs.due && (is_settled || (!is_new && now >= runs.due + HEALTH_DELAY_MAX)) {
-                    self.examine(&mut runs, is_new).await;
-                    continue;
-                }
-                pause = pause.min(runs.due.checked_duration_since(now).unwrap_or(HEALTH_PAUSE));
-            }
+            let next = self.replica.borrow_and_update().clone();
+            let is_new = next.generation() != self.participant.taken().generation();
+            let must_ask = is_new && self.changes_target(&next, restarts);
+            let turn = must_ask.then(|| self.participant.restart_turn(&next));
             // The senders exist as long as this judge does.
-            tokio::select! { _ = self.replica.changed() => {}, _ = entries.changed() => {}, () = sleep(pause) => {} }
+            tokio::select! {
+                biased;
+                _ = OptionFuture::from(turn), if is_new => self.release(next).await,
+                _ = self.replica.changed() => {}
+                _ = entries.changed() => {}
+                step = self.participant.health_step(is_handled && !is_reloading) => self.examine(step),
+                () = sleep(RELOAD_PAUSE), if is_reloading => {}
+            }
         }
     }
 
-    /// Runs the health command, and accepts or rejects the candidates. Gives up if the candidates change meanwhile.
-    async fn examine(&self, runs: &mut HealthRuns, is_new: bool) {
-        let began = *runs.began.get_or_insert_with(Instant::now);
-        let mut replica = self.replica.clone();
-        let health = match &self.plan.health {
-            Some(command) => tokio::select! {
-                biased;
-                _ = replica.wait_for(|replica| replica.running() != runs.candidates) => return,
-                health = self.processes.run(command.clone()) => health,
-            },
-            None => Ok(()),
-        };
-        runs.due = Instant::now() + HEALTH_PAUSE;
-        match health {
-            Ok(()) => self.participant.accept(&runs.candidates),
-            Err(_) if is_new && began.elapsed() < self.plan.health_start => {}
-            Err(reason) => {
-                self.participant.reject(&runs.candidates, &format!("the health check failed: {reason}"));
-            }
+    /// Lets the targets have the configs of `next`.
+    async fn release(&mut self, next: Replica) {
+        conceal_secrets(self.processes.as_ref(), &next);
+        let differs = documents_differ(self.participant.taken(), &next, |_| true);
+        let start = self.plan.health_start.unwrap_or_default();
+        if differs && (!start.is_zero() || self.changes_target(&next, |target| target.reload.is_some())) {
+            self.participant.starting(start);
         }
+        let is_change = differs && self.participant.taken().is_confirmed();
+        if is_change && self.plan.health.is_some() && !self.changes_target(&next, restarts) {
+            self.participant.check_again(READ_TIME);
+        }
+        self.participant.take(next.clone(), differs).await;
+        self.released.send_replace(next);
+    }
+
+    /// Begins a health check, or records its result.
+    fn examine(&mut self, step: HealthStep) {
+        let limit = self.plan.health_timeout;
+        match step {
+            HealthStep::Due => self.participant.begin_check(match &self.plan.health {
+                Some(AgentHealth::Url(url)) => url.check(limit),
+                Some(AgentHealth::Command(words)) => {
+                    self.processes.run(CommandLine { words: words.clone(), limit })
+                }
+                None => ready(Ok(())).boxed(),
+            }),
+            HealthStep::Ended { .. } if self.is_reloading() => self.participant.check_again(Duration::ZERO),
+            HealthStep::Ended { began, result } => self.participant.conclude(began, result),
+        }
+    }
+
+    /// Reports what the targets have refused, once all writes and reloads have ended.
+    fn judge_targets(&mut self, entries: &[Entry]) {
+        let failure = self.failed_reload(&self.replica.borrow(), entries);
+        match failure {
+            Some((candidates, reason)) => self.participant.reject(&candidates, &reason),
+            // The targets still show the failure of a candidate, which is not one of the stable configs.
+            None if self.has_new_rejection() => {}
+            None => self.participant.processed(self.rejected_keys(self.participant.taken(), entries)),
+        }
+    }
+
+    fn has_new_rejection(&self) -> bool {
+        let replica = self.replica.borrow();
+        self.participant.taken().running().iter().any(|id| matches!(replica.verdicts().get(id), Some(Err(_))))
+    }
+
+    fn is_handled(&self, entries: &[Entry]) -> bool {
+        let taken = self.participant.taken();
+        taken.is_confirmed() && self.targets.iter().all(|(at, _)| entries[*at].has_handled(taken))
+    }
+
+    fn is_reloading(&self) -> bool {
+        !self.reloaders.iter().all(|reloader| reloader.is_settled())
+    }
+
+    /// Whether `next` has other documents for a target of this kind.
+    fn changes_target(&self, next: &Replica, is_of_kind: fn(&AgentTarget) -> bool) -> bool {
+        let targets = self.targets.iter().filter(|(_, target)| is_of_kind(target));
+        let patterns = targets.flat_map(|(_, target)| &target.patterns);
+        documents_differ(self.participant.taken(), next, |key| patterns.clone().any(|one| one.matches(key)))
     }
 
     /// The new candidates in a target whose application could not be reloaded, and the reason.
@@ -177,4 +229,17 @@ impl CandidateJudge {
         }
         rejected
     }
+}
+
+fn restarts(target: &AgentTarget) -> bool {
+    target.reload.as_ref().is_some_and(Reload::may_restart)
+}
+
+/// Whether the document of a selected key differs. A candidate that becomes stable has the same document.
+fn documents_differ(one: &Replica, other: &Replica, is_selected: impl Fn(&str) -> bool) -> bool {
+    let [one, other] = [one, other].map(|replica| replica.state.clone().unwrap_or_default());
+    one.configs.keys().chain(other.configs.keys()).any(|key| {
+        let [old, new] = [&one, &other].map(|state| state.configs.get(key).map(|config| &config.content));
+        old != new && is_selected(key)
+    })
 }

@@ -176,9 +176,11 @@ impl AgentSetup {
             settings.state_dir.as_ref().map_or_else(|| path.with_extension("state"), |path| home.join(path));
         enrolment::adopt(&mut settings, &mut origin, home, &state)?;
         if settings.enrolment.is_some()
-            && settings.instance.as_ref().is_some_and(|own| !own.labels.is_empty())
+            && settings.instance.as_ref().is_some_and(|own| !own.labels.is_empty() || own.service.is_some())
         {
-            note("the labels in [instance] are ignored: an enrolled agent has the labels of its enrolment");
+            note(
+                "the labels in [instance] are ignored: an enrolled agent has the labels of its enrolment, also `service`",
+            );
         }
         let plan = plan(&origin, &settings, path)?;
         Ok(Self { path: path.to_owned(), text, settings, origin, plan, state })
@@ -202,7 +204,8 @@ impl Agent {
             None => Vec::new(),
         };
         let (client, project) = (watch::Sender::new(origin.client()?), plan.project.clone());
-        let processes: Arc<dyn Processes> = Arc::new(RealProcesses::new(folder.clone()));
+        let real = Arc::new(RealProcesses::new(folder.clone()));
+        let processes: Arc<dyn Processes> = real.clone();
         let is_sealed = plan.secrets == SecretHandling::Sealed;
         let core = RunningAgent::start(&plan, &folder, &processes, |environment, selection| {
             let (project, environment) = (project.clone(), environment.to_owned());
@@ -219,6 +222,7 @@ impl Agent {
         let (followed, board) = (core.followed.clone(), core.board.clone());
         let source = Arc::new(Source { project, followed, board, max_stale: plan.max_stale, is_sealed });
         let mut servers = JoinSet::new();
+        servers.spawn(real.end_withholding(core.board.clone(), core.reloaders.clone()));
         for listener in listeners {
             servers.spawn(api::serve(listener, source.clone()));
         }
@@ -257,7 +261,9 @@ impl Agent {
             reasons.for_each(|reason| note(&format!("the last known good state was used: {reason}")));
             return Ok(());
         }
-        let status = troubles.first().map_or(exit::FAILED, |trouble| trouble.status);
+        let is_refused = failed.iter().any(|target| target.state == TargetState::Unauthorized);
+        let status = if is_refused { exit::FORBIDDEN } else { exit::FAILED };
+        let status = troubles.first().map_or(status, |trouble| trouble.status);
         let failure =
             Failure::new(status, format!("{} of {} targets are not current", failed.len(), targets.len()));
         Err(failed.iter().fold(failure, |failure, target| {

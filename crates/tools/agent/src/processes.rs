@@ -1,32 +1,32 @@
 //! Runs commands and sends signals for the agent. Tests of the core use a fake implementation.
 
+use super::board::{Board, TargetState};
+use super::reload::Reloader;
 use futures_util::FutureExt as _;
 use futures_util::future::{BoxFuture, FusedFuture as _, join};
-use guardian_toolkit::follow::StateFolder;
-use guardian_toolkit::follow::secrets::DETAILS_WITHHELD;
+use guardian_client::SecretMask;
+use guardian_toolkit::follow::secrets::{DETAILS_WITHHELD, has_secrets};
+use guardian_toolkit::follow::{ConfigsByKey, Replica, StateFolder};
 use guardian_toolkit::memory;
 use guardian_toolkit::process::orphans;
+use guardian_toolkit::process::output::{OUTPUT_PAUSE, end_of, failure};
 use guardian_toolkit::process::signals::kill_with_descendants;
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::os::fd::OwnedFd;
 use std::pin::pin;
-use std::process::{ExitStatus, Stdio};
+use std::process::Stdio;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use std::{io, thread};
-use tokio::io::{AsyncRead, AsyncReadExt as _};
 use tokio::process::{ChildStderr, ChildStdout, Command};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
-/// Maximum number of output bytes quoted in the error of a failed command.
-const OUTPUT_BYTES_MAX: usize = 1024;
-/// Maximum wait for the rest of the output after a command has exited.
-const OUTPUT_PAUSE: Duration = Duration::from_millis(100);
-
+/// Interval at which an agent that withholds output looks at its reloads.
+const RELOAD_PAUSE: Duration = Duration::from_millis(100);
 /// The marker file of an agent that has had secret values. They may still be in its targets after a restart.
 const SECRETS_MARK: &str = "had-secrets";
 
@@ -47,21 +47,59 @@ pub trait Processes: Send + Sync {
     /// Sends a signal to a process.
     fn signal(&self, process: Pid, signal: Signal) -> io::Result<()>;
 
-    /// Leaves the output of all commands out of their errors from now on. Must be called before an application gets a
-    /// secret value: any command may print it, also the check of another target.
-    fn withhold_output(&self) {}
+    /// Masks the secret values of these configs in the output of all commands. Must be called before an application
+    /// gets them: any command may print them, also the check of another target.
+    fn conceal(&self, _configs: &ConfigsByKey) {}
+}
+
+/// Masks the secret values of the stable configs and of the candidates.
+pub fn conceal_secrets(processes: &dyn Processes, replica: &Replica) {
+    for state in replica.state.iter().chain(replica.stable()) {
+        processes.conceal(&state.configs);
+    }
 }
 
 /// The processes of this machine.
 #[derive(Debug)]
 pub struct RealProcesses {
     folder: Arc<StateFolder>,
-    withholds_output: Arc<AtomicBool>,
+    filter: Arc<OutputFilter>,
+}
+
+/// Keeps secret values out of the errors of commands.
+#[derive(Debug, Default)]
+struct OutputFilter {
+    mask: Mutex<SecretMask>,
+    /// Whether an application may have secret values that only an earlier process knew.
+    withholds: AtomicBool,
+}
+
+impl OutputFilter {
+    fn mask(&self) -> MutexGuard<'_, SecretMask> {
+        self.mask.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 impl RealProcesses {
     pub fn new(folder: Arc<StateFolder>) -> Self {
-        Self { withholds_output: Arc::new(folder.is_marked(SECRETS_MARK).into()), folder }
+        let filter =
+            OutputFilter { mask: Mutex::default(), withholds: folder.is_marked(SECRETS_MARK).into() };
+        Self { folder, filter: Arc::new(filter) }
+    }
+
+    /// Quotes output again once all applications have content whose secret values this process knows.
+    pub async fn end_withholding(self: Arc<Self>, board: Arc<Board>, reloaders: Vec<Arc<Reloader>>) {
+        let mut entries = board.subscribe();
+        loop {
+            // The wait cannot fail, because `board` has the sender.
+            drop(
+                entries.wait_for(|all| all.iter().all(|one| one.status.state == TargetState::Applied)).await,
+            );
+            if reloaders.iter().all(|reloader| reloader.is_settled()) {
+                return self.filter.withholds.store(false, Ordering::SeqCst);
+            }
+            sleep(RELOAD_PAUSE).await;
+        }
     }
 }
 
@@ -109,12 +147,14 @@ impl Drop for AwaitedCommand {
 
 impl Processes for RealProcesses {
     fn run(&self, command: CommandLine) -> BoxFuture<'static, Result<(), String>> {
-        execute(command, self.withholds_output.clone()).boxed()
+        execute(command, self.filter.clone()).boxed()
     }
 
-    fn withhold_output(&self) {
-        self.withholds_output.store(true, Ordering::SeqCst);
-        if !self.folder.is_marked(SECRETS_MARK) {
+    fn conceal(&self, configs: &ConfigsByKey) {
+        for (key, config) in configs {
+            self.filter.mask().learn(key, &config.content);
+        }
+        if configs.values().any(|config| has_secrets(config)) && !self.folder.is_marked(SECRETS_MARK) {
             // After a failure, the next update tries again.
             let _ = self.folder.mark(SECRETS_MARK);
         }
@@ -125,7 +165,7 @@ impl Processes for RealProcesses {
     }
 }
 
-async fn execute(command: CommandLine, withholds_output: Arc<AtomicBool>) -> Result<(), String> {
+async fn execute(command: CommandLine, filter: Arc<OutputFilter>) -> Result<(), String> {
     let CommandLine { words, limit } = command;
     let Some((program, arguments)) = words.split_first() else {
         return Err("there is no command".to_owned());
@@ -168,27 +208,12 @@ async fn execute(command: CommandLine, withholds_output: Arc<AtomicBool>) -> Res
     let status = status.map_err(|error| format!("cannot wait for `{program}`: {error}"))?;
     if status.success() {
         Ok(())
-    } else if withholds_output.load(Ordering::SeqCst) {
-        Err(format!("{} {DETAILS_WITHHELD}", failure(program, status, &[])))
+    } else if filter.withholds.load(Ordering::SeqCst) {
+        Err(format!("{} {DETAILS_WITHHELD}", failure(program, status, "")))
     } else {
-        Err(failure(program, status, &[err, out].concat()))
+        // Standard error comes last, because a report keeps the end.
+        Err(failure(program, status, &filter.mask().apply(&String::from_utf8_lossy(&[out, err].concat()))))
     }
-}
-
-fn failure(program: &str, status: ExitStatus, output: &[u8]) -> String {
-    let output = String::from_utf8_lossy(output);
-    let separator = if output.trim().is_empty() { "" } else { ": " };
-    format!("`{program}` failed with {status}{separator}{}", output.trim())
-}
-
-/// Reads the stream to its end, and then closes it. Keeps its last bytes in `last`.
-async fn end_of(stream: &mut Option<impl AsyncRead + Unpin>, last: &mut Vec<u8>) {
-    let (Some(open), mut buffer) = (stream.as_mut(), [0; OUTPUT_BYTES_MAX]) else { return };
-    while let Ok(count @ 1..) = open.read(&mut buffer).await {
-        last.extend_from_slice(&buffer[..count]);
-        last.drain(..last.len().saturating_sub(OUTPUT_BYTES_MAX));
-    }
-    *stream = None;
 }
 
 /// Discards the rest of a pipe that a background process has inherited, because writing to a closed pipe would kill
@@ -208,7 +233,7 @@ fn discard(pipe: OwnedFd) {
 mod tests {
     use super::*;
     use std::fs;
-    use tokio::time::{Instant, sleep};
+    use tokio::time::Instant;
 
     async fn check(script: &str, expected: Result<(), &str>) {
         let words = ["sh", "-c", script].map(str::to_owned).to_vec();

@@ -61,6 +61,11 @@ impl Reload {
         })
     }
 
+    /// Whether the application may be unavailable meanwhile. A command may restart it; a signal leaves it running.
+    pub fn may_restart(&self) -> bool {
+        matches!(self.action, ReloadAction::Command(_))
+    }
+
     /// Whether both send the same signal or run the same command, whatever their other settings are.
     pub fn has_effect_of(&self, other: &Self) -> bool {
         match (&self.action, &other.action) {

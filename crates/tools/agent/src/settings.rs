@@ -99,17 +99,26 @@ pub struct KubernetesSettings {
 pub struct InstanceSettings {
     /// Default: the host name.
     pub id: Option<String>,
+    /// The label `service`.
+    pub service: Option<String>,
     /// The labels by which the stage of a rollout selects instances.
     pub labels: BTreeMap<String, String>,
     /// The contracts to register.
     #[serde(rename = "contract")]
     pub contracts: Vec<ContractSettings>,
-    /// A command that must succeed as long as a candidate runs.
-    pub health: Vec<String>,
-    /// The time limit of the command.
+    /// The health check of the application.
+    pub health: Option<HealthSettings>,
+    /// The time limit of the check.
     pub health_timeout_ms: Option<u64>,
-    /// How long the command may fail before its first success with a candidate.
-    pub health_start_ms: u64,
+    /// How long the check may fail after a change, and after the start of the agent.
+    pub health_start_ms: Option<u64>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(untagged, expecting = "expected a URL, or a command as a list of words")]
+pub enum HealthSettings {
+    Url(String),
+    Command(Vec<String>),
 }
 
 /// What the application can read of one config.

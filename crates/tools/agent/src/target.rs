@@ -163,6 +163,10 @@ impl AgentTarget {
         matches!(self.source, Source::Template(_))
     }
 
+    pub fn is_tree(&self) -> bool {
+        matches!(self.source, Source::Tree(..))
+    }
+
     /// The version of the config, if the target is made from a single config.
     pub fn version(&self, configs: &ConfigsByKey) -> Option<u64> {
         match (&self.source, configs.values().next()) {

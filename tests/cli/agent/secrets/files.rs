@@ -127,12 +127,13 @@ async fn reasons_quote_no_secret() {
     operator.environment.put("names", &names, CallPrecondition::Any).secret("").await.expect("a change");
     seal(&operator, "app/db", "hunter1").await;
     machine.start();
-    for (target, state) in [("db.json", "reload_failed"), ("names.env", "rejected"), ("app.conf", "rejected")]
-    {
-        machine.is_in(target, state, "details_withheld").await;
+    let masked = r#"exit status: 1: {"password":"***"}"#;
+    machine.is_in("db.json", "reload_failed", masked).await;
+    for target in ["names.env", "app.conf"] {
+        machine.is_in(target, "rejected", "details_withheld").await;
     }
     seal(&operator, "app/db", "hunter-bad").await;
-    machine.is_in("db.json", "rejected", "exit status: 1 (details_withheld)").await;
+    machine.is_in("db.json", "rejected", masked).await;
     operator.sees("rejects", |instance| instance["rejected"].to_string().contains("details_withheld")).await;
     machine.has_copy_with(&[r#""older":{""#]).await;
     assert_eq!(machine.text("db.json"), file("hunter1"));
@@ -172,4 +173,32 @@ async fn a_join_token_can_carry_the_permission() {
     seal(&operator, "app/db", "hunter1").await;
     machine.start();
     machine.has("db.json", &file("hunter1")).await;
+}
+
+#[tokio::test]
+async fn an_unreadable_secret_fails_only_its_config() {
+    let settings = format!("[instance]\n{FILE}[[tree]]\nprefix = 'app/'\npath = 'all'\n");
+    let (mut machine, operator) = machine(&settings, false).await;
+    let revision = operator.set("app/db", database("plain")).await;
+    machine.start();
+    operator.sees_current(revision).await;
+    seal(&operator, "app/db", "hunter1").await;
+    seal(&operator, "app/new", "hunter2").await;
+    operator.set("app/other", database("one")).await;
+    machine.has("all/other.json", &file("one")).await;
+    let instance = operator.sees("rejects both", |one| one["rejected"][1]["key"] == "app/new").await;
+    assert!(instance["rejected"][0]["reason"].to_string().contains(PERMISSION), "{instance}");
+    assert_eq!(machine.text("all/db.json"), file("plain"));
+
+    // An agent without its state must not take the config for deleted.
+    machine.kill();
+    fs::remove_dir_all(machine.shell.path("agent.state")).expect("the state folder");
+    machine.start();
+    machine.is_in("db.json", "unauthorized", PERMISSION).await;
+    machine.is_in("all", "unauthorized", PERMISSION).await;
+    assert_eq!([machine.text("db.json"), machine.text("all/db.json")], [file("plain"), file("plain")]);
+    unseal(&operator, "app/db", "open").await;
+    operator.environment.delete("app/new", CallPrecondition::Any).await.expect("a deletion");
+    operator.sees_current(operator.set("app/other", database("two")).await).await;
+    machine.has("all/db.json", &file("open")).await;
 }

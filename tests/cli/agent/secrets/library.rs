@@ -84,5 +84,5 @@ async fn an_instance_that_starts_during_a_rollout_has_both_secrets() {
     assert_eq!(offer.stable().get("db").expect("JSON"), Some(database("hunter1")));
     offer.reject("cannot sign in with hunter2");
     let reason = operator.sees_candidate(id, "rejected").await;
-    assert!(reason.contains("details_withheld") && !reason.contains(MARK), "{reason}");
+    assert_eq!(reason, "cannot sign in with ***");
 }

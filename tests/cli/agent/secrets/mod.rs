@@ -4,6 +4,7 @@ mod commands;
 mod drop_in;
 mod files;
 mod library;
+mod reasons;
 mod rollouts;
 
 use super::fleet::Operator;

@@ -23,7 +23,7 @@ async fn a_changed_secret_is_tried_taken_back_and_applied() {
     machine.start();
     operator.sees_current(revision).await;
     let id = operator.roll_out(json!({"db": database("hunter-sick")})).await;
-    assert!(operator.sees_candidate(id, "rejected").await.contains("details_withheld"));
+    assert!(operator.sees_candidate(id, "rejected").await.ends_with(r#"{"password":"***"}"#));
     machine.has("db.json", &file("hunter1")).await;
     machine.has_copy_with(&["rejections"]).await;
     assert_no_leak(&machine, &operator).await;
@@ -66,8 +66,8 @@ async fn a_candidate_with_the_first_secret_needs_the_permission() {
         let revision = operator.set("db", database("plain")).await;
         machine.start();
         operator.sees_current(revision).await;
-        let plan =
-            serde_json::from_value(json!({"stages": [{"bake_seconds": 0, "manual": true}]})).expect("a plan");
+        let plan = json!({"stages": [{"bake_seconds": 0, "manual": true}], "abort_after_failures": 2});
+        let plan = serde_json::from_value(plan).expect("a plan");
         let options = ProposalOptions::default().plan(plan);
         let put =
             operator.environment.put("db", &database("hunter1"), CallPrecondition::Any).secret("/password");
@@ -76,7 +76,7 @@ async fn a_candidate_with_the_first_secret_needs_the_permission() {
         if may_reveal {
             machine.has("db.json", &file("hunter1")).await;
         } else {
-            machine.is_in("db.json", "unauthorized", PERMISSION).await;
+            assert!(operator.sees_candidate(id, "rejected").await.contains(PERMISSION));
             assert_eq!(machine.text("db.json"), file("plain"));
         }
         operator.step(id, "abort").await;

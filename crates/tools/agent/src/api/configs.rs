@@ -86,6 +86,9 @@ async fn get(
             continue;
         }
         let missing = || {
+            if let Some(error) = newest.state.as_ref().and_then(|state| state.unreadable.get(key)) {
+                return Refusal::unavailable(error.detail.clone());
+            }
             let detail = format!("config {}/{key} does not exist", followed.name);
             Refusal::new(StatusCode::NOT_FOUND, "config_not_found", "Config not found", detail)
         };

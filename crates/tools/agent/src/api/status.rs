@@ -82,11 +82,18 @@ fn environment(name: &str, replica: &Replica) -> EnvironmentStatus {
 }
 
 /// The status of the targets. If the credential is refused, the targets of the environment are `unauthorized`.
+/// So is a target with a secret that the credential may not read.
 pub fn targets(source: &Source) -> Vec<TargetStatus> {
     let mut targets: Vec<TargetStatus> =
         source.board.subscribe().borrow().iter().map(|entry| entry.status.clone()).collect();
     for followed in source.followed.values() {
-        let trouble = followed.replica.borrow().trouble.clone();
+        let Replica { state, trouble, .. } = followed.replica.borrow().clone();
+        for at in &followed.targets {
+            let mut errors = state.iter().flat_map(|state| state.unreadable.values());
+            if errors.any(|one| one.is_forbidden() && targets[*at].reason.as_ref() == Some(&one.detail)) {
+                targets[*at].state = TargetState::Unauthorized;
+            }
+        }
         // An exceeded quota has the same exit status as a refused credential, but the credential is valid.
         let is_refused = |trouble: &Arc<Failure>| {
             trouble.status == exit::FORBIDDEN && trouble.code != Some(Code::QuotaExceeded)

@@ -5,7 +5,7 @@ mod fallback;
 
 use super::board::{Board, CandidateUse, TargetState, UpdateOutcome};
 use super::inspection::Inspection;
-use super::processes::Processes;
+use super::processes::{Processes, conceal_secrets};
 use super::reload::Reloader;
 use super::replacement::{TargetWrite, WriteFailure, write_all};
 use super::target::AgentTarget;
@@ -152,9 +152,10 @@ impl Keeper {
             let reason = replica.trouble.as_ref().map(|trouble| trouble.message().to_owned());
             return vec![outcome(TargetState::Pending, reason); self.targets.len()];
         };
-        if replica.has_secrets() {
-            self.processes.withhold_output();
+        for configs in self.targets.iter().flat_map(|kept| kept.applied.iter().chain(&kept.fallback)) {
+            self.processes.conceal(configs);
         }
+        conceal_secrets(self.processes.as_ref(), replica);
         let blocking = self.follow(replica, state).await.err();
         let wanted = self.targets.iter().map(|kept| kept.select(state));
         let outcomes =
@@ -165,7 +166,9 @@ impl Keeper {
                     outcome(TargetState::Pending, Some(format!("it is held back, because {path} is {state}")))
                 }
                 _ => {
-                    let reason = state.retained_among(&configs, &self.accept_step);
+                    let unreadable = state.unreadable_among(&kept.target.patterns).next();
+                    let reason = unreadable.map(|error| error.detail.clone());
+                    let reason = reason.or_else(|| state.retained_among(&configs, &self.accept_step));
                     let applied = Some((state.revision, kept.target.version(&configs), configs));
                     let state = if reason.is_some() { TargetState::Pending } else { TargetState::Applied };
                     UpdateOutcome { state, reason, applied, handled }
@@ -181,6 +184,9 @@ impl Keeper {
         let mut due = Vec::new();
         for (at, (kept, configs)) in self.targets.iter().zip(wanted).enumerate() {
             let waits = |reason| Err(BlockingTarget { at, state: TargetState::Pending, reason });
+            if let Some(reason) = kept.blocking_error(state, configs, is_change) {
+                return waits(reason);
+            }
             if configs.is_empty() && !kept.target.allow_empty {
                 let names: Vec<String> = kept.target.patterns.iter().map(ToString::to_string).collect();
                 return waits(format!("there is no config {}", names.join(", ")));
@@ -275,6 +281,19 @@ impl KeptTarget {
     fn select(&self, state: &ReplicaState) -> Arc<ConfigsByKey> {
         let configs = state.select(&self.target.patterns);
         self.applied.clone().filter(|applied| **applied == configs).unwrap_or_else(|| Arc::new(configs))
+    }
+
+    /// Why the target must wait for an unreadable config. It goes on with an earlier document. A tree also goes on
+    /// without one, unless that could remove a file.
+    fn blocking_error(&self, state: &ReplicaState, configs: &ConfigsByKey, changes: bool) -> Option<String> {
+        let may_lack = |key: &str| {
+            let is_known = self.applied.is_some() || !self.target.exists();
+            self.target.is_tree() && is_known && !configs.is_empty() && !configs.contains_key(key)
+        };
+        let needs_all = changes && self.target.is_all_or_nothing();
+        let mut errors = state.unreadable_among(&self.target.patterns);
+        let error = errors.find(|one| needs_all || !(state.has_document(&one.key) || may_lack(&one.key)))?;
+        Some(error.detail.clone())
     }
 
     fn is_made_from(&self, configs: &Arc<ConfigsByKey>) -> bool {

@@ -8,16 +8,20 @@ use super::options::CommandOptions;
 use super::signals::{ProcessSignals, ReceivedSignal, act_on};
 use super::spawn::Launch;
 use super::terminal::ControllingTerminal;
-use super::tree::ProcessTree;
+use super::tree::{ProcessTree, SideCommand};
 use crate::output::note;
+use guardian_client::InstanceReporter;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::process::signals::exit_status;
 use nix::unistd::{getpid, getsid};
 use rustix::process::{Signal, WaitStatus};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout, timeout_at};
 
+/// The signals after which the command is not started again, because the new command would never get them.
+pub const SHUTDOWN: [Signal; 2] = [Signal::INT, Signal::TERM];
 /// The signals that reach the whole tree, as they do from a terminal or a service manager. Other signals have a meaning
 /// that the command defines, and would kill its workers.
 const FOR_ALL: [Signal; 6] =
@@ -33,6 +37,8 @@ const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 /// A command that was started.
 #[derive(Debug)]
 pub struct Child {
+    /// For an instance: learns of a shutdown when the signal arrives.
+    pub reporter: Option<Arc<InstanceReporter>>,
     tree: ProcessTree,
     terminal: Option<ControllingTerminal>,
     options: CommandOptions,
@@ -52,6 +58,7 @@ impl Child {
         let (terminal, options) = (ControllingTerminal::open(), launch.options);
         let tree = ProcessTree::start(launch, terminal.is_none() && !options.single_process)?;
         Ok(Self {
+            reporter: None,
             tree,
             terminal,
             options,
@@ -60,6 +67,10 @@ impl Child {
             suspension: None,
             deadline: None,
         })
+    }
+
+    pub fn start_beside(&mut self, launch: Launch<'_>) -> Result<SideCommand> {
+        self.tree.start_beside(launch)
     }
 
     /// Forwards signals until the command exits. Returns its exit status, or 128 plus the number of the signal that
@@ -141,6 +152,9 @@ impl Child {
         }
         if received.is_fatal() && !self.fatal.contains(&signal) {
             self.fatal.push(signal);
+        }
+        if let Some(reporter) = self.reporter.as_ref().filter(|_| SHUTDOWN.contains(&signal)) {
+            reporter.stopping();
         }
         if signal == Signal::TERM && self.options.limits_shutdown() {
             self.deadline.get_or_insert(Instant::now() + self.options.patience());

@@ -68,6 +68,9 @@ impl FollowedValues {
             }
             note(&format!("{}; using the values from {} s ago", trouble.message(), age.as_secs()));
         }
+        if let Some(state) = replica.stable().filter(|_| replica.is_confirmed()) {
+            state.require_readable()?;
+        }
         if let Some(folder) = folder {
             let mut copy = ValuesCopy { folder, file, names, args: args.clone(), written: None };
             // Write the copy now, because the command may exit before anything changes.

@@ -4,6 +4,7 @@
 mod child;
 mod closed_output;
 mod followed_values;
+mod health;
 mod journal;
 mod options;
 mod run;

@@ -1,9 +1,9 @@
 //! `guardian run`: runs a command with values from configs, and restarts or signals it when they change.
 
-use super::child::Child;
+use super::child::{Child, SHUTDOWN};
 use super::followed_values::FollowedValues;
 use super::run_args::RunArgs;
-use super::running_values::RunningValues;
+use super::running_values::{RunStep, RunningValues};
 use super::signals::ProcessSignals;
 use crate::invocation::Invocation;
 use crate::output::note;
@@ -12,10 +12,7 @@ use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::process::signals::exit_status;
 use rustix::process::Signal;
 use std::time::Duration;
-use tokio::time::{Instant, sleep_until};
-
-/// The signals after which the command is not started again, because the new command would never get them.
-const SHUTDOWN: [Signal; 2] = [Signal::INT, Signal::TERM];
+use tokio::time::Instant;
 
 /// Runs the command. The exit status is the command's; 125 to 127 mean that `guardian run` failed.
 pub async fn run(invocation: &Invocation, args: RunArgs) -> Result<u8> {
@@ -41,50 +38,49 @@ async fn supervise(invocation: &Invocation, args: &RunArgs, signals: &mut Proces
         status = signals.end() => return Ok(status),
     };
     let mut values = RunningValues::new(followed, args)?;
-    let mut child = values.start()?;
-    let (mut has_changed, mut earliest) = (false, Instant::now());
+    let mut child = values.start().await?;
+    let mut earliest = Instant::now();
+    let is_stopping = |child: &Child| args.restarts() && child.received(&SHUTDOWN).is_some();
     let status = loop {
-        let confirmation = values.confirmation_at();
-        let ended = tokio::select! {
+        let follows = args.follows() && !is_stopping(&child);
+        tokio::select! {
             biased;
-            status = child.wait(signals) => Some(status),
-            () = values.changed(), if args.follows() && !has_changed => {
-                has_changed = true;
-                continue;
-            }
-            () = sleep_until(earliest), if has_changed => None,
-            () = sleep_until(confirmation.unwrap_or(earliest)), if confirmation.is_some() => {
-                values.confirm();
-                continue;
-            }
-        };
-        has_changed = false;
-        match ended {
-            Some(status) if was_asked_to_end(&child, status) || !values.reject_candidates(status) => {
+            status = child.wait(signals) => if was_asked_to_end(&child, status) || !values.survives_exit(status) {
                 break status;
-            }
-            None if args.restarts() && child.received(&SHUTDOWN).is_some() => continue,
-            None if !values.update() => continue,
-            _ => {}
+            },
+            step = values.next(earliest), if follows => match step {
+                _ if is_stopping(&child) => continue,
+                RunStep::Health(step) => {
+                    values.examine(step, &mut child);
+                    continue;
+                }
+                RunStep::Take => if !values.take().await {
+                    continue;
+                },
+            },
         }
         if let Some(signal) = args.signal {
             child.signal(signal);
         } else {
             child.stop(signals).await?;
             if let Some(signal) = child.received(&SHUTDOWN) {
-                values.end(None).await;
+                values.goodbye().await;
                 return Ok(exit_status(signal));
             }
-            // The values may have changed again while the command was stopping.
-            values.update();
-            child = values.start()?;
+            child = values.start().await?;
         }
         earliest = Instant::now() + Duration::from_millis(args.debounce);
     };
+    let has_crashed = status != 0 && !was_asked_to_end(&child, status);
+    if has_crashed {
+        values.crash(status).await;
+    }
     if let Err(failure) = child.stop(signals).await {
         note(failure.message());
     }
-    values.end(Some(status).filter(|status| *status != 0 && !was_asked_to_end(&child, *status))).await;
+    if !has_crashed {
+        values.goodbye().await;
+    }
     Ok(status)
 }
 

@@ -1,8 +1,9 @@
 //! The arguments of `guardian run`, and the variables that they select.
 
+use super::health::RunHealth;
 use super::options::CommandOptions;
 use crate::complete;
-use clap::Args;
+use clap::{ArgGroup, Args};
 use guardian_client::InstanceOptions;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -19,6 +20,8 @@ const HOST_NAME: &str = "%H";
 
 /// `guardian run`.
 #[derive(Args, Clone, Debug)]
+#[command(group = ArgGroup::new("fleet").args(["instance", "service", "health"]).multiple(true))]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
 pub struct RunArgs {
     /// Config whose values become environment variables. May be repeated
     #[arg(short, long = "key", value_name = "KEY", add = complete::keys())]
@@ -39,8 +42,17 @@ pub struct RunArgs {
     #[arg(long, value_name = "ID", num_args = 0..=1, require_equals = true, default_missing_value = HOST_NAME,
         conflicts_with = "signal")]
     instance: Option<String>,
+    /// Service of the instance. Each stage of a rollout takes its share of each service. Implies --instance
+    #[arg(long, value_name = "NAME", conflicts_with = "signal")]
+    service: Option<String>,
+    /// URL or shell command that says whether the command is ready. It is checked every second. Implies --instance
+    #[arg(long, value_name = "URL|COMMAND", value_parser = RunHealth::parse, conflicts_with = "signal")]
+    pub(super) health: Option<RunHealth>,
+    /// Run the command once, on stable configs. It takes no part in rollouts, even with --instance
+    #[arg(long, conflicts_with_all = ["restart", "signal", "health"])]
+    job: bool,
     /// Label of the instance. May be repeated
-    #[arg(long = "label", value_name = "NAME=VALUE", value_parser = label, requires = "instance")]
+    #[arg(long = "label", value_name = "NAME=VALUE", value_parser = label, requires = "fleet")]
     labels: Vec<(String, String)>,
     /// Shortest time between two restarts or signals, in milliseconds. The first change is not delayed
     #[arg(long, value_name = "MS", default_value_t = 200)]
@@ -68,18 +80,25 @@ impl RunArgs {
     }
 
     pub(super) fn restarts(&self) -> bool {
-        self.restart || self.instance.is_some()
+        self.restart || self.is_instance()
+    }
+
+    fn is_instance(&self) -> bool {
+        !self.job && (self.instance.is_some() || self.service.is_some() || self.health.is_some())
     }
 
     pub(super) fn instance(&self) -> Result<Option<InstanceOptions>> {
-        let Some(id) = self.instance.as_deref() else { return Ok(None) };
-        let mut labels = BTreeMap::new();
+        if !self.is_instance() {
+            return Ok(None);
+        }
+        let mut labels: BTreeMap<_, _> =
+            self.service.iter().map(|name| ("service".to_owned(), name.clone())).collect();
         for (name, value) in &self.labels {
             if labels.insert(name.clone(), value.clone()).is_some() {
                 return Err(Failure::usage(format!("the label {name:?} is given twice")));
             }
         }
-        instance_options(Some(id).filter(|id| *id != HOST_NAME), labels).map(Some)
+        instance_options(self.instance.as_deref().filter(|id| *id != HOST_NAME), labels).map(Some)
     }
 
     /// The environment variables of the command. Fails if a config is missing, or if two names are the same.

@@ -2,43 +2,65 @@
 
 use super::child::Child;
 use super::followed_values::FollowedValues;
+use super::health::HealthContext;
 use super::run_args::RunArgs;
 use super::spawn::Launch;
 use crate::output::note;
+use futures_util::FutureExt as _;
+use futures_util::future::OptionFuture;
+use guardian_client::SecretMask;
 use guardian_toolkit::failure::Result;
-use guardian_toolkit::follow::{Replica, ReplicaState, blamed_keys};
+use guardian_toolkit::follow::{HealthStep, Participant, Replica, ReplicaState, blamed_keys};
 use guardian_toolkit::process::Variables;
 use std::collections::BTreeMap;
+use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep_until};
 
-/// A command counts as working once it has run for this time.
+/// The time from the start of a command to its first health check. Without `--health`, it then counts as ready.
 const START_TIME: Duration = Duration::from_secs(1);
-/// Interval at which the revision in the reports is raised while nothing changes.
-const ADVANCE_PAUSE: Duration = Duration::from_secs(5);
+/// How long the checks of a command that has never been ready may fail.
+const FIRST_START_LIMIT: Duration = Duration::from_mins(5);
+/// After a restart, they may fail for this time, plus a multiple of the slowest start so far.
+const RESTART_LIMIT_MIN: Duration = Duration::from_secs(10);
+const RESTART_LIMIT_FACTOR: u32 = 3;
 
 /// The newest values that can be used.
 #[derive(Debug)]
 pub struct RunningValues<'a> {
     args: &'a RunArgs,
     followed: FollowedValues,
+    participant: Option<Participant>,
+    /// The variables that the command has.
     variables: Variables,
-    /// The replica from which `variables` were chosen.
+    /// Those that it should have, and the replica from which they were chosen.
+    wanted: Variables,
     chosen: Replica,
+    /// Whether the configs have changed since that choice.
+    has_changed: bool,
     /// The newest stable configs that can be used, and their variables.
     stable: (Arc<ReplicaState>, Variables),
     /// The keys that keep the newest stable configs from being used, with the reason.
     rejected: BTreeMap<String, String>,
-    /// The stable configs with which the command has worked last.
-    confirmed: Arc<ReplicaState>,
-    started_at: Instant,
-    confirmation_at: Instant,
+    mask: Arc<SecretMask>,
+    /// When the command was started, until it is ready.
+    started_at: Option<Instant>,
+    slowest_start: Option<Duration>,
+}
+
+/// What the supervisor must do next.
+#[derive(Debug)]
+pub enum RunStep {
+    /// Call [`RunningValues::take`], and restart or signal the command if that returns true.
+    Take,
+    /// Call [`RunningValues::examine`].
+    Health(HealthStep),
 }
 
 impl<'a> RunningValues<'a> {
     /// Fails if the stable configs cannot be used.
-    pub fn new(followed: FollowedValues, args: &'a RunArgs) -> Result<Self> {
+    pub fn new(mut followed: FollowedValues, args: &'a RunArgs) -> Result<Self> {
         let chosen = followed.replica();
         let state = chosen.stable().cloned().unwrap_or_default();
         let variables = args.variables(&state)?;
@@ -47,113 +69,187 @@ impl<'a> RunningValues<'a> {
                 note(&format!("warning: there is no config with the prefix {prefix:?}"));
             }
         }
-        let mut values = Self {
+        let participant = followed.participant.take();
+        if let Some(participant) = &participant {
+            participant.reporter().condition(|condition| {
+                condition.has_check = args.health.is_some();
+                condition.reloads_by_restart = true;
+            });
+        }
+        Ok(Self {
             args,
             followed,
+            participant,
             variables: variables.clone(),
+            wanted: variables.clone(),
             chosen,
+            has_changed: false,
             stable: (state, variables),
             rejected: BTreeMap::new(),
-            confirmed: Arc::default(),
-            started_at: Instant::now(),
-            confirmation_at: Instant::now(),
-        };
-        if values.followed.participant.is_some() {
-            values.update();
+            mask: Arc::default(),
+            started_at: None,
+            slowest_start: None,
+        })
+    }
+
+    /// Waits for the next step. Changes wait until `earliest`. The wait can be cancelled and repeated.
+    pub async fn next(&mut self, earliest: Instant) -> RunStep {
+        loop {
+            let is_outdated = self.is_outdated();
+            let turn = self.participant.as_ref().map(|participant| participant.restart_turn(&self.chosen));
+            let health = self.participant.as_mut().map(|participant| participant.health_step(true));
+            tokio::select! {
+                biased;
+                _ = OptionFuture::from(turn), if is_outdated => return RunStep::Take,
+                () = self.followed.changed(), if !self.has_changed => self.has_changed = true,
+                () = sleep_until(earliest), if self.has_changed => {
+                    self.choose();
+                    if !self.is_outdated() {
+                        return RunStep::Take;
+                    }
+                }
+                Some(step) = OptionFuture::from(health) => return RunStep::Health(step),
+            }
         }
-        Ok(values)
     }
 
-    /// Waits for a change of the configs.
-    pub async fn changed(&mut self) {
-        self.followed.changed().await;
+    /// Makes the chosen values those of the command. Returns whether they differ from its previous ones.
+    pub async fn take(&mut self) -> bool {
+        let differs = self.is_outdated();
+        self.hand_over(differs).await;
+        differs
     }
 
-    /// Chooses the newest values that can be used. Returns whether they differ from the previous ones.
-    pub fn update(&mut self) -> bool {
+    /// Starts the command with the newest values. If that fails with candidates, rejects them and tries without.
+    pub async fn start(&mut self) -> Result<Child> {
+        loop {
+            self.choose();
+            self.hand_over(true).await;
+            let started = Child::start(Launch {
+                words: &self.args.command,
+                variables: self.variables.iter().collect(),
+                input: None,
+                output: None,
+                options: self.args.options,
+            });
+            let Some(participant) = &mut self.participant else { return started };
+            match started {
+                Ok(mut child) => {
+                    self.started_at = Some(Instant::now());
+                    participant.check_at(Instant::now() + START_TIME);
+                    child.reporter = Some(participant.reporter().clone());
+                    return Ok(child);
+                }
+                Err(failure) => {
+                    let reason = self.mask.apply(failure.message());
+                    if self.chosen.running().is_empty() {
+                        self.fail(reason).await;
+                        return Err(failure);
+                    }
+                    participant.reject(&self.chosen.running(), &reason);
+                }
+            }
+        }
+    }
+
+    /// Begins a health check, or reports its result.
+    pub fn examine(&mut self, step: HealthStep, child: &mut Child) {
+        let Some(participant) = &mut self.participant else { return };
+        match step {
+            HealthStep::Due => {
+                let context = HealthContext {
+                    variables: &self.variables,
+                    options: self.args.options,
+                    mask: &self.mask,
+                };
+                let check = self.args.health.as_ref().map(|health| health.check(child, context));
+                participant.begin_check(check.unwrap_or_else(|| ready(Ok(())).boxed()));
+            }
+            HealthStep::Ended { began, result } => {
+                let took = self.started_at.take_if(|_| result.is_ok()).map(|at| at.elapsed());
+                self.slowest_start = self.slowest_start.max(took);
+                participant.conclude(began, result);
+                participant.processed(self.rejected.clone());
+            }
+        }
+    }
+
+    /// Handles an exit that nobody asked for. Returns whether there are other values to start with: the command had a
+    /// candidate, which is now rejected, or it was waiting for its turn to restart.
+    pub fn survives_exit(&mut self, status: u8) -> bool {
+        let Some(participant) = &mut self.participant else { return false };
+        if participant.taken().running().is_empty() {
+            return status != 0 && self.is_outdated();
+        }
+        participant.exited(exit_reason(status));
+        true
+    }
+
+    /// Reports that the command has failed on stable values. No goodbye must follow, so that the instance stays in the
+    /// fleet, and can get the fix.
+    pub async fn crash(&mut self, status: u8) {
+        self.fail(format!("{} on stable values", exit_reason(status))).await;
+    }
+
+    pub async fn goodbye(&self) {
+        if let Some(participant) = &self.participant {
+            participant.reporter().goodbye().await;
+        }
+    }
+
+    async fn fail(&mut self, reason: String) {
+        let Some(participant) = &mut self.participant else { return };
+        participant.exited(reason);
+        participant.processed(self.rejected.clone());
+        participant.reporter().flush().await;
+    }
+
+    fn is_outdated(&self) -> bool {
+        !self.wanted.iter().eq(self.variables.iter())
+    }
+
+    /// Chooses the newest values that can be used.
+    fn choose(&mut self) {
+        self.has_changed = false;
         let state = self.followed.replica().stable().cloned().unwrap_or_default();
         match self.args.variables(&state) {
-            Ok(variables) => (self.stable, self.rejected) = ((state, variables), BTreeMap::new()),
+            Ok(variables) => {
+                self.stable = (state, variables);
+                self.rejected.clear();
+            }
             Err(failure) => {
                 self.rejected = blamed_keys(&state.configs, &self.stable.0.configs, failure.message());
                 note(&failure.during("the new values are not used").to_string());
             }
         }
-        let variables = loop {
+        self.wanted = loop {
             self.chosen = self.followed.replica();
-            let Some(state) = self.chosen.state.as_ref().filter(|_| !self.chosen.running().is_empty()) else {
+            let state = self.chosen.state.as_ref().filter(|_| !self.chosen.running().is_empty());
+            let Some((state, participant)) = state.zip(self.participant.as_ref()) else {
                 break self.stable.1.clone();
             };
             match self.args.variables(state) {
                 Ok(variables) => break variables,
-                Err(failure) => self.reject(failure.message()),
+                Err(failure) => participant.reject(&self.chosen.running(), failure.message()),
             }
         };
-        if let Some(participant) = &self.followed.participant {
-            participant.report();
-        }
-        self.confirmation_at = self.started_at + START_TIME;
-        let differs = !variables.iter().eq(self.variables.iter());
-        self.variables = variables;
-        differs
     }
 
-    /// Starts the command. If that fails with candidates, rejects them and tries without.
-    pub fn start(&mut self) -> Result<Child> {
-        loop {
-            let (words, variables) = (&self.args.command, self.variables.iter().collect());
-            let started = Child::start(Launch { words, variables, input: None, options: self.args.options });
-            self.started_at = Instant::now();
-            self.confirmation_at = self.started_at + START_TIME;
-            match started {
-                Err(failure) if !self.chosen.running().is_empty() => self.reject(failure.message()),
-                started => return started,
+    async fn hand_over(&mut self, restarts: bool) {
+        self.variables.clone_from(&self.wanted);
+        let Some(participant) = &mut self.participant else { return };
+        if restarts {
+            let states = self.chosen.state.iter().chain([&self.stable.0]);
+            for (key, config) in states.flat_map(|state| &state.configs) {
+                Arc::make_mut(&mut self.mask).learn(key, &config.content);
             }
-            self.update();
+            let limit = self
+                .slowest_start
+                .map(|took| RESTART_LIMIT_MIN + took.min(FIRST_START_LIMIT) * RESTART_LIMIT_FACTOR);
+            participant.starting(limit.unwrap_or(FIRST_START_LIMIT));
         }
-    }
-
-    /// For an instance: when [`Self::confirm`] must be called, if the command still runs.
-    pub fn confirmation_at(&self) -> Option<Instant> {
-        self.followed.participant.as_ref().map(|_| self.confirmation_at)
-    }
-
-    /// Reports that the command works with its values.
-    pub fn confirm(&mut self) {
-        let newest = self.followed.replica();
-        if newest.generation() == self.chosen.generation() {
-            self.chosen = newest;
-        }
-        if let Some(participant) = &mut self.followed.participant {
-            participant.processed(&self.chosen, self.rejected.clone());
-            participant.accept(&self.chosen.running());
-        }
-        (self.confirmed, self.confirmation_at) = (self.stable.0.clone(), Instant::now() + ADVANCE_PAUSE);
-    }
-
-    /// Rejects the candidates of a command that has exited. Returns whether it had any.
-    pub fn reject_candidates(&self, status: u8) -> bool {
-        self.reject(&exit_reason(status));
-        !self.chosen.running().is_empty()
-    }
-
-    /// Leaves the fleet. After a `failure`, the exit status of the command, it says no goodbye, so the instance counts
-    /// as restarted or lost.
-    pub async fn end(&mut self, failure: Option<u8>) {
-        let Some(participant) = &mut self.followed.participant else { return };
-        let Some(status) = failure else { return participant.reporter().goodbye().await };
-        note(&format!("{} on stable values", exit_reason(status)));
-        let (wanted, confirmed) = (&self.stable.0.configs, &self.confirmed.configs);
-        if !confirmed.is_empty() && wanted != confirmed {
-            participant.processed(&self.chosen, blamed_keys(wanted, confirmed, &exit_reason(status)));
-        }
-        participant.reporter().flush().await;
-    }
-
-    fn reject(&self, reason: &str) {
-        if let Some(participant) = &self.followed.participant {
-            participant.reject(&self.chosen.running(), reason);
-        }
+        participant.take(self.chosen.clone(), restarts).await;
+        participant.processed(self.rejected.clone());
     }
 }
 

@@ -12,7 +12,7 @@ use rustix::process::{DumpableBehavior, set_dumpable_behavior};
 use std::collections::BTreeMap;
 use std::env;
 use std::ffi::{CStr, CString, OsString};
-use std::io::{self, ErrorKind, PipeReader};
+use std::io::{self, ErrorKind, PipeReader, PipeWriter};
 use std::os::fd::AsRawFd as _;
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::PathBuf;
@@ -35,6 +35,8 @@ pub struct Launch<'a> {
     pub variables: Vec<(&'a str, &'a str)>,
     /// Standard input; `None` for that of this process.
     pub input: Option<PipeReader>,
+    /// Standard output and standard error; `None` for those of this process.
+    pub output: Option<PipeWriter>,
     pub options: CommandOptions,
 }
 
@@ -78,6 +80,10 @@ impl Launch<'_> {
         let mut files = PosixSpawnFileActions::init()?;
         if let Some(input) = &self.input {
             files.add_dup2(input.as_raw_fd(), 0)?;
+        }
+        if let Some(output) = &self.output {
+            files.add_dup2(output.as_raw_fd(), 1)?;
+            files.add_dup2(output.as_raw_fd(), 2)?;
         }
         let program = CString::new(self.program()?.as_os_str().as_bytes())?;
         let words = self.words.iter().map(|word| Ok(CString::new(word.as_str())?));

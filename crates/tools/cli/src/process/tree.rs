@@ -5,10 +5,13 @@ use super::spawn::Launch;
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::process::descendants::{Descendant, descendants};
 use guardian_toolkit::process::orphans;
-use guardian_toolkit::process::signals::send;
+use guardian_toolkit::process::signals::{kill_with_descendants, send};
 use nix::unistd::getpgid;
 use rustix::process::{Pid, Signal, WaitStatus, getpid, kill_process_group};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::os::unix::process::ExitStatusExt as _;
+use std::process::ExitStatus;
+use tokio::sync::oneshot::{self, error::TryRecvError};
 
 /// A command and the processes that it has started.
 #[derive(Debug)]
@@ -23,6 +26,38 @@ pub struct ProcessTree {
     older: BTreeSet<i32>,
     /// The processes that were asked to exit. Many programs take a second request as an order to skip their cleanup.
     asked: BTreeSet<i32>,
+    /// The receivers of the exit status of each [`SideCommand`].
+    beside: BTreeMap<i32, oneshot::Sender<ExitStatus>>,
+}
+
+/// A command that runs beside a tree, and gets none of its signals. The tree reaps it, as it does all children.
+/// Dropping it kills the command with its descendants, unless it has exited.
+#[derive(Debug)]
+pub struct SideCommand {
+    id: i32,
+    status: oneshot::Receiver<ExitStatus>,
+}
+
+impl SideCommand {
+    /// Waits for the exit, which is noticed only while the tree is supervised.
+    pub async fn wait(&mut self) -> ExitStatus {
+        let Ok(status) = (&mut self.status).await else { return std::future::pending().await };
+        status
+    }
+}
+
+impl Drop for SideCommand {
+    fn drop(&mut self) {
+        if self.status.try_recv() == Err(TryRecvError::Empty) {
+            kill_with_descendants(self.id);
+        }
+    }
+}
+
+impl Drop for ProcessTree {
+    fn drop(&mut self) {
+        self.beside.keys().copied().for_each(kill_with_descendants);
+    }
 }
 
 impl ProcessTree {
@@ -38,7 +73,16 @@ impl ProcessTree {
             is_single,
             older: older.iter().map(|process| process.id).collect(),
             asked: BTreeSet::new(),
+            beside: BTreeMap::new(),
         })
+    }
+
+    pub fn start_beside(&mut self, launch: Launch<'_>) -> Result<SideCommand> {
+        let id = launch.spawn(true)?;
+        let (sender, status) = oneshot::channel();
+        self.older.insert(id);
+        self.beside.insert(id, sender);
+        Ok(SideCommand { id, status })
     }
 
     /// Reaps the processes that have exited. Returns the status of the command if it has exited or was suspended.
@@ -49,6 +93,10 @@ impl ProcessTree {
                 (found, self.command) = (Some(status), self.command.filter(|_| status.stopped()));
             } else if !status.stopped() {
                 self.older.remove(&id);
+                if let Some(receiver) = self.beside.remove(&id) {
+                    // Nobody waits for a command that was killed.
+                    let _ = receiver.send(ExitStatus::from_raw(status.as_raw()));
+                }
             }
         }
         found

@@ -259,7 +259,8 @@ async fn execute(
         ("GUARDIAN_REVISION", revision.as_str()),
         ("GUARDIAN_VERSION", version.as_str()),
     ];
-    let launch = Launch { words: &args.command, variables, input: Some(input), options: args.options };
+    let launch =
+        Launch { words: &args.command, variables, input: Some(input), output: None, options: args.options };
     let (mut child, content) = (Child::start(launch)?, change.content.clone());
     // Write in a separate task, so that a command that never reads its input does not block the watch.
     tokio::spawn(async move {
