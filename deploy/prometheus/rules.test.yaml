@@ -517,6 +517,41 @@ tests:
       - {eval_time: 1h50m, alertname: GuardianWebhookFailing, exp_alerts: []}
       - {eval_time: 2h30m, alertname: GuardianWebhookDisabled, exp_alerts: []}
 
+  - name: a guard undoes a change, another fails to, and a rollout stays paused
+    interval: 1m
+    input_series:
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="change_undone"}'
+        values: 0x1 1x7 0x30
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="undo_failed"}'
+        values: 0x11 1x7 0x20
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="rollout_paused"}'
+        values: 0x21 1x7 0x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: GuardianChangeUndone
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has changes that were undone after their rollout
+              runbook: docs/alerts.md#guardianchangeundone
+      - {eval_time: 12m, alertname: GuardianChangeUndone, exp_alerts: []}
+      - eval_time: 18m
+        alertname: GuardianUndoFailed
+        exp_alerts:
+          - exp_labels: {severity: critical, job: guardian}
+            exp_annotations:
+              summary: guardian has a harmful change that its guard could not undo
+              runbook: docs/alerts.md#guardianundofailed
+      - {eval_time: 22m, alertname: GuardianUndoFailed, exp_alerts: []}
+      - eval_time: 28m
+        alertname: GuardianRolloutPaused
+        exp_alerts:
+          - exp_labels: {severity: info, job: guardian}
+            exp_annotations:
+              summary: guardian has rollouts that have been paused for a day
+              runbook: docs/alerts.md#guardianrolloutpaused
+      - {eval_time: 32m, alertname: GuardianRolloutPaused, exp_alerts: []}
+
   - name: each alert of the fleet is open for eight minutes, one after the other
     interval: 1m
     input_series:

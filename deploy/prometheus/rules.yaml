@@ -308,6 +308,24 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has aborted rollouts that nobody has acknowledged"
           runbook: docs/alerts.md#guardianrolloutaborted
+      - alert: GuardianChangeUndone
+        expr: max by (job) (guardian_alerts_open{kind="change_undone"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has changes that were undone after their rollout"
+          runbook: docs/alerts.md#guardianchangeundone
+      - alert: GuardianUndoFailed
+        expr: max by (job) (guardian_alerts_open{kind="undo_failed"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has a harmful change that its guard could not undo"
+          runbook: docs/alerts.md#guardianundofailed
+      - alert: GuardianRolloutPaused
+        expr: max by (job) (guardian_alerts_open{kind="rollout_paused"}) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.job }} has rollouts that have been paused for a day"
+          runbook: docs/alerts.md#guardianrolloutpaused
       - alert: GuardianInstancesRejecting
         expr: max by (job) (guardian_alerts_open{kind="instances_rejecting"}) > 0
         for: 2m
