@@ -1,15 +1,16 @@
 //! The command line.
 
-use clap::{Args, CommandFactory as _, Parser, Subcommand};
+use clap::{Arg, Args, CommandFactory as _, Parser, Subcommand};
 use guardian_admin::args::SettingsArgs;
 use guardian_admin::backup::{BackupCommand, RestoreArgs};
 use guardian_admin::dev::DevArgs;
 use guardian_admin::init::{AddMemberArgs, InitArgs};
 use guardian_admin::pki::PkiCommand;
 use guardian_admin::recover::RecoverArgs;
-use guardian_admin::rollout::RolloutArgs;
+use guardian_admin::rollout::RestartMembersArgs;
 use guardian_admin::root_key::RootKeyCommand;
 use guardian_cli::ClientCommand;
+use std::ffi::OsString;
 use std::sync::LazyLock;
 
 /// The commit, if it was set at build time. `scripts/release` sets `GUARDIAN_COMMIT`.
@@ -95,8 +96,8 @@ pub enum ProgramCommand {
     /// Restart the outdated pods of a cluster on Kubernetes, one at a time. Runs in a pod.
     ///
     /// For a `StatefulSet` with the strategy `OnDelete`. A pod is restarted only while all others are ready.
-    #[command(after_help = "Example: guardian rollout --name guardian")]
-    Rollout(RolloutArgs),
+    #[command(after_help = "Example: guardian restart-members --name guardian")]
+    RestartMembers(RestartMembersArgs),
     /// Print the `OpenAPI` 3.1 document of the HTTP API.
     #[command(after_help = "Example: guardian openapi > openapi.yaml")]
     Openapi,
@@ -129,7 +130,7 @@ const OWN_GROUPS: &[(&str, &[&str])] = &[
             "restore",
             "migrate",
             "recover",
-            "rollout",
+            "restart-members",
         ],
     ),
     ("The program", &["openapi", "version", "help"]),
@@ -139,13 +140,18 @@ const HELP: &str = "Print this message or the help of the given subcommand(s)";
 
 /// The whole command line. The help groups the commands by purpose.
 pub fn program() -> clap::Command {
-    let program = Cli::command();
+    // Only for the help: `arguments` takes this form to its own command.
+    let name = Arg::new("name")
+        .long("name")
+        .value_name("NAME")
+        .help("Without a command: the same as `guardian restart-members --name`");
+    let program = Cli::command().mut_subcommand("rollout", |rollout| rollout.arg(name));
     let mut groups = String::new();
     for (title, names) in guardian_cli::GROUPS.iter().chain(OWN_GROUPS) {
         let lines = names.iter().map(|name| {
             let about = program.find_subcommand(name).and_then(clap::Command::get_about);
             let about = about.map_or_else(|| HELP.to_owned(), ToString::to_string).replace('`', "");
-            format!("  {name:<12} {}", about.trim_end_matches('.'))
+            format!("  {name:<15} {}", about.trim_end_matches('.'))
         });
         groups += &[format!("{title}:")].into_iter().chain(lines).collect::<Vec<_>>().join("\n");
         groups += "\n\n";
@@ -153,6 +159,19 @@ pub fn program() -> clap::Command {
     program.help_template(format!(
         "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{groups}Options:\n{{options}}{{after-help}}"
     ))
+}
+
+/// The arguments of the process. `guardian rollout --name` is another name of `guardian restart-members --name`.
+pub fn arguments() -> Vec<OsString> {
+    let mut words: Vec<OsString> = std::env::args_os().collect();
+    let is_name = |word: &OsString| word == "--name" || word.as_encoded_bytes().starts_with(b"--name=");
+    if let [_, command, rest @ ..] = &mut words[..]
+        && command == "rollout"
+        && rest.iter().any(is_name)
+    {
+        *command = "restart-members".into();
+    }
+    words
 }
 
 /// `guardian server`.

@@ -1,7 +1,7 @@
 //! The `guardian` program: parses the command line, runs one command, returns its exit code.
 
 use clap::FromArgMatches as _;
-use guardian::cli::{Cli, ProgramCommand, program, version};
+use guardian::cli::{Cli, ProgramCommand, arguments, program, version};
 use guardian::{EXIT_SETTINGS, server};
 use guardian_admin::backup::{self, BackupCommand};
 use guardian_admin::{check_config, database, dev, init, pki, recover, rollout, root_key, terminal};
@@ -14,7 +14,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     guardian_cli::complete(program);
-    let arguments = program().get_matches();
+    let arguments = program().get_matches_from(arguments());
     let done = match Cli::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit()).command {
         ProgramCommand::Dev(args) => dev::run(&args),
         ProgramCommand::Server(args) => server::run(&args),
@@ -30,7 +30,7 @@ fn main() -> ExitCode {
         ProgramCommand::Restore(args) => backup::restore(&args),
         ProgramCommand::Migrate(args) => database::migrate(&args),
         ProgramCommand::Recover(args) => recover::run(&args),
-        ProgramCommand::Rollout(args) => rollout::run(&args),
+        ProgramCommand::RestartMembers(args) => rollout::run(&args),
         ProgramCommand::Agent(command) => return command.run(),
         ProgramCommand::Client(command) => match command.offline_audit() {
             Some(args) => database::verify_audit(args.config.as_deref(), &args.overrides),

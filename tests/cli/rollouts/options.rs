@@ -2,6 +2,7 @@
 
 use super::fleet::PlayedFleet;
 use crate::changes::team::Team;
+use crate::shell::Shell;
 use serde_json::json;
 
 #[tokio::test]
@@ -11,13 +12,15 @@ async fn the_options_and_the_file_make_one_plan() {
     shell.write("limits.yaml", "abort_after_failures: 3\ntimeout_seconds: 120\n");
     shell.write("whole.yaml", "stages: [{percent: 5, bake_seconds: 600}]\n");
     let options = "--stages zone=a+10%+manual,50%+1h30m --bake 5m --plan limits.yaml --waive old --propose";
-    let request = fleet.json(&format!("set web 2 {options}"));
+    let request = fleet.json(&format!("set web 2 {options} --guard 10m --max-unavailable 5%"));
     assert_eq!((&request["state"], &request["plan"]["abort_after_failures"]), (&json!("open"), &json!(3)));
     let page = shell.run_line("change show 1").ok();
     for fact in [
         "Stages    zone=a+10%+manual+5m,50%+1h30m,100%+1h30m\n",
         "Aborts    at 3 failed instances, or when a stage waits 2m\n",
         "Waives    old\n",
+        "Guard     for 10m after the last stage\n",
+        "Pace      at most 5% of a service at a time\n",
         "warning: stage 1 has no instance",
     ] {
         assert!(page.contains(fact), "{fact}: {page}");
@@ -103,6 +106,11 @@ async fn a_slip_in_the_options_changes_nothing() {
         ("set web 2 --stages 5%,10m", "as in 5%+10m"),
         ("set web 2 --stages 5%+manul", "`manul` is not a share"),
         ("set web 2 --stages zone=", "needs a name and a value"),
+        ("set web 2 --stages @", "as in @staging"),
+        ("set web 2 --stages @nowhere+5%", "nowhere"),
+        ("set web 2 --stages 5% --max-unavailable 1", "from 1% to 100%"),
+        ("set web 2 --guard 5m", "as in --stages 1%,25%"),
+        ("policy exception set --approvals 0", "--key"),
         ("set web 2 --bake 5m", "as in --stages 1%,25%"),
         ("set web 2 --plan missing.yaml", "missing.yaml"),
         ("set web 2 --plan typo.yaml", "unknown field `stage`"),
@@ -118,4 +126,12 @@ async fn a_slip_in_the_options_changes_nothing() {
     }
     assert_eq!(shell.run_line("get web").ok(), "1");
     assert_eq!(shell.run_line("change list --state all -o name").ok(), "");
+}
+
+#[test]
+fn rollout_with_a_name_restarts_members() {
+    let help = |line: &str| Shell::empty().run_line(&format!("{line} --help")).ok();
+    for line in ["rollout --name guardian", "rollout --timeout 5 --name=guardian"] {
+        assert_eq!(help(line), help("restart-members"), "{line}");
+    }
 }

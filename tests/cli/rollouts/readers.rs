@@ -107,3 +107,26 @@ async fn the_list_says_who_runs_which_version() {
     assert!(shell.run_line("instance delete nobody").fails(3).contains("guardian instance list"));
     fleet.host.run_line("set web 3").fails(6);
 }
+
+#[tokio::test]
+async fn a_reader_that_was_unhealthy_before_holds_the_wait_only_if_there_is_no_other() {
+    let fleet = PlayedFleet::new().await;
+    let shell = &fleet.shell;
+    fleet.report("sick", json!({"health": {"state": "failing", "reason": HOSTILE}})).await;
+    let text = "sick in default: unhealthy since before the change";
+    assert!(shell.run_line("set web 2 --wait --wait-timeout 0").fails(15).contains(text));
+    fleet.report("well", json!({})).await;
+    assert!(shell.run_line("set web 2 --wait").fails(0).contains(text));
+    let table = shell.run_line("instance list").ok();
+    assert!(table.contains(" failing ") && table.contains(&format!("unhealthy: {HARMLESS}")), "{table}");
+}
+
+#[tokio::test]
+async fn a_seal_names_the_readers_that_may_not_read_secrets() {
+    let fleet = PlayedFleet::new().await;
+    fleet.shell.run_line(r#"set web {"pin":"1234"}"#).ok();
+    fleet.report("web-1", json!({})).await;
+    let text = "lack config:secret:read, and will not get the config: default/web-1";
+    assert!(fleet.shell.run_line("set web --seal /pin --dry-run").ok().contains(text));
+    assert!(fleet.shell.run_line("set web --seal /pin").fails(0).contains(text));
+}

@@ -27,15 +27,16 @@ async fn the_wait_follows_each_stage_to_the_end() {
     set.prints("1 pending, 1 stable").await;
     assert!(shell.run_line("change list").ok().contains("stage 1 of 2"));
     fleet.report("web-1", applied("a", 1)).await;
-    set.prints("stage 1 of 2: waits for `guardian change advance 1`; 1 applied, 1 stable\n").await;
+    set.prints("stage 1 of 2: manual; 1 applied, 1 stable. ").await;
+    set.prints("`guardian rollout advance 1`").await;
     assert_eq!(shell.run_line("change pause 1").ok(), "Change request 1 is paused in stage 1 of 2.");
-    set.prints("paused until `guardian change resume 1`").await;
+    set.prints("`guardian rollout resume 1`").await;
     assert_eq!(shell.run_line("change resume 1").ok(), "Change request 1 is rolling out in stage 1 of 2.");
     // On a slow machine, the instances would be lost without new reports.
     fleet.report("web-1", applied("a", 1)).await;
     fleet.report("web-2", json!({"labels": {"zone": "b"}})).await;
     shell.run_line("change advance 1").ok();
-    set.prints("stage 2 of 2: waits for 1 instance").await;
+    set.prints("; 1 applied, 1 pending. ").await;
     assert_eq!(shell.run_line("get web").ok(), "1");
     fleet.report("web-2", applied("b", 1)).await;
 

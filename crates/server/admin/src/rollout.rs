@@ -1,4 +1,4 @@
-//! `guardian rollout`: restarts the outdated pods of a cluster on Kubernetes, one at a time.
+//! `guardian restart-members`: restarts the outdated pods of a cluster on Kubernetes, one at a time.
 //!
 //! Before version 1.37, Kubernetes may stop two pods at once during an update. The chart therefore uses the strategy
 //! `OnDelete` on these versions, and runs this command after an upgrade.
@@ -8,9 +8,9 @@ use adapter_kubernetes::{PodRestarts, ServiceAccount};
 use clap::Args;
 use std::time::Duration;
 
-/// `guardian rollout`.
+/// `guardian restart-members`.
 #[derive(Args, Debug)]
-pub struct RolloutArgs {
+pub struct RestartMembersArgs {
     /// Name of the `StatefulSet`.
     #[arg(long, value_name = "NAME")]
     name: String,
@@ -25,7 +25,7 @@ pub struct RolloutArgs {
 ///
 /// If the Kubernetes API refuses a request, or a pod does not become ready in time. The remaining pods are then not
 /// restarted.
-pub fn run(args: &RolloutArgs) -> anyhow::Result<()> {
+pub fn run(args: &RestartMembersArgs) -> anyhow::Result<()> {
     let rollout = PodRestarts {
         account: ServiceAccount::of_pod()?,
         name: &args.name,

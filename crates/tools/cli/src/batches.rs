@@ -10,6 +10,7 @@ use guardian_client::api::{
 };
 use guardian_client::{Call, Error};
 use guardian_toolkit::failure::{Failure, Result};
+use std::cmp::Reverse;
 
 /// A limit above this many bytes is that of a transaction, not of a document.
 const DOCUMENT_BYTES_MAX: u64 = 1024 * 1024;
@@ -55,7 +56,10 @@ pub fn add_impact(total: &mut Option<ImpactBody>, next: Option<ImpactBody>) {
     total.environments.sort_unstable();
     total.environments.dedup();
     total.policies.extend(next.policies);
-    total.policies.sort_by(|a, b| a.environment.cmp(&b.environment));
+    // Exceptions make the demands of one policy differ between transactions. The strictest one stays.
+    total.policies.sort_by_key(|one| {
+        (one.environment.clone(), Reverse(one.approvals_required), one.min_plan.is_none())
+    });
     total.policies.dedup_by(|a, b| a.environment == b.environment);
 }
 
@@ -63,6 +67,15 @@ pub fn add_impact(total: &mut Option<ImpactBody>, next: Option<ImpactBody>) {
 fn add_readers(total: &mut Option<ReadersBody>, mut next: ReadersBody) {
     if let Some(earlier) = total.take() {
         next.contracts.splice(..0, earlier.contracts);
+        next.untested.splice(..0, earlier.untested);
+        for (all, more) in [
+            (&mut next.dialects, earlier.dialects),
+            (&mut next.without_secret_permission, earlier.without_secret_permission),
+        ] {
+            all.extend(more);
+            all.sort_unstable();
+            all.dedup();
+        }
         next.silent_watchers = next.silent_watchers.max(earlier.silent_watchers);
         if earlier.instances > next.instances {
             (next.instances, next.stages) = (earlier.instances, earlier.stages);

@@ -6,7 +6,7 @@ use clap::error::ErrorKind;
 use clap::{ArgGroup, ArgMatches, Args, Command, FromArgMatches, Id};
 use guardian_client::{Call, ProposalOptions};
 use guardian_toolkit::given_time::GivenTime;
-use std::ops::Deref;
+use std::ops::{Deref, DerefMut};
 
 const HEADING: &str = "Protected environments";
 
@@ -21,6 +21,9 @@ pub struct ChangeArgs {
     pub dry_run: bool,
     #[command(flatten)]
     pub review: ReviewArgs,
+    /// Whether the change seals values, which some readers may then not get.
+    #[arg(skip)]
+    pub seals: bool,
 }
 
 /// The options of a change that no policy concerns.
@@ -36,7 +39,7 @@ pub struct DirectChangeArgs {
 
 impl From<DirectChangeArgs> for ChangeArgs {
     fn from(DirectChangeArgs { message, dry_run }: DirectChangeArgs) -> Self {
-        Self { message, dry_run, review: ReviewArgs::default() }
+        Self { message, dry_run, review: ReviewArgs::default(), seals: false }
     }
 }
 
@@ -81,6 +84,12 @@ impl<T> Deref for WithRollout<T> {
 
     fn deref(&self) -> &T {
         &self.0
+    }
+}
+
+impl<T> DerefMut for WithRollout<T> {
+    fn deref_mut(&mut self) -> &mut T {
+        &mut self.0
     }
 }
 

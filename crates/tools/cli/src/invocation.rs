@@ -1,7 +1,9 @@
 //! One run of a client command: its target and its output.
 
 use crate::change::{ChangeArgs, ReviewArgs};
-use crate::output::{Output, note};
+use crate::hints::HintOptions;
+use crate::locks::require_unlocked;
+use crate::output::{Output, note, unpermitted_line};
 use crate::proposal;
 use crate::readers::{ChangedConfigs, applied_text, revision_of};
 use crate::secret;
@@ -20,8 +22,7 @@ pub struct Invocation {
     /// The servers, defaults and credential of the command.
     pub target: Target,
     pub out: Output,
-    /// The options that a suggested command needs to reach the same project.
-    repeated: Vec<String>,
+    pub hints: HintOptions,
     /// A command that makes several emergency changes mentions the alert once.
     alert_note: Once,
 }
@@ -29,19 +30,10 @@ pub struct Invocation {
 impl Invocation {
     /// Finds the context of the command.
     pub fn new(options: &Options) -> Result<Self> {
-        let explicit = &options.explicit;
-        let servers = (!explicit.servers.is_empty()).then(|| explicit.servers.join(","));
-        let given = [
-            ("--project", explicit.project.clone()),
-            ("--context", options.context.clone()),
-            ("--server", servers),
-        ];
-        let repeated = given.into_iter().filter_map(|(name, value)| Some([name.to_owned(), value?]));
-        let repeated = repeated.flatten().collect();
         Ok(Self {
             target: Target::find(options)?,
             out: Output::new(options.output),
-            repeated,
+            hints: HintOptions::of(options),
             alert_note: Once::new(),
         })
     }
@@ -49,16 +41,21 @@ impl Invocation {
     /// A command for an environment of this project, to paste into the shell that runs this command.
     pub fn suggestion(&self, words: &[&str], environment: &str) -> String {
         let words = ["guardian"].into_iter().chain(words.iter().copied()).chain(["--env", environment]);
-        shell_words::join(words.chain(self.repeated.iter().map(String::as_str)))
+        shell_words::join(words.chain(self.hints.of_project()))
     }
 
     /// A command for a project that a file may have named.
     pub fn suggestion_in(&self, project: &ProjectClient, words: &[&str]) -> String {
         let mut words = [&["guardian"], words].concat();
-        if self.target.project_name().ok() != Some(project.name()) {
+        if self.hints.project().is_none() && self.target.project_name().ok() != Some(project.name()) {
             words.extend(["--project", project.name()]);
         }
-        shell_words::join(words.into_iter().chain(self.repeated.iter().map(String::as_str)))
+        shell_words::join(words.into_iter().chain(self.hints.of_project()))
+    }
+
+    /// Prints a note whose commands reach the target of this command.
+    pub fn hint(&self, text: &str) {
+        note(&self.hints.complete(text));
     }
 
     pub fn client(&self) -> Result<Client> {
@@ -144,13 +141,21 @@ impl Invocation {
     }
 
     /// Returns the response if the change was made. A dry run and a change request are printed.
-    async fn make(&self, call: Call, args: &ChangeArgs) -> Result<Option<ApiResponse>> {
+    pub async fn make(&self, call: Call, args: &ChangeArgs) -> Result<Option<ApiResponse>> {
         let call = call.query_if("message", args.message.as_ref());
         if args.dry_run {
             let answer = args.review.attach(call).query("dry_run", true).send().await?;
             return self.out.dry_run(&answer.json()?, answer.impact()?.as_ref()).map(|()| None);
         }
-        self.submit(call, &args.review, Failure::from).await
+        let review = &args.review;
+        if args.seals
+            && let Ok(tried) = review.attach(call.another()).query("dry_run", true).send().await
+            && let Ok(Some(impact)) = tried.impact()
+            && let Some(warning) = impact.readers.as_ref().and_then(unpermitted_line)
+        {
+            note(&warning);
+        }
+        self.when_unlocked(review, async || self.submit(call.another(), review, Failure::from).await).await
     }
 
     fn confirm<T: DeserializeOwned + Serialize>(
@@ -171,6 +176,7 @@ impl Invocation {
         review: &ReviewArgs,
         explain: impl FnOnce(Error) -> Failure,
     ) -> Result<Option<ApiResponse>> {
+        require_unlocked(&call, review).await?;
         match review.attach(call).send().await {
             Ok(answer) => {
                 // Only a dry run has an impact.
@@ -188,14 +194,14 @@ impl Invocation {
     pub fn changed(&self, review: &ReviewArgs) {
         if review.emergency.is_some() {
             self.alert_note.call_once(|| {
-                note("note: an emergency change opens an alert, which another user must acknowledge: guardian alert list");
+                self.hint("note: an emergency change opens an alert, which another user must acknowledge: guardian alert list");
             });
         }
     }
 
     /// Prints a new change request, and applies it or waits for it as the options say.
     pub async fn proposed(&self, request: ChangeRequestBody, review: &ReviewArgs) -> Result {
-        Box::pin(proposal::announce(&self.target, &self.out, request, review)).await
+        Box::pin(proposal::announce(self, request, review)).await
     }
 }
 

@@ -1,12 +1,17 @@
 //! A change request after its submission: prints it, applies it, and follows it to its end.
 
 use crate::change::ReviewArgs;
-use crate::output::{LiveStatus, Output, RolloutView, comment_text, note, parse_time, request_status};
+use crate::hints::HintOptions;
+use crate::invocation::Invocation;
+use crate::locks::lock_text;
+use crate::output::{
+    LiveStatus, RolloutView, comment_text, guard_state, is_in_progress, note, parse_time, request_status,
+};
 use crate::readers::{ChangedConfigs, applied_text};
+use crate::staging::warn_of_gaps;
 use guardian_client::api::{ChangeRequestBody, Code};
 use guardian_client::{Error, Method, ProjectClient};
 use guardian_toolkit::advice::{self, is_outage};
-use guardian_toolkit::context::Target;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::time::Duration;
@@ -17,58 +22,63 @@ use tokio::time::Instant;
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(2);
 /// The pause while the request rolls out.
-const PAUSE_ROLLING: Duration = Duration::from_millis(500);
+pub const PAUSE_ROLLING: Duration = Duration::from_millis(500);
 /// How much longer than its bake time and its timeout a stage may last, because it is paused, manual or blocked.
 const STAGE_GRACE: Duration = Duration::from_hours(24);
 /// How long the wait goes on after the expiry, so that the cluster can report the end even if its clock differs.
 const EXPIRY_GRACE: Duration = Duration::from_mins(1);
 
 /// Prints a new request with its link. Applies it if it is ready and the user has not asked for a request, and with
-/// `--wait` once it is approved.
-pub async fn announce(
-    target: &Target,
-    out: &Output,
-    mut request: ChangeRequestBody,
-    review: &ReviewArgs,
-) -> Result {
-    let (id, link) = (request.id, target.console_url(&request.console_path)?);
+/// `--wait` once it is approved. With `--wait`, a request that meets a lock is withdrawn, so that the caller can repeat it.
+pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, review: &ReviewArgs) -> Result {
+    let Invocation { target, out, .. } = invocation;
+    let id = request.id;
+    let link = target.console_url(&request.console_path)?;
     let project = target.client()?.project(&request.project);
-    let starts = !review.only_proposes() && request.ready;
-    if starts {
-        request = project.apply_change(id).await.map_err(|error| {
-            let later = format!("to apply it later: guardian change apply {id}");
-            let advice = advice::of_locked_request(&error, id).unwrap_or(later);
-            Failure::from(error).during(format_args!("change request {id}")).advise(advice)
-        })?;
-        if let Some(warning) = empty_cohort(&request) {
-            note(&warning);
+    let mut wait = RequestWait::new(invocation, project, request, review.rollout.wait_timeout);
+    wait.applies = true;
+    wait.is_repeatable = true;
+    if !review.only_proposes() && wait.request.ready {
+        match wait.project.apply_change(id).await {
+            Ok(applied) => wait.request = applied,
+            // The wait tries again, and deals with the lock.
+            Err(error) if review.wait && advice::locking_request(&error).is_some() => {}
+            Err(error) => {
+                let later = format!("to apply it later: guardian change apply {id}");
+                let advice = advice::of_locked_request(&error, id).unwrap_or(later);
+                return Err(Failure::from(error).during(format_args!("change request {id}")).advise(advice));
+            }
         }
     }
+    let request = &wait.request;
     let text = match request.state.as_str() {
-        "open" => format!("Proposed change request {id}. It {}.\n{link}", request_status(&request)),
+        "open" => format!("Proposed change request {id}. It {}.\n{link}", request_status(request)),
         _ if request.rollout.is_some() => format!("Started the rollout of change request {id}.\n{link}"),
-        _ => return RequestWait::new(target, project, request, review).print_end(out, review.wait).await,
+        _ => return wait.print_end(review.wait).await,
     };
-    warn_of_expiry(&request);
+    warn_of_expiry(request);
     if !review.wait && request.state != "aborted" {
-        return out.value(&request, &id.to_string(), || text);
+        warn_of_gaps(invocation, &wait.project, request).await;
+        return out.value(request, &id.to_string(), || text);
     }
     // A closed output ends other commands with success, which here would claim that the request was applied.
     if out.remark(&text).is_err() {
         note(&text);
     }
-    RequestWait::new(target, project, request, review).run(out).await
+    // The advice of the warnings depends on whether the rollout has started.
+    wait.warns_at_start = request.state == "open" && request.ready;
+    if !wait.warns_at_start {
+        warn_of_gaps(invocation, &wait.project, request).await;
+    }
+    wait.run().await
 }
 
-/// The warning about a rollout that has just started without an instance, most likely because of a misspelt label.
-pub fn empty_cohort(request: &ChangeRequestBody) -> Option<String> {
-    let (id, first) = (request.id, request.rollout.as_ref()?.stages.first()?);
-    (first.state == "running" && first.expected == 0).then(|| {
-        format!(
-            "warning: no instance is in the first stage, which cannot pass without one; compare its labels with \
-             `guardian instance list`, or give up with `guardian change abort {id}`"
-        )
-    })
+/// Reads a request with its progress, without its diffs and comments.
+pub async fn brief_request(
+    project: &ProjectClient,
+    id: u64,
+) -> std::result::Result<ChangeRequestBody, Error> {
+    project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true).json().await
 }
 
 /// Warns if a freeze holds the request for as long as it is open.
@@ -86,39 +96,52 @@ fn warn_of_expiry(request: &ChangeRequestBody) {
     }
 }
 
-/// The wait for the end of a change request.
+/// The wait for the end of a change request and of its guard.
 #[derive(Debug)]
 pub struct RequestWait<'a> {
-    pub target: &'a Target,
-    pub project: ProjectClient,
+    invocation: &'a Invocation,
+    project: ProjectClient,
     /// The request as it was last read.
-    pub request: ChangeRequestBody,
+    request: ChangeRequestBody,
     /// Whether to apply the request once it is ready. A scheduled one is always left to the cluster.
     pub applies: bool,
+    /// Whether this command has submitted the request, and can submit it again.
+    is_repeatable: bool,
+    warns_at_start: bool,
     /// The limit that the user gave.
-    pub timeout: Option<Duration>,
+    timeout: Option<Duration>,
 }
 
 impl<'a> RequestWait<'a> {
-    fn new(
-        target: &'a Target,
+    /// A wait that only follows the request.
+    pub fn new(
+        invocation: &'a Invocation,
         project: ProjectClient,
         request: ChangeRequestBody,
-        review: &ReviewArgs,
+        timeout: Option<Duration>,
     ) -> Self {
-        Self { target, project, request, applies: true, timeout: review.rollout.wait_timeout }
+        Self {
+            invocation,
+            project,
+            request,
+            applies: false,
+            is_repeatable: false,
+            warns_at_start: false,
+            timeout,
+        }
     }
 
-    /// Waits and prints the result. Fails unless the request was applied.
-    pub async fn run(mut self, out: &Output) -> Result {
+    /// Waits and prints the result. Fails unless the request was applied, and its guard has found no failure.
+    pub async fn run(mut self) -> Result {
         self.poll().await?;
-        self.print_end(out, true).await
+        self.print_end(true).await
     }
 
     /// Prints how the request has ended. The readers of a rollout have answered by then.
-    async fn print_end(&self, out: &Output, awaits_readers: bool) -> Result {
+    async fn print_end(&self, awaits_readers: bool) -> Result {
+        let Invocation { target, out, hints, .. } = self.invocation;
         let (request, id) = (&self.request, self.request.id.to_string());
-        if let Some(failure) = ending(request) {
+        if let Some(failure) = ending(request, hints) {
             if !out.is_text() {
                 // The exit status must say how the request ended, even if the output is closed.
                 let _ = out.value(request, &id, String::new);
@@ -129,7 +152,7 @@ impl<'a> RequestWait<'a> {
         let changed =
             ChangedConfigs::of_request(request).filter(|_| awaits_readers && request.rollout.is_none());
         let Some(changed) = changed else { return printed };
-        match changed.await_readers(self.target, &self.project, self.timeout).await {
+        match changed.await_readers(target, &self.project, self.timeout).await {
             Ok(0) => printed,
             Ok(applied) => printed.and_then(|()| out.remark(&applied_text(applied))),
             // The rights to propose and to apply a request are enough to wait for it.
@@ -142,13 +165,13 @@ impl<'a> RequestWait<'a> {
     }
 
     fn has_ended(&self) -> bool {
-        !matches!(self.request.state.as_str(), "open" | "rolling") || self.request.stale
+        self.request.state != "open" && !is_in_progress(&self.request) || self.request.stale
     }
 
     /// Reads the request until it has ended or is stale. Outlasts outages of the cluster, until the deadline.
     async fn poll(&mut self) -> Result {
         let (id, started) = (self.request.id, Instant::now());
-        let mut status = LiveStatus::new(!self.target.is_verbose());
+        let mut status = LiveStatus::new(!self.invocation.target.is_verbose());
         let (mut pause, mut is_away, mut stage_started) = (PAUSE_MIN, false, started);
         while !self.has_ended() {
             let stage = self.request.stage;
@@ -157,12 +180,8 @@ impl<'a> RequestWait<'a> {
                 Ok(()) => None,
                 Err(error) if is_outage(&error) => Some(Failure::from(error)),
                 Err(error) => {
-                    let locked = advice::of_locked_request(&error, id);
                     let failure = Failure::from(error).during(format_args!("change request {id}"));
-                    return Err(match locked {
-                        Some(advice) => failure.advise(advice),
-                        None => failure.or_advise(self.resume_advice()),
-                    });
+                    return Err(failure.or_advise(self.resume_advice()));
                 }
             };
             if self.request.stage != stage {
@@ -178,7 +197,7 @@ impl<'a> RequestWait<'a> {
             }
             is_away = outage.is_some();
             tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(if self.request.state == "rolling" { PAUSE_ROLLING } else { PAUSE_MAX });
+            pause = (pause * 2).min(if is_in_progress(&self.request) { PAUSE_ROLLING } else { PAUSE_MAX });
         }
         Ok(())
     }
@@ -205,9 +224,13 @@ impl<'a> RequestWait<'a> {
         }
         let is_overdue = match (self.timeout, plan) {
             (Some(timeout), _) => started.elapsed() >= timeout,
-            (None, Some(plan)) if state == "rolling" => {
+            (None, Some(plan)) if state != "open" => {
                 let bake = plan.stages.iter().map(|stage| stage.bake_seconds).max().unwrap_or_default();
-                let planned = u64::from(bake) + u64::from(plan.timeout_seconds.unwrap_or_default());
+                let planned = [Some(bake), plan.timeout_seconds, plan.guard_seconds]
+                    .into_iter()
+                    .flatten()
+                    .map(u64::from)
+                    .sum();
                 stage_started.elapsed() > Duration::from_secs(planned) + STAGE_GRACE
             }
             _ => false,
@@ -222,39 +245,60 @@ impl<'a> RequestWait<'a> {
     /// Reads the request, reports what is new, and applies the request if it is ready.
     async fn step(&mut self, status: &mut LiveStatus) -> std::result::Result<(), Error> {
         let id = self.request.id;
-        let call = self.project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
-        let before = std::mem::replace(&mut self.request, call.json().await?);
+        let before = std::mem::replace(&mut self.request, brief_request(&self.project, id).await?);
         if self.request.comment_count > before.comment_count {
             self.print_comments(before.comment_count, status).await;
         }
         if self.request.state == "open" && !self.request.stale {
             if self.applies && self.request.ready && self.request.not_before.is_none() {
-                self.apply().await?;
-                if let Some(warning) = empty_cohort(&self.request) {
-                    status.note(&warning);
-                }
+                self.apply(status).await?;
             } else if request_status(&self.request) != request_status(&before) {
                 status.note(&format!("Change request {id} {}.", request_status(&self.request)));
             }
         }
-        if let Some(view) = RolloutView::of(&self.request).filter(|_| !self.has_ended()) {
+        if let Some(view) =
+            RolloutView::of(&self.request, &self.invocation.hints).filter(|_| !self.has_ended())
+        {
             status.show(view.state(), &view.line(), &view.block());
         }
         Ok(())
     }
 
-    async fn apply(&mut self) -> std::result::Result<(), Error> {
-        match self.project.apply_change(self.request.id).await {
-            Ok(applied) => self.request = applied,
-            Err(error) => match error.code() {
-                Some(Code::ChangeStale) => self.request.stale = true,
-                // The request or a policy has changed since the read. The next read says how.
-                Some(Code::ChangeClosed | Code::RolloutState | Code::ApprovalRequired | Code::Frozen) => {}
-                // Another user has started it.
-                Some(Code::RolloutInProgress) if advice::locking_request(&error) == Some(self.request.id) => {
+    async fn apply(&mut self, status: &mut LiveStatus) -> std::result::Result<(), Error> {
+        let id = self.request.id;
+        let error = match self.project.apply_change(id).await {
+            Ok(applied) => {
+                self.request = applied;
+                if self.warns_at_start {
+                    status.clear();
+                    warn_of_gaps(self.invocation, &self.project, &self.request).await;
                 }
-                _ => return Err(error),
-            },
+                return Ok(());
+            }
+            Err(error) => error,
+        };
+        match (error.code(), advice::locking_request(&error)) {
+            (Some(Code::ChangeStale), _) => self.request.stale = true,
+            // The request or a policy has changed since the read. The next read says how.
+            (Some(Code::ChangeClosed | Code::RolloutState | Code::ApprovalRequired | Code::Frozen), _) => {}
+            // Another user has started it.
+            (_, Some(other)) if other == id => {}
+            // It would be stale after that rollout, and has nothing that a new request would lack.
+            (_, Some(other))
+                if self.is_repeatable
+                    && self.request.approvals.is_empty()
+                    && self.request.replaces.is_none() =>
+            {
+                let call = self.project.call(Method::POST, &["changes", &id.to_string(), "withdraw"]);
+                call.query("message", format!("change request {other} locks its configs")).send().await?;
+                status.note(&format!("Withdrew change request {id}, because a rollout locks its configs."));
+                return Err(error);
+            }
+            (_, Some(other)) => {
+                let line = self.invocation.hints.complete(&lock_text(other));
+                status.show(line.clone(), &line, std::slice::from_ref(&line));
+            }
+            _ => return Err(error),
         }
         Ok(())
     }
@@ -269,21 +313,25 @@ impl<'a> RequestWait<'a> {
     }
 }
 
-/// The failure for a request that will never be applied; `None` if it was applied.
-fn ending(request: &ChangeRequestBody) -> Option<Failure> {
+/// The failure for a request that will never be applied, or whose guard has found a failure.
+fn ending(request: &ChangeRequestBody, hints: &HintOptions) -> Option<Failure> {
     let id = request.id;
     let failure = |status| Failure::new(status, format!("change request {id} {}", request_status(request)));
-    match request.state.as_str() {
-        "applied" => None,
-        "open" => Some(failure(exit::STALE).advise(advice::of_stale(id))),
-        "rejected" | "withdrawn" => Some(failure(exit::REJECTED)),
-        "expired" => Some(failure(exit::EXPIRED)),
-        "aborted" => {
-            let details = RolloutView::of(request).map(RolloutView::failures).unwrap_or_default();
-            let advice =
-                format!("the cohort returns to the stable configs; see more: guardian change show {id}");
-            Some(details.into_iter().fold(failure(exit::ABORTED), Failure::detail).advise(advice))
-        }
-        _ => Some(failure(exit::FAILED)),
-    }
+    let stopped = |consequence: &str| {
+        let details = RolloutView::of(request, hints).map(RolloutView::failures).unwrap_or_default();
+        let advice = format!("{consequence}; see more: guardian rollout show {id}");
+        details.into_iter().fold(failure(exit::ABORTED), Failure::detail).advise(advice)
+    };
+    Some(match request.state.as_str() {
+        "applied" => match guard_state(request)? {
+            "undone" => stopped("all readers return to the earlier configs"),
+            "failed" => stopped("the change is still in force until you correct it"),
+            _ => return None,
+        },
+        "open" => failure(exit::STALE).advise(advice::of_stale(id)),
+        "rejected" | "withdrawn" => failure(exit::REJECTED),
+        "expired" => failure(exit::EXPIRED),
+        "aborted" => stopped("the cohort returns to the stable configs"),
+        _ => failure(exit::FAILED),
+    })
 }

@@ -2,7 +2,8 @@
 
 use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, counted, inert, note, span, tally};
 use guardian_client::api::{
-    ChangeRequestBody, Code, EnvironmentBody, InstanceBody, InstanceListBody, TransactionAnswer,
+    ChangeRequestBody, Code, EnvironmentBody, HealthStateBody, InstanceBody, InstanceListBody,
+    TransactionAnswer,
 };
 use guardian_client::{ApiResponse, Call, Error, Method, PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::advice::is_outage;
@@ -162,6 +163,8 @@ struct ReaderAnswers {
     pending: Vec<String>,
     /// They were live during the wait.
     lost: Vec<String>,
+    /// They were unhealthy before the change, and still are.
+    sick: Vec<String>,
     is_incomplete: bool,
 }
 
@@ -231,6 +234,10 @@ impl ReaderWait<'_> {
             status.note(&format!("warning: you may not list the instances of {environment}"));
             self.reach.remove(&environment);
         }
+        // If all readers are sick, the change is likely their fix.
+        if answers.applied == 0 && answers.rejected.is_empty() {
+            answers.pending.append(&mut answers.sick);
+        }
         Ok(answers)
     }
 }
@@ -254,6 +261,9 @@ impl ReaderAnswers {
             }
             None if has_answered => self.applied += 1,
             _ if one.state == "lost" => self.lost.push(line("lost")),
+            _ if one.health.as_ref().is_some_and(|health| health.state == HealthStateBody::Failing) => {
+                self.sick.push(line("unhealthy since before the change"));
+            }
             _ => self.pending.push(line("no answer")),
         }
     }
@@ -268,11 +278,14 @@ impl ReaderAnswers {
         if self.is_incomplete {
             note("warning: the node does not hear from all members, so it may not know all readers");
         }
+        for line in self.sick.iter().take(INSTANCES_SHOWN_MAX) {
+            note(&format!("warning: {line}"));
+        }
         let (counts, silent) = (self.counts(), self.lost.len() + self.pending.len());
         let failure = if !self.rejected.is_empty() {
             let instances = counted(&self.rejected.len(), "instance");
             Failure::new(exit::READER_REJECTED, format!("the change was made, but {instances} rejected it"))
-                .advise("the change stays until you correct it or run `guardian rollback`; with --stages, a rejected change undoes itself")
+                .advise("the change stays until you correct it or run `guardian rollback KEY`; with --stages, a rejected change undoes itself")
         } else if silent > 0 {
             let (instances, time) = (counted(&silent, "instance"), span(timeout.as_secs()));
             let message = format!("the change was made, but {instances} did not answer within {time}");

@@ -59,8 +59,8 @@ fn of_rollout(code: Code, problem: &ProblemBody) -> Option<String> {
              that `guardian policy show {environment}` shows"
         ),
         Code::PlanTooLoose => format!(
-            "see the minimum plan with `guardian policy show {environment}`; to get it, replace --stages, --bake and \
-             --plan with --propose --wait"
+            "see the minimum plan with `guardian policy show {environment}`; to get it, replace --stages and the other \
+             options of the plan with --propose --wait"
         ),
         Code::RolloutInProgress => {
             let id = number("change_request").map_or("ID".to_owned(), |id| id.to_string());

@@ -25,7 +25,7 @@ pub const REJECTED: u8 = 10;
 pub const EXPIRED: u8 = 11;
 /// The change request is stale: what it changes was changed after its submission.
 pub const STALE: u8 = 12;
-/// The rollout was aborted. The stable configs are unchanged.
+/// The rollout was aborted, or its guard has undone the change or has failed to.
 pub const ABORTED: u8 = 13;
 /// The change was made, but an instance has rejected it.
 pub const READER_REJECTED: u8 = 14;

@@ -30,6 +30,8 @@ pub struct Failure {
     pub status: u8,
     /// The code of a refusal by the server.
     pub code: Option<Code>,
+    /// The change request whose rollout locks what the command would change.
+    pub locked_by: Option<u64>,
     message: String,
     details: Vec<String>,
     advice: Option<String>,
@@ -42,6 +44,7 @@ impl Failure {
         Self {
             status,
             code: None,
+            locked_by: None,
             message: message.into(),
             details: Vec::new(),
             advice: None,
@@ -74,6 +77,13 @@ impl Failure {
     #[must_use]
     pub fn or_advise(mut self, advice: impl Into<String>) -> Self {
         self.advice.get_or_insert_with(|| advice.into());
+        self
+    }
+
+    /// Rewrites the advice, if there is any.
+    #[must_use]
+    pub fn map_advice(mut self, rewrite: impl FnOnce(&str) -> String) -> Self {
+        self.advice = self.advice.as_deref().map(rewrite);
         self
     }
 
@@ -139,6 +149,7 @@ impl From<Error> for Failure {
         Self {
             status,
             code: error.code(),
+            locked_by: advice::locking_request(&error),
             message,
             details: error.problem().map(details).unwrap_or_default(),
             advice: advice::of(&error),

@@ -4,8 +4,8 @@ use crate::invocation::Invocation;
 use crate::noun::enrolment::{host, join_token, trust_rule};
 use crate::noun::{
     account, alert, api, api_key, audit, change_request, cluster, context, contract, environment, group,
-    instance, invitation, login, member, organisation, policy, project, role, schema, session, transfer,
-    user, webhook,
+    instance, invitation, login, member, organisation, policy, project, role, rollout, schema, session,
+    transfer, user, webhook,
 };
 use crate::output::Output;
 use crate::{complete, config, flag, folder, misspelt, process};
@@ -28,7 +28,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
     ("Feature flags", &["flag"]),
     ("Follow changes", &["agent", "watch", "events", "run"]),
     ("A folder in Git as desired state", &["plan", "apply", "pull"]),
-    ("Protected environments", &["policy", "change", "alert", "webhook"]),
+    ("Protected environments", &["policy", "change", "rollout", "alert", "webhook"]),
     ("Readers", &["instance", "contract", "join-token", "trust-rule", "enrolment"]),
     ("Projects", &["project", "env", "schema", "api-key", "member", "export", "import"]),
     ("Users and rights", &["user", "group", "role", "org", "invitation", "session", "audit"]),
@@ -132,9 +132,12 @@ enum CommandTree {
     /// Approvals, minimum plans and freezes that protect environments
     #[command(subcommand)]
     Policy(policy::PolicyVerb),
-    /// Change requests and their rollouts: approve, apply, follow, abort
+    /// Change requests: approve, apply, follow, undo, retry
     #[command(subcommand)]
     Change(change_request::ChangeRequestVerb),
+    /// Rollouts of configs: show, wait, pause, advance, abort
+    #[command(subcommand)]
+    Rollout(rollout::RolloutVerb),
     /// Alerts about rollouts, instances, emergency changes and webhooks
     #[command(subcommand)]
     Alert(alert::AlertVerb),
@@ -320,6 +323,7 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         CommandTree::Pull(args) => folder::pull(invocation, args).await,
         CommandTree::Policy(command) => policy::run(invocation, command).await,
         CommandTree::Change(command) => change_request::run(invocation, command).await,
+        CommandTree::Rollout(command) => rollout::run(invocation, command).await,
         CommandTree::Alert(command) => alert::run(invocation, command).await,
         CommandTree::Webhook(command) => webhook::run(invocation, command).await,
         CommandTree::Instance(command) => instance::run(invocation, command).await,
@@ -350,10 +354,8 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         // Handled above, because these commands need no context.
         CommandTree::Context(_) | CommandTree::Completion { .. } => Ok(()),
     };
-    match done {
-        Ok(()) => Ok(0),
-        Err(failure) => Err(misspelt::suggest(invocation, failure).await),
-    }
+    let Err(failure) = done else { return Ok(0) };
+    Err(misspelt::suggest(invocation, failure).await.map_advice(|advice| invocation.hints.complete(advice)))
 }
 
 impl FromArgMatches for ClientCommand {

@@ -55,14 +55,22 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
         };
         let call = environment.call(Method::PUT, &["configs", &key]).precondition(existing(args.if_version));
         let done = |_: &ConfigBody| {
-            Confirmation::new(&key, format!("{key} is hidden. To show it again: guardian delete {key}"))
+            Confirmation::new(
+                &key,
+                invocation
+                    .hints
+                    .complete(&format!("{key} is hidden. To show it again: guardian delete {key}")),
+            )
         };
         let hidden = invocation.change_config(&key, call.body(&body), &args.change, done).await;
         return suggest(&environment, &key, hidden).await;
     }
     let call = environment.call(Method::DELETE, &["configs", &key]).precondition(existing(args.if_version));
     let done = |_: &NoBody| {
-        Confirmation::new(&key, format!("{key} is deleted. To restore it: guardian undelete {key}"))
+        Confirmation::new(
+            &key,
+            invocation.hints.complete(&format!("{key} is deleted. To restore it: guardian undelete {key}")),
+        )
     };
     suggest(&environment, &key, invocation.change_config(&key, call, &args.change, done).await).await
 }

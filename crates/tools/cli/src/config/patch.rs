@@ -39,8 +39,9 @@ struct PatchArg {
 }
 
 /// Runs the command.
-pub async fn run(invocation: &Invocation, args: PatchArgs) -> Result {
+pub async fn run(invocation: &Invocation, mut args: PatchArgs) -> Result {
     args.marks.check()?;
+    args.change.seals = !args.marks.secret.is_empty();
     let environment = invocation.environment()?;
     let (kind, text) = match (args.patch.merge, args.patch.json) {
         (Some(text), _) => ("application/merge-patch+json", text),

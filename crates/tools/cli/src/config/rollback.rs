@@ -12,7 +12,7 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::secret::exposure;
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
-use guardian_client::api::{Code, ConfigBody, HistoryItem, RollbackBody};
+use guardian_client::api::{ChangeRequestBody, Code, ConfigBody, HistoryItem, RollbackBody};
 use guardian_client::{EnvironmentClient, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -62,6 +62,9 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
         return rollback.run(args.yes || change.review.only_proposes()).await;
     };
     let rollback = ConfigRollback { invocation, environment: &environment, key, args: &args };
+    if let Some(id) = rollback.rollout().await {
+        return rollback.stop(id).await;
+    }
     let done = match (args.version, &args.to) {
         (Some(version), _) => rollback.version(version).await,
         (None, Some(EarlierState::Revision(number))) => {
@@ -84,6 +87,35 @@ struct ConfigRollback<'a> {
 }
 
 impl ConfigRollback<'_> {
+    /// The rollout that changes the config here. The server has the same rule for one that this does not find.
+    async fn rollout(&self) -> Option<u64> {
+        let call = self.invocation.project().ok()?.call(Method::GET, &["changes"]).query("state", "rolling");
+        let rolling =
+            call.query("environment", self.environment.name()).pages::<ChangeRequestBody>().all().await;
+        let has_key =
+            |request: &ChangeRequestBody| request.targets.iter().any(|target| target.name == self.key);
+        rolling.ok()?.into_iter().find(has_key).map(|request| request.id)
+    }
+
+    /// During a rollout, the stable document is the one to return to. An earlier version would go too far.
+    async fn stop(&self, id: u64) -> Result {
+        let Self { invocation, key, args, .. } = *self;
+        let Some(reason) = &args.change.review.emergency else {
+            let message =
+                format!("the rollout of change request {id} changes {key}; nothing was rolled back");
+            return Err(Failure::new(exit::CONFLICT, message).advise(format!(
+                "to return its instances to the stable document: guardian change abort {id}"
+            )));
+        };
+        let text = format!("the rollout of change request {id}. {key} keeps its stable document.");
+        if args.change.dry_run {
+            return invocation.out.remark(&format!("Would abort {text}"));
+        }
+        let call = invocation.project()?.call(Method::POST, &["changes", &id.to_string(), "abort"]);
+        let request: ChangeRequestBody = call.query("message", reason).json().await?;
+        invocation.out.value(&request, key, || format!("Aborted {text}"))
+    }
+
     async fn version(&self, version: u64) -> Result {
         let done = self.write(version, self.args.if_version).await;
         if done.as_ref().err().is_none_or(|failure| failure.code == Some(Code::VersionNotFound)) {
@@ -159,14 +191,14 @@ impl ConfigRollback<'_> {
         let call = call.precondition(existing(if_version)).body(&RollbackBody::new(to_version));
         let done = |config: &ConfigBody| {
             let Confirmation { name, text } = written(config);
-            match self.args.version {
-                Some(_) => Confirmation { name, text },
-                None => {
-                    Confirmation::new(name, format!("{text} It has the document of version {to_version}."))
-                }
+            if self.args.version.is_some() || config.unchanged == Some(true) {
+                return Confirmation { name, text };
             }
+            Confirmation::new(name, format!("{text} It has the document of version {to_version}."))
         };
-        self.invocation.change_config(self.key, call, &self.args.change, done).await?;
+        let mut change = ChangeArgs::clone(&self.args.change);
+        change.review.rollout.fails_at_lock = true;
+        self.invocation.change_config(self.key, call, &change, done).await?;
         Box::pin(exposure::check_restored(self.environment, self.key, to_version)).await;
         Ok(())
     }

@@ -89,6 +89,7 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
         (None, None) => None,
     };
     args.marks.secret.append(&mut args.seal);
+    args.change.seals = !args.marks.secret.is_empty();
     let SetArgs { key, marks, change, .. } = &args;
     let ExpectedArgs { if_version, create } = args.expected;
     marks.warn_ahead(invocation, &environment, key, change).await;

@@ -16,7 +16,9 @@ use crate::prompt::confirm;
 use crate::readers::ChangedConfigs;
 use crate::secret::withheld;
 use clap::Args;
-use guardian_client::api::{Code, PlanStepBody};
+use guardian_client::api::{Code, PlanStepBody, PolicyBody};
+use guardian_client::{Method, ProjectClient};
+use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use std::path::PathBuf;
@@ -45,22 +47,31 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     let project = manifest.project(&invocation.target)?;
     let layout = FolderLayout::scan(&args.folder, &manifest)?;
     layout.note_skipped();
-    let mut plan = Plan::make(&project, &layout, &manifest, args.prune).await?;
-    let yes = args.yes || args.review.only_proposes();
-    plan.find_secrets(&project, !yes).await;
-    if plan.is_empty() {
-        return plan.print(invocation);
+    if invocation.target.project_name().ok() != Some(project.name()) {
+        invocation.hints.name_project(project.name());
     }
-    if !yes {
-        plan.print(invocation)?;
-    } else if let Some(text) = plan.transactions() {
-        note(&text);
-    }
-    plan.report_secrets(invocation, &project, FOLDER_ADVICE);
-    plan.check_unless_atomic(&project).await?;
-    confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
-    let (message, review) = (args.message.as_deref(), ReviewArgs::clone(&args.review));
-    plan.apply(PlanSubmission { invocation, project: &project, message, review }, "Applied").await
+    // After a lock, the folder is compared again: the rollout may have made some of its changes.
+    let attempt = async || {
+        let mut plan = Plan::make(&project, &layout, &manifest, args.prune).await?;
+        let yes = args.yes || args.review.only_proposes();
+        plan.find_secrets(&project, !yes).await;
+        if plan.is_empty() {
+            return plan.print(invocation);
+        }
+        if !yes {
+            plan.print(invocation)?;
+        } else if let Some(text) = plan.transactions() {
+            note(&text);
+        }
+        plan.report_secrets(invocation, &project, FOLDER_ADVICE);
+        plan.require_stageable(&project, &args.review).await?;
+        plan.check_unless_atomic(&project).await?;
+        confirm(&format!("Apply this to the project {}?", project.name()), yes)?;
+        let message = args.message.as_deref();
+        let review = ReviewArgs::clone(&args.review);
+        plan.apply(PlanSubmission { invocation, project: &project, message, review }, "Applied").await
+    };
+    invocation.when_unlocked(&args.review, attempt).await
 }
 
 impl Plan {
@@ -102,6 +113,25 @@ impl Plan {
             review if review.wait => submission.invocation.out.remark(&text),
             _ => Ok(()),
         }
+    }
+
+    /// Another base reaches all instances at once. With a plan, it is refused unless somebody must approve it.
+    async fn require_stageable(&self, project: &ProjectClient, review: &ReviewArgs) -> Result {
+        if review.rollout.plan.is_none() {
+            return Ok(());
+        }
+        for EnvironmentDifference { name, .. } in self.environments.iter().filter(|one| one.changes_base()) {
+            let text =
+                format!("a change of the base of {name} cannot be staged: it reaches all instances at once");
+            match project.environment(name).call(Method::GET, &["policy"]).json::<PolicyBody>().await {
+Ok(policy) if policy.approvals > 0 => note(&format!("warning: {text}")),
+Err(error) if is_outage(&error) => return Err(error.into()),
+_ => return Err(Failure::usage(text).detail("nothing was changed").advise(format!(
+"first roll out the new values in {name} itself; then change its base without --stages or --plan"
+))),
+}
+        }
+        Ok(())
     }
 
     /// A request has one change, and is checked when it is submitted. So the changes of a larger plan can only be

@@ -44,6 +44,11 @@ impl EnvironmentDifference {
         differs.then(|| Self { name: before.name.clone(), is_new: false, base, is_abstract, etag: None })
     }
 
+    /// Whether an existing environment gets another base, or loses its base.
+    pub fn changes_base(&self) -> bool {
+        !self.is_new && !self.base.is_missing()
+    }
+
     /// The base that the environment gets.
     pub fn new_base(&self) -> Option<&String> {
         if let BaseField::Named(base) = &self.base { Some(base) } else { None }

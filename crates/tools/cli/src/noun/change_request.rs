@@ -1,12 +1,16 @@
 //! `guardian change`: change requests and their rollouts.
 
 use super::first;
+use super::rollout::{self, FollowArgs, SteeringVerb, wait};
+use super::undo::{self, RetryArgs, UndoArgs};
 use crate::change::ReviewArgs;
 use crate::invocation::Invocation;
-use crate::output::{ListTable, actor_name, ago, inert, note, request_page, request_status, stage_text};
+use crate::output::{
+    ListTable, actor_name, ago, guard_state, inert, request_page, request_status, stage_text,
+};
 use crate::prompt::{confirm, is_terminal};
-use crate::proposal::{RequestWait, empty_cohort};
-use crate::staging::{StagingArgs, WaitLimitArg};
+use crate::proposal::RequestWait;
+use crate::staging::{StagingArgs, WaitLimitArg, warn_of_gaps};
 use clap::{Args, Subcommand};
 use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
 use guardian_client::{Call, Error, Method};
@@ -50,7 +54,8 @@ pub enum ChangeRequestVerb {
     /// Wait for the approvals of a request, apply it, and follow its rollout
     ///
     /// The cluster applies a scheduled request. The exit status is 0 if the request was applied, 10 if it was rejected
-    /// or withdrawn, 11 if it has expired, 12 if it is stale, and 13 if its rollout was aborted.
+    /// or withdrawn, 11 if it has expired, 12 if it is stale, and 13 if its rollout was aborted or its guard has found a
+    /// failure.
     #[command(after_help = "Example: guardian change wait 7")]
     Wait(WaitArgs),
     /// Show the progress of a request until it ends, without applying it
@@ -58,25 +63,24 @@ pub enum ChangeRequestVerb {
     /// The exit status is that of `guardian change wait`.
     #[command(after_help = "Example: guardian change follow 7")]
     Follow(FollowArgs),
-    /// Keep a rollout in its stage. A failure still aborts it
-    #[command(after_help = "Example: guardian change pause 7 -m 'looking at the latency'")]
-    Pause(ActionArgs),
-    /// Continue a paused rollout
-    #[command(after_help = "Example: guardian change resume 7")]
-    Resume(ActionArgs),
-    /// Release a manual stage after its bake time
-    #[command(after_help = "Example: guardian change advance 7")]
-    Advance(ActionArgs),
-    /// End a rollout, and return its cohort to the stable configs
-    #[command(after_help = "Example: guardian change abort 7 -m 'the latency has doubled'")]
-    Abort(ActionArgs),
+    #[command(flatten)]
+    Steer(SteeringVerb),
+    /// Return the configs of an applied request to what they were before it
+    ///
+    /// During the guard of its rollout, this needs no approval. At other times it is an ordinary change. It fails if one
+    /// of the configs has changed since.
+    #[command(after_help = "Example: guardian change undo 7 -m 'the queue grows'")]
+    Undo(Box<UndoArgs>),
+    /// Submit the content of an aborted request again, and start it unless it needs an approval
+    #[command(after_help = "Example: guardian change retry 7 --wait")]
+    Retry(RetryArgs),
 }
 
 /// The id of a change request.
 #[derive(Args, Clone, Copy, Debug)]
 pub struct IdArg {
     /// Id of the request, as `guardian change list` shows it
-    id: u64,
+    pub id: u64,
 }
 
 /// `guardian change list`.
@@ -169,18 +173,9 @@ pub struct WaitArgs {
     no_apply: bool,
 }
 
-/// `guardian change follow`.
-#[derive(Args, Debug)]
-pub struct FollowArgs {
-    #[command(flatten)]
-    request: IdArg,
-    #[command(flatten)]
-    limit: WaitLimitArg,
-}
-
 impl IdArg {
     /// A call that acts on the request.
-    fn post(self, invocation: &Invocation, verb: &str) -> Result<Call> {
+    pub fn post(self, invocation: &Invocation, verb: &str) -> Result<Call> {
         Ok(invocation.project()?.call(Method::POST, &["changes", &self.id.to_string(), verb]))
     }
 }
@@ -210,20 +205,23 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
         ChangeRequestVerb::Submit(args) => submit(invocation, *args).await,
         ChangeRequestVerb::Approve(args) => approve(invocation, args).await,
         ChangeRequestVerb::Apply(ApplyArgs { request: IdArg { id }, wait, limit }) => {
-            let (target, project) = (&invocation.target, invocation.project()?);
-            let request = project.apply_change(id).await.map_err(|error| unapplied(error, id))?;
-            if let Some(warning) = empty_cohort(&request) {
-                note(&warning);
-            }
+            let project = invocation.project()?;
+            let request = match project.apply_change(id).await {
+                Err(error) if wait && advice::locking_request(&error).is_some_and(|other| other != id) => {
+                    return rollout::wait(invocation, FollowArgs { request: IdArg { id }, limit }, true)
+                        .await;
+                }
+                applied => applied.map_err(|error| unapplied(error, id))?,
+            };
+            warn_of_gaps(invocation, &project, &request).await;
             if !wait && request.state != "aborted" {
                 return print_status(invocation, &request, "");
             }
-            RequestWait { target, project, request, applies: false, timeout: limit.duration() }.run(out).await
+            RequestWait::new(invocation, project, request, limit.duration()).run().await
         }
-        ChangeRequestVerb::Pause(args) => act(invocation, args, "pause").await,
-        ChangeRequestVerb::Resume(args) => act(invocation, args, "resume").await,
-        ChangeRequestVerb::Advance(args) => act(invocation, args, "advance").await,
-        ChangeRequestVerb::Abort(args) => act(invocation, args, "abort").await,
+        ChangeRequestVerb::Steer(command) => rollout::steer(invocation, command).await,
+        ChangeRequestVerb::Undo(args) => undo::undo(invocation, &args).await,
+        ChangeRequestVerb::Retry(args) => undo::retry(invocation, &args).await,
         ChangeRequestVerb::Reject(args) => act(invocation, args, "reject").await,
         ChangeRequestVerb::Withdraw(args) => act(invocation, args, "withdraw").await,
         ChangeRequestVerb::Comment(CommentArgs { request, text }) => {
@@ -234,18 +232,6 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
         ChangeRequestVerb::Wait(WaitArgs { follow, no_apply }) => wait(invocation, follow, !no_apply).await,
         ChangeRequestVerb::Follow(args) => wait(invocation, args, false).await,
     }
-}
-
-async fn wait(invocation: &Invocation, args: FollowArgs, applies: bool) -> Result {
-    let (target, project, id) = (&invocation.target, invocation.project()?, args.request.id);
-    let call = project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true);
-    let request: ChangeRequestBody = call.json().await?;
-    if request.state == "open" && !request.stale {
-        note(&format!("Change request {id} {}.", request_status(&request)));
-    }
-    RequestWait { target, project, request, applies, timeout: args.limit.duration() }
-        .run(&invocation.out)
-        .await
 }
 
 fn table(what: &'static str, has_project: bool) -> ListTable<ChangeRequestBody> {
@@ -260,11 +246,16 @@ fn table(what: &'static str, has_project: bool) -> ListTable<ChangeRequestBody> 
 }
 
 /// The state, and for an open request what it waits for.
-fn state(request: &ChangeRequestBody) -> String {
+pub fn state(request: &ChangeRequestBody) -> String {
     let (given, needed) = (request.approvals.len(), request.impact.approvals_needed);
     match &request.not_before {
         _ if request.state == "rolling" => stage_text(request),
-        _ if request.state != "open" => request.state.clone(),
+        _ if request.state != "open" => match guard_state(request) {
+            Some("watching") => "guarded".to_owned(),
+            Some("undone") => "undone".to_owned(),
+            Some("failed") => "undo failed".to_owned(),
+            _ => request.state.clone(),
+        },
         _ if request.stale => "stale".to_owned(),
         _ if needed > 0 => format!("needs {needed}{}", if given > 0 { " more" } else { "" }),
         _ if request.ready => "ready".to_owned(),
@@ -274,7 +265,7 @@ fn state(request: &ChangeRequestBody) -> String {
 }
 
 /// The first thing that a request changes, and the number of the others.
-fn targets(request: &ChangeRequestBody) -> String {
+pub fn targets(request: &ChangeRequestBody) -> String {
     let Some(target) = request.targets.first() else { return String::new() };
     let name = match (target.kind.as_str(), &target.environment) {
         ("config", Some(environment)) => format!("{environment}/{}", target.name),
@@ -283,11 +274,11 @@ fn targets(request: &ChangeRequestBody) -> String {
     if request.target_count > 1 { format!("{name} and {} more", request.target_count - 1) } else { name }
 }
 
-fn page(invocation: &Invocation, request: &ChangeRequestBody) -> Result<String> {
-    Ok(request_page(request, &invocation.target.console_url(&request.console_path)?))
+pub fn page(invocation: &Invocation, request: &ChangeRequestBody) -> Result<String> {
+    Ok(request_page(request, &invocation.target.console_url(&request.console_path)?, &invocation.hints))
 }
 
-fn print_status(invocation: &Invocation, request: &ChangeRequestBody, prefix: &str) -> Result {
+pub fn print_status(invocation: &Invocation, request: &ChangeRequestBody, prefix: &str) -> Result {
     let id = request.id.to_string();
     invocation.out.value(request, &id, || format!("{prefix}Change request {id} {}.", request_status(request)))
 }
@@ -305,9 +296,14 @@ async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result {
     body.plan = rollout.plan.clone();
     body.waive.extend(rollout.waive.iter().cloned());
     invocation.target.refuse_environment("the operations")?;
-    let request = invocation.project()?.submit_change(&body).await?;
+
     let review = ReviewArgs { propose: true, wait: args.wait, rollout, ..ReviewArgs::default() };
-    invocation.proposed(request, &review).await
+    let project = invocation.project()?;
+    invocation
+        .when_unlocked(&review, async || {
+            invocation.proposed(project.submit_change(&body).await?, &review).await
+        })
+        .await
 }
 
 async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {
@@ -335,13 +331,26 @@ async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {
     print_status(invocation, &approved, "Approved. ")
 }
 
-async fn act(invocation: &Invocation, args: ActionArgs, verb: &str) -> Result {
-    let (id, call) = (args.request.id, args.request.post(invocation, verb)?);
-    let answer = call.query_if("message", args.message).json().await.map_err(Failure::from);
-    let request = answer.map_err(|failure| match failure.code {
-        Some(Code::RolloutState) => failure.advise(format!("see its progress: guardian change show {id}")),
-        _ => failure,
-    })?;
+impl ActionArgs {
+    /// Acts on the request, and returns its new state. `now` is for an abort.
+    pub async fn send(self, invocation: &Invocation, verb: &str, now: bool) -> Result<ChangeRequestBody> {
+        let id = self.request.id;
+        let call = self.request.post(invocation, verb)?.query_if("now", now.then_some(true));
+        let answer = call.query_if("message", self.message).json().await.map_err(Failure::from);
+        answer.map_err(|failure| match failure.code {
+            Some(Code::RolloutState | Code::ChangeClosed) if verb == "abort" => failure.advise(format!(
+                "see its state with `guardian change show {id}`; if it is applied: guardian change undo {id}"
+            )),
+            Some(Code::RolloutState) => {
+                failure.advise(format!("see its progress: guardian change show {id}"))
+            }
+            _ => failure,
+        })
+    }
+}
+
+pub async fn act(invocation: &Invocation, args: ActionArgs, verb: &str) -> Result {
+    let request = args.send(invocation, verb, false).await?;
     print_status(invocation, &request, if verb == "advance" { "Released the stage. " } else { "" })
 }
 

@@ -7,7 +7,7 @@ use crate::readers::list_instances;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
-    CandidateStateBody, Code, InstanceBody, InstanceListBody, NoBody, SilentReaderBody,
+    CandidateStateBody, Code, HealthStateBody, InstanceBody, InstanceListBody, NoBody, SilentReaderBody,
 };
 use guardian_toolkit::failure::Result;
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ pub enum InstanceVerb {
         after_help = "Examples:\n  guardian instance list --state rejected --label zone=a\n  guardian instance list --key checkout.limits"
     )]
     List(ListArgs),
-    /// Show an instance, with what it rejects and why
+    /// Show an instance, with its health, and what it rejects and why
     #[command(visible_alias = "show", after_help = "Example: guardian instance get web-1")]
     Get(IdArg),
     /// Forget an instance that is gone. One that still runs appears again with its next report
@@ -70,7 +70,7 @@ pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
             } else {
                 out.list(&list.items, &table(key.is_some()))?;
                 if out.is_text() {
-                    summarise(&list, key.filter(|_| is_whole).as_deref());
+                    summarise(invocation, &list, key.filter(|_| is_whole).as_deref());
                 }
             }
             if !list.complete {
@@ -104,6 +104,7 @@ fn table(has_key: bool) -> ListTable<InstanceBody> {
         table.minor_column("REVISION", |instance| instance.applied_revision.to_string())
     };
     table
+        .column("HEALTH", health)
         .minor_column("CONTACT", |instance| format!("{} ago", span(instance.silent_ms / 1000)))
         .minor_column("LABELS", |instance| label_terms(&instance.labels).join(" "))
         .column("PROBLEM", |instance| problems(instance).join("; "))
@@ -116,7 +117,7 @@ fn drop_in_table() -> ListTable<SilentReaderBody> {
 }
 
 /// Prints the numbers of instances by state, and by the version of `key` that they run.
-fn summarise(list: &InstanceListBody, key: Option<&str>) {
+fn summarise(invocation: &Invocation, list: &InstanceListBody, key: Option<&str>) {
     let counts = &list.counts;
     let counts = [
         (counts.current, "current"),
@@ -147,7 +148,8 @@ fn summarise(list: &InstanceListBody, key: Option<&str>) {
         )));
     }
     if list.silent_readers.len() > INSTANCES_SHOWN_MAX {
-        note(&format!("To see all {}: guardian instance list --drop-in", list.silent_readers.len()));
+        invocation
+            .hint(&format!("To see all {}: guardian instance list --drop-in", list.silent_readers.len()));
     }
 }
 
@@ -162,6 +164,19 @@ fn runs(instance: &InstanceBody) -> String {
     }
 }
 
+/// Empty if the instance reports no health, or if its last report is too old to say.
+fn health(instance: &InstanceBody) -> String {
+    let word = match instance.health.as_ref().map(|health| health.state) {
+        _ if instance.state == "lost" => "",
+        _ if instance.stopping => "stopping",
+        Some(HealthStateBody::Ok) => "ok",
+        Some(HealthStateBody::Starting) => "starting",
+        Some(HealthStateBody::Failing) => "failing",
+        _ => "",
+    };
+    word.to_owned()
+}
+
 fn problems(instance: &InstanceBody) -> Vec<String> {
     let configs = instance.rejected.iter().map(|one| format!("rejects {}: {}", one.key, one.reason));
     let candidates = instance.changes.iter().filter(|one| one.state == CandidateStateBody::Rejected);
@@ -169,7 +184,9 @@ fn problems(instance: &InstanceBody) -> Vec<String> {
         format!("rejects change request {}: {}", one.id, one.reason.as_deref().unwrap_or("no reason"))
     });
     let duplicate = instance.duplicate.then(|| "two processes report with this id".to_owned());
-    configs.chain(candidates).chain(duplicate).map(|text| inert(&text)).collect()
+    let reason = instance.health.as_ref().and_then(|health| health.reason.as_ref());
+    let unhealthy = reason.map(|reason| format!("unhealthy: {reason}"));
+    configs.chain(candidates).chain(unhealthy).chain(duplicate).map(|text| inert(&text)).collect()
 }
 
 fn page(instance: &InstanceBody) -> String {
@@ -180,13 +197,18 @@ fn page(instance: &InstanceBody) -> String {
     let mut facts = vec![
         ("Labels", label_terms(&instance.labels).join(" ")),
         ("Reads", if reads.is_empty() { "all configs".to_owned() } else { reads.join(" ") }),
+        ("Health", health(instance)),
         ("Revision", instance.applied_revision.to_string()),
         ("Contact", ago(&instance.last_contact_at)),
         ("Reporter", format!("{}{enrolled}", instance.credential)),
+        ("Client", instance.sdk.clone().unwrap_or_default()),
         ("Boot id", instance.boot_id.clone()),
         ("Restarts", format!("{} without a goodbye", instance.restarts)),
     ];
     facts.extend(candidates.map(|one| ("Runs", format!("the candidate of change request {}", one.id))));
+    for (name, counts) in &instance.signals {
+        facts.push(("Signal", format!("{name}: {} bad of {}", counts.bad, counted(&counts.total, "event"))));
+    }
     facts.extend(problems(instance).into_iter().map(|problem| ("Problem", problem)));
     let facts = facts.iter().filter(|(_, value)| !value.is_empty());
     let lines = facts.map(|(label, value)| format!("{label:<9} {value}"));

@@ -23,13 +23,16 @@ pub mod login;
 pub mod member;
 pub mod organisation;
 pub mod policy;
+mod policy_exception;
 pub mod project;
 mod purge;
 pub mod role;
+pub mod rollout;
 pub mod schema;
 mod secret_key;
 pub mod session;
 pub mod transfer;
+mod undo;
 pub mod user;
 pub mod webhook;
 

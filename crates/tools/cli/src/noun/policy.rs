@@ -3,12 +3,13 @@
 //! The API replaces a policy as a whole. So each change reads the policy, and writes on the condition that it is still
 //! the same.
 
+use super::policy_exception::{self, ExceptionVerb};
 use super::whole;
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, actor_name, ago, counted, inert, note, parse_time, plan_facts, stages_text};
-use crate::staging::{PlanParts, StageList, plan_file};
+use crate::staging::MinPlanArgs;
 use clap::{Args, Subcommand};
 use guardian_client::api::{
     Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody, RolloutPlanBody,
@@ -16,7 +17,7 @@ use guardian_client::api::{
 use guardian_client::{Call, CallPrecondition, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::given_time::{GivenTime, seconds};
+use guardian_toolkit::given_time::GivenTime;
 use time::OffsetDateTime;
 
 /// `guardian policy`.
@@ -35,6 +36,9 @@ pub enum PolicyVerb {
         after_help = "Examples:\n  guardian policy set prod --approvals 1 --approver ann@example.org\n  guardian policy set prod --approvals 0 --min-stages 5% --min-bake 5m"
     )]
     Set(SetArgs),
+    /// Other approvals and another minimum plan for some configs
+    #[command(subcommand)]
+    Exception(ExceptionVerb),
     /// Add a time in which an environment accepts only emergency changes
     #[command(
         after_help = "Example: guardian policy freeze prod --from 2026-11-27 --until 2026-12-01 --reason 'the sale'"
@@ -70,18 +74,8 @@ pub struct SetArgs {
     /// Count every user with the permission to approve
     #[arg(long, conflicts_with = "approvers")]
     any_approver: bool,
-    /// Changes to documents need a rollout with at least these stages, such as 5% or zone=a+manual,50%
-    #[arg(long, value_name = "LIST", value_parser = StageList::parse)]
-    min_stages: Option<StageList>,
-    /// The shortest bake time of the stages, such as 5m. Default for a new plan: 1m
-    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>)]
-    min_bake: Option<u32>,
-    /// File with the whole minimum plan: stages, metric checks and limits
-    #[arg(long, value_name = "FILE", value_parser = plan_file)]
-    min_plan: Option<RolloutPlanBody>,
-    /// Remove the minimum plan
-    #[arg(long, conflicts_with_all = ["min_stages", "min_bake", "min_plan"])]
-    no_min_plan: bool,
+    #[command(flatten)]
+    plan: MinPlanArgs,
     #[command(flatten)]
     change: ChangeArgs,
 }
@@ -129,7 +123,7 @@ pub struct DeleteArgs {
 }
 
 impl ProtectedArg {
-    fn name<'a>(&'a self, invocation: &'a Invocation) -> Result<&'a str> {
+    pub(super) fn name<'a>(&'a self, invocation: &'a Invocation) -> Result<&'a str> {
         match (self.name.as_deref(), invocation.target.explicit_environment()) {
             (Some(name), Some(other)) if name != other => {
                 Err(Failure::usage(format!("the command names two environments: {name} and {other}"))
@@ -144,28 +138,41 @@ impl ProtectedArg {
         Ok(invocation.project()?.environment(self.name(invocation)?).call(method, &["policy"]))
     }
 
-    /// Replaces the policy with what `edit` makes of it. A new policy begins with `approvals`.
-    async fn rewrite(
+    /// Replaces the policy with what `edit` makes of it. A new policy begins with `approvals`; without them, the policy
+    /// must exist.
+    pub(super) async fn rewrite(
         &self,
         invocation: &Invocation,
         change: &ChangeArgs,
-        approvals: u32,
+        approvals: Option<u32>,
         edit: impl FnOnce(&mut PolicyPut) -> Result,
     ) -> Result {
-        let (mut body, mut version) = (PolicyPut::new(approvals), 0);
+        let (mut body, mut version) = (PolicyPut::new(approvals.unwrap_or_default()), 0);
         match self.call(invocation, Method::GET)?.json::<PolicyBody>().await {
             Ok(policy) => {
                 (body.approvals, body.approvers, version) =
                     (policy.approvals, policy.approvers, policy.version);
                 (body.freezes, body.min_plan) = (policy.freezes, policy.min_plan);
+                // An older server refuses `exceptions`. Without them, a newer one keeps the members that are left out.
+                let is_newer =
+                    !policy.exceptions.is_empty() || body.min_plan.as_ref().is_some_and(has_format_4);
+                body.exceptions = is_newer.then_some(policy.exceptions);
             }
-            Err(error) if error.code() == Some(Code::PolicyNotFound) => {}
+            Err(error) if error.code() == Some(Code::PolicyNotFound) && approvals.is_some() => {}
             Err(error) => return Err(error.into()),
         }
         edit(&mut body)?;
         let call = self.call(invocation, Method::PUT)?.precondition(CallPrecondition::Version(version));
+        let call = call.body(&body);
+        // A change request has no warnings, so they come from a dry run.
+        if body.exceptions.as_ref().is_some_and(|exceptions| !exceptions.is_empty())
+            && let Ok(tried) =
+                change.review.attach(call.another()).query("dry_run", true).json::<PolicyBody>().await
+        {
+            print_warnings(&tried);
+        }
         let done = |policy: &PolicyBody| Confirmation::new(&policy.environment, describe(policy));
-        invocation.change(call.body(&body), change, done).await.map_err(|failure| match failure.code {
+        invocation.change(call, change, done).await.map_err(|failure| match failure.code {
             Some(Code::VersionConflict) => {
                 failure.advise("the policy was changed concurrently; repeat the command")
             }
@@ -184,14 +191,17 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
             .column("APPROVALS", |policy| policy.approvals.to_string())
             .column("FREEZE", next_freeze)
             .column("APPROVERS", |policy| approvers(policy).unwrap_or_else(|| "any".to_owned()))
+            .minor_column("EXCEPTIONS", |policy| policy.exceptions.len().to_string())
             .column("MINIMUM PLAN", |policy| policy.min_plan.as_ref().map(stages_text).unwrap_or_default());
             invocation.out.list(&policies, &table)
         }
         PolicyVerb::Show(protected) => {
             let policy: PolicyBody = protected.call(invocation, Method::GET)?.json().await?;
+            print_warnings(&policy);
             invocation.out.value(&policy, &policy.environment, || describe(&policy))
         }
         PolicyVerb::Set(args) => set(invocation, &args).await,
+        PolicyVerb::Exception(command) => policy_exception::run(invocation, &command).await,
         PolicyVerb::Freeze(args) => freeze(invocation, &args).await,
         PolicyVerb::Unfreeze(args) => unfreeze(invocation, &args).await,
         PolicyVerb::Delete(DeleteArgs { protected, change }) => {
@@ -202,6 +212,22 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
                 .await
                 .map_err(with_review_advice)
         }
+    }
+}
+
+/// Whether a plan has a member that came with exceptions.
+fn has_format_4(plan: &RolloutPlanBody) -> bool {
+    plan.guard_seconds.is_some()
+        || plan.max_unavailable_percent.is_some()
+        || plan.untested.is_some()
+        || plan.signals.is_some()
+        || plan.min_events.is_some()
+        || plan.stages.iter().any(|stage| !stage.environments.is_empty())
+}
+
+fn print_warnings(policy: &PolicyBody) {
+    for warning in &policy.warnings {
+        note(&format!("warning: {}", inert(warning)));
     }
 }
 
@@ -221,13 +247,9 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
         if args.any_approver || !ids.is_empty() {
             policy.approvers = (!ids.is_empty()).then_some(ids);
         }
-        let base = args.min_plan.clone().or(policy.min_plan.take()).filter(|_| !args.no_min_plan);
-        let (stages, bake_seconds) = (args.min_stages.as_ref(), args.min_bake);
-        let parts = PlanParts { base, stages, bake_seconds, option: "--min-stages" };
-        policy.min_plan = parts.plan().map_err(Failure::usage)?;
-        Ok(())
+        args.plan.edit(&mut policy.min_plan)
     };
-    args.protected.rewrite(invocation, &args.change, 1, edit).await?;
+    args.protected.rewrite(invocation, &args.change, Some(1), edit).await?;
     if needs_approvers {
         note(
             "note: approvers need the permission change:request:approve (role admin), and the author never counts",
@@ -247,7 +269,7 @@ async fn freeze(invocation: &Invocation, args: &FreezeArgs) -> Result {
         policy.freezes.push(FreezeBody::new(args.from.timestamp(), until, &args.reason));
         Ok(())
     };
-    args.protected.rewrite(invocation, &args.change, 0, edit).await
+    args.protected.rewrite(invocation, &args.change, Some(0), edit).await
 }
 
 async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
@@ -269,9 +291,13 @@ async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
         Err(failure
             .advise(format!("see `guardian policy show {name}`, and select a freeze with --covering TIME")))
     };
-    args.protected.rewrite(invocation, &args.change, 0, edit).await.map_err(|failure| match failure.code {
-        Some(Code::Frozen) => failure.advise("during a freeze, repeat the command with --emergency REASON"),
-        _ => failure,
+    args.protected.rewrite(invocation, &args.change, Some(0), edit).await.map_err(|failure| {
+        match failure.code {
+            Some(Code::Frozen) => {
+                failure.advise("during a freeze, repeat the command with --emergency REASON")
+            }
+            _ => failure,
+        }
     })
 }
 
@@ -333,17 +359,31 @@ fn approvers(policy: &PolicyBody) -> Option<String> {
     Some(names.collect::<Vec<_>>().join(", "))
 }
 
+pub(super) fn approvals_text(count: u32) -> String {
+    if count == 0 { "no approval".to_owned() } else { counted(&count, "approval") }
+}
+
+pub(super) fn plan_lines(plan: &RolloutPlanBody) -> Vec<String> {
+    plan_facts(plan).iter().map(|(label, value)| format!("  {label:<7} {value}")).collect()
+}
+
 fn describe(policy: &PolicyBody) -> String {
-    let approvals =
-        if policy.approvals == 0 { "no approval".to_owned() } else { counted(&policy.approvals, "approval") };
+    let approvals = approvals_text(policy.approvals);
     let from = approvers(policy).map(|names| format!(" from {names}")).unwrap_or_default();
     let freezes = policy.freezes.iter().map(|freeze| {
         format!("Frozen from {} until {}: {}", freeze.from, freeze.until, inert(&freeze.reason))
     });
     let rule = format!("A change to {} needs {approvals}{from}.", policy.environment);
-    let facts =
-        policy.min_plan.iter().flat_map(plan_facts).map(|(label, value)| format!("  {label:<7} {value}"));
+    let facts = policy.min_plan.iter().flat_map(plan_lines);
+    let exceptions = policy.exceptions.iter().map(|one| policy_exception::describe(one, policy.approvals));
     let plan =
         policy.min_plan.as_ref().map(|_| "Documents need a rollout, at least as careful as this:".to_owned());
-    [rule].into_iter().chain(plan).chain(facts).chain(freezes).collect::<Vec<_>>().join("\n")
+    [rule]
+        .into_iter()
+        .chain(plan)
+        .chain(facts)
+        .chain(exceptions)
+        .chain(freezes)
+        .collect::<Vec<_>>()
+        .join("\n")
 }

@@ -11,7 +11,7 @@ use crate::secret::{SuspectReport, withheld};
 use clap::{Args, ValueEnum};
 use futures_util::stream;
 use guardian_client::api::{ImpactAnswer, ImportCountsBody, ImportReportBody, ProjectBody, UsageBody};
-use guardian_client::{Error, Method, ProjectClient};
+use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient};
 use guardian_toolkit::document;
 use guardian_toolkit::failure::{Failure, Result};
 use serde::de::IgnoredAny;
@@ -126,18 +126,14 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         let prefix = args.strip_prefix.unwrap_or_default();
         let ImportArgs { file: source, options, dry_run, yes, seal, .. } = args;
         let migration = Migration { system, source, prefix, options, dry_run, yes, seal };
-        return migration.run(invocation, args.message.as_deref(), &args.review).await;
+        let run = async || migration.run(invocation, args.message.as_deref(), &args.review).await;
+        return invocation.when_unlocked(&args.review, run).await;
     }
     invocation.target.refuse_environment("the file")?;
     let (mut text, project) = (read_export(&args)?, invocation.project()?);
     let secrets = ImportedSecrets::inspect(&mut text, args.seal, SuspectReport::new(invocation, &project))?;
-    let progress = Arc::new(Progress::bytes("Importing", Some(text.len() as u64)));
-    let seen = progress.clone();
-    let body = stream::iter((0..text.len()).step_by(CHUNK_BYTES).map(move |start| {
-        let chunk = text.as_bytes()[start..text.len().min(start + CHUNK_BYTES)].to_vec();
-        seen.add(chunk.len() as u64);
-        Ok(chunk)
-    }));
+
+    let text = Arc::new(text);
     let mode = match args.mode {
         Mode::Create => "create",
         Mode::Merge => "merge",
@@ -146,12 +142,11 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     let call = project.call(Method::POST, &["import"]).query("mode", mode);
     let call = call.query_if("bases", args.change_bases.then_some("change"));
     let call = call.query_if("dry_run", args.dry_run.then_some(true)).query_if("message", args.message);
-    let sent = args.review.attach(call).upload(MEDIA_TYPE, body).await;
-    drop(progress);
-    if let Err(Error::Proposed(request)) = sent {
-        return invocation.proposed(*request, &args.review).await;
-    }
-    let sent = sent?;
+    let attempt = async || match upload(args.review.attach(call.another()), text.clone()).await {
+        Err(Error::Proposed(request)) => invocation.proposed(*request, &args.review).await.map(|()| None),
+        sent => Ok(Some(sent?)),
+    };
+    let Some(sent) = invocation.when_unlocked(&args.review, attempt).await? else { return Ok(()) };
     if !args.dry_run {
         invocation.changed(&args.review);
     }
@@ -178,6 +173,18 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         return printed;
     }
     invocation.await_readers(&args.review, &ChangedConfigs::any(answer.revision), printed).await
+}
+
+/// Sends the text of an export, and shows the progress.
+async fn upload(call: Call, text: Arc<String>) -> std::result::Result<ApiResponse, Error> {
+    let progress = Arc::new(Progress::bytes("Importing", Some(text.len() as u64)));
+    let seen = progress.clone();
+    let body = stream::iter((0..text.len()).step_by(CHUNK_BYTES).map(move |start| {
+        let chunk = text.as_bytes()[start..text.len().min(start + CHUNK_BYTES)].to_vec();
+        seen.add(chunk.len() as u64);
+        Ok(chunk)
+    }));
+    call.upload(MEDIA_TYPE, body).await
 }
 
 /// The text of the file, if it is a whole export.

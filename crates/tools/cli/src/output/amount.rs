@@ -1,5 +1,7 @@
 //! Numbers with their nouns and units.
 
+use super::{INSTANCES_SHOWN_MAX, inert};
+
 /// A number with its noun, such as `1 config` or `3 configs`.
 pub fn counted(count: &impl ToString, noun: &str) -> String {
     let count = count.to_string();
@@ -21,4 +23,11 @@ pub fn tally(counts: &[(u64, &str)]) -> String {
     let counts = counts.iter().filter(|(count, _)| *count > 0);
     let parts: Vec<String> = counts.map(|(count, state)| format!("{count} {state}")).collect();
     if parts.is_empty() { "no instances".to_owned() } else { parts.join(", ") }
+}
+
+/// The first names of a list; `None` if it is empty.
+pub fn named(mut names: impl Iterator<Item = String>) -> Option<String> {
+    let shown: Vec<String> = names.by_ref().take(INSTANCES_SHOWN_MAX).collect();
+    let more = if names.next().is_some() { " and more" } else { "" };
+    (!shown.is_empty()).then(|| inert(&shown.join(", ")) + more)
 }

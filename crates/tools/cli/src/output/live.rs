@@ -1,6 +1,7 @@
 //! The status of a wait on standard error: redrawn in place on a terminal, and otherwise a line for each change.
 
 use super::note;
+use super::table::wrapped;
 use console::{Term, truncate_str};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -38,7 +39,9 @@ impl LiveStatus {
         };
         // A line that wraps or scrolls away could not be erased.
         let (rows, columns) = terminal.size();
-        let shown = block.iter().take(usize::from(rows).saturating_sub(1).max(1));
+        // The first line is a sentence, which must be read to its end.
+        let first = block.first().map(|line| wrapped(line, columns.into())).unwrap_or_default();
+        let shown = first.iter().chain(block.iter().skip(1)).take(usize::from(rows).saturating_sub(1).max(1));
         let lines: Vec<_> = shown.map(|line| truncate_str(line, usize::from(columns), "…")).collect();
         note(&lines.join("\n"));
         self.drawn = lines.len();

@@ -2,9 +2,11 @@
 
 mod amount;
 mod diff;
+mod evidence;
 mod json;
 mod live;
 mod pager;
+mod plan;
 mod progress;
 mod review;
 mod rollout;
@@ -23,9 +25,10 @@ pub use diff::{coloured, unified, unified_with};
 pub use guardian_toolkit::output::{Format, ago, inert, note, parse_time};
 pub use json::{compact, pretty};
 pub use live::LiveStatus;
+pub use plan::{label_terms, plan_facts, stages_text, unpermitted_line, unstaged_lines, untested_line};
 pub use progress::Progress;
 pub use review::{actor_name, comment_text, impact_lines, request_page, request_status};
-pub use rollout::{INSTANCES_SHOWN_MAX, RolloutView, label_terms, plan_facts, stage_text, stages_text};
+pub use rollout::{INSTANCES_SHOWN_MAX, RolloutView, guard_state, is_in_progress, stage_text};
 pub use table::ListTable;
 
 /// Standard output with the requested format.

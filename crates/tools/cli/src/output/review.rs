@@ -1,9 +1,13 @@
 //! Change requests and the demands of policies as text for users.
 
 use super::diff::coloured;
-use super::rollout::{RolloutView, plan_facts, reader_lines, stage_text, stages_text};
+use super::plan::{plan_facts, reader_lines, stages_text, unstaged_lines};
+use super::rollout::{RolloutView, stage_text};
 use super::{ago, inert};
-use guardian_client::api::{ChangeRequestBody, CommentBody, EffectBody, ImpactBody, PolicyDemandBody};
+use crate::hints::HintOptions;
+use guardian_client::api::{
+    ChangeRequestBody, CommentBody, EffectBody, GuardBody, ImpactBody, PolicyDemandBody,
+};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
@@ -42,7 +46,7 @@ pub fn impact_lines(impact: &ImpactBody) -> Vec<String> {
     if !lines.is_empty() && impact.environments.len() > 1 {
         lines.insert(0, format!("The change reaches {}.", impact.environments.join(", ")));
     }
-    impact.readers.iter().flat_map(reader_lines).chain(lines).collect()
+    reader_lines(impact).into_iter().chain(lines).collect()
 }
 
 /// How a request has ended, or what it waits for. The text can follow "It".
@@ -60,7 +64,10 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
         let reason =
             reason.map(|reason| format!(": {}", inert(reason.trim_end_matches('.')))).unwrap_or_default();
         return match request.applied_revision {
-            Some(revision) => format!("was applied{by} at revision {revision}"),
+            Some(revision) => {
+                let guard = request.guard.as_ref().map(guard_text).unwrap_or_default();
+                format!("was applied{by} at revision {revision}{guard}")
+            }
             None if request.state == "expired" => format!("expired at {}", request.expires_at),
             None => format!("was {}{by}{reason}", request.state),
         };
@@ -79,6 +86,19 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
     if parts.is_empty() { "is ready to be applied".to_owned() } else { parts.join(", and ") }
 }
 
+/// What has followed the last stage. The text continues "It was applied".
+fn guard_text(guard: &GuardBody) -> String {
+    let reason = guard.reason.as_ref().map(|reason| format!(": {}", inert(reason.trim_end_matches('.'))));
+    let reason = reason.unwrap_or_default();
+    match (guard.state.as_str(), guard.undone_revision) {
+        (_, Some(revision)) => format!(", and undone at revision {revision}{reason}"),
+        ("watching", _) => format!(", and its guard watches until {}", guard.ends_at),
+        ("failed", _) => format!(", and its guard could not undo it{reason}"),
+        ("passed", _) if reason.is_empty() => ", and has passed its guard".to_owned(),
+        _ => format!(", and its guard has ended{reason}"),
+    }
+}
+
 /// A comment with its author.
 pub fn comment_text(names: &BTreeMap<String, String>, comment: &CommentBody) -> String {
     let (author, when) = (actor_name(names, &comment.created_by), ago(&comment.created_at));
@@ -86,7 +106,7 @@ pub fn comment_text(names: &BTreeMap<String, String>, comment: &CommentBody) -> 
 }
 
 /// All that a reviewer needs: the facts, the checks, the diffs and the discussion.
-pub fn request_page(request: &ChangeRequestBody, link: &str) -> String {
+pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions) -> String {
     let name = |actor: &str| actor_name(&request.names, actor);
     let approvers: Vec<String> =
         request.approvals.iter().map(|approval| name(&approval.created_by)).collect();
@@ -112,9 +132,12 @@ pub fn request_page(request: &ChangeRequestBody, link: &str) -> String {
     for (label, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
         let _ = write!(page, "\n{label:<9} {value}");
     }
-    let progress = match RolloutView::of(request) {
-        Some(view) => [view.block(), view.queries()].concat(),
-        None => request.impact.readers.iter().flat_map(reader_lines).collect(),
+    let progress = match RolloutView::of(request, hints) {
+        Some(view) => {
+            let unstaged = request.impact.readers.iter().flat_map(unstaged_lines).collect();
+            [view.block(), view.queries(), unstaged].concat()
+        }
+        None => reader_lines(&request.impact),
     };
     if !progress.is_empty() {
         let _ = write!(page, "\n\n{}", progress.join("\n"));

@@ -1,88 +1,24 @@
-//! Plans, the progress of rollouts, and the readers of a change as text for users.
+//! The progress of a rollout and of its guard as text for users.
 
-use super::amount::{counted, span, tally};
+use super::amount::{counted, named, span};
+use super::evidence::{counts_text, group_lines, history_line, percentage, rounded, signal_text};
+use super::plan::{bounds, cohort, untested_line};
 use super::table::ListTable;
 use super::{inert, parse_time};
-use guardian_client::api::{
-    ChangeRequestBody, MetricCheckBody, MetricResultBody, ReadersBody, RolloutBody, RolloutPlanBody,
-    StageBody,
-};
-use std::collections::BTreeMap;
+use crate::hints::HintOptions;
+use guardian_client::api::{ChangeRequestBody, CohortGroupBody, MetricResultBody, RolloutBody, SignalBody};
 use time::OffsetDateTime;
 
 /// Maximum number of instances that are named.
 pub const INSTANCES_SHOWN_MAX: usize = 20;
 
-/// Labels as `name=value`.
-pub fn label_terms(labels: &BTreeMap<String, String>) -> Vec<String> {
-    labels.iter().map(|(name, value)| inert(&format!("{name}={value}"))).collect()
+pub fn guard_state(request: &ChangeRequestBody) -> Option<&str> {
+    request.guard.as_ref().map(|guard| guard.state.as_str())
 }
 
-/// The instances of a stage, in the syntax of `--stages`.
-fn cohort(stage: &StageBody) -> String {
-    let (mut terms, percent) = (label_terms(&stage.selector), stage.percent.unwrap_or(100));
-    if terms.is_empty() || percent < 100 {
-        terms.push(format!("{percent}%"));
-    }
-    terms.extend((stage.manual == Some(true)).then(|| "manual".to_owned()));
-    terms.join("+")
-}
-
-/// The stages of a plan, in the syntax of `--stages`.
-pub fn stages_text(plan: &RolloutPlanBody) -> String {
-    let stages = plan.stages.iter().map(|one| format!("{}+{}", cohort(one), span(one.bake_seconds.into())));
-    stages.collect::<Vec<_>>().join(",")
-}
-
-fn bounds(check: &MetricCheckBody) -> String {
-    let min = check.min.map(|min| format!("at least {min}"));
-    min.into_iter().chain(check.max.map(|max| format!("at most {max}"))).collect::<Vec<_>>().join(" and ")
-}
-
-/// All that a plan says, as labels with their values.
-pub fn plan_facts(plan: &RolloutPlanBody) -> Vec<(&'static str, String)> {
-    let checks = plan.checks.iter().map(|check| {
-        let MetricCheckBody { name, server, query, .. } = check;
-        let every = check.interval_seconds.map(|seconds| format!(" every {}", span(seconds.into())));
-        let every = every.unwrap_or_default();
-        ("Check", inert(&format!("{name} must be {}, asked of {server}{every}: {query}", bounds(check))))
-    });
-    let failures =
-        plan.abort_after_failures.map(|count| format!("at {}", counted(&count, "failed instance")));
-    let timeout = plan.timeout_seconds.map(|seconds| format!("when a stage waits {}", span(seconds.into())));
-    let aborts: Vec<String> = failures.into_iter().chain(timeout).collect();
-    let mut facts = vec![("Stages", stages_text(plan))];
-    facts.extend(checks);
-    facts.extend((!aborts.is_empty()).then(|| ("Aborts", aborts.join(", or "))));
-    facts.extend(
-        (plan.enrolled_only == Some(true)).then(|| ("Cohorts", "only enrolled instances".to_owned())),
-    );
-    facts
-}
-
-/// Who reads a change, in sentences; empty if no instance and no contract is concerned.
-pub fn reader_lines(readers: &ReadersBody) -> Vec<String> {
-    let mut lines = Vec::new();
-    if readers.instances > 0 || !readers.stages.is_empty() {
-        lines.push(format!("The change reaches {}.", counted(&readers.instances, "live instance")));
-        if !readers.stages.is_empty() {
-            let stages: Vec<String> = readers.stages.iter().map(u32::to_string).collect();
-            lines.push(format!("Instances by stage: {}.", stages.join(", ")));
-        }
-        if let Some(at) = readers.stages.iter().position(|count| *count == 0) {
-            lines.push(format!("warning: stage {} has no instance, and cannot pass without one", at + 1));
-        }
-        if readers.silent_watchers > 0 {
-            let watchers = counted(&readers.silent_watchers, "watcher");
-            lines.push(format!("It also reaches up to {watchers} that cannot take part in a rollout."));
-        }
-    }
-    lines.extend(readers.contracts.iter().map(|one| {
-        let verb = if one.result == "satisfied" { "is" } else { "would be" };
-        let place = format!("{}/{}", one.environment, one.key);
-        inert(&format!("The contract of {} for {place} {verb} {}.", one.consumer, one.result))
-    }));
-    lines
+/// Whether the request rolls out, or its guard watches.
+pub fn is_in_progress(request: &ChangeRequestBody) -> bool {
+    request.state == "rolling" || guard_state(request) == Some("watching")
 }
 
 /// The present or last stage, such as `stage 1 of 3`.
@@ -102,40 +38,38 @@ fn remaining(time: Option<&String>) -> Option<String> {
     Some(span(u64::try_from(left.whole_seconds()).unwrap_or_default()))
 }
 
-/// A value with four significant digits, or without a fraction. Queries return up to 17.
-fn rounded(value: f64) -> f64 {
-    if value.abs() >= 1000.0 { value.round() } else { format!("{value:.3e}").parse().unwrap_or(value) }
-}
-
 /// The progress of one rollout.
 #[derive(Clone, Copy, Debug)]
 pub struct RolloutView<'a> {
     request: &'a ChangeRequestBody,
     rollout: &'a RolloutBody,
+    hints: &'a HintOptions,
 }
 
 impl<'a> RolloutView<'a> {
     /// `None` if no rollout has started.
-    pub fn of(request: &'a ChangeRequestBody) -> Option<Self> {
-        Some(Self { request, rollout: request.rollout.as_deref()? })
+    pub fn of(request: &'a ChangeRequestBody, hints: &'a HintOptions) -> Option<Self> {
+        Some(Self { request, rollout: request.rollout.as_deref()?, hints })
     }
 
     /// The progress without times and values: it differs only if something has happened.
     pub fn state(self) -> String {
-        let RolloutBody { stage, phase, detail, checks, .. } = self.rollout;
+        let RolloutBody { phase, detail, checks, .. } = self.rollout;
         let detail = if phase == "baking" { "" } else { detail };
         let checks: Vec<_> = checks.iter().map(|check| (&check.state, check.failures)).collect();
-        format!("{stage} {phase} {detail} {} {checks:?}", self.counts())
+        let signals: Vec<_> = self.signals().map(|(_, signal)| &signal.state).collect();
+        format!("{} {phase} {detail} {} {checks:?} {signals:?}", self.place(), self.counts())
     }
 
     /// The progress on one line.
     pub fn line(self) -> String {
         let checks = self.rollout.checks.iter().map(|check| format!("check {}", self.check(check)));
-        let parts: Vec<String> = [self.phase(), self.counts()].into_iter().chain(checks).collect();
-        format!("{}: {}", stage_text(self.request), parts.join("; "))
+        let parts: Vec<String> =
+            [self.phase(), self.counts()].into_iter().chain(self.failing_signals()).chain(checks).collect();
+        format!("{}: {}. {}", self.place(), parts.join("; "), self.sentence())
     }
 
-    /// The stages as a table, then the instances and the checks.
+    /// The server's sentence, the stages and the groups as tables, then the instances, signals and checks.
     pub fn block(self) -> Vec<String> {
         let planned = |at: usize| self.request.plan.as_ref()?.stages.get(at);
         let rows = self.rollout.stages.iter().enumerate().map(|(at, stage)| {
@@ -153,23 +87,46 @@ impl<'a> RolloutView<'a> {
             .column("BAKE", |row| row[2].clone())
             .column("INSTANCES", |row| row[3].clone())
             .column("STATE", |row| row[4].clone());
-        let mut lines: Vec<String> =
-            table.render(&rows.collect::<Vec<_>>(), None).lines().map(str::to_owned).collect();
-        if self.request.state == "rolling" {
-            lines.push(format!("Now: {}", self.phase()));
+        let mut lines = vec![self.sentence()];
+        if is_in_progress(self.request) {
+            lines.push(format!("Now: {}: {}", self.place(), self.phase()));
         }
+        lines.push(String::new());
+        lines.extend(table.render(&rows.collect::<Vec<_>>(), None).lines().map(str::to_owned));
+        lines.push(String::new());
+        lines.extend(group_lines(&self.rollout.groups));
         lines.push(format!("Instances: {}", self.counts()));
-        lines.extend(self.instances(&["rejected", "lost", "restarted"]).iter().map(|one| format!("  {one}")));
-        lines.extend(self.rollout.checks.iter().map(|check| format!("Check {}", self.check(check))));
+        for states in [&["rejected", "lost", "restarted"][..], &["sick"]] {
+            lines.extend(self.instances(states).iter().map(|one| format!("  {one}")));
+        }
+        lines.extend(self.still_running());
+        lines.extend(untested_line(&self.rollout.untested));
+        for (group, signal) in self.signals() {
+            lines.push(format!("Signal {}", signal_text(group, signal)));
+            lines.extend(history_line(&signal.history, percentage));
+        }
+        for check in &self.rollout.checks {
+            lines.push(format!("Check {}", self.check(check)));
+            lines.extend(history_line(&check.history, |value| rounded(value).to_string()));
+        }
         lines
     }
 
-    /// The instances and the checks that did not succeed.
+    /// Names the instances that have not returned after an abort or an undo.
+    pub fn still_running(self) -> Option<String> {
+        let names = self.rollout.still_running.iter().map(|one| format!("{} in {}", one.id, one.environment));
+        named(names).map(|names| format!("Still running the change: {names}."))
+    }
+
+    /// The instances, signals and checks that did not succeed, and what follows.
     pub fn failures(self) -> Vec<String> {
         let mut lines = self.instances(&["rejected", "lost", "restarted", "pending"]);
         let checks = self.rollout.checks.iter().filter(|one| matches!(&*one.state, "failing" | "no_data"));
         lines.extend(checks.map(|check| format!("check {}", self.check(check))));
-        lines.push(format!("{}: {}", stage_text(self.request), self.counts()));
+        lines.extend(self.failing_signals());
+        lines.push(format!("{}: {}", self.place(), self.counts()));
+        lines.extend(self.still_running());
+        lines.push(self.sentence());
         lines
     }
 
@@ -194,33 +151,46 @@ impl<'a> RolloutView<'a> {
         lines
     }
 
+    /// The stage, or the guard after the last one.
+    fn place(self) -> String {
+        if self.request.guard.is_some() { "guard".to_owned() } else { stage_text(self.request) }
+    }
+
+    /// What the server says that the rollout waits for, or why it stopped. The reason of an end is left out, because
+    /// the status of the request is printed with it.
+    fn sentence(self) -> String {
+        let ChangeRequestBody { guard, reason, .. } = self.request;
+        let reason = guard.as_ref().map_or(reason, |guard| &guard.reason).as_deref().unwrap_or_default();
+        self.hints.complete(&inert(&self.rollout.detail.replacen(&format!(" ({reason})"), "", 1)))
+    }
+
     fn phase(self) -> String {
-        let (id, rollout) = (self.request.id, self.rollout);
-        let detail = rollout.detail.trim_end_matches('.');
-        let detail = inert(detail.strip_prefix("It ").unwrap_or(detail));
-        match (rollout.phase.as_str(), remaining(rollout.bake_ends_at.as_ref())) {
-            ("baking", Some(left)) => format!("baking, {left} left"),
-            ("manual", _) => format!("waits for `guardian change advance {id}`"),
-            ("paused", _) => format!("paused until `guardian change resume {id}`"),
-            ("waiting", _) => match remaining(rollout.deadline_at.as_ref()) {
-                Some(left) => format!("{detail}; aborts in {left}"),
-                None => detail,
-            },
-            (phase, _) => format!("{} ({detail})", inert(phase)),
-        }
+        let RolloutBody { phase, bake_ends_at, deadline_at, .. } = self.rollout;
+        let timed = match (phase.as_str(), &self.request.guard) {
+            ("baking", Some(guard)) => {
+                remaining(Some(&guard.ends_at)).map(|left| format!("watching, {left} left"))
+            }
+            ("baking", None) => remaining(bake_ends_at.as_ref()).map(|left| format!("baking, {left} left")),
+            ("waiting", None) => {
+                remaining(deadline_at.as_ref()).map(|left| format!("waiting, aborts in {left}"))
+            }
+
+            _ => None,
+        };
+        timed.unwrap_or_else(|| inert(phase))
     }
 
     fn counts(self) -> String {
-        let counts = &self.rollout.counts;
-        let counts = [
-            (counts.applied, "applied"),
-            (counts.pending, "pending"),
-            (counts.rejected, "rejected"),
-            (counts.lost, "lost"),
-            (counts.restarted, "restarted"),
-            (counts.stable, "stable"),
-        ];
-        tally(&counts.map(|(count, state)| (u64::from(count), state)))
+        counts_text(&self.rollout.counts)
+    }
+
+    fn signals(self) -> impl Iterator<Item = (&'a CohortGroupBody, &'a SignalBody)> {
+        self.rollout.groups.iter().flat_map(|group| group.signals.iter().map(move |signal| (group, signal)))
+    }
+
+    fn failing_signals(self) -> impl Iterator<Item = String> {
+        let failing = self.signals().filter(|(_, signal)| matches!(&*signal.state, "failing" | "shared"));
+        failing.map(|(group, signal)| format!("signal {}", signal_text(group, signal)))
     }
 
     fn check(self, result: &MetricResultBody) -> String {
@@ -242,33 +212,68 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    #[test]
-    fn a_check_shows_its_value_and_only_a_new_state_is_news() {
+    fn request() -> ChangeRequestBody {
         let check = json!({"name": "errors", "server": "main", "query": "rate(errors[1m])", "max": 0.01});
-        let mut request: ChangeRequestBody = serde_json::from_value(json!({
+        let counts = json!({"applied": 2, "pending": 0, "rejected": 0, "lost": 0, "restarted": 0, "stable": 0, "sick": 1});
+        let history = json!([
+            {"at": "2020-01-01T00:00:00Z", "value": 0.01, "failing": false},
+            {"at": "2020-01-01T00:00:05Z", "failing": false},
+            {"at": "2020-01-01T00:00:10Z", "value": 0.12, "failing": true},
+        ]);
+        let signal = json!({"name": "http", "state": "passing", "events": 240, "rate": 0.12, "limit": 0.03,
+            "earlier_rate": 0.01, "history": history});
+        let rollout = json!({
+            "started_at": "", "started_by": "system", "revision": 9, "stage": 1, "phase": "baking",
+            "detail": "It bakes.", "bake_ends_at": "2020-01-01T00:00:00Z", "counts": counts,
+            "stages": [{"state": "running", "expected": 2}],
+            "instances": [{"id": "web-3", "environment": "prod", "state": "sick", "reason": "silent"}],
+            "groups": [{"name": "web", "environment": "prod", "keys": ["db"], "share": 3, "counts": counts,
+                "untested": false, "signals": [signal]}],
+            "checks": [{"name": "errors", "query": "", "state": "failing", "value": 1.0 / 30.0, "failures": 2,
+                "history": history}],
+        });
+        serde_json::from_value(json!({
             "id": 7, "project": "shop", "state": "rolling", "stale": false, "ready": false, "digest": "",
             "message": "", "created_by": "system", "created_at": "", "expires_at": "", "targets": [],
             "target_count": 1, "approvals": [], "comment_count": 0, "console_path": "", "names": {},
             "impact": {"environments": [], "approvals_needed": 0, "policies": []},
-            "plan": {"stages": [{"bake_seconds": 300}], "checks": [check]},
-            "rollout": {
-                "started_at": "", "started_by": "system", "revision": 9, "stage": 1, "phase": "baking", "detail": "",
-                "bake_ends_at": "2020-01-01T00:00:00Z", "stages": [{"state": "running", "expected": 2}],
-                "counts": {"applied": 2, "pending": 0, "rejected": 0, "lost": 0, "restarted": 0, "stable": 0},
-                "instances": [],
-                "checks": [{"name": "errors", "query": "", "state": "failing", "value": 1.0 / 30.0, "failures": 2}],
-            },
+            "plan": {"stages": [{"bake_seconds": 300}], "checks": [check]}, "rollout": rollout,
         }))
-        .expect("a request");
-        let view = RolloutView::of(&request).expect("a rollout");
+        .expect("a request")
+    }
+
+    #[test]
+    fn the_block_shows_groups_sick_instances_and_values_over_time() {
+        let block = RolloutView::of(&request(), &HintOptions::default()).expect("a rollout").block();
+        let expected = [
+            "web    prod         db     3      2 applied, 1 sick",
+            "Instances: 2 applied, 1 sick",
+            "  web-3 in prod: sick: silent",
+            "Signal http of web in prod: passing, 12% bad, limit 3%, before 1%, 240 events",
+            "  ▁·█  over 10s: 1% to 12%, 1 of 3 out of bounds",
+            "Check errors: failing, value 0.03333, must be at most 0.01, 2 failures in a row",
+            "  ▁·█  over 10s: 0.01 to 0.12, 1 of 3 out of bounds",
+        ];
+        assert_eq!(block[0], "It bakes.");
+        assert_eq!(block[7..], expected);
+    }
+
+    #[test]
+    fn a_check_shows_its_value_and_only_a_new_state_is_news() {
+        let mut request = request();
+        let hints = HintOptions::default();
+        let view = RolloutView::of(&request, &hints).expect("a rollout");
         let check = "check errors: failing, value 0.03333, must be at most 0.01, 2 failures in a row";
-        assert_eq!(view.line(), format!("stage 1 of 1: baking, 0s left; 2 applied; {check}"));
-        assert_eq!(view.failures(), [check, "stage 1 of 1: 2 applied"]);
+        assert_eq!(
+            view.line(),
+            format!("stage 1 of 1: baking, 0s left; 2 applied, 1 sick; {check}. It bakes.")
+        );
+        assert_eq!(view.failures(), [check, "stage 1 of 1: 2 applied, 1 sick", "It bakes."]);
 
         let before = view.state();
         let mut state_after = |edit: fn(&mut MetricResultBody)| {
             edit(&mut request.rollout.as_mut().expect("a rollout").checks[0]);
-            RolloutView::of(&request).expect("a rollout").state()
+            RolloutView::of(&request, &hints).expect("a rollout").state()
         };
         assert_eq!(state_after(|check| check.value = Some(0.5)), before);
         assert_ne!(state_after(|check| check.state = "passing".to_owned()), before);

@@ -112,7 +112,7 @@ fn line(cells: &[String], shown: &[usize], widths: &[usize], limit: usize) -> St
 }
 
 /// Breaks a text between its words into lines of at most `limit` characters. A longer word has its own line.
-fn wrapped(text: &str, limit: usize) -> Vec<String> {
+pub fn wrapped(text: &str, limit: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {
         match lines.last_mut() {

@@ -1,7 +1,10 @@
-//! The options of staged rollouts. `guardian rollout` is something else: it updates the members of a cluster.
+//! The options of staged rollouts, and the warnings before one starts.
 
+mod min_plan;
 mod options;
 mod stages;
+mod warnings;
 
+pub use min_plan::MinPlanArgs;
 pub use options::{RolloutTerms, StagingArgs, WaitLimitArg};
-pub use stages::{PlanParts, StageList, plan_file};
+pub use warnings::warn_of_gaps;

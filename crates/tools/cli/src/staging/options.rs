@@ -1,8 +1,8 @@
-//! `--stages`, `--bake`, `--plan`, `--waive` and `--wait-timeout`.
+//! The options that give a change a plan, `--waive` and `--wait-timeout`.
 
-use super::stages::{PlanParts, StageList, plan_file};
+use super::stages::{PlanParts, StageList, percent, plan_file};
 use clap::Args;
-use guardian_client::api::RolloutPlanBody;
+use guardian_client::api::{RolloutPlanBody, UntestedBody};
 use guardian_toolkit::given_time::seconds;
 use std::time::Duration;
 
@@ -11,12 +11,21 @@ const HEADING: &str = "Rollouts";
 /// The options of a change to documents.
 #[derive(Args, Clone, Debug)]
 pub struct StagingArgs {
-    /// Roll the change out in stages, such as 1%,25% or zone=a+manual,50%+10m. The last stage is everyone
+    /// Roll the change out in stages, such as 1%,25% or @staging,zone=a+manual,50%+10m. The last stage is everyone
     #[arg(long, value_name = "LIST", value_parser = StageList::parse, help_heading = HEADING)]
     stages: Option<StageList>,
     /// How long each stage must run well, such as 5m. Default: 1m
     #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>, help_heading = HEADING)]
     bake: Option<u32>,
+    /// Undo the change if it fails within this time after the last stage, such as 10m
+    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>, help_heading = HEADING)]
+    guard: Option<u32>,
+    /// The share of a service that may be taking the change at one time. Default: 25%
+    #[arg(long, value_name = "SHARE", value_parser = percent, help_heading = HEADING)]
+    max_unavailable: Option<u8>,
+    /// Let configs that no instance reads pass the stages
+    #[arg(long, help_heading = HEADING)]
+    allow_untested: bool,
     /// File with the plan of the rollout: stages, metric checks and limits
     #[arg(long, value_name = "FILE", value_parser = plan_file, help_heading = HEADING)]
     plan: Option<RolloutPlanBody>,
@@ -44,20 +53,32 @@ pub struct RolloutTerms {
     /// Whether the options make the change a change request.
     pub implies_proposal: bool,
     pub wait_timeout: Option<Duration>,
+    /// Whether `--wait` must not wait for a lock, because the change would mean something else after the rollout.
+    pub fails_at_lock: bool,
 }
 
 impl StagingArgs {
     /// The ids of the options that make a change a change request.
-    pub const PROPOSING: [&str; 4] = ["stages", "bake", "plan", "waive"];
+    pub const PROPOSING: [&str; 7] =
+        ["stages", "bake", "guard", "max_unavailable", "allow_untested", "plan", "waive"];
 
     /// `base` is the plan that applies without `--plan`.
     pub fn terms(self, base: Option<RolloutPlanBody>) -> Result<RolloutTerms, String> {
-        let (base, stages) = (self.plan.or(base), self.stages.as_ref());
-        let plan = PlanParts { base, stages, bake_seconds: self.bake, option: "--stages" }.plan()?;
+        let parts = PlanParts {
+            base: self.plan.or(base),
+            stages: self.stages.as_ref(),
+            bake_seconds: self.bake,
+            guard_seconds: self.guard,
+            max_unavailable_percent: self.max_unavailable,
+            untested: self.allow_untested.then_some(UntestedBody::Allow),
+            option: "--stages",
+        };
+        let plan = parts.plan()?;
         Ok(RolloutTerms {
             implies_proposal: plan.is_some() || !self.waive.is_empty(),
             plan,
             waive: self.waive,
+            fails_at_lock: false,
             wait_timeout: WaitLimitArg { wait_timeout: self.wait_timeout }.duration(),
         })
     }

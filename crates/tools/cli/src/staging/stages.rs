@@ -1,15 +1,15 @@
-//! The plan of a rollout, from a list of stages such as `zone=a+10%+manual,50%` and from a file.
+//! The plan of a rollout, from a list of stages such as `@staging,zone=a+10%+manual,50%` and from a file.
 
-use guardian_client::api::{RolloutPlanBody, StageBody};
+use guardian_client::api::{RolloutPlanBody, StageBody, UntestedBody};
 use guardian_toolkit::document;
 use guardian_toolkit::given_time::seconds;
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 /// The bake time of a stage that has none. An instance that dies is noticed after 45 seconds.
 const BAKE_SECONDS_DEFAULT: u32 = 60;
-const TERMS: &str = "a share such as 5%, a label such as zone=a, a bake time such as 10m, or manual";
+const TERMS: &str = "a share such as 5%, a label such as zone=a, an environment such as @staging, a bake time such as 10m, or manual";
 
 /// The stages that a user gave.
 #[derive(Clone, Debug)]
@@ -19,6 +19,7 @@ pub struct StageList(Vec<GivenStage>);
 struct GivenStage {
     percent: Option<u8>,
     selector: BTreeMap<String, String>,
+    environments: BTreeSet<String>,
     bake_seconds: Option<u32>,
     is_manual: bool,
 }
@@ -40,11 +41,9 @@ impl GivenStage {
             let is_repeated = match (term.split_once('='), term.strip_suffix('%')) {
                 (Some(("", _) | (_, "")), _) => return Err(format!("`{term}` needs a name and a value")),
                 (Some((name, value)), _) => stage.selector.insert(name.into(), value.into()).is_some(),
-                (None, Some(number)) => {
-                    let percent = number.parse().ok().filter(|percent| (1..=100).contains(percent));
-                    let invalid = || format!("`{term}` is not a whole share from 1% to 100%");
-                    stage.percent.replace(percent.ok_or_else(invalid)?).is_some()
-                }
+                (None, Some(_)) => stage.percent.replace(percent(term)?).is_some(),
+                _ if term == "@" => return Err("`@` needs an environment, as in @staging".to_owned()),
+                _ if term.starts_with('@') => !stage.environments.insert(term[1..].to_owned()),
                 _ if term == "manual" => std::mem::replace(&mut stage.is_manual, true),
                 _ if term.is_empty() => return Err(format!("expected {TERMS}")),
                 _ if term.parse::<u64>().is_ok() => {
@@ -60,8 +59,8 @@ impl GivenStage {
             }
         }
         // `1%,10m` would otherwise be a second stage with all instances.
-        if stage.percent.is_none() && stage.selector.is_empty() {
-            return Err(format!("`{}` needs a share or a label, as in 5%+{0}", text.trim()));
+        if stage.percent.is_none() && stage.selector.is_empty() && stage.environments.is_empty() {
+            return Err(format!("`{}` needs a share, a label or an environment, as in 5%+{0}", text.trim()));
         }
         Ok(stage)
     }
@@ -70,9 +69,18 @@ impl GivenStage {
         let mut body = StageBody::new(self.bake_seconds.unwrap_or(bake_seconds));
         body.percent = self.percent;
         body.selector.clone_from(&self.selector);
+        body.environments = self.environments.iter().cloned().collect();
         body.manual = self.is_manual.then_some(true);
         body
     }
+}
+
+/// Parses a share such as `25%`.
+pub fn percent(text: &str) -> Result<u8, String> {
+    let number = text.strip_suffix('%').and_then(|number| number.parse().ok());
+    number
+        .filter(|number| (1..=100).contains(number))
+        .ok_or_else(|| format!("`{text}` is not a whole share from 1% to 100%"))
 }
 
 /// Reads a plan in the form of the API. The stages may be missing.
@@ -94,6 +102,9 @@ pub struct PlanParts<'a> {
     pub stages: Option<&'a StageList>,
     /// For the stages of `base`, and for those of `stages` without their own.
     pub bake_seconds: Option<u32>,
+    pub guard_seconds: Option<u32>,
+    pub max_unavailable_percent: Option<u8>,
+    pub untested: Option<UntestedBody>,
     /// The name of the option for `stages`.
     pub option: &'static str,
 }
@@ -101,7 +112,9 @@ pub struct PlanParts<'a> {
 impl PlanParts<'_> {
     /// The plan; `None` if no part was given.
     pub fn plan(self) -> Result<Option<RolloutPlanBody>, String> {
-        if self.base.is_none() && self.stages.is_none() && self.bake_seconds.is_none() {
+        let has_limit =
+            self.guard_seconds.is_some() || self.max_unavailable_percent.is_some() || self.untested.is_some();
+        if self.base.is_none() && self.stages.is_none() && self.bake_seconds.is_none() && !has_limit {
             return Ok(None);
         }
         let mut plan = self.base.unwrap_or_else(|| RolloutPlanBody::new(Vec::new()));
@@ -118,6 +131,9 @@ impl PlanParts<'_> {
         if plan.stages.is_empty() {
             return Err(format!("the plan has no stages; give them, as in {} 1%,25%", self.option));
         }
+        plan.guard_seconds = self.guard_seconds.or(plan.guard_seconds);
+        plan.max_unavailable_percent = self.max_unavailable_percent.or(plan.max_unavailable_percent);
+        plan.untested = self.untested.or(plan.untested);
         Ok(Some(plan))
     }
 }

@@ -1,0 +1,127 @@
+//! `guardian policy exception`: other rules for some configs. An exception is known by what it matches.
+
+use super::policy::{ProtectedArg, approvals_text, plan_lines};
+use crate::change::ChangeArgs;
+use crate::complete;
+use crate::invocation::Invocation;
+use crate::output::inert;
+use crate::staging::MinPlanArgs;
+use clap::builder::NonEmptyStringValueParser;
+use clap::{Args, Subcommand};
+use guardian_client::api::{PolicyExceptionBody, PolicyPut};
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use std::collections::BTreeSet;
+
+/// `guardian policy exception`.
+#[derive(Debug, Subcommand)]
+pub enum ExceptionVerb {
+    /// Add an exception, or change the one with the same keys, prefixes and schema
+    ///
+    /// Omitted settings are unchanged. A new exception comes last, and demands no rollout. For each config, the first
+    /// exception that matches counts. The change must itself pass the policy.
+    #[command(
+        after_help = "Example: guardian policy exception set prod --schema guardian.flag --approvals 0 --propose"
+    )]
+    Set(Box<SetExceptionArgs>),
+    /// Remove the exception with exactly these keys, prefixes and schema
+    #[command(
+        visible_alias = "delete",
+        after_help = "Example: guardian policy exception remove prod --schema guardian.flag --propose"
+    )]
+    Remove(Box<ExceptionArgs>),
+}
+
+/// One exception of a policy.
+#[derive(Args, Debug)]
+pub struct ExceptionArgs {
+    #[command(flatten)]
+    protected: ProtectedArg,
+    #[command(flatten)]
+    matched: MatchedConfigArgs,
+    #[command(flatten)]
+    change: ChangeArgs,
+}
+
+#[derive(Args, Debug)]
+#[group(required = true, multiple = true)]
+struct MatchedConfigArgs {
+    /// Key of a config. May be repeated
+    #[arg(short, long = "key", value_name = "KEY", add = complete::keys())]
+    keys: Vec<String>,
+    /// Key prefix of several configs. May be repeated
+    #[arg(long = "prefix", value_name = "PREFIX", value_parser = NonEmptyStringValueParser::new())]
+    prefixes: Vec<String>,
+    /// Only configs that have this schema before and after a change
+    #[arg(long, value_name = "NAME", add = complete::usable_schemas())]
+    schema: Option<String>,
+}
+
+/// `guardian policy exception set`.
+#[derive(Args, Debug)]
+pub struct SetExceptionArgs {
+    #[command(flatten)]
+    exception: ExceptionArgs,
+    /// Number of users who must approve a change. Default for a new exception: that of the policy
+    #[arg(long, value_name = "N")]
+    approvals: Option<u32>,
+    #[command(flatten)]
+    plan: MinPlanArgs,
+}
+
+impl MatchedConfigArgs {
+    fn body(&self) -> PolicyExceptionBody {
+        let mut body = PolicyExceptionBody::new();
+        body.keys.clone_from(&self.keys);
+        body.prefixes.clone_from(&self.prefixes);
+        body.schema.clone_from(&self.schema);
+        body
+    }
+}
+
+pub async fn run(invocation: &Invocation, command: &ExceptionVerb) -> Result {
+    let ExceptionArgs { protected, matched, change } = match command {
+        ExceptionVerb::Set(args) => &args.exception,
+        ExceptionVerb::Remove(args) => args,
+    };
+    let name = protected.name(invocation)?;
+    let wanted = options_text(&matched.body());
+    let edit = |policy: &mut PolicyPut| {
+        let exceptions = policy.exceptions.get_or_insert_default();
+        let found = exceptions.iter().position(|one| options_text(one) == wanted);
+        let ExceptionVerb::Set(args) = command else {
+            let missing = Failure::new(exit::NOT_FOUND, format!("{name} has no exception for {wanted}"));
+            exceptions.remove(
+                found.ok_or(missing.advise(format!("see its exceptions: guardian policy show {name}")))?,
+            );
+            return Ok(());
+        };
+        let at = found.unwrap_or_else(|| {
+            exceptions.push(matched.body());
+            exceptions.len() - 1
+        });
+        let exception = &mut exceptions[at];
+        exception.approvals = args.approvals.or(exception.approvals);
+        args.plan.edit(&mut exception.min_plan)
+    };
+    protected.rewrite(invocation, change, None, edit).await
+}
+
+/// What an exception matches, as the options that name it, sorted.
+fn options_text(exception: &PolicyExceptionBody) -> String {
+    let keys = exception.keys.iter().map(|key| ["--key", key]);
+    let prefixes = exception.prefixes.iter().map(|prefix| ["--prefix", prefix]);
+    let schema = exception.schema.iter().map(|schema| ["--schema", schema]);
+    let options: BTreeSet<[&str; 2]> = keys.chain(prefixes).chain(schema).collect();
+    inert(&shell_words::join(options.into_iter().flatten()))
+}
+
+/// An exception of a policy that demands `approvals`.
+pub fn describe(exception: &PolicyExceptionBody, approvals: u32) -> String {
+    let approvals = approvals_text(exception.approvals.unwrap_or(approvals));
+    let rollout = match &exception.min_plan {
+        Some(plan) => format!("a rollout at least as careful as this:\n{}", plan_lines(plan).join("\n")),
+        None => "no rollout.".to_owned(),
+    };
+    format!("Exception for {}: {approvals}, and {rollout}", options_text(exception))
+}

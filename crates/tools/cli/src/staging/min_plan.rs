@@ -1,0 +1,58 @@
+//! The options that change the minimum plan of a policy, or of one of its exceptions.
+
+use super::stages::{PlanParts, StageList, percent, plan_file};
+use clap::Args;
+use guardian_client::api::{RolloutPlanBody, UntestedBody};
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::given_time::seconds;
+
+#[derive(Args, Debug)]
+pub struct MinPlanArgs {
+    /// Changes to documents need a rollout with at least these stages, such as 5% or zone=a+manual,50%
+    #[arg(long, value_name = "LIST", value_parser = StageList::parse)]
+    min_stages: Option<StageList>,
+    /// The shortest bake time of the stages, such as 5m. Default for a new plan: 1m
+    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>)]
+    min_bake: Option<u32>,
+    /// The shortest guard after the last stage, such as 10m. 0 demands none
+    #[arg(long, value_name = "DURATION", value_parser = seconds::<u32>)]
+    min_guard: Option<u32>,
+    /// The largest share of a service that may be taking a change at one time. Default for a new plan: 25%
+    #[arg(long, value_name = "SHARE", value_parser = percent)]
+    max_unavailable: Option<u8>,
+    /// Let configs that no instance reads pass the stages
+    #[arg(long)]
+    allow_untested: bool,
+    /// Take back --allow-untested
+    #[arg(long, conflicts_with = "allow_untested")]
+    no_allow_untested: bool,
+    /// File with the whole minimum plan: stages, metric checks and limits
+    #[arg(long, value_name = "FILE", value_parser = plan_file)]
+    min_plan: Option<RolloutPlanBody>,
+    /// Remove the minimum plan
+    #[arg(long, conflicts_with_all = ["min_stages", "min_bake", "min_guard", "max_unavailable", "allow_untested",
+        "no_allow_untested", "min_plan"])]
+    no_min_plan: bool,
+}
+
+impl MinPlanArgs {
+    /// Changes only the parts of the plan that the options name.
+    pub fn edit(&self, plan: &mut Option<RolloutPlanBody>) -> Result {
+        let parts = PlanParts {
+            base: self.min_plan.clone().or(plan.take()).filter(|_| !self.no_min_plan),
+            stages: self.min_stages.as_ref(),
+            bake_seconds: self.min_bake,
+            guard_seconds: self.min_guard,
+            max_unavailable_percent: self.max_unavailable,
+            untested: self.allow_untested.then_some(UntestedBody::Allow),
+            option: "--min-stages",
+        };
+        *plan = parts.plan().map_err(Failure::usage)?;
+        if let Some(plan) = plan
+            && self.no_allow_untested
+        {
+            plan.untested.take_if(|rule| *rule == UntestedBody::Allow);
+        }
+        Ok(())
+    }
+}
