@@ -108,10 +108,10 @@ class Host(Cluster):
     def settings(self, name, values):
         return self.write(f"{self.work}/{name}.json", json.dumps(values))
 
-    def add_image(self, program, names, arguments=()):
+    def add_image(self, program, names, arguments=(), tools=()):
         """Makes an image of a program, under one or more names."""
         archive = f"{self.work}/image.tar"
-        image.write(archive, program, names, arguments)
+        image.write(archive, program, names, arguments, tools)
         output(*CONTAINERS, "images", "import", archive)
         os.remove(archive)
 

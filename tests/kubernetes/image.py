@@ -14,12 +14,13 @@ MACHINES = {"x86_64": "amd64", "aarch64": "arm64"}
 AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 
 
-def write(path, program, names, arguments=()):
-    """Writes an OCI archive with an image that runs a program of this machine, under one or more names."""
+def write(path, program, names, arguments=(), tools=()):
+    """Writes an OCI archive with an image that runs a program of this machine, under one or more names.
+    `tools` are further programs, which keep their paths."""
     layer, digests = io.BytesIO(), []
     with tarfile.open(fileobj=layer, mode="w") as files:
-        listed = subprocess.run(["ldd", program], capture_output=True, text=True, check=False).stdout
-        for file in [program, AUTHORITIES, *re.findall(r"(/\S+) \(0x", listed)]:
+        listed = subprocess.run(["ldd", program, *tools], capture_output=True, text=True, check=False).stdout
+        for file in dict.fromkeys([program, *tools, AUTHORITIES, *re.findall(r"(/\S+) \(0x", listed)]):
             with open(file, "rb") as content:
                 entry = tarfile.TarInfo(file.lstrip("/") if file != program else "bin/program")
                 entry.mode, entry.size = 0o755, content.seek(0, io.SEEK_END)

@@ -1,6 +1,6 @@
 """Runs the chart on a real host while clients write through its Service. See `scripts/kubernetes test`.
 
-trial.py WORK GUARDIAN: an empty folder, and the program under test
+trial.py WORK GUARDIAN [rollouts]: an empty folder, the program under test, and whether only the rollouts are tried
 """
 
 import json
@@ -12,6 +12,7 @@ from pathlib import Path
 
 from cluster import Failure, output, step, within
 from host import CONTAINERS, Host
+from rollouts import ProbedService
 from writer import Writer
 
 CHART = "deploy/helm/guardian"
@@ -36,7 +37,7 @@ class Trial:
         self.host, self.program = host, program
         self.writers, self.rows = [], []
 
-    def run(self):
+    def run(self, only_rollouts):
         step("Kubernetes")
         self.host.start()
         self.host.add_image(self.program, [f"{IMAGE}:old", f"{IMAGE}:new"])
@@ -53,6 +54,9 @@ class Trial:
         key = output("kubectl", "get", "secret", "guardian-admin", "-o", template)
         os.environ["GUARDIAN_TOKEN"] = key
         output("guardian", "project", "create", "try")
+        self.measured("rollouts under a probe", ProbedService(self.host, self.program).run)
+        if only_rollouts:
+            return
         address = (self.address("guardian"), 8080)
         self.writers = [Writer(address, key, f"config-{number}") for number in range(WRITERS)]
         for writer in self.writers:
@@ -171,7 +175,7 @@ def main():
     os.environ["PATH"] = f"{work}/bin:{os.environ['PATH']}"
     trial = Trial(host, program)
     try:
-        trial.run()
+        trial.run(sys.argv[3:] == ["rollouts"])
     except Failure as failure:
         trial.table()
         host.last_words()
