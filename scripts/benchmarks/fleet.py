@@ -3,7 +3,7 @@
 The instances are HTTP clients in this script. Each part has a new cluster.
 
 abort  1,000 instances, each with a watch, run a candidate. One rejects it, at a follower. Prints the time from just
-       before that report until the last watch has the stable document. Target: 2 s.
+       before that report until the last watch has the stable document. Target: 1 s.
 table  10,000 instances report as fast as the nodes allow. Prints the time from the last response until every node
        lists all (target: 2 s), and the growth of each node's resident memory (target: 5 KB each). Then compares the CPU
        time of the nodes for one report of each in 15 s with that for 1,000 linearizable reads a second.
@@ -127,7 +127,8 @@ def abort(cluster: DevCluster, options: Namespace) -> None:
         for turn in range(options.turns):
             instances.report_all()
             instances.wait_listed()
-            change = changes.start(node, f"candidate-{turn}", {"stages": [{"bake_seconds": 3600}]})
+            plan = {"stages": [{"bake_seconds": 3600}], "max_unavailable_percent": 100}
+            change = changes.start(node, f"candidate-{turn}", plan)
             receive(streams, f"candidate-{turn}")
             instances.report_all({"id": change, "state": "applied"})
             request = changes.follow(node, change, lambda request: request["rollout"]["phase"] == "baking")

@@ -125,13 +125,14 @@ class Rollouts(Area):
         manual = {"selector": {"zone": "a"}, "manual": True}
         finished, rolling = self.start("finished", {"manual": True}), self.start("rolling", {"percent": 50}, manual)
         rejected, paused, aborted = (self.start(key, manual) for key in ("rejected", "paused", "aborted"))
-        changes = [{"id": change, "state": "applied"} for change in (finished, rolling, paused)]
+        changes = [{"id": change, "state": "applied"} for change in (finished, rolling, paused, aborted)]
         changes.append({"id": rejected, "state": "rejected", "reason": "too large"})
         self.send("PUT", instance, report | {"changes": changes})
         advance = f"/api/v1{self.path}/changes/{finished}/advance"
         wait("a stage is released",
              lambda: self.api.raw("POST", advance, None, self.api.authorised(None)).status == 200)
         self.wait_for(f"/changes/{rolling}", "stage", 2)
+        wait("the instance is a member", lambda: self.send("GET", f"/changes/{paused}")["rollout"]["counts"]["applied"])
         for change, step in ((aborted, "pause"), (aborted, "resume"), (aborted, "abort"), (paused, "pause")):
             self.send("POST", f"/changes/{change}/{step}?message=latency")
         self.wait_for(f"/changes/{rejected}", "state", "aborted")
