@@ -1475,12 +1475,7 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewChangeRequest'}}}
         required: true
       responses:
-        '201':
-          description: The request
-          headers:
-            Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
-            Location: {$ref: '#/components/headers/Location'}
-          content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestResult'}}}
+        '201': {$ref: '#/components/responses/ChangeRequestResultCreated'}
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
@@ -1517,6 +1512,11 @@ paths:
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/ChangePath'
+      - name: now
+        in: query
+        description: '`true`: instances that restart for a change return all at once. Also for a request that is already aborted or undone.'
+        schema: {type: boolean}
+        example: false
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -1529,7 +1529,9 @@ paths:
     post:
       tags: [changes]
       summary: Release a manual stage
-      description: Only after its bake time. The stage then ends as soon as it is healthy.
+      description: |-
+        Only after its bake time. The stage then ends as soon as it is healthy. If the request needs approvals, only an
+        approver may do this.
       operationId: advance_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1541,7 +1543,7 @@ paths:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `change_not_found`; 409 `change_closed`, `rollout_state`
+          description: 403 `not_approver`; 404 `change_not_found`; 409 `change_closed`, `rollout_state`
   /api/v1/projects/{project}/changes/{change}/apply:
     post:
       tags: [changes]
@@ -1630,7 +1632,7 @@ paths:
     post:
       tags: [changes]
       summary: Resume a rollout
-      description: A paused rollout goes on.
+      description: A paused rollout goes on. If the request needs approvals, only an approver may end another's pause.
       operationId: resume_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1642,7 +1644,55 @@ paths:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `change_not_found`; 409 `change_closed`, `rollout_state`
+          description: 403 `not_approver`; 404 `change_not_found`; 409 `change_closed`, `rollout_state`
+  /api/v1/projects/{project}/changes/{change}/retry:
+    post:
+      tags: [changes]
+      summary: Retry a change request
+      description: |-
+        Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
+        carry over only after an automatic abort, within the window of the first request. Needs format version 4.
+      operationId: retry_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '201':
+          $ref: '#/components/responses/ChangeRequestResultCreated'
+          description: The new request, which has not started
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+  /api/v1/projects/{project}/changes/{change}/undo:
+    post:
+      tags: [changes]
+      summary: Undo a change request
+      description: |-
+        Returns its configs to what they were, as new versions, unless they have changed since. During the guard, whoever could
+        have aborted the rollout may do so at once, also in a freeze. At other times it is an ordinary change.
+      operationId: undo_change
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ChangePath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
+      responses:
+        '200': {$ref: '#/components/responses/ChangeRequestResultResponse', description: The request that was undone}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/withdraw:
     post:
       tags: [changes]
@@ -2465,7 +2515,7 @@ paths:
       tags: [fleet]
       summary: Report the state of an instance
       description: |-
-        Send it to any node every 15 seconds, and after each change. It replaces the previous report, is kept only in
+        Send it to any node when the response says, and after each change. It replaces the previous report, is kept only in
         memory, and needs no leader. Needs `fleet:instance:report`, the permission to read its keys, and format version 3.
       operationId: report_instance
       parameters:
@@ -2476,7 +2526,11 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/InstanceReport'}}}
         required: true
       responses:
-        '204': {$ref: '#/components/responses/NoContent', description: Stored}
+        '204':
+          description: Stored
+          headers:
+            Guardian-Report-After-Ms: {$ref: '#/components/headers/Guardian-Report-After-Ms'}
+            Guardian-Restart: {$ref: '#/components/headers/Guardian-Restart'}
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `quota_exceeded`; 409 `upgrade_incomplete`; 504 `outcome_unknown`
@@ -2492,6 +2546,11 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/EnvironmentPath'
       - {$ref: '#/components/parameters/InstancePath', description: 'The instance''s id.'}
+      - name: boot_id
+        in: query
+        description: The process that leaves, so that its goodbye cannot remove a successor with the same id.
+        schema: {type: string, maxLength: 64, minLength: 1}
+        example: 7f3a9c
       responses:
         '204': {$ref: '#/components/responses/NoContent', description: The instance has left}
         default:
@@ -2521,6 +2580,7 @@ paths:
       description: |-
         From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
         present policy protects itself: unless the new one is at least as strict, it must be proposed. Needs format version 3.
+        A body without `exceptions` keeps them, and keeps the guard, pace, signals and `untested` that its `min_plan` leaves out.
       operationId: put_policy
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2637,6 +2697,9 @@ paths:
         Without `reveal`, the stream also ends before a document with secrets, and the next request gets 409.
 
         For an instance, candidates come and go only with a `reset`, which lists their `change_requests`.
+
+        With `form=state`, the events are `state` and `heartbeat` instead. A `state` has `revision`, `full`, `more`, `put`,
+        `delete`, `errors` and `candidates`, and its `id` is opaque. `docs/state-stream.md` has the protocol.
       operationId: watch_configs
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -2655,14 +2718,26 @@ paths:
           `reset`, in one line of any length.
         schema: {type: string, pattern: '^(many|one)$'}
         example: many
+      - name: form
+        in: query
+        description: '`state`: the state stream, to which `snapshot` does not apply.'
+        schema: {type: string, pattern: '^state$'}
       - $ref: '#/components/parameters/RevealQuery'
       - $ref: '#/components/parameters/GuardianInstanceHeader'
-      - $ref: '#/components/parameters/LastEventIDHeader'
+      - name: Last-Event-ID
+        in: header
+        description: Resume after the event with this id
+        schema: {type: string}
+        example: '1'
       responses:
         '200':
           description: The stream of events. The schema describes the `data` of an event
           headers:
             Guardian-Environment-Revision: {$ref: '#/components/headers/Guardian-Environment-Revision'}
+            Guardian-Heartbeat-Ms: {$ref: '#/components/headers/Guardian-Heartbeat-Ms'}
+            Guardian-Report-After-Ms:
+              schema: {type: [integer, 'null'], format: int64, minimum: 0}
+              description: 'With `form=state`: the longest time between two reports'
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
           content: {text/event-stream: {schema: {$ref: '#/components/schemas/WatchEvent'}}}
         default:
@@ -2682,7 +2757,11 @@ paths:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/AfterRevisionQuery'
         description: Report the changes after this revision. The default is to start now. `Last-Event-ID` has precedence.
-      - $ref: '#/components/parameters/LastEventIDHeader'
+      - name: Last-Event-ID
+        in: header
+        description: Resume after this revision
+        schema: {type: string, pattern: '^[0-9]{1,19}$'}
+        example: '1'
       responses:
         '200':
           description: The stream of events. The schema describes the `data` of an event
@@ -4029,7 +4108,8 @@ components:
           type: string
           description: |-
             `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
-            `instances_rejecting`, `instances_lost` or `instances_behind`. Later releases may add kinds.
+            `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed` or `rollout_paused`.
+            Later releases may add kinds.
         message: {type: string, description: 'What happened, such as the reason of the last emergency change.'}
         names:
           type: object
@@ -4433,6 +4513,12 @@ components:
           description: The id of the change request.
           maximum: 9223372036854775807
           minimum: 1
+        proven_ms:
+          type: [integer, 'null']
+          format: int64
+          description: 'Only in a report: the time from taking the candidate to the start of the last successful health check.'
+          maximum: 9223372036854775807
+          minimum: 0
         reason: {type: [string, 'null'], description: 'Why it was rejected, in at most 500 bytes.', maxLength: 500}
         state: {$ref: '#/components/schemas/CandidateState', description: 'An `applied` may later become `rejected`.'}
       additionalProperties: false
@@ -4487,7 +4573,7 @@ components:
           items: {type: string}
           description: |-
             What the caller may do now: `approve`, `apply`, `comment`, `reject`, `withdraw`, `pause`, `resume`, `advance`,
-            `abort`.
+            `abort`, `undo`, `retry`.
         applied_revision: {type: integer, format: int64, description: The revision that applied it., minimum: 0}
         approvals:
           type: array
@@ -4517,6 +4603,9 @@ components:
             The diffs. While it can be applied, those of the effective documents in every environment that it reaches;
             otherwise those of the layers that it writes. A policy or a setting appears as a document.
         expires_at: {type: string, format: date-time, description: When it expires if it is still open.}
+        guard:
+          $ref: '#/components/schemas/Guard'
+          description: The guard, once a request whose plan has `guard_seconds` is applied.
         id: {type: integer, format: int64, description: The number within the project., minimum: 0}
         impact:
           $ref: '#/components/schemas/Impact'
@@ -4675,16 +4764,38 @@ components:
           format: int32
           description: They restarted in the cohort without a goodbye.
           minimum: 0
+        sick:
+          type: integer
+          format: int32
+          description: They were unwell before the change, and decide nothing.
+          minimum: 0
         stable: {type: integer, format: int32, description: They are outside the cohort., minimum: 0}
+    CohortGroup:
+      type: object
+      description: The instances of one service in one environment that read the same changed keys.
+      required: [name, environment, keys, share, counts, untested, signals]
+      properties:
+        counts: {$ref: '#/components/schemas/CohortCounts', description: 'Its instances, by standing.'}
+        environment: {type: string, description: The environment that they read.}
+        keys: {type: array, items: {type: string}, description: The first 5 changed keys that they read.}
+        name:
+          type: string
+          description: The `service` label, or else the credential; `others` for single instances and small groups.
+        share: {type: integer, format: int32, description: How many of them the present stage takes., minimum: 0}
+        signals: {type: array, items: {$ref: '#/components/schemas/Signal'}, description: Its error rates.}
+        untested: {type: boolean, description: 'Whether all of them are sick, and none has taken the change.'}
     CohortInstance:
       type: object
       description: One instance in a rollout.
       required: [id, environment, state]
       properties:
         environment: {type: string, description: The environment that it reads.}
+        group: {type: string, description: The name of its group.}
         id: {type: string, description: The id of the instance.}
-        reason: {type: string, description: What it said about its rejection.}
-        state: {type: string, description: '`applied`, `pending`, `rejected`, `lost`, `restarted` or `stable`.'}
+        reason: {type: string, description: 'What it said about its rejection, or why it is sick.'}
+        state:
+          type: string
+          description: '`applied`, `pending`, `rejected`, `lost`, `restarted`, `stable`, or `sick` if it was unwell before the change.'
     Comment:
       type: object
       description: One comment of a discussion.
@@ -5475,6 +5586,20 @@ components:
       if: {required: [label]}
       then: {not: {required: [display_name]}}
       else: {required: [display_name]}
+    Guard:
+      type: object
+      description: The time after the last stage in which a failure undoes the change.
+      required: [state, ends_at]
+      properties:
+        ends_at:
+          type: string
+          format: date-time
+          description: The earliest time at which it passes; after its end, the time of the end.
+        reason: {type: string, description: 'Why it undid the change, failed, or ended early.'}
+        state:
+          type: string
+          description: '`watching`, `passed`, `undone`, or `failed` if the undo was refused. Later releases may add states.'
+        undone_revision: {type: integer, format: int64, description: The revision that undid the change., minimum: 0}
     HeaderLine:
       type: object
       description: The header of an export.
@@ -5520,6 +5645,7 @@ components:
         detail: {type: string, description: The result in words.}
         name: {type: string, description: What is checked.}
         ok: {type: boolean, description: Whether the check passed.}
+    HealthState: {type: string, description: The result of a health check., enum: [ok, starting, failing]}
     HistoryItem:
       type: object
       description: One version of a config, without its document.
@@ -5681,6 +5807,9 @@ components:
         credential: {type: string, description: The actor that reports it.}
         duplicate: {type: boolean, description: Whether two processes report with this id.}
         enrolled: {type: boolean, description: Whether a join token or a trust rule fixed its id and labels.}
+        health:
+          $ref: '#/components/schemas/InstanceHealth'
+          description: The result of its health check. The reason is shown to a caller who may read all configs.
         id: {type: string, description: The id. It is unique for one credential.}
         keys:
           type: array
@@ -5708,8 +5837,15 @@ components:
         runs:
           $ref: '#/components/schemas/RunningVersion'
           description: 'In a list with `key`: what it runs of that config.'
+        sdk: {type: string, description: 'Its client, with the version.'}
+        signals:
+          type: object
+          description: Its events since the start of the process.
+          additionalProperties: {$ref: '#/components/schemas/SignalCounts'}
+          propertyNames: {type: string}
         silent_ms: {type: integer, format: int64, description: 'The time since then, in milliseconds.', minimum: 0}
         state: {type: string, description: '`current`, `behind`, `rejected` or `lost`. Later releases may add states.'}
+        stopping: {type: boolean, description: Whether the process was asked to stop.}
       example:
         applied_revision: 1042
         boot_id: 7f3a9c
@@ -5751,6 +5887,14 @@ components:
         current: {type: integer, format: int64, description: They run the newest configs., minimum: 0}
         lost: {type: integer, format: int64, description: They have been silent for 45 seconds., minimum: 0}
         rejected: {type: integer, format: int64, description: They refuse a config or a candidate., minimum: 0}
+    InstanceHealth:
+      type: object
+      description: The health of an instance.
+      required: [state]
+      properties:
+        reason: {type: [string, 'null'], description: 'Why it fails, in at most 500 bytes.', maxLength: 500}
+        state: {$ref: '#/components/schemas/HealthState', description: The result of the last check.}
+      additionalProperties: false
     InstanceList:
       type: object
       description: A page of the instances of an environment.
@@ -5785,7 +5929,9 @@ components:
         silent_watchers: 0
     InstanceReport:
       type: object
-      description: The whole state of an instance. It replaces the previous report.
+      description: |-
+        The whole state of an instance. It replaces the previous report. Send the members from `health` on, and `proven_ms`,
+        only to a server that has responded with `Guardian-Report-After-Ms`.
       required: [boot_id, applied_revision]
       properties:
         applied_revision:
@@ -5805,6 +5951,11 @@ components:
           items: {type: string}
           description: 'The consumers whose contracts it relies on. Default: all contracts of its keys.'
           maxItems: 16
+        health:
+          oneOf:
+          - $ref: '#/components/schemas/InstanceHealth'
+            description: 'The result of its health check, on stable configs too. Default: `ok`.'
+          - type: 'null'
         keys:
           type: array
           items: {type: string}
@@ -5815,6 +5966,11 @@ components:
           description: The same labels as in `Guardian-Instance`.
           additionalProperties: {type: string}
           propertyNames: {type: string}
+        pending:
+          type: array
+          items: {type: integer, format: int64, minimum: 0}
+          description: The change requests whose candidates it takes, or has taken without being ready yet.
+          maxItems: 16
         prefixes:
           type: array
           items: {type: string}
@@ -5825,6 +5981,24 @@ components:
           items: {$ref: '#/components/schemas/RejectedKey'}
           description: The stable configs that it refuses at present.
           maxItems: 16
+        reloads_by_restart: {type: boolean, description: Whether its application must restart to take a change.}
+        restart_for:
+          type: [integer, 'null']
+          format: int64
+          description: Asks whether the application may restart now for the configs of this revision. `Guardian-Restart` answers.
+          maximum: 9223372036854775807
+          minimum: 0
+        sdk:
+          type: [string, 'null']
+          description: The client and its version, such as `rust/0.3.0`. A client that sends it must send `pending` too.
+          maxLength: 64
+          minLength: 1
+        signals:
+          type: object
+          description: At most 8 kinds of events, counted since the start of the process. A name has the form of a label's name.
+          additionalProperties: {$ref: '#/components/schemas/SignalCounts'}
+          propertyNames: {type: string}
+        stopping: {type: boolean, description: Whether the process was asked to stop. Its end then counts as a goodbye.}
       additionalProperties: false
       example: {applied_revision: 1042, boot_id: 7f3a9c, labels: {zone: a}}
     Invitation:
@@ -6130,6 +6304,14 @@ components:
           type: boolean
           description: Whether the readable environments that are not abstract get different documents, or only some get one.
         key: {type: string, description: The config key.}
+    Measurement:
+      type: object
+      description: One value of a signal or of a metric check.
+      required: [at, failing]
+      properties:
+        at: {type: string, format: date-time, description: When it was measured.}
+        failing: {type: boolean, description: Whether it was out of bounds.}
+        value: {type: number, format: double, description: Absent without data.}
     Member:
       type: object
       description: A member of the cluster.
@@ -6268,6 +6450,10 @@ components:
       properties:
         detail: {type: string, description: Why there is no data.}
         failures: {type: integer, format: int32, description: The failures in a row., minimum: 0}
+        history:
+          type: array
+          items: {$ref: '#/components/schemas/Measurement'}
+          description: The last 30 results of the stage, the oldest first.
         name: {type: string, description: The name of the check.}
         query: {type: string, description: 'The query as it was sent, cut after 2000 bytes.'}
         state: {type: string, description: '`passing`, `failing`, `no_data`, or `pending` before the first result.'}
@@ -6971,6 +7157,10 @@ components:
           items: {type: string}
           description: The ids of the only users whose approvals count; absent if every user with the permission counts.
         environment: {type: string, description: The protected environment.}
+        exceptions:
+          type: array
+          items: {$ref: '#/components/schemas/PolicyException'}
+          description: Other rules for some keys; the first match counts.
         freezes:
           type: array
           items: {$ref: '#/components/schemas/Freeze'}
@@ -6990,6 +7180,10 @@ components:
           format: int64
           description: The revision of the last change to the policy. It is the `ETag`.
           minimum: 0
+        warnings:
+          type: array
+          items: {type: string}
+          description: The exceptions that match no config. Absent in lists.
       example:
         approvals: 1
         environment: prod
@@ -7018,6 +7212,31 @@ components:
         min_plan:
           $ref: '#/components/schemas/RolloutPlan'
           description: Changes to documents need a rollout whose plan is at least as careful as this one.
+    PolicyException:
+      type: object
+      description: Rules that replace those of a policy for the documents of some keys. It needs `keys`, `prefixes` or `schema`.
+      properties:
+        approvals:
+          type: [integer, 'null']
+          format: int32
+          description: 'How many users must approve. Default: as many as the policy demands.'
+          maximum: 10
+          minimum: 0
+        keys: {type: array, items: {type: string}, description: The keys that it matches., maxItems: 100}
+        min_plan:
+          oneOf:
+          - $ref: '#/components/schemas/RolloutPlan'
+            description: 'The least careful plan. Default: no rollout is needed.'
+          - type: 'null'
+        prefixes:
+          type: array
+          items: {type: string}
+          description: The prefixes of further keys that it matches.
+          maxItems: 100
+        schema:
+          type: [string, 'null']
+          description: It matches only configs that have this schema before and after the change.
+      additionalProperties: false
     PolicyList:
       type: object
       description: A page of a list.
@@ -7041,6 +7260,11 @@ components:
           items: {type: string}
           description: 'The ids of the only users whose approvals count. Default: every user with the permission to approve.'
           maxItems: 100
+        exceptions:
+          type: [array, 'null']
+          items: {$ref: '#/components/schemas/PolicyException'}
+          description: 'Other rules for some keys; the first match counts. Default: those that the policy has. `[]` removes them.'
+          maxItems: 20
         freezes:
           type: array
           items: {$ref: '#/components/schemas/Freeze'}
@@ -7569,6 +7793,10 @@ components:
           type: array
           items: {$ref: '#/components/schemas/ContractVerdict'}
           description: The contracts of the changed configs, as far as the caller may read them.
+        dialects:
+          type: array
+          items: {type: string}
+          description: The drop-in endpoints through which these environments are read. Their clients get a change all at once.
         instances: {type: integer, format: int32, description: The live instances that read a changed key., minimum: 0}
         silent_watchers:
           type: integer
@@ -7579,6 +7807,16 @@ components:
           type: array
           items: {type: integer, format: int32, minimum: 0}
           description: 'With a plan: the instances in the cohort of each stage.'
+        untested:
+          type: array
+          items: {$ref: '#/components/schemas/UntestedKey'}
+          description: The first 100 changed configs that no instance reads.
+        without_secret_permission:
+          type: array
+          items: {type: string}
+          description: |-
+            The first 100 instances, as `ENVIRONMENT/ID`, that read a changed config with secret values and lack
+            `config:secret:read`.
     RecoveryCodes:
       type: object
       description: Backup codes for a lost second factor.
@@ -7755,7 +7993,11 @@ components:
           $ref: '#/components/schemas/CohortCounts'
           description: The instances that read a changed key. After the end, as the last stage left them.
         deadline_at: {type: string, format: date-time, description: 'When it aborts, if it still waits.'}
-        detail: {type: string, description: 'What happens now, as a sentence.'}
+        detail: {type: string, description: 'What it waits for or why it stopped, and what to do next.'}
+        groups:
+          type: array
+          items: {$ref: '#/components/schemas/CohortGroup'}
+          description: The groups of instances, as far as the caller may read their configs.
         instances:
           type: array
           items: {$ref: '#/components/schemas/CohortInstance'}
@@ -7774,6 +8016,14 @@ components:
         stages: {type: array, items: {$ref: '#/components/schemas/StageProgress'}, description: All stages of the plan.}
         started_at: {type: string, format: date-time, description: When it started.}
         started_by: {type: string, description: The actor that started it.}
+        still_running:
+          type: array
+          items: {$ref: '#/components/schemas/CohortInstance'}
+          description: 'After an abort or an undo: the first 200 instances that still run the change.'
+        untested:
+          type: array
+          items: {$ref: '#/components/schemas/UntestedKey'}
+          description: The first 100 changed configs that no instance reads.
     RolloutPlan:
       type: object
       description: How a change reaches the instances, stage by stage.
@@ -7793,6 +8043,27 @@ components:
         enrolled_only:
           type: [boolean, 'null']
           description: 'Whether only enrolled instances take part. Default: false.'
+        guard_seconds:
+          type: [integer, 'null']
+          format: int32
+          description: 'For how long a failure after the last stage undoes the change. Default: 0.'
+          maximum: 604800
+          minimum: 0
+        max_unavailable_percent:
+          type: [integer, 'null']
+          format: int32
+          description: 'The share of a service''s healthy instances that may be taking a change at one time, at least one. Default: 25.'
+          maximum: 100
+          minimum: 1
+        min_events:
+          type: [integer, 'null']
+          format: int32
+          description: 'How many events the members of each group with signals must count before a stage ends. Default: 0.'
+          maximum: 1000000000
+          minimum: 0
+        signals:
+          type: [boolean, 'null']
+          description: 'Whether the error rates that instances report are judged. Default: true.'
         stages:
           type: array
           items: {$ref: '#/components/schemas/Stage'}
@@ -7805,6 +8076,11 @@ components:
           description: 'The rollout aborts when a stage has waited this long for instances or for metrics. Default: 600.'
           maximum: 86400
           minimum: 1
+        untested:
+          oneOf:
+          - $ref: '#/components/schemas/Untested'
+            description: 'What happens to keys that no instance reads. Default: the rollout waits if that is true of all its keys.'
+          - type: 'null'
       additionalProperties: false
       example: {stages: [{bake_seconds: 300, percent: 5}, {bake_seconds: 300, percent: 100}]}
     RotateSecretKey:
@@ -8245,6 +8521,32 @@ components:
       - {$ref: '#/components/schemas/SignIn', description: The sign-in is complete.}
       - {$ref: '#/components/schemas/SecondFactorChallenge', description: The second factor is required.}
       description: The result of the first step of a sign-in.
+    Signal:
+      type: object
+      description: The rate of bad events of one kind in a group. Rates are from 0 to 1.
+      required: [name, state, events, history]
+      properties:
+        earlier_rate: {type: number, format: double, description: The rate before the change.}
+        events: {type: integer, format: int64, description: The events of the cohort in this stage., minimum: 0}
+        history:
+          type: array
+          items: {$ref: '#/components/schemas/Measurement'}
+          description: The rate of the cohort in the last 30 windows, the oldest first.
+        limit: {type: number, format: double, description: The highest rate that passes.}
+        name: {type: string, description: The name under which the instances count.}
+        rate: {type: number, format: double, description: The recent rate of the cohort.}
+        stable_rate: {type: number, format: double, description: The recent rate of the instances outside the cohort.}
+        state:
+          type: string
+          description: '`passing`, `failing`, `shared` if the stable instances fail too, or `pending` without events.'
+    SignalCounts:
+      type: object
+      description: Numbers of events of one kind. They never fall while the process runs.
+      required: [total, bad]
+      properties:
+        bad: {type: integer, format: int64, description: Those that went wrong., maximum: 100000000000000, minimum: 0}
+        total: {type: integer, format: int64, description: All events., maximum: 100000000000000, minimum: 0}
+      additionalProperties: false
     SilentReader:
       type: object
       description: The clients that read with one API key through one drop-in endpoint.
@@ -8267,11 +8569,16 @@ components:
           description: How long the whole cohort must run the change before the stage ends.
           maximum: 604800
           minimum: 0
+        environments:
+          type: array
+          items: {type: string}
+          description: 'The environments whose instances it selects. Default: all.'
+          maxItems: 100
         manual: {type: [boolean, 'null'], description: 'Whether the stage ends only after `advance`. Default: false.'}
         percent:
           type: [integer, 'null']
           format: int32
-          description: 'The share of the selected instances, rounded up. Default: 100.'
+          description: 'The share of the selected instances in each group, rounded up. Default: 100.'
           maximum: 100
           minimum: 1
         selector:
@@ -8476,6 +8783,12 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/TrustRule'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     TrustRuleResult: {allOf: [{$ref: '#/components/schemas/TrustRule'}, {$ref: '#/components/schemas/DryRun'}]}
+    Untested: {type: string, description: What a rollout does about keys that no instance reads., enum: [allow, refuse]}
+    UntestedKey:
+      type: object
+      description: A changed config that no instance reads, so that a rollout cannot test it.
+      required: [environment, key]
+      properties: {environment: {type: string}, key: {type: string, description: The config key.}}
     UpdatedSchema:
       allOf:
       - $ref: '#/components/schemas/SchemaVersion'
@@ -8835,6 +9148,12 @@ components:
         Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
         Location: {schema: {type: string}, description: The URL of the change request}
       content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequest'}}}
+    ChangeRequestResultCreated:
+      description: The request
+      headers:
+        Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+        Location: {$ref: '#/components/headers/Location'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestResult'}}}
     ChangeRequestResultResponse:
       description: The request
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
@@ -8888,7 +9207,11 @@ components:
       content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryCodes'}}}
     Refusal:
       description: A refusal
-      headers: {Retry-After: {schema: {type: integer}, description: Seconds to wait before a retry}}
+      headers:
+        Guardian-Retry:
+          schema: {type: string}
+          description: 'Where or when a retry can succeed: `next-node`, `later` or `never`'
+        Retry-After: {schema: {type: integer}, description: Seconds to wait before a retry}
       content: {application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}}
     RevokedSessionsResponse:
       description: The number of revoked sessions
@@ -9114,12 +9437,6 @@ components:
           maxLength: 255
           pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
         maxItems: 100
-    LastEventIDHeader:
-      name: Last-Event-ID
-      in: header
-      description: Resume after this revision
-      schema: {type: string, pattern: '^[0-9]{1,19}$'}
-      example: '1'
     LayerQuery:
       name: layer
       in: query
@@ -9356,6 +9673,13 @@ components:
     Guardian-Environment-Revision:
       schema: {type: integer, format: int64, minimum: 0}
       description: The revision that created the environment
+    Guardian-Heartbeat-Ms:
+      schema: {type: [integer, 'null'], format: int64, minimum: 0}
+      description: 'With `form=state`: the longest time until the first event'
+    Guardian-Report-After-Ms:
+      schema: {type: integer, format: int64, minimum: 0}
+      description: When to report again, in milliseconds.
+    Guardian-Restart: {schema: {type: string}, description: 'For `restart_for`: `now`, or `wait` while others restart.'}
     Guardian-Revision: {schema: {type: integer}, description: The revision of the state in the response}
     Guardian-Stale-For-Ms:
       schema: {type: integer}

@@ -189,13 +189,16 @@ async fn dry_runs_show_the_impact_and_leave_nothing() {
     let desk = Desk::new().await;
     let (_, approver) = desk.user("admin").await;
     desk.environment(&json!({ "name": "dev" })).await;
-    let readers = json!({ "instances": 0, "silent_watchers": 0 });
+    let untested = ["default", "prod"].map(|name| json!({ "environment": name, "key": "shared" }));
+    let readers = json!({ "instances": 0, "silent_watchers": 0, "untested": untested });
     let impact = json!({ "environments": ["default", "prod"], "approvals_needed": 1, "readers": readers,
         "policies": [{ "environment": "prod", "approvals_required": 1, "approvals": 0 }] });
     for query in ["?dry_run=true", "?dry_run=true&propose=true"] {
         let tried = desk.put("default/shared", &json!(2), query).send().await.is(200).json();
         assert_eq!((&tried["impact"], each(&tried["effects"], "after")), (&impact, json!([2, 2])));
     }
+    let readers =
+        json!({ "instances": 0, "silent_watchers": 0, "untested": [{ "environment": "dev", "key": "a" }] });
     let free = desk.put("dev/a", &json!(2), "?dry_run=true").send().await.json();
     assert_eq!(
         free["impact"],

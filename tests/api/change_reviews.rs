@@ -83,7 +83,7 @@ async fn a_reader_of_the_base_learns_nothing_about_production() {
     assert_eq!(
         shown["impact"],
         json!({ "environments": ["default"], "approvals_needed": 1, "policies": [],
-            "readers": { "instances": 0, "silent_watchers": 0 } })
+            "readers": { "instances": 0, "silent_watchers": 0, "untested": [{ "environment": "default", "key": "db" }] } })
     );
     assert_eq!(of_base.get("/policies").await.is(200).json()["items"], json!([]));
     of_base.get("/environments/prod/policy").await.refused(403, "forbidden");

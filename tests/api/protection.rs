@@ -40,7 +40,7 @@ const HARMLESS: &[(&str, &str)] = &[
     ("it commits nothing", "check_plan"),
     (
         "they change a request or an alert, and apply nothing",
-        "acknowledge_alert approve_change comment_change reject_change submit_change withdraw_change",
+        "acknowledge_alert approve_change comment_change reject_change retry_change submit_change withdraw_change",
     ),
     (
         "they steer a rollout that `apply_change` has started; the gate judges each stage and the end",
@@ -126,7 +126,8 @@ async fn refused_then_approved(path: SidePath, author: TestClient, approver: Tes
     }
     let location = proposed.header("location").map(str::to_owned);
     let request = proposed.is(202).json();
-    assert_eq!(location, Some(estate.desk.0.path("/changes/1")));
+    let number = if path.filling == Filling::Reviewed { 2 } else { 1 };
+    assert_eq!(location, Some(estate.desk.0.path(&format!("/changes/{number}"))));
     let (author, approver) = (estate.desk.by(&author), estate.desk.by(&approver));
     author.apply(&request).await.refused(409, "approval_required");
     let shown = approver.change(&request).await;

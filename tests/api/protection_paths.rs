@@ -26,6 +26,8 @@ pub enum Filling {
     /// `prod` only inherits configs.
     Inheriting,
     Full,
+    /// As `Inheriting`, and an applied change request has changed an inherited config.
+    Reviewed,
 }
 
 /// A project whose `prod` inherits from `default` and needs one approval. `staging` is not related to them.
@@ -64,6 +66,9 @@ impl Estate {
                 put("staging", "new", 7),
             ])
             .await;
+        }
+        if filling == Filling::Reviewed {
+            desk.apply(&desk.propose("default/shared", &json!({ "n": 3 })).await).await.is(200);
         }
         desk.policy("prod", &json!({ "approvals": 1 }), "").await.is(200);
         Self { desk, early }
@@ -235,6 +240,10 @@ fn settings() -> Vec<SidePath> {
         deletion(POLICY, Filling::Full, POLICY),
         deletion("/environments/prod?inherited=true", Filling::Inheriting, ENVIRONMENT),
         deletion(PROJECT, Filling::Empty, PROJECT),
+        SidePath {
+            filling: Filling::Reviewed,
+            ..SidePath::new(Method::POST, "/changes/1/undo", Payload::None, DOCUMENTS)
+        },
     ]
 }
 

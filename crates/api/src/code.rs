@@ -161,7 +161,7 @@ codes! {
     SelfApproval = 403 "self_approval" "Another user must do this"
         "The author of a change request cannot approve it, and the actor of an emergency change cannot acknowledge its alert. For an API key, this includes every user who created or rotated the key. Ask another user.",
     NotApprover = 403 "not_approver" "The approval would not count"
-        "Only users approve or acknowledge, never API keys. If a policy lists `approvers`, only their approvals count.",
+        "Only users approve or acknowledge, never API keys. If a policy lists `approvers`, only their approvals count. If a rollout needs approvals, only an approver may advance it or end another's pause.",
     AlertNotFound = 404 "alert_not_found" "Alert not found"
         "The project has no alert with this id. Only the newest 1000 alerts are retained.",
     ChangeNotFound = 404 "change_not_found" "Change request not found"
@@ -179,7 +179,7 @@ codes! {
     ChangeNotDue = 409 "change_not_due" "Window has not begun"
         "The request may not be applied before `not_before`. The cluster applies it then, if it is approved.",
     ChangeStale = 409 "change_stale" "Change request is stale"
-        "Something that the request changes, or a layer or base near it, has changed since the submission. The approvers have not seen the result. Submit the change again with `replaces`.",
+        "Something that the request changes, or a layer or base near it, has changed since the submission. The approvers have not seen the result. Submit the change again with `replaces`. An undo gets this code if a config has changed since the request was applied.",
     DigestMismatch = 409 "digest_mismatch" "Approval of other content"
         "The digest is not that of this change request. Read the request again, review it, and send its `digest`.",
     Frozen = 409 "frozen" "Environment is frozen"
@@ -187,7 +187,7 @@ codes! {
     RolloutInProgress = 409 "rollout_in_progress" "Rollout in progress"
         "The rollout of `change_request` locks its keys, and the bases and schemas that they depend on. Nothing was changed. Wait for its end or abort it. An emergency change aborts it.",
     RolloutState = 409 "rollout_state" "Rollout cannot take this step"
-        "The request is not rolling, its stage is not manual, or the bake time of the stage has not passed. `detail` says which.",
+        "The request is not rolling, its stage is not manual, the bake time of the stage has not passed, or there is nothing to undo or retry. `detail` says which.",
     PlanTooLoose = 422 "plan_too_loose" "Plan is looser than the policy"
         "The plan is less careful than the `min_plan` in the policy of `environment`. Leave it out to get that plan.",
     ContractViolated = 422 "contract_violated" "A consumer cannot read the document"

@@ -77,7 +77,7 @@ pub struct PolicyBody {
     /// Other rules for some keys; the first match counts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exceptions: Vec<PolicyExceptionBody>,
-    /// After a write: the exceptions that match no config.
+    /// The exceptions that match no config. Absent in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }

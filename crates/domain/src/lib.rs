@@ -46,6 +46,7 @@ pub use access::{Actor, Authority, Permission, Resource};
 pub use anchor::{AuditAnchor, AuditPosition};
 pub use archive::{ChangeKind, ConfigRevision, SchemaRevision};
 pub use audit::AuditEntry;
+pub use audit::change::WaveCounts;
 pub use audit::reader::{RecordedChange, RecordedCommand, RecordedSubject};
 pub use chain_anchor::ChainAnchor;
 pub use digest::Digest;
@@ -74,7 +75,7 @@ pub use entities::history::{PruneRange, PrunedVersions, PurgeMark, PurgeRequest,
 pub use entities::member::{
     Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
 };
-pub use entities::policy::{Freeze, Policy, PolicyCommand, PolicyEvent, PolicyRules};
+pub use entities::policy::{Freeze, Policy, PolicyCommand, PolicyEvent, PolicyException, PolicyRules};
 pub use entities::project::{Project, ProjectBounds, ProjectUpdate};
 pub use entities::receipt::NewReceipt;
 pub use entities::rollout::cohort::{
@@ -87,7 +88,8 @@ pub use entities::rollout::findings::{
     CohortCounts, CohortMember, CohortStanding, GroupFindings, MetricResult, MetricVerdict, SignalResult,
     SignalVerdict, StageFindings, TimedValue,
 };
-pub use entities::rollout::guard::{GuardState, RolloutGuard};
+pub use entities::rollout::guard::{GuardState, GuardUndo, RolloutGuard};
+pub use entities::rollout::pause::RolloutPause;
 pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan, UntestedRule};
 pub use entities::rollout::progress::{Rollout, StageStart};
 pub use entities::rules::{

@@ -181,6 +181,16 @@ pub const WEBHOOKS_PER_PROJECT_MAX: usize = 20;
 pub const LABELS_MAX: usize = 16;
 /// Maximum number of stages in a rollout plan, with the last one for everyone.
 pub const STAGES_PER_PLAN_MAX: usize = 11;
+/// Maximum number of environments that one stage names.
+pub const ENVIRONMENTS_PER_STAGE_MAX: usize = 100;
+/// Maximum number of events that a stage may wait for.
+pub const STAGE_EVENTS_MAX: u32 = 1_000_000_000;
+/// Maximum number of exceptions in a policy.
+pub const EXCEPTIONS_PER_POLICY_MAX: usize = 20;
+/// Maximum number of keys in one exception, and of prefixes.
+pub const KEYS_PER_EXCEPTION_MAX: usize = 100;
+/// A pause of a rollout opens an alert after this time, in milliseconds: a day.
+pub const PAUSE_ALERT_MS: i64 = 24 * 60 * 60 * 1000;
 /// Maximum bake time of a stage, in seconds: 7 days.
 pub const BAKE_SECONDS_MAX: u32 = 7 * 24 * 60 * 60;
 /// Maximum time for which a stage may wait, in seconds: a day.

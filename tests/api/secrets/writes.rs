@@ -130,3 +130,18 @@ async fn a_change_request_keeps_its_secret_from_reviewers_and_from_later_schemas
     editor.apply(&second).await.is(200);
     owner.assert_sealed(DB, "unseen").await;
 }
+
+#[tokio::test]
+async fn neither_an_undo_nor_an_exception_unseals() {
+    let (owner, _) = desks().await;
+    owner.put(DB, &database("plain"), "").send().await.is(201);
+    let sealing = owner.merge(DB, json!({ "pw": "second" }), "?secret=/pw&propose=true").await.is(202).json();
+    owner.apply(&sealing).await.is(200);
+    owner
+        .policy("default", &json!({ "approvals": 1, "exceptions": [{ "keys": ["db"], "approvals": 0 }] }), "")
+        .await
+        .is(200);
+    owner.act(&sealing, "undo").send().await.is(200);
+    owner.merge(DB, json!({}), "?unseal=/pw").await.refused(409, "approval_required");
+    owner.assert_sealed(DB, "plain").await;
+}

@@ -85,6 +85,9 @@ fn cors(origins: &[String]) -> Option<CorsLayer> {
         "x-request-id",
         "guardian-cluster-id",
         "guardian-revision",
+        "guardian-retry",
+        "guardian-heartbeat-ms",
+        "guardian-report-after-ms",
         "ratelimit",
         "ratelimit-policy",
     ];

@@ -12,6 +12,9 @@ const ALERT_KINDS: &[&str] = &[
     "instances_rejecting",
     "instances_lost",
     "instances_behind",
+    "change_undone",
+    "undo_failed",
+    "rollout_paused",
 ];
 const WEBHOOK_STATES: &[&str] = &["enabled", "failing", "disabled"];
 /// Up to the time limit of an attempt, in seconds.

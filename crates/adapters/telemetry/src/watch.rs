@@ -22,7 +22,10 @@ impl WatchMetrics {
                 registry,
                 "guardian_watch_events_total",
                 "Events sent to watchers, by type.",
-                &[("event", &["put", "delete", "reset", "synced", "bookmark", "change"])],
+                &[(
+                    "event",
+                    &["put", "delete", "reset", "synced", "bookmark", "change", "state", "heartbeat"],
+                )],
             )?,
             resets: counter(
                 registry,

@@ -182,7 +182,7 @@ pub(crate) fn absence_violation() -> Violation {
 
 fn may_break(ctx: &RequestContext, state: &State, consumer: &ConsumerName) -> bool {
     match &ctx.route {
-        ChangeRoute::Direct => false,
+        ChangeRoute::Direct | ChangeRoute::Undo(_) => false,
         ChangeRoute::Emergency(_) => true,
         ChangeRoute::Propose(terms) => terms.waive.contains(consumer),
         ChangeRoute::Apply(id) | ChangeRoute::Finish(id, _) | ChangeRoute::Review(id) => {

@@ -7,11 +7,11 @@ use crate::error::Error;
 use crate::layers::is_based;
 use crate::ports::Freshness;
 use crate::replica::require_environment;
-use crate::request::RequestContext;
+use crate::request::{ChangeRoute, RequestContext};
 use crate::write::{Attempts, Preparation, WriteOutcome};
 use domain::{
     Binding, BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Message,
-    Permission, Precondition, Resource, Version,
+    Permission, Precondition, Resource, ReviewRefusal, Version,
 };
 
 /// A rollback to an earlier version.
@@ -27,6 +27,9 @@ pub struct Rollback {
 impl Configs {
     /// Writes the document of an earlier version again, as a new version that satisfies the current schema. With the
     /// precondition `Absent`, a deleted config is recreated.
+    ///
+    /// While a rollout changes the config, the history lacks the change that the caller wants to take back. The rollback
+    /// is then refused; as an emergency change, it only aborts the rollout.
     pub async fn rollback(
         &self,
         ctx: &RequestContext,
@@ -56,6 +59,29 @@ impl Configs {
         // The response contains the earlier document, so read permission is needed.
         ctx.require(&view, Permission::DocumentRead, resource, self.replica.now())?;
         require_environment(&view, &id.environment_id())?;
+        let rolling = view
+            .state
+            .rollouts_changing(&id.environment_id(), |key| *key == id.key)
+            .next()
+            .map(|one| one.id.number);
+        if let Some(number) = rolling {
+            let stable = view.state.config(&id).filter(|_| matches!(ctx.route, ChangeRoute::Emergency(_)));
+            let stable =
+                stable.ok_or_else(|| Error::Rejected(ReviewRefusal::RollbackOfCandidate(number).into()))?;
+            let content =
+                Self::read_version(&view, &id, stable.version)?.item.content.unwrap_or_else(Content::empty);
+            // Writing the stable document again makes no version, and aborts what overlaps it.
+            let put = PutConfig {
+                id,
+                content,
+                mode: Some(stable.mode),
+                binding: BindingChange::Keep,
+                expected,
+                message,
+            };
+            let prepared = self.prepare(ctx, &view, &put, &ChangeKind::Update).await?;
+            return Ok(prepared.map(|prepared| (put, prepared)));
+        }
         // In an environment with a base, the precondition treats an inherited config as existing.
         let has_base = is_based(&view, &id.environment_id());
         // With the precondition `Absent`, the rollback succeeds only if the config is deleted.

@@ -87,7 +87,9 @@ impl Epochs {
     async fn reassess(&self, users: &[UserId]) -> Result<(), Error> {
         let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
         let mut involved = std::collections::BTreeSet::new();
-        for request in state.open_changes() {
+        let now = self.replica.now();
+        let retained = state.projects_with_changes().flat_map(|project| state.changes(project));
+        for request in state.open_changes().chain(retained.filter(|request| request.lends_approvals(now))) {
             let author = if let Actor::User(user) = &request.author { Some(user) } else { None };
             let all = request.approvals.iter().map(|approval| &approval.user).chain(author);
             involved.extend(all.filter(|user| users.contains(user)).map(|user| (user, &request.id.project)));

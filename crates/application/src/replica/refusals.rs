@@ -72,6 +72,7 @@ fn quoted(rejection: &Rejection) -> Option<(Permission, Resource<'_>)> {
             ReviewRefusal::RequestRequired { environment, .. }
             | ReviewRefusal::ApprovalsMissing { environment, .. }
             | ReviewRefusal::Frozen { environment, .. }
+            | ReviewRefusal::PlanFallsShort { environment, .. }
             | ReviewRefusal::RolloutRequired(environment)
             | ReviewRefusal::PlanTooLoose(environment) => {
                 Some((Permission::EnvironmentRead, Resource::Environment(environment)))

@@ -1,6 +1,6 @@
 //! The way by which a change meets the policies. Use cases do not know it: the module `write` wraps their commands.
 
-use domain::{Authority, ChangeRequestId, Reason, RequestTerms, Revision};
+use domain::{Authority, ChangeRequestId, GuardUndo, Reason, RequestTerms, Revision};
 
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub enum ChangeRoute {
@@ -16,6 +16,8 @@ pub enum ChangeRoute {
     Finish(ChangeRequestId, Revision),
     /// The dry run of a request's command, for its reviewers.
     Review(ChangeRequestId),
+    /// The change undoes a request during its guard.
+    Undo(Box<GuardUndo>),
 }
 
 impl ChangeRoute {
@@ -23,7 +25,7 @@ impl ChangeRoute {
         match self {
             Self::Direct | Self::Emergency(_) => Authority::Own,
             Self::Propose(_) => Authority::Proposer,
-            Self::Apply(_) | Self::Finish(..) | Self::Review(_) => Authority::Granted,
+            Self::Apply(_) | Self::Finish(..) | Self::Review(_) | Self::Undo(_) => Authority::Granted,
         }
     }
 

@@ -82,7 +82,17 @@ impl ChangeRequests {
         if let Err(rejection) = self.admissible(ctx, &view, id) {
             return Err(self.replica.refusal(ctx, rejection).await);
         }
-        let mut command = stored_command(&view, id)?;
+        self.check_again(ctx, view.clone(), id, stored_command(&view, id)?).await
+    }
+
+    /// Repeats the checks of the command of a request in this view.
+    pub(super) async fn check_again(
+        &self,
+        ctx: &RequestContext,
+        view: View,
+        id: &ChangeRequestId,
+        mut command: Command,
+    ) -> Result<CheckedChange, Error> {
         match &mut command {
             Command::PutConfig { write, .. } => self.validate(ctx, &view, id, write).await?,
             Command::Transact { operations, .. } => {
@@ -171,7 +181,7 @@ pub(super) fn stored_command(view: &View, id: &ChangeRequestId) -> Result<Comman
 
 /// A reference of a proposed schema now resolves to another version than the approvers saw, or a
 /// document is no longer sealed as it must be.
-fn stale(id: &ChangeRequestId) -> Error {
+pub(super) fn stale(id: &ChangeRequestId) -> Error {
     Error::Rejected(ReviewRefusal::Stale(id.number).into())
 }
 

@@ -2,11 +2,13 @@
 
 use super::ChangeRequests;
 use super::apply::{is_about_change, stored_command};
+use super::retry::require_retryable;
 use crate::commit::{CommitMode, Effect, add_differences};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{AtRevision, ChangeRoute, RequestContext};
 use crate::write::ChangeSummary;
+use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
     Actor, ChangeRequest, ChangeRequestId, ChangeSubject, ChangeTarget, Command, Content, EffectAction,
     LayerMode, Operation, ResourceKind, SchemaCreation, SchemaUpdate, SchemaVersion, State, Timestamp,
@@ -47,6 +49,8 @@ pub enum ChangeOffer {
     Resume,
     Advance,
     Abort,
+    Undo,
+    Retry,
 }
 
 impl ChangeRequests {
@@ -92,7 +96,7 @@ impl ChangeRequests {
             ctx.require(&view, cause.read_permission(), cause.resource(), now).is_ok()
         };
         let stale_cause = view.state.stale_cause(request).filter(is_readable);
-        let offers = offers(ctx, &view.state, &summary, now);
+        let offers = offers(ctx, &view, &summary, now);
         Ok(AtRevision::new(
             ChangeDetail { summary, effects, command, before, validation, stale_cause, offers, now },
             &view,
@@ -104,7 +108,8 @@ fn may_read(ctx: &RequestContext, view: &View, target: &ChangeTarget, now: Times
     ctx.require(view, target.subject.read_permission(), target.subject.resource(), now).is_ok()
 }
 
-fn offers(ctx: &RequestContext, state: &State, summary: &ChangeSummary, now: Timestamp) -> Vec<ChangeOffer> {
+fn offers(ctx: &RequestContext, view: &View, summary: &ChangeSummary, now: Timestamp) -> Vec<ChangeOffer> {
+    let state = &view.state;
     let who = ctx.principal();
     let request = &summary.request;
     let is_open = summary.ending.is_none();
@@ -115,7 +120,12 @@ fn offers(ctx: &RequestContext, state: &State, summary: &ChangeSummary, now: Tim
             .all(|old| Actor::User(old.user.clone()) != ctx.actor || old.environments != new.environments)
     };
     let is_author = request.author == ctx.actor;
-    let steers = request.is_rolling() && state.may_steer(who, request, now).is_ok();
+    let may_stop = state.may_stop(who, request, now).is_ok();
+    let steers = request.is_rolling() && may_stop;
+    let returns_slowly = summary.progress.as_ref().is_some_and(|progress| !progress.still_running.is_empty())
+        && request.rollout.as_ref().is_some_and(|rollout| !rollout.returns_at_once)
+        && (summary.ending == Some(domain::Ending::Aborted) || request.is_undone());
+    let may_undo = if request.is_guarded() { may_stop } else { state.may_apply(who, request, now).is_ok() };
     let is_paused = request.rollout.as_ref().is_some_and(|rollout| rollout.is_paused);
     let all = [
         (
@@ -130,9 +140,18 @@ fn offers(ctx: &RequestContext, state: &State, summary: &ChangeSummary, now: Tim
         ),
         (ChangeOffer::Withdraw, is_open && !steers && is_author),
         (ChangeOffer::Pause, steers && !is_paused),
-        (ChangeOffer::Resume, steers && is_paused),
-        (ChangeOffer::Advance, steers && request.is_releasable(now)),
-        (ChangeOffer::Abort, steers),
+        (ChangeOffer::Resume, steers && is_paused && state.may_resume(who, request, now).is_ok()),
+        (
+            ChangeOffer::Advance,
+            steers && request.is_releasable(now) && state.may_advance(who, request, now).is_ok(),
+        ),
+        (ChangeOffer::Abort, steers || (may_stop && returns_slowly)),
+        (ChangeOffer::Undo, may_undo && state.require_undoable(request).is_ok()),
+        (
+            ChangeOffer::Retry,
+            state.header().active_version >= COHORT_FORMAT_VERSION
+                && require_retryable(ctx, view, request, now).is_ok(),
+        ),
     ];
     all.into_iter().filter_map(|(offer, is_possible)| is_possible.then_some(offer)).collect()
 }

@@ -5,7 +5,9 @@ mod alerts;
 mod apply;
 mod detail;
 mod policies;
+mod retry;
 mod schedule;
+mod undo;
 
 pub use alerts::Alerts;
 pub(crate) use apply::is_about_change;
@@ -157,13 +159,22 @@ impl ChangeRequests {
         id: &ChangeRequestId,
         command: Command,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let changed = self.committer.commit(ctx, command).await?;
+        self.request_after(ctx, id, self.committer.commit(ctx, command).await?.done()).await
+    }
+
+    /// The request as a change has left it.
+    async fn request_after(
+        &self,
+        ctx: &RequestContext,
+        id: &ChangeRequestId,
+        changed: ChangeResult<()>,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let state = changed.state_after(&self.replica).await?;
         let request =
             state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
         let view = View { state: state.clone(), ..self.replica.view(Freshness::STALE).await? };
         let found = self.with_progress(ctx, &view, request).await?;
-        changed.map(|_| Ok(found))
+        changed.map(|()| Ok(found))
     }
 
     /// The summary of a request with the progress of its rollout.

@@ -5,11 +5,12 @@ use crate::error::Error;
 use crate::identity::Emails;
 use crate::ports::Freshness;
 use crate::replica::{LocalReplica, require_environment};
-use crate::request::{AtRevision, RequestContext};
-use crate::write::{WriteOutcome, Writer};
+use crate::request::{AtRevision, RequestContext, yield_now};
+use crate::write::{Attempts, WriteOutcome, Writer};
+use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
-    Command, EnvironmentId, Permission, Policy, PolicyCommand, PolicyRules, ProjectName, Receipt, Resource,
-    ResourceKind, ReviewRefusal, Revision,
+    Command, EnvironmentId, Permission, Policy, PolicyCommand, PolicyRules, ProjectName, Receipt, Rejection,
+    Resource, ResourceKind, ReviewRefusal, Revision,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -25,7 +26,7 @@ debug_by_name!(Policies);
 
 impl Policies {
     /// Sets a policy. `expected` is the revision of the present one, or 0 for none. The identity database is needed only
-    /// to add approvers.
+    /// to add approvers. Rules without `exceptions` keep the members of format version 4 that they lack.
     pub async fn set(
         &self,
         ctx: &RequestContext,
@@ -33,12 +34,55 @@ impl Policies {
         rules: PolicyRules,
         expected: Option<Revision>,
     ) -> Result<WriteOutcome<Policy>, Error> {
+        let attempt = || self.set_once(ctx, id.clone(), rules.clone(), expected);
+        if expected.is_some() {
+            return attempt().await;
+        }
+        let is_conflict = |rejection: &Rejection| matches!(rejection, Rejection::Review(refusal) if matches!(**refusal, ReviewRefusal::PolicyConflict(_)));
+        Attempts::repeat(&self.writer, ctx, attempt, is_conflict).await
+    }
+
+    /// The numbers, from 1, of the exceptions that match no config. Empty unless the caller may read all configs there.
+    pub async fn unmatched_exceptions(&self, ctx: &RequestContext, policy: &Policy) -> Vec<usize> {
+        let configs = Resource::Configs(&policy.id, "");
+        let Ok(view) =
+            self.replica.authorized_view(ctx, Freshness::STALE, Permission::DocumentRead, configs).await
+        else {
+            return Vec::new();
+        };
+        let mut unmatched = Vec::new();
+        for (exception, number) in policy.rules.exceptions().iter().zip(1..) {
+            if !exception.matches_any(&view.state, &policy.id) {
+                unmatched.push(number);
+            }
+            yield_now().await;
+        }
+        unmatched
+    }
+
+    async fn set_once(
+        &self,
+        ctx: &RequestContext,
+        id: EnvironmentId,
+        mut rules: PolicyRules,
+        mut expected: Option<Revision>,
+    ) -> Result<WriteOutcome<Policy>, Error> {
         let resource = Resource::Environment(&id);
         let view = self
             .replica
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::PolicyWrite, resource)
             .await?;
-        self.writer.check_plan(&id.project, rules.min_plan.as_ref())?;
+        rules.plans().try_for_each(|plan| self.writer.check_plan(&id.project, Some(plan)))?;
+        if view.state.header().active_version < COHORT_FORMAT_VERSION {
+            rules.exceptions.take_if(|all| all.is_empty());
+        } else if rules.exceptions.is_none() {
+            let old = view.state.policy(&id);
+            rules.keep_members_of(old.map_or(&PolicyRules::default(), |old| &old.rules));
+            expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
+        }
+        if let Some(fault) = rules.min_plan.as_ref().and_then(domain::RolloutPlan::fault) {
+            return Err(Error::Invalid { field: "min_plan", message: format!("is refused: {fault}") });
+        }
         let known =
             view.state.policy(&id).and_then(|policy| policy.rules.approvers.clone()).unwrap_or_default();
         let added: BTreeSet<_> =

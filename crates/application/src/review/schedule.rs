@@ -1,5 +1,5 @@
-//! The leader's job that applies scheduled change requests, records expiries, and removes old requests. Every step is a
-//! command that `decide` checks, so a repetition by the next leader is refused.
+//! The leader's job that applies scheduled change requests, records expiries, reports forgotten pauses, and removes old
+//! requests. Every step is a command that `decide` checks, so a repetition by the next leader is refused.
 
 use super::ChangeRequests;
 use super::apply::is_about_change;
@@ -9,7 +9,7 @@ use crate::ports::Freshness;
 use async_trait::async_trait;
 use domain::{
     Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, ProjectName, Rejection,
-    ReviewRefusal, State, Timestamp,
+    ReviewRefusal, RolloutAction, RolloutCommand, State, Timestamp,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -106,8 +106,9 @@ impl Job for ScheduleJob {
 
     async fn due(&self, time: JobTime) -> Option<Duration> {
         let state = self.own.replica.view(Freshness::STALE).await.ok()?.state;
-        let has_work =
-            expired(&state, time.now).next().is_some() || !self.due_requests(&state, time).is_empty();
+        let has_work = state.rollouts().any(|request| request.is_forgotten(time.now))
+            || expired(&state, time.now).next().is_some()
+            || !self.due_requests(&state, time).is_empty();
         let starts = state.open_changes().filter_map(|request| request.window.not_before);
         let next = starts.filter(|start| *start > time.now).min();
         let until_next =
@@ -132,6 +133,15 @@ impl Job for ScheduleJob {
                         failure = self.own.explain(request, &error).await.err().or(failure);
                     }
                     Err(error) => failure = Some(error),
+                }
+            }
+            for request in state.rollouts() {
+                if request.is_forgotten(time.now) {
+                    let report =
+                        RolloutCommand { id: request.id.clone(), action: RolloutAction::ReportPause };
+                    let ctx = self.own.replica.system_context();
+                    failure =
+                        self.own.committer.commit(&ctx, Command::Rollout(report)).await.err().or(failure);
                 }
             }
             for project in self.projects_with_expiries(&state, time) {

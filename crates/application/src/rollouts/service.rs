@@ -1,15 +1,19 @@
 //! The service for rollouts, with what users do to one in progress.
 
-use crate::cohorts::{Cohorts, PresentStage, findings};
+use crate::cohorts::Cohorts;
 use crate::commit::{ChangeResult, Committer};
 use crate::debug::debug_by_name;
-use crate::error::Error;
+use crate::error::{Error, SecretError};
 use crate::ports::{Freshness, MetricSource};
 use crate::replica::LocalReplica;
-use crate::request::RequestContext;
-use crate::review::ChangeRequests;
+use crate::request::{ChangeRoute, RequestContext};
+use crate::review::{ChangeRequests, is_about_change};
 use crate::write::ChangeSummary;
-use domain::{ChangeRequestId, Command, RolloutAction, RolloutCommand, StageFindings};
+use domain::limits::MESSAGE_BYTES_MAX;
+use domain::{
+    ChangeRequestId, Command, GuardUndo, Message, Rejection, ReviewRefusal, RolloutAction, RolloutCommand,
+    StageFindings,
+};
 use std::sync::Arc;
 
 /// Use cases for rollouts in progress. [`ChangeRequests::apply`] starts one.
@@ -57,17 +61,76 @@ impl Rollouts {
         ctx: &RequestContext,
         id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let view = self.replica.view(Freshness::STALE).await?;
-        let mut found = StageFindings::default();
-        // An abort never depends on the reports.
-        if let Ok(request) = view.state.visible_change(ctx.principal(), id, self.replica.now())
-            && let Ok(PresentStage { status, note, .. }) =
-                self.cohorts.present_stage(ctx, &view, request).await
-        {
-            found = findings(&status, note.map(|note| note.checks).unwrap_or_default());
-        }
         let reason = ctx.origin.message.clone().unwrap_or_default();
-        self.steer(ctx, id, RolloutAction::Abort { reason, findings: found }).await
+        let findings = self.present_findings(ctx, id).await?;
+        self.steer(ctx, id, RolloutAction::Abort { reason, findings }).await
+    }
+
+    /// As [`Self::abort`], and the instances return all at once. After an abort or an undo, it only does the latter.
+    pub async fn abort_at_once(
+        &self,
+        ctx: &RequestContext,
+        id: &ChangeRequestId,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let reason = ctx.origin.message.clone().unwrap_or_default();
+        let findings = self.present_findings(ctx, id).await?;
+        match self.steer(ctx, id, RolloutAction::AbortAtOnce { reason, findings }).await {
+            // An unfinished upgrade must not keep a bad change rolling.
+            Err(Error::VersionNotActive { .. }) => self.abort(ctx, id).await,
+            done => done,
+        }
+    }
+
+    /// Ends a guard as passed. Refused before its time is over.
+    pub async fn pass_guard(&self, id: &ChangeRequestId, findings: StageFindings) -> Result<(), Error> {
+        self.end_guard(id, RolloutAction::PassGuard { findings }).await
+    }
+
+    /// Undoes a request whose guard has found a failure. If the earlier documents are refused, the guard has failed.
+    /// After an error, the guard still watches, and the call can be repeated.
+    pub async fn undo_guarded(
+        &self,
+        id: &ChangeRequestId,
+        reason: Message,
+        findings: StageFindings,
+    ) -> Result<(), Error> {
+        let undo = GuardUndo { id: id.clone(), reason: reason.clone(), findings: findings.clone() };
+        let ctx =
+            RequestContext { route: ChangeRoute::Undo(Box::new(undo)), ..self.replica.system_context() };
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+        let Err(error) = self.requests.write_earlier(&ctx, &view, id).await else { return Ok(()) };
+        let refusal = format!("; the undo was refused, because {}", lasting_cause(&error).ok_or(error)?);
+        let failure =
+            &reason.as_str()[..reason.as_str().floor_char_boundary(MESSAGE_BYTES_MAX - refusal.len())];
+        let reason = Message::parse(&format!("{failure}{refusal}")).unwrap_or_default();
+        self.end_guard(id, RolloutAction::FailGuard { reason, findings }).await
+    }
+
+    /// Does nothing if something else has ended the guard meanwhile.
+    async fn end_guard(&self, id: &ChangeRequestId, action: RolloutAction) -> Result<(), Error> {
+        let command = Command::Rollout(RolloutCommand { id: id.clone(), action });
+        match self.committer.commit(&self.replica.system_context(), command).await {
+            Err(Error::Rejected(rejection)) if rejection == ReviewRefusal::NotGuarded(id.number).into() => {
+                Ok(())
+            }
+            done => done.map(drop),
+        }
+    }
+
+    /// Empty if they cannot be had: an abort never depends on the reports.
+    async fn present_findings(
+        &self,
+        ctx: &RequestContext,
+        id: &ChangeRequestId,
+    ) -> Result<StageFindings, Error> {
+        let view = self.replica.view(Freshness::STALE).await?;
+        let found = match view.state.visible_change(ctx.principal(), id, self.replica.now()) {
+            Ok(request) if request.is_rolling() => {
+                self.cohorts.findings(ctx, &view, request).await.unwrap_or_default()
+            }
+            _ => StageFindings::default(),
+        };
+        Ok(found.in_format(view.state.header().active_version))
     }
 
     async fn steer(
@@ -78,4 +141,22 @@ impl Rollouts {
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         self.requests.commit_about(ctx, id, Command::Rollout(RolloutCommand { id: id.clone(), action })).await
     }
+}
+
+/// Why an undo cannot succeed; `None` for temporary trouble. Whoever reads the alert reads this, so it quotes nothing.
+fn lasting_cause(error: &Error) -> Option<&'static str> {
+    Some(match error {
+        Error::Step { error, .. } => return lasting_cause(error),
+        Error::Secret(SecretError::KeyUnavailable(_)) | Error::Rejected(Rejection::ReadOnly) => return None,
+        Error::Secret(_) => "the secret values of an earlier document cannot be sealed",
+        Error::HistoryPruned { .. } => "an earlier version was pruned",
+        Error::ContractViolated(_) => "a consumer could not read an earlier document",
+        Error::Document(_) => "the earlier documents are too large for one transaction",
+        Error::Rejected(Rejection::QuotaExceeded { .. }) => "it would exceed a quota of the project",
+        Error::Rejected(_) | Error::NotFound { .. } | Error::Invalid { .. } => {
+            "the present state does not allow it"
+        }
+        other if is_about_change(other) => "an earlier document no longer passes validation",
+        _ => return None,
+    })
 }

@@ -23,7 +23,7 @@ use crate::error::{Error, StepFailure};
 use crate::layers::is_based;
 use crate::ports::{Freshness, View};
 use crate::replica::{LocalReplica, require_environment};
-use crate::request::{RequestContext, yield_now};
+use crate::request::{ChangeRoute, RequestContext, yield_now};
 use crate::secrets::SealOutcome;
 use crate::write::{Attempts, Preparation, WriteOutcome, Writer};
 use domain::limits::{SMALL_TRANSACTION_OPERATIONS_MAX, TRANSACTION_OPERATIONS_MAX};
@@ -196,7 +196,10 @@ impl Transactions {
                 }
                 Step::Put { .. } => Permission::DocumentWrite,
             };
-            ctx.require(&view, permission, Resource::Config(step.id()), now).map_err(failed)?;
+            // An undo during a guard needs the right to stop the rollout instead.
+            if !matches!(ctx.route, ChangeRoute::Undo(_)) {
+                ctx.require(&view, permission, Resource::Config(step.id()), now).map_err(failed)?;
+            }
             require_environment(&view, &step.id().environment_id()).map_err(failed)?;
             operations.push(match step.clone() {
                 Step::Check { id, expected } => {

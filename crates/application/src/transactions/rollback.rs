@@ -4,12 +4,12 @@ use super::diverged::DivergedConfig;
 use super::{Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
 use crate::error::Error;
 use crate::ports::Freshness;
-use crate::request::RequestContext;
+use crate::request::{ChangeRoute, RequestContext};
 use crate::write::{Attempts, WriteOutcome};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
-    ChangeKind, ConfigRevision, Content, EnvironmentId, Message, Permission, Precondition, Resource,
-    Revision, Version,
+    ChangeKind, Command, ConfigKey, ConfigRevision, Content, EnvironmentId, Message, Permission,
+    Precondition, Resource, ReviewRefusal, Revision, RolloutAction, RolloutCommand, StageFindings, Version,
 };
 
 /// A rollback of an environment.
@@ -54,6 +54,7 @@ impl Transactions {
         }
         let restore = || async {
             let diverged = self.diverged(ctx, &request, TRANSACTION_OPERATIONS_MAX).await?;
+            self.stop_later_rollouts(ctx, &request).await?;
             let steps: Vec<Step> = diverged.item.into_iter().map(put_back).collect();
             if steps.is_empty() {
                 return Ok(unchanged(ctx, diverged.revision));
@@ -70,6 +71,34 @@ impl Transactions {
             },
             done => done,
         }
+    }
+
+    /// A rollout that began after the revision is a part of what the rollback takes back, but is in no history. An
+    /// emergency change aborts it; any other rollback is refused.
+    async fn stop_later_rollouts(
+        &self,
+        ctx: &RequestContext,
+        request: &RestoreEnvironment,
+    ) -> Result<(), Error> {
+        let state = self.replica.view(Freshness::STALE).await?.state;
+        let selects = |key: &ConfigKey| key.as_str().starts_with(&request.prefix);
+        let later: Vec<_> = state
+            .rollouts_changing(&request.id, selects)
+            .filter(|one| one.rollout.as_ref().is_some_and(|rollout| rollout.revision > request.to_revision))
+            .map(|one| one.id.clone())
+            .collect();
+        for id in later {
+            let ChangeRoute::Emergency(reason) = &ctx.route else {
+                return Err(Error::Rejected(ReviewRefusal::RollbackOfCandidate(id.number).into()));
+            };
+            let resource = Resource::Configs(&request.id, &request.prefix);
+            self.replica.authorized_view(ctx, Freshness::STALE, Permission::EmergencyWrite, resource).await?;
+            let reason = Message::parse(reason.as_str()).unwrap_or_default();
+            let action = RolloutAction::Abort { reason, findings: StageFindings::default() };
+            let alone = RequestContext { idempotency: None, ..ctx.clone() };
+            self.writer.commit(&alone, Command::Rollout(RolloutCommand { id, action })).await?;
+        }
+        Ok(())
     }
 }
 

@@ -35,11 +35,14 @@ pub(super) const EVENT_TYPES: &[A] = &[
     A::EnvironmentUpdate,
     A::PolicyDelete,
     A::PolicySet,
+    A::RolloutGuard,
     A::RolloutPause,
+    A::RolloutRecall,
     A::RolloutRelease,
     A::RolloutResume,
     A::RolloutStage,
     A::RolloutStart,
+    A::RolloutUndo,
     A::SchemaDelete,
     A::SchemaRegister,
 ];
@@ -77,6 +80,11 @@ struct MessageData {
     alert: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     stage: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cohort: Option<domain::WaveCounts>,
+    /// The state of a guard.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    guard: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     consumer: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -146,6 +154,8 @@ pub(super) fn messages(
             reason: change.reason.clone(),
             version: change.version,
             stage: change.stage,
+            cohort: change.cohort,
+            guard: change.kind.clone().filter(|_| kind.starts_with("rollout.")),
             ..MessageData::new(webhook, &record.actor, entry.revision)
         };
         let page = data.describe(change.subject()?, |name| {
@@ -297,6 +307,13 @@ impl WebhookMessage {
             "emergency" => "made".to_owned(),
             "apply" => "applied".to_owned(),
             "stage" => "began".to_owned(),
+            "undo" => "undid".to_owned(),
+            "guard" => match data.guard.as_deref() {
+                Some("watching") => "began to guard",
+                Some("failed") => "failed to undo",
+                _ => "ended the guard of",
+            }
+            .to_owned(),
             "withdraw" => "withdrew".to_owned(),
             "unapprove" => "withdrew an approval of".to_owned(),
             "comment" => "commented on".to_owned(),

@@ -17,14 +17,24 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
                 _ => None,
             };
             let message = own.or(ctx.origin.message.as_ref()).cloned().unwrap_or_default();
-            let RequestTerms { window, replaces, plan, waive } = RequestTerms::clone(terms);
+            let RequestTerms { window, replaces, plan, waive, retries } = RequestTerms::clone(terms);
             let command = Box::new(command);
             let plan = plan.map(Box::new);
-            ChangeCommand::Submit(Submission { command, message, window, replaces, plan, waive })
+            ChangeCommand::Submit(Submission {
+                command,
+                message,
+                window,
+                replaces,
+                plan,
+                waive,
+                has_cohort_rules: false,
+                retries,
+            })
         }
         ChangeRoute::Emergency(reason) => {
             ChangeCommand::Emergency { reason: reason.clone(), command: Box::new(command) }
         }
+        ChangeRoute::Undo(undo) => ChangeCommand::Undo { undo: undo.clone(), command: Box::new(command) },
         ChangeRoute::Apply(id) => ChangeCommand::Apply { id: id.clone(), command: Box::new(command) },
         ChangeRoute::Finish(id, after) => {
             ChangeCommand::Finish { id: id.clone(), after: *after, command: Box::new(command) }

@@ -16,9 +16,10 @@ use crate::ports::{Freshness, MetricSource, SchemaEngine, View};
 use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::secrets::WriteSealer;
+use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
-    Actor, Authority, Command, ContractCommand, ContractVerdicts, Event, MetricCheck, ProjectName, Proposal,
-    Receipt, Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
+    Actor, Authority, ChangeCommand, Command, ContractCommand, ContractVerdicts, Event, MetricCheck,
+    ProjectName, Proposal, Receipt, Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
 };
 use std::sync::Arc;
 
@@ -222,12 +223,18 @@ impl Writer {
         if self.is_trial { command } else { routed(ctx, command) }
     }
 
-    /// As [`Committer::proposal`]. If the command has secrets, the digest of its request is keyed.
+    /// As [`Committer::proposal`]. If the command has secrets, the digest of its request is keyed. A new
+    /// change request gets the rules of the active format version.
     pub(super) async fn proposal(
         &self,
         ctx: &RequestContext,
-        command: Command,
+        mut command: Command,
     ) -> Result<Proposal<Command>, Error> {
+        if let Command::Change(ChangeCommand::Submit(submission)) = &mut command {
+            // The checks of every proposal have made a linearizable read.
+            let active = self.replica.view(Freshness::STALE).await?.state.header().active_version;
+            submission.has_cohort_rules = active >= COHORT_FORMAT_VERSION;
+        }
         let mut proposal = self.committer.proposal(ctx, command).await?;
         if let Some(own) = &mut proposal.idempotency
             && let Some(sealed) =

@@ -24,6 +24,8 @@ pub(crate) struct AuditChange<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) bounds: Option<BoundsContent>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) cohort: Option<WaveCounts>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) description: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) digest: Option<Digest>,
@@ -85,6 +87,7 @@ impl AuditChange<'_> {
             base: None,
             binding: None,
             bounds: None,
+            cohort: None,
             description: None,
             digest: None,
             display_name: None,
@@ -123,6 +126,15 @@ impl AuditChange<'_> {
         }
         self
     }
+}
+
+/// The numbers of instances in one step of a rollout.
+#[derive(Clone, Copy, Debug, serde::Deserialize, Serialize)]
+pub struct WaveCounts {
+    pub admitted: usize,
+    /// The size of the cohort once the stage has all its members.
+    pub expected: u32,
+    pub removed: usize,
 }
 
 /// The quotas and retention of a project; `null` means the default.

@@ -18,6 +18,9 @@ pub struct RecordedCommand {
 pub struct RecordedChange {
     action: String,
     resource: String,
+    pub cohort: Option<crate::WaveCounts>,
+    /// The kind of an alert, or the state of a guard.
+    pub kind: Option<String>,
     pub environment: Option<EnvironmentName>,
     #[serde(default)]
     pub environments: Vec<EnvironmentName>,
@@ -127,6 +130,9 @@ impl ChangeAction {
             | A::JoinTokenCreate
             | A::JoinTokenDelete
             | A::RolloutAdmit
+            | A::RolloutGuard
+            | A::RolloutRecall
+            | A::RolloutUndo
             | A::RolloutPause
             | A::RolloutRelease
             | A::RolloutResume

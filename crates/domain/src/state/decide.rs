@@ -4,6 +4,7 @@
 use crate::access::authorize;
 use crate::entities::change::review_outcome;
 use crate::entities::config::inherited_bindings::REBIND_RULE_VERSION;
+use crate::entities::rollout::guard::undone;
 use crate::entities::rules::Decision;
 use crate::{Actor, Command, CommandWeight, Event, Permission, Proposal, Rejection, Resource, State};
 use crate::{Authority, ReviewOutcome};
@@ -23,7 +24,8 @@ pub(super) fn decide_as(
     let authority = preview.unwrap_or(Authority::Own);
     let decision = Decision { state, proposal, authority, checked: None, overwrites: None };
     let mut events = decision.events(&proposal.command)?;
-    let is_request = matches!(review_outcome(&events), Some((_, ReviewOutcome::Request { .. })));
+    let is_request = matches!(review_outcome(&events), Some((_, ReviewOutcome::Request { .. })))
+        || undone(&events).is_some();
     if state.header.active_version >= REBIND_RULE_VERSION && !is_request && authority != Authority::Granted {
         state.may_rebind(proposal, &events)?;
     }
@@ -32,6 +34,13 @@ pub(super) fn decide_as(
     }
     if preview.is_none() {
         state.require_unlocked(&events)?;
+        if state.has_rollouts() || !state.guarding.is_empty() {
+            let mut ended = state.overtaken_guards(&events);
+            ended.extend(state.ended_pauses(&events));
+            // The review outcome stays the last event.
+            let end = events.len() - usize::from(review_outcome(&events).is_some());
+            events.splice(end..end, ended);
+        }
         state.keep_contracts(proposal, &mut events)?;
     }
     // This check comes last, so that unauthorised callers do not learn that the cluster is read-only.

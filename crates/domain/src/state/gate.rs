@@ -1,11 +1,13 @@
 //! The gate: the one place that enforces policies. It examines the events of every command, whatever the command is and
 //! whoever issued it, so no path can go around it.
 
+use super::demands::ChangeCase;
 use crate::entities::change::review_outcome;
+use crate::entities::rollout::guard::undone;
 use crate::planted::planted;
 use crate::{
-    Actor, Approval, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, Event, Impact,
-    PolicyDemand, Project, ProjectBounds, Proposal, Rejection, ReviewOutcome, SchemaId, State, Timestamp,
+    Actor, ChangeRequest, ChangeSubject, Command, ConfigKey, EnvironmentId, Event, Impact, Project,
+    ProjectBounds, Proposal, Rejection, ReviewOutcome, SchemaId, State, Timestamp,
 };
 use std::collections::BTreeSet;
 
@@ -26,7 +28,7 @@ pub struct ReviewCounts {
 impl State {
     /// Refuses events that a policy does not allow. `self` is the state before the events.
     pub(super) fn gate(&self, proposal: &Proposal<Command>, events: &[Event]) -> Result<(), Rejection> {
-        if self.policies.is_empty() {
+        if self.policies.is_empty() || undone(events).is_some() {
             return Ok(());
         }
         let request = match (review_outcome(events), events.first()) {
@@ -43,60 +45,30 @@ impl State {
         };
         let guarded = events.iter().filter_map(|event| self.guarded(proposal, event));
         let guarded: Vec<_> = guarded.filter(|one| self.policies(one.project()).next().is_some()).collect();
-        let impact = self.impact_on(&guarded, request, proposal.at);
+        let case = match request {
+            Some(request) => ChangeCase::of_request(request, guarded.iter().collect()),
+            None => ChangeCase::of_events(self, events, &guarded),
+        };
+        let impact = self.impact_on(&case, proposal.at);
         impact.refusal(request.is_some()).map_or(Ok(()), |refusal| Err(refusal.into()))
     }
 
     /// The impact of these events as a plain change. `self` is the state before them.
     pub fn impact(&self, proposal: &Proposal<Command>, events: &[Event]) -> Impact {
         let guarded: Vec<_> = events.iter().filter_map(|event| self.guarded(proposal, event)).collect();
-        self.impact_on(&guarded, None, proposal.at)
+        self.impact_on(&ChangeCase::of_events(self, events, &guarded), proposal.at)
     }
 
     /// The impact of a plain change to these subjects at the time `at`.
     pub fn impact_of(&self, subjects: &BTreeSet<ChangeSubject>, at: Timestamp) -> Impact {
-        self.impact_on(subjects, None, at)
+        self.impact_on(&ChangeCase { subjects: subjects.iter().collect(), ..ChangeCase::default() }, at)
     }
 
     /// The impact of an open request at the time `at`.
     pub fn impact_of_change(&self, request: &ChangeRequest, at: Timestamp) -> Impact {
         let guarded = request.targets.iter().filter(|target| target.is_guarded).map(|target| &target.subject);
-        let impact = self.impact_on(guarded, Some(request), at);
+        let impact = self.impact_on(&ChangeCase::of_request(request, guarded.collect()), at);
         Impact { approvals_needed: impact.approvals_needed.max(request.lacks_writer().into()), ..impact }
-    }
-
-    fn impact_on<'a>(
-        &self,
-        subjects: impl IntoIterator<Item = &'a ChangeSubject, IntoIter: Clone>,
-        request: Option<&ChangeRequest>,
-        at: Timestamp,
-    ) -> Impact {
-        let subjects = subjects.into_iter();
-        // The subjects of a command are all of one kind. A schema changes no document, and only documents have a plan.
-        let is_of_documents = subjects.clone().any(|one| matches!(one, ChangeSubject::Config(_)));
-        let is_of_schema = subjects.clone().all(|one| matches!(one, ChangeSubject::Schema(_)));
-        let (approvals, plan) =
-            request.map_or((&[][..], None), |one| (&one.approvals[..], one.plan.as_deref()));
-        let demand = |id: &EnvironmentId| {
-            let rules = &self.policy(id)?.rules;
-            let counts = |one: &&Approval| one.environments.contains(&id.name) && rules.counts(&one.user);
-            let min_plan = rules.min_plan.clone().filter(|_| !is_of_schema);
-            let is_too_loose = |min| plan.is_none_or(|plan| !plan.is_as_careful_as(min));
-            Some(PolicyDemand {
-                environment: id.clone(),
-                required: rules.approvals,
-                given: u32::try_from(approvals.iter().filter(counts).count()).unwrap_or(u32::MAX),
-                approvers: rules.approvers.clone(),
-                freeze: rules.freeze_at(at).cloned(),
-                lacks_plan: is_of_documents && min_plan.as_ref().is_some_and(is_too_loose),
-                min_plan,
-            })
-        };
-        let reached = self.reach(subjects);
-        let demands: Vec<PolicyDemand> = reached.iter().filter_map(demand).collect();
-        let approvals_needed = demands.iter().map(PolicyDemand::missing).max().unwrap_or(0);
-        let environments = reached.into_iter().map(|id| id.name).collect();
-        Impact { environments, demands, approvals_needed, readers: None }
     }
 
     /// The subject of an event that policies apply to. A new event does not compile until it has an arm here.
@@ -123,7 +95,8 @@ impl State {
             Event::ConfigPurged(purged) => (proposal.actor != Actor::System).then(|| project(&purged.id.project)),
             Event::Policy(new) => {
                 let old = &self.policy(&new.id)?.rules;
-                let is_as_strict = new.rules.as_ref().is_some_and(|new| new.is_as_strict_as(old, proposal.at));
+                let is_as_strict =
+                    new.rules.as_ref().is_some_and(|rules| rules.is_as_strict_as(old, &new.id.name, proposal.at));
                 (!is_as_strict).then(|| ChangeSubject::Policy(new.id.clone()))
             }
             Event::Alert(_)

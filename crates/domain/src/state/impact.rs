@@ -26,9 +26,18 @@ pub struct PolicyDemand {
     pub min_plan: Option<RolloutPlan>,
     /// Whether it writes documents without a plan that is as careful.
     pub lacks_plan: bool,
+    /// The member in which its plan is less careful.
+    pub shortfall: Option<&'static str>,
 }
 
 impl PolicyDemand {
+    /// Whether the policy names the actor as an approver, or names none.
+    pub(crate) fn lists(&self, actor: &crate::Actor) -> bool {
+        self.approvers
+            .as_ref()
+            .is_none_or(|listed| matches!(actor, crate::Actor::User(user) if listed.contains(user)))
+    }
+
     pub fn missing(&self) -> u32 {
         self.required.saturating_sub(self.given)
     }
@@ -81,6 +90,8 @@ pub struct Readers {
     pub untested: Vec<crate::ConfigId>,
     /// The drop-in endpoints through which the environments are read.
     pub dialects: std::collections::BTreeSet<String>,
+    /// The instances, as `ENVIRONMENT/ID`, that read a changed config with secret values and may not reveal them.
+    pub without_secret_permission: Vec<String>,
 }
 
 #[derive(Clone, Debug, Eq, PartialEq)]

@@ -6,6 +6,7 @@
 
 mod apply;
 mod decide;
+pub(crate) mod demands;
 mod evolve;
 mod first_release;
 pub(crate) mod gate;

@@ -1,8 +1,8 @@
 //! Bodies of change requests.
 
 use super::dry_run::effect_body;
-use super::policy::impact_body;
-use super::rollout::{rollout_body, rollout_plan_body, stage_number};
+use super::policy::{impact_body, readable_plan};
+use super::rollout::{rollout_body, stage_number};
 use super::settings_effect::settings_effect;
 use crate::problem::Problem;
 use application::{ChangeDetail, ChangeOffer, ChangeSummary, Error};
@@ -51,7 +51,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         closed_at: summary.ending.map(|_| end.map_or(request.expires_at(), |end| end.at).to_string()),
         closed_by: end.filter(|end| end.ending != Ending::Expired).map(|end| end.by.to_string()),
         reason: reason(summary),
-        plan: request.plan.as_deref().map(rollout_plan_body),
+        plan: request.plan.as_deref().map(readable_plan),
         waive: request.waive.iter().map(ToString::to_string).collect(),
         stage: stage_number(summary),
         guard: summary.request.guard().map(super::rollout::guard_body),
@@ -71,7 +71,9 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
 fn reason(summary: &ChangeSummary) -> Option<String> {
     let end = summary.request.end.as_ref().filter(|end| !end.reason.is_empty())?;
     let mut members = summary.progress.iter().flat_map(|progress| &progress.findings.members);
-    let words = members.find_map(|one| one.reason.as_ref()).filter(|_| end.by == domain::Actor::System);
+    let words = members
+        .find_map(|one| one.reason.as_ref().filter(|_| one.standing.is_failure()))
+        .filter(|_| end.by == domain::Actor::System);
     Some(
         words.map_or_else(
             || end.reason.as_str().to_owned(),
@@ -99,6 +101,8 @@ pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result
         ChangeOffer::Resume => "resume",
         ChangeOffer::Advance => "advance",
         ChangeOffer::Abort => "abort",
+        ChangeOffer::Undo => "undo",
+        ChangeOffer::Retry => "retry",
     };
     Ok(ChangeRequestBody {
         effects: Some(settings.iter().chain(&effects).map(effect_body).collect()),

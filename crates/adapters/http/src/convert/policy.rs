@@ -2,10 +2,17 @@
 
 use super::api_key::timestamp;
 use super::invalid;
-use super::rollout::{readers_body, rollout_plan, rollout_plan_body};
+use super::rollout::{readers_body, rollout_plan, rollout_plan_body, unchecked_plan};
+use crate::deprecated::has_strict_client;
 use crate::problem::Problem;
-use domain::{Alert, Freeze, Impact, Policy, PolicyDemand, PolicyRules, Reason, UserId};
-use guardian_api::{AlertBody, FreezeBody, ImpactBody, PolicyBody, PolicyDemandBody, PolicyPut};
+use domain::{
+    Alert, ConfigKey, Freeze, Impact, Policy, PolicyDemand, PolicyException, PolicyRules, Reason,
+    RolloutPlan, SchemaName, UserId,
+};
+use guardian_api::{
+    AlertBody, FreezeBody, ImpactBody, PolicyBody, PolicyDemandBody, PolicyExceptionBody, PolicyPut,
+    RolloutPlanBody,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
@@ -20,14 +27,41 @@ pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
     };
     Ok(PolicyRules {
         approvals: body.approvals,
+        exceptions: body.exceptions.as_ref().map(|all| all.iter().map(exception).collect()).transpose()?,
         approvers: body
             .approvers
             .as_ref()
             .map(|all| all.iter().enumerate().map(user).collect())
             .transpose()?,
         freezes: body.freezes.iter().map(freeze).collect::<Result<_, _>>()?,
-        min_plan: body.min_plan.as_ref().map(|plan| rollout_plan("min_plan", plan)).transpose()?,
+        // The use case checks it, once it has the members that it keeps.
+        min_plan: body.min_plan.as_ref().map(|plan| unchecked_plan("min_plan", plan)).transpose()?,
     })
+}
+
+fn exception(body: &PolicyExceptionBody) -> Result<PolicyException, Problem> {
+    Ok(PolicyException {
+        approvals: body.approvals,
+        keys: body.keys.iter().map(|key| ConfigKey::parse(key)).collect::<Result<_, _>>()?,
+        min_plan: body.min_plan.as_ref().map(|plan| rollout_plan("exceptions.min_plan", plan)).transpose()?,
+        prefixes: body.prefixes.iter().cloned().collect(),
+        schema: body.schema.as_deref().map(SchemaName::parse).transpose()?,
+    })
+}
+
+fn exception_body(exception: &PolicyException) -> PolicyExceptionBody {
+    let mut body = PolicyExceptionBody::new();
+    body.approvals = exception.approvals;
+    body.keys = exception.keys.iter().map(ToString::to_string).collect();
+    body.min_plan = exception.min_plan.as_ref().map(rollout_plan_body);
+    body.prefixes = exception.prefixes.iter().cloned().collect();
+    body.schema = exception.schema.as_ref().map(ToString::to_string);
+    body
+}
+
+/// The plan without the members that the client of this request would refuse.
+pub(super) fn readable_plan(plan: &RolloutPlan) -> RolloutPlanBody {
+    if has_strict_client() { rollout_plan_body(&plan.in_format_3()) } else { rollout_plan_body(plan) }
 }
 
 /// The rules as a client would send them.
@@ -35,12 +69,14 @@ pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
     let mut body = PolicyPut::new(rules.approvals);
     (body.approvers, body.freezes) =
         (rules.approvers.as_ref().map(ids), rules.freezes.iter().map(freeze_body).collect());
-    body.min_plan = rules.min_plan.as_ref().map(rollout_plan_body);
+    body.exceptions =
+        (!rules.exceptions().is_empty()).then(|| rules.exceptions().iter().map(exception_body).collect());
+    body.min_plan = rules.min_plan.as_ref().map(readable_plan);
     body
 }
 
 pub(crate) fn policy_body(policy: &Policy) -> PolicyBody {
-    let PolicyPut { approvals, approvers, freezes, min_plan, .. } = rules_body(&policy.rules);
+    let PolicyPut { approvals, approvers, freezes, min_plan, exceptions, .. } = rules_body(&policy.rules);
     PolicyBody {
         environment: policy.id.name.to_string(),
         approvals,
@@ -48,7 +84,7 @@ pub(crate) fn policy_body(policy: &Policy) -> PolicyBody {
         freezes,
         min_plan,
         version: policy.revision.0,
-        exceptions: Vec::new(),
+        exceptions: exceptions.unwrap_or_default(),
         warnings: Vec::new(),
         updated_at: policy.updated_at.to_string(),
         updated_by: policy.updated_by.to_string(),
@@ -63,7 +99,7 @@ pub(crate) fn impact_body(impact: &Impact) -> ImpactBody {
         approvals: demand.given,
         approvers: demand.approvers.as_ref().map(ids),
         freeze: demand.freeze.as_ref().map(freeze_body),
-        min_plan: demand.min_plan.as_ref().map(rollout_plan_body),
+        min_plan: demand.min_plan.as_ref().map(readable_plan),
     };
     ImpactBody {
         environments: impact.environments.iter().map(ToString::to_string).collect(),
@@ -86,8 +122,6 @@ pub(crate) fn alert_body(alert: &Alert) -> AlertBody {
         count: alert.count,
         revision: alert.revision.0,
         created_at: alert.created_at.to_string(),
-        exceptions: Vec::new(),
-        warnings: Vec::new(),
         updated_at: alert.updated_at.to_string(),
         acknowledged_by: alert.acknowledged_by.as_ref().map(|user| format!("user:{user}")),
         names: BTreeMap::new(),

@@ -9,10 +9,12 @@
 mod document;
 mod reduced;
 mod rewrite;
+mod strict_clients;
 
 pub(crate) use document::{add_operations, add_schema_members};
 pub(crate) use reduced::{reduced_api_key, reduced_project};
 pub(crate) use rewrite::{OldForms, audit_line};
+pub(crate) use strict_clients::{has_strict_client, is_strict_client, serve_strict_client};
 
 /// A deprecated name, and the name that replaces it.
 type Renaming = (&'static str, &'static str);

@@ -16,6 +16,7 @@ pub use guard::ProbesOnly;
 
 use crate::client_address::{ClientAddress, is_forwarded};
 use crate::compress::{self, Coding};
+use crate::deprecated::{is_strict_client, serve_strict_client};
 use crate::extract::asked_wait;
 use crate::problem::Problem;
 use crate::request_info::RequestInfo;
@@ -109,8 +110,9 @@ where
         let api = self.api.clone();
         request.extensions_mut().insert(info.clone());
         let deadline = limiter_deadline(&api, &info, request.uri());
+        let is_strict = is_strict_client(request.headers());
         let answering = self.inner.call(request);
-        Box::pin(share::with_deadline(deadline, async move {
+        let serving = Box::pin(share::with_deadline(deadline, async move {
             let Ok(response) = answering.await;
             let response = compress::whole(response, coding).await;
             let response = bounded(&api, &info, read_only, response).await;
@@ -130,7 +132,8 @@ where
                 access.set_response(response.status(), code);
             }
             Ok(response)
-        }))
+        }));
+        if is_strict { serve_strict_client(serving) } else { serving }
     }
 }
 

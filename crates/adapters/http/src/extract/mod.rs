@@ -64,7 +64,7 @@ pub(crate) use query::{
 };
 pub(crate) use ready::ReadyQuery;
 pub(crate) use review::{
-    AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, RouteQuery, WebhookPath,
+    AbortQuery, AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, RouteQuery, WebhookPath,
 };
 pub(crate) use secrets::{RevealQuery, SealQuery};
-pub(crate) use watch::{LastEventId, SnapshotForm, WaitQuery, WatchQuery, asked_wait};
+pub(crate) use watch::{LastEventId, LastStateMark, SnapshotForm, WaitQuery, WatchQuery, asked_wait};

@@ -108,6 +108,7 @@ impl RouteQuery {
                 replaces,
                 plan,
                 waive,
+                retries: None,
             }))),
             (false, _, Some((option, _))) => Err(invalid(option, "needs propose=true")),
             (false, reason, None) => Ok(reason.map_or(ChangeRoute::Direct, ChangeRoute::Emergency)),
@@ -145,6 +146,17 @@ pub(crate) struct BriefQuery {
     #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) brief: bool,
+}
+
+/// How the instances return after an abort.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct AbortQuery {
+    /// `true`: instances that restart for a change return all at once. Also for a request that is already aborted or undone.
+    #[param(value_type = Option<bool>, example = false)]
+    #[serde(deserialize_with = "flag")]
+    pub(crate) now: bool,
 }
 
 /// The filter of a list of alerts.

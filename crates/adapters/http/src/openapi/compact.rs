@@ -184,6 +184,8 @@ fn refusal() -> Response {
         .build();
     let retry_after = super::header("Seconds to wait before a retry", Type::Integer);
     refusal.headers.insert("Retry-After".to_owned(), retry_after);
+    let retry = super::header(super::RETRY_ADVICE, Type::String);
+    refusal.headers.insert("Guardian-Retry".to_owned(), retry);
     refusal
 }
 

@@ -125,6 +125,7 @@ pub(crate) fn complete(document: &mut Document) {
             let patched = patches(operation);
             for (status, response) in &mut operation.responses.responses {
                 let RefOr::T(response) = response else { continue };
+                let is_problem = response.content.contains_key("application/problem+json");
                 let mut add = |name: &str, text: &str, kind: Type| {
                     response.headers.entry(name.to_owned()).or_insert_with(|| header(text, kind));
                 };
@@ -159,6 +160,9 @@ pub(crate) fn complete(document: &mut Document) {
                 }
                 if status == "304" {
                     add("ETag", "The entity tag of the current version", Type::String);
+                }
+                if is_problem {
+                    add("Guardian-Retry", RETRY_ADVICE, Type::String);
                 }
                 if retried(status) {
                     add("Retry-After", "Seconds to wait before a retry", Type::Integer);
@@ -267,6 +271,8 @@ fn never_null(parameter: &mut RefOr<Parameter>) {
         }
     }
 }
+
+const RETRY_ADVICE: &str = "Where or when a retry can succeed: `next-node`, `later` or `never`";
 
 /// Whether a response with this status may have `Retry-After`.
 fn retried(status: &str) -> bool {

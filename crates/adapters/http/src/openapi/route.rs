@@ -14,7 +14,7 @@ use utoipa::openapi::{Ref, RefOr};
 const REVIEWABLE: &str = "\
     bind_configs create_environment create_schema delete_config delete_environment delete_policy delete_project \
     delete_schema import_project patch_config promote purge_deleted put_config put_policy put_purge_policy \
-    rollback_config rollback_environment transact update_environment update_project update_schema";
+    rollback_config rollback_environment transact undo_change update_environment update_project update_schema";
 
 const REFUSALS: &[Code] = &[
     Code::ApprovalRequired,

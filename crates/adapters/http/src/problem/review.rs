@@ -25,11 +25,11 @@ impl From<ReviewRefusal> for Problem {
                 .with("until", freeze.until.to_string()),
             R::NoChange(_) => problem(Code::ChangeNotFound),
             R::Closed { ending, .. } => problem(Code::ChangeClosed).with("state", ending.name()),
-            R::Stale(_) => problem(Code::ChangeStale),
+            R::Stale(_) | R::ChangedSince { .. } => problem(Code::ChangeStale),
             R::NotDue(start) => problem(Code::ChangeNotDue).with("not_before", start.to_string()),
             R::DigestMismatch(_) => problem(Code::DigestMismatch),
             R::OwnRequest | R::OwnEmergency => problem(Code::SelfApproval),
-            R::NotAUser | R::NotListed => problem(Code::NotApprover),
+            R::NotAUser | R::NotListed | R::ApproverRequired => problem(Code::NotApprover),
             R::NotAuthor(_) => problem(Code::Forbidden),
             R::NotReviewable => Self::internal(refusal.to_string()),
             R::EmptyWindow | R::DistantWindow => problem(Code::InvalidBody).with("field", "not_after"),
@@ -44,12 +44,19 @@ impl From<ReviewRefusal> for Problem {
                     .with("environment", environment.name.as_str())
                     .with("approvals_needed", 0)
             }
-            R::PlanTooLoose(environment) => {
+            R::PlanTooLoose(environment) | R::PlanFallsShort { environment, .. } => {
                 problem(Code::PlanTooLoose).with("environment", environment.name.as_str())
             }
             R::InvalidPlan(_) | R::NotOfDocuments => problem(Code::InvalidBody).with("field", "plan"),
-            R::RolloutInProgress(number) => problem(Code::RolloutInProgress).with("change_request", *number),
+            R::InvalidException(_) => problem(Code::InvalidBody).with("field", "exceptions"),
+            R::RolloutInProgress(number) | R::RollbackOfCandidate(number) => {
+                problem(Code::RolloutInProgress).with("change_request", *number)
+            }
             R::NotRolling(_)
+            | R::Guarded(_)
+            | R::NotGuarded(_)
+            | R::NotUndoable(_)
+            | R::NotRetryable(_)
             | R::NotManual
             | R::EmptyCohort
             | R::Baking(_)
@@ -65,7 +72,7 @@ impl From<ReviewRefusal> for Problem {
 pub(super) fn withheld(refusal: &ReviewRefusal) -> Problem {
     let (code, what) = match refusal {
         ReviewRefusal::Frozen { .. } => (Code::Frozen, "the change reaches a frozen environment".to_owned()),
-        ReviewRefusal::PlanTooLoose(_) => {
+        ReviewRefusal::PlanTooLoose(_) | ReviewRefusal::PlanFallsShort { .. } => {
             (Code::PlanTooLoose, "the plan is less careful than a policy demands".to_owned())
         }
         ReviewRefusal::RequestRequired { .. } | ReviewRefusal::RolloutRequired(_) => {

@@ -65,7 +65,9 @@ pub(super) async fn reply(
     mut changed: ChangeResult<ChangeSummary>,
 ) -> Result<Reply, Problem> {
     // The body has the impact already, also in a dry run. Only the readers are new.
-    changed.item.impact.readers = changed.impact.take().and_then(|impact| impact.readers);
+    if let Some(impact) = changed.impact.take() {
+        changed.item.impact.readers = impact.readers;
+    }
     let mut body = [change_body(&changed.item)];
     add_names(api, ctx, Some(&changed.item.request.id.project), Freshness::LINEARIZABLE, &mut body).await;
     Reply::changed(status, &body[0], &changed)
@@ -139,6 +141,7 @@ async fn submit_change(
         let terms = RequestTerms {
             window,
             replaces: body.replaces,
+            retries: None,
             plan,
             waive: waived(body.waive.iter().map(String::as_str))?,
         };

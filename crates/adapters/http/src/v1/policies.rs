@@ -12,8 +12,8 @@ use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
-use application::WriteOutcome;
 use application::ports::Freshness;
+use application::{RequestContext, WriteOutcome};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use guardian_api::{AlertBody, List, PolicyBody, PolicyPut};
@@ -37,6 +37,12 @@ refusals! {
     AlertListRefusals: COMMON, READ, LIST, IN_PROJECT;
     AcknowledgeRefusals: COMMON, CHANGE, IN_PROJECT,
         &[Code::AlertNotFound, Code::SelfApproval, Code::NotApprover, Code::Behind];
+}
+
+async fn with_warnings(api: &Api, ctx: &RequestContext, policy: &domain::Policy) -> PolicyBody {
+    let unmatched = api.app.policies.unmatched_exceptions(ctx, policy).await;
+    let warning = |number| format!("exception {number} matches no config of {}", policy.id.name);
+    PolicyBody { warnings: unmatched.into_iter().map(warning).collect(), ..policy_body(policy) }
 }
 
 /// List policies
@@ -72,7 +78,7 @@ async fn get_policy(
 ) -> Result<Response, Problem> {
     let (freshness, id) = (read.freshness(), path.id());
     let found = api.app.policies.get(&ctx, &id, freshness).await?;
-    let mut body = [policy_body(&found.item)];
+    let mut body = [with_warnings(&api, &ctx, &found.item).await];
     add_names(&api, &ctx, Some(&id.project), freshness, &mut body).await;
     let reply = Reply::json(StatusCode::OK, &body[0])?.etag(found.item.revision);
     Ok(reply.seen(found.revision, freshness, found.stale_for_ms).done())
@@ -82,6 +88,7 @@ async fn get_policy(
 ///
 /// From then on, every change that reaches the environment must meet the policy, also one to a base or a schema. The
 /// present policy protects itself: unless the new one is at least as strict, it must be proposed. Needs format version 3.
+/// A body without `exceptions` keeps them, and keeps the guard, pace, signals and `untested` that its `min_plan` leaves out.
 #[utoipa::path(put, path = "/api/v1/projects/{project}/environments/{environment}/policy", tag = "changes",
     params(EnvironmentPath, ("If-Match" = Option<String>, Header, pattern = "entity tag", example = "*",
         description = "The expected version in quotes; `\"0\"` if there must be no policy")),
@@ -100,7 +107,7 @@ async fn put_policy(
         WriteOutcome::Changed(changed) => changed,
         WriteOutcome::Proposed(request) => return proposed(&request),
     };
-    let mut body = [policy_body(&changed.item)];
+    let mut body = [with_warnings(&api, &ctx, &changed.item).await];
     add_names(&api, &ctx, Some(&changed.item.id.project), Freshness::LINEARIZABLE, &mut body).await;
     Ok(Reply::changed(StatusCode::OK, &body[0], &changed)?.etag(changed.item.revision).done())
 }

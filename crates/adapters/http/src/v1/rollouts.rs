@@ -1,10 +1,13 @@
-//! What people do to a rollout in progress. Its start and its progress are those of its change request.
+//! What users do to a rollout, during and after it. Its start and its progress are those of its change request.
 
 use super::changes::{OF_CHANGE, reply};
-use crate::extract::{ChangeContext, ChangePath};
-use crate::openapi::{CHANGE, COMMON, refusals};
+use super::outcome::proposed;
+use crate::convert::change_request::change_location;
+use crate::extract::{AbortQuery, ChangeContext, ChangePath, Query};
+use crate::openapi::{CHANGE, COMMON, IN_ENVIRONMENT, LAYERS, refusals};
 use crate::problem::{Code, Problem};
 use crate::state::Api;
+use application::WriteOutcome;
 use axum::extract::State;
 use axum::response::Response;
 use guardian_api::ChangeRequestBody;
@@ -18,10 +21,28 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(resume_change))
         .routes(routes!(advance_change))
         .routes(routes!(abort_change))
+        .routes(routes!(undo_change))
+        .routes(routes!(retry_change))
 }
+
+/// Refusals of operations that write the configs of an ended request again.
+const OF_REWRITE: &[Code] = &[
+    Code::RolloutState,
+    Code::ChangeStale,
+    Code::ConfigNotFound,
+    Code::VersionConflict,
+    Code::QuotaExceeded,
+    Code::UnknownSchema,
+];
 
 refusals! {
     StepRefusals: COMMON, CHANGE, OF_CHANGE, &[Code::ChangeClosed, Code::RolloutState];
+    ProceedRefusals: COMMON, CHANGE, OF_CHANGE, &[Code::ChangeClosed, Code::RolloutState, Code::NotApprover];
+    UndoRefusals: COMMON, CHANGE, OF_CHANGE, IN_ENVIRONMENT, LAYERS, OF_REWRITE,
+        &[Code::HistoryPruned];
+    RetryRefusals: COMMON, CHANGE, OF_CHANGE, IN_ENVIRONMENT, LAYERS, OF_REWRITE,
+        &[Code::PlanTooLoose, Code::InvalidBody, Code::InvalidSchema, Code::SchemaBreaksDocuments, Code::SchemaInUse,
+          Code::EnvironmentNotEmpty, Code::EnvironmentIsBase, Code::ProjectNotEmpty, Code::UnknownBase];
 }
 
 /// Pause a rollout
@@ -41,9 +62,9 @@ async fn pause_change(
 
 /// Resume a rollout
 ///
-/// A paused rollout goes on.
+/// A paused rollout goes on. If the request needs approvals, only an approver may end another's pause.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/resume", tag = "changes", params(ChangePath),
-    responses((status = 200, description = "The request", body = ChangeRequestBody), StepRefusals))]
+    responses((status = 200, description = "The request", body = ChangeRequestBody), ProceedRefusals))]
 async fn resume_change(
     State(api): State<Api>,
     change: ChangeContext,
@@ -56,9 +77,10 @@ async fn resume_change(
 
 /// Release a manual stage
 ///
-/// Only after its bake time. The stage then ends as soon as it is healthy.
+/// Only after its bake time. The stage then ends as soon as it is healthy. If the request needs approvals, only an
+/// approver may do this.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/advance", tag = "changes", params(ChangePath),
-    responses((status = 200, description = "The request", body = ChangeRequestBody), StepRefusals))]
+    responses((status = 200, description = "The request", body = ChangeRequestBody), ProceedRefusals))]
 async fn advance_change(
     State(api): State<Api>,
     change: ChangeContext,
@@ -72,14 +94,55 @@ async fn advance_change(
 /// Abort a rollout
 ///
 /// Every instance gets the stable configs again. Works in a freeze and on a read-only cluster. `message` is the reason.
-#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/abort", tag = "changes", params(ChangePath),
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/abort", tag = "changes", params(ChangePath, AbortQuery),
     responses((status = 200, description = "The request", body = ChangeRequestBody), StepRefusals))]
 async fn abort_change(
     State(api): State<Api>,
     change: ChangeContext,
     path: ChangePath,
+    Query(pace): Query<AbortQuery>,
 ) -> Result<Response, Problem> {
     let ctx = change.alone();
-    let changed = api.app.rollouts.abort(&ctx, &path.id()).await?;
+    let changed = if pace.now {
+        api.app.rollouts.abort_at_once(&ctx, &path.id()).await?
+    } else {
+        api.app.rollouts.abort(&ctx, &path.id()).await?
+    };
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
+}
+
+/// Undo a change request
+///
+/// Returns its configs to what they were, as new versions, unless they have changed since. During the guard, whoever could
+/// have aborted the rollout may do so at once, also in a freeze. At other times it is an ordinary change.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/undo", tag = "changes", params(ChangePath),
+    responses((status = 200, description = "The request that was undone", body = ChangeRequestBody), UndoRefusals))]
+async fn undo_change(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ChangePath,
+) -> Result<Response, Problem> {
+    let ctx = change.alone();
+    match api.app.changes.undo(&ctx, &path.id()).await? {
+        WriteOutcome::Changed(changed) => Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done()),
+        WriteOutcome::Proposed(request) => proposed(&request),
+    }
+}
+
+/// Retry a change request
+///
+/// Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
+/// carry over only after an automatic abort, within the window of the first request. Needs format version 4.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/retry", tag = "changes", params(ChangePath),
+    responses((status = 201, description = "The new request, which has not started", body = ChangeRequestBody,
+        headers(("Location" = String, description = "The URL of the new resource"))), RetryRefusals))]
+async fn retry_change(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ChangePath,
+) -> Result<Response, Problem> {
+    let ctx = change.alone();
+    let changed = api.app.changes.retry(&ctx, &path.id()).await?;
+    let location = change_location(&changed.item);
+    Ok(reply(&api, &ctx, StatusCode::CREATED, changed).await?.location(location).done())
 }

@@ -21,6 +21,8 @@ pub struct Case {
 /// What a request needs that would be in the way of other requests.
 #[derive(Clone, Copy)]
 pub enum Obstacle {
+    /// A request that this verb has ended.
+    Ended(&'static str),
     Rollout,
     Contract,
 }
@@ -216,6 +218,8 @@ fn fleet_case(operation: &str) -> Option<Case> {
         "pause_change" | "resume_change" | "advance_change" | "abort_change" => {
             Case { needs: Some(Obstacle::Rollout), ..PLAIN }
         }
+        "undo_change" => Case { needs: Some(Obstacle::Ended("apply")), ..PLAIN },
+        "retry_change" => Case { needs: Some(Obstacle::Ended("withdraw")), ..PLAIN },
         "list_contracts" | "get_contract" | "delete_contract" => {
             Case { needs: Some(Obstacle::Contract), ..PLAIN }
         }

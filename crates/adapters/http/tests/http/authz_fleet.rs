@@ -49,3 +49,13 @@ pub async fn roll(server: &Server) -> String {
     }
     id
 }
+
+/// Submits a request, and ends it with this verb. Returns its id.
+pub async fn end(server: &Server, verb: &str) -> String {
+    server.create("b", r#""canary-document""#).await;
+    let proposed =
+        server.put("b?propose=true", ("if-match", "*"), r#"{"content":["canary-document"]}"#).await;
+    let id = proposed.is(202).json()["id"].to_string();
+    server.post(&format!("{PROJECT}/changes/{id}/{verb}"), "").await.is(200);
+    id
+}

@@ -358,6 +358,9 @@ async fn the_committed_matrix_is_up_to_date() {
             Some(Obstacle::Rollout) => {
                 world.names.insert("change", authz_fleet::roll(&world.server).await);
             }
+            Some(Obstacle::Ended(verb)) => {
+                world.names.insert("change", authz_fleet::end(&world.server, verb).await);
+            }
             Some(Obstacle::Contract) => authz_fleet::register(&world.server).await,
             None => {}
         }

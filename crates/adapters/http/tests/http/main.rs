@@ -38,6 +38,7 @@ mod projects;
 mod rate_classes;
 mod reduced_bodies;
 mod request_slots;
+mod rollouts;
 mod schemas;
 mod sign_out;
 mod support;

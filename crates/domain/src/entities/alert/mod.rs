@@ -51,6 +51,9 @@ pub enum AlertKind {
     InstancesRejecting,
     InstancesLost,
     InstancesBehind,
+    ChangeUndone,
+    UndoFailed,
+    RolloutPaused,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -75,7 +78,7 @@ impl AlertCause {
 }
 
 impl AlertKind {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 11] = [
         Self::EmergencyChange,
         Self::WebhookDisabled,
         Self::RolloutAborted,
@@ -84,6 +87,9 @@ impl AlertKind {
         Self::InstancesRejecting,
         Self::InstancesLost,
         Self::InstancesBehind,
+        Self::ChangeUndone,
+        Self::UndoFailed,
+        Self::RolloutPaused,
     ];
 
     /// The name in the API.
@@ -97,6 +103,9 @@ impl AlertKind {
             Self::InstancesRejecting => "instances_rejecting",
             Self::InstancesLost => "instances_lost",
             Self::InstancesBehind => "instances_behind",
+            Self::ChangeUndone => "change_undone",
+            Self::UndoFailed => "undo_failed",
+            Self::RolloutPaused => "rollout_paused",
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, ReviewOutcome, intent};
 use crate::entities::rules::{Decision, EntityCommand};
-use crate::limits::{CHANGE_RETENTION_MS, REVIEW_FORMAT_VERSION};
+use crate::limits::{CHANGE_RETENTION_MS, COHORT_FORMAT_VERSION, REVIEW_FORMAT_VERSION};
 use crate::planted::planted;
 use crate::{
     Actor, AlertCause, AlertKind, Authority, ChangeRequestId, ChangeSubject, Command, CommandProperties,
@@ -34,6 +34,11 @@ pub enum ChangeCommand {
     Finish {
         id: ChangeRequestId,
         after: crate::Revision,
+        command: Box<Command>,
+    },
+    /// `command` is a transaction that writes the earlier versions of the changed layers.
+    Undo {
+        undo: Box<crate::GuardUndo>,
         command: Box<Command>,
     },
     Reject {
@@ -75,6 +80,13 @@ pub struct Submission {
     pub plan: Option<Box<crate::RolloutPlan>>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub waive: BTreeSet<crate::ConsumerName>,
+    /// Whether the rules of format version 4 judge the request: for its plan, exceptions, locks, staleness and steering.
+    /// The proposer sets it once that version is active, so that earlier entries of the log keep their results.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_cohort_rules: bool,
+    /// The ended request whose content it repeats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retries: Option<u64>,
 }
 
 impl<'a> EntityCommand<'a> for &'a ChangeCommand {
@@ -87,12 +99,20 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Submit(submission) => {
                 let inner = wrapped(&submission.command);
                 let weight = CommandWeight::Grows { content_bytes: inner.content_bytes() };
-                return CommandProperties { weight, ..inner };
+                let own = if submission.has_cohort_rules || submission.retries.is_some() {
+                    COHORT_FORMAT_VERSION
+                } else {
+                    submission.plan.as_ref().map_or(REVIEW_FORMAT_VERSION, |plan| plan.format_version())
+                };
+                return CommandProperties { weight, format_version: inner.format_version.max(own), ..inner };
             }
             ChangeCommand::Apply { command, .. }
             | ChangeCommand::Finish { command, .. }
             | ChangeCommand::Emergency { command, .. } => {
                 return wrapped(command);
+            }
+            ChangeCommand::Undo { command, .. } => {
+                return CommandProperties { format_version: COHORT_FORMAT_VERSION, ..command.properties() };
             }
             ChangeCommand::Approve { id, .. } => (&id.project, CommandWeight::Steady),
             ChangeCommand::Comment { id, .. } => (&id.project, CommandWeight::Grows { content_bytes: 0 }),
@@ -114,6 +134,7 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Comment { id, text } => decision.comment(id, text),
             ChangeCommand::Apply { id, command } => decision.apply_change(id, command, None),
             ChangeCommand::Finish { id, after, command } => decision.apply_change(id, command, Some(*after)),
+            ChangeCommand::Undo { undo, command } => decision.undo(undo, command),
             ChangeCommand::Reject { id, reason } => {
                 let request = state.visible_change(who, id, at)?;
                 state.may_reject(who, request, at)?;
@@ -178,6 +199,7 @@ impl Decision<'_> {
         if request.plan.is_some() && request.rollout.is_none() {
             return self.start_rollout(request, &events);
         }
+        events.extend(request.guard_started(at));
         let approvers = request.approvals.iter().map(|approval| approval.user.clone()).collect();
         let review_outcome =
             ReviewOutcome::Request { number: id.number, author: request.author.clone(), approvers };
@@ -299,8 +321,9 @@ impl State {
     /// The events that end what a restore would revive: open requests may have been applied or rejected since the
     /// backup, and endpoints may not expect the new cluster.
     pub(crate) fn after_loss(&self) -> Vec<Event> {
-        let closed =
-            self.open_changes().map(|one| one.withdrawn("the cluster was restored to an earlier state"));
-        closed.chain(self.pause_webhooks()).chain(self.void_join_tokens()).collect()
+        let cause = "the cluster was restored to an earlier state";
+        let closed = self.open_changes().map(|one| one.withdrawn(cause));
+        let guards = self.guards().map(|one| one.guard_overtaken(cause));
+        closed.chain(guards).chain(self.pause_webhooks()).chain(self.void_join_tokens()).collect()
     }
 }

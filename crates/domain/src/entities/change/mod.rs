@@ -5,6 +5,7 @@ mod commands;
 mod events;
 mod intent;
 pub(crate) mod refusal;
+mod retry;
 mod review;
 mod subjects;
 mod submit;
@@ -60,6 +61,12 @@ pub struct ChangeRequest {
     pub end: Option<ChangeEnd>,
     /// What the command and the targets count for in the quota, in bytes.
     pub body_bytes: u64,
+    /// See [`Submission::has_cohort_rules`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_cohort_rules: bool,
+    /// The ended request whose content it repeats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retries: Option<u64>,
 }
 
 /// What the author of a request chooses beside the change itself.
@@ -71,6 +78,8 @@ pub struct RequestTerms {
     /// `None` for the plan that the policies demand, if any.
     pub plan: Option<RolloutPlan>,
     pub waive: BTreeSet<ConsumerName>,
+    /// The ended request whose content it repeats.
+    pub retries: Option<u64>,
 }
 
 /// When a request may be applied.

@@ -88,6 +88,28 @@ pub enum ReviewRefusal {
     /// The caller checks again and retries.
     #[error("a contract or a document that it concerns changed during the check")]
     ContractsOutdated,
+    #[error("the plan is less careful than the min_plan of environment {}: compare their {member}", .environment.name)]
+    PlanFallsShort { environment: EnvironmentId, member: String },
+    #[error("{0}")]
+    InvalidException(String),
+    #[error("the policy demands approvals, so only an approver can advance a stage or end another's pause")]
+    ApproverRequired,
+    #[error("change request {0} is applied, and its guard watches: `guardian change undo {0}` takes it back")]
+    Guarded(u64),
+    #[error("the guard of change request {0} does not watch")]
+    NotGuarded(u64),
+    #[error(
+        "change request {0} has nothing to undo: it is not applied, is already undone, or changed no document"
+    )]
+    NotUndoable(u64),
+    #[error("{} in {} was changed after change request {number}", .id.key, .id.environment)]
+    ChangedSince { number: u64, id: crate::ConfigId },
+    #[error("change request {0} is open or in force, so there is nothing to retry")]
+    NotRetryable(u64),
+    #[error(
+        "change request {0} is rolling, and is not in the history yet: `guardian change abort {0}` stops it"
+    )]
+    RollbackOfCandidate(u64),
 }
 
 fn approvals(count: u32) -> String {

@@ -8,7 +8,7 @@ use crate::limits::APPROVERS_MAX;
 use crate::planted::planted;
 use crate::{
     Actor, ChangeRequestId, Digest, EnvironmentId, EnvironmentName, Epoch, Event, Limit, Permission,
-    ProjectName, Rejection, Resource, ReviewRefusal, State, Timestamp, UserId, UserRights,
+    PolicyDemand, ProjectName, Rejection, Resource, ReviewRefusal, State, Timestamp, UserId, UserRights,
 };
 use std::collections::BTreeSet;
 
@@ -134,12 +134,11 @@ impl State {
         }
         let (environments, covers_targets) = RightsProbe { state: self, who, at }.approval_scope(request)?;
         let Actor::User(user) = who.actor else { return Err(ReviewRefusal::NotAUser.into()) };
-        let demanding = self.reach_of_change(request).into_iter().filter_map(|id| self.policy(&id));
-        let demanding: Vec<_> = demanding.filter(|policy| policy.rules.approvals > 0).collect();
+        let demanding = self.approval_demands(request, at);
         let counts =
-            demanding.iter().any(|one| environments.contains(&one.id.name) && one.rules.counts(user));
+            demanding.iter().any(|one| environments.contains(&one.environment.name) && one.lists(who.actor));
         if !(counts || demanding.is_empty() || (covers_targets && !request.is_by_writer)) {
-            let is_unlisted = demanding.iter().any(|one| environments.contains(&one.id.name));
+            let is_unlisted = demanding.iter().any(|one| environments.contains(&one.environment.name));
             return Err(if is_unlisted {
                 ReviewRefusal::NotListed.into()
             } else {
@@ -188,7 +187,7 @@ impl State {
         }
     }
 
-    /// Whoever may apply or reject a request may pause, resume, advance and abort its rollout.
+    /// Whoever may apply or reject a request may steer its rollout.
     pub fn may_steer(
         &self,
         who: Principal<'_>,
@@ -196,6 +195,29 @@ impl State {
         at: Timestamp,
     ) -> Result<(), Rejection> {
         self.may_apply(who, request, at).or_else(|denied| self.may_reject(who, request, at).or(Err(denied)))
+    }
+
+    /// If the request needs approvals, only an approver of an environment that demands them may release a manual stage.
+    pub fn may_advance(
+        &self,
+        who: Principal<'_>,
+        request: &ChangeRequest,
+        at: Timestamp,
+    ) -> Result<(), Rejection> {
+        self.may_steer(who, request, at)?;
+        let rights = RightsProbe { state: self, who, at };
+        let demanding = self.approval_demands(request, at);
+        let approves =
+            |one: &PolicyDemand| one.lists(who.actor) && rights.approves_in(request, &one.environment.name);
+        if !request.has_cohort_rules || demanding.is_empty() || demanding.iter().any(approves) {
+            Ok(())
+        } else {
+            Err(ReviewRefusal::ApproverRequired.into())
+        }
+    }
+
+    fn approval_demands(&self, request: &ChangeRequest, at: Timestamp) -> Vec<PolicyDemand> {
+        self.impact_of_change(request, at).demands.into_iter().filter(|one| one.required > 0).collect()
     }
 
     /// The events of [`ChangeCommand::Reassess`](super::ChangeCommand::Reassess). The epoch plays no part, because
@@ -212,7 +234,7 @@ impl State {
         let rights =
             RightsProbe { state: self, who: Principal { actor: &actor, user_rights: Some(&rights) }, at };
         let reassessed = |request: &ChangeRequest| {
-            if request.author == actor {
+            if request.author == actor && request.end.is_none() {
                 let has_right = |target: &ChangeTarget| {
                     let needed = if request.is_by_writer {
                         target.permission
@@ -234,7 +256,10 @@ impl State {
                 Event::Change(ChangeEvent::Unapproved { label: request.label(), user: user.clone() })
             })
         };
-        self.changes(project).filter(|request| request.end.is_none()).filter_map(reassessed).collect()
+        self.changes(project)
+            .filter(|request| request.end.is_none() || request.lends_approvals(at))
+            .filter_map(reassessed)
+            .collect()
     }
 }
 

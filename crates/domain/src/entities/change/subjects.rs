@@ -2,9 +2,7 @@
 
 use super::target::{ChangeSubject, ChangeTarget};
 use crate::entities::policy::PolicyCommand;
-use crate::{
-    Command, ConfigId, Environment, EnvironmentId, LayerMode, Operation, Permission, Revision, State,
-};
+use crate::{Command, ConfigId, Environment, EnvironmentId, LayerMode, Operation, Permission, State};
 
 impl Command {
     /// The command without the wrapper [`Self::Layered`].
@@ -69,10 +67,26 @@ impl State {
         version.unwrap_or(0)
     }
 
-    /// The target, or a layer or an environment near it, if that has changed after the revision.
-    pub(super) fn moved(&self, target: &ChangeTarget, since: Revision) -> Option<ChangeSubject> {
+    /// The target, or a layer or an environment near it, if that has changed after the submission.
+    pub(super) fn moved(
+        &self,
+        target: &ChangeTarget,
+        request: &super::ChangeRequest,
+    ) -> Option<ChangeSubject> {
+        let since = request.revision;
+        // A new environment above the target matters only by its layers.
+        let is_newcomer = |found: &Environment| {
+            let is_target = |below: &EnvironmentId| match &target.subject {
+                ChangeSubject::Config(id) => id.environment == below.name,
+                ChangeSubject::Environment(id) => id == below,
+                ChangeSubject::Schema(_) | ChangeSubject::Policy(_) | ChangeSubject::Project(_) => false,
+            };
+            request.has_cohort_rules
+                && found.revision > since
+                && self.chain(&found.id).iter().skip(1).any(is_target)
+        };
         let is_relinked = |id: &EnvironmentId| {
-            self.environment(id).map(Environment::linked).is_none_or(|linked| linked > since)
+            self.environment(id).is_none_or(|found| found.linked() > since && !is_newcomer(found))
         };
         if self.subject_version(&target.subject) != target.version {
             return Some(target.subject.clone());

@@ -8,9 +8,10 @@ use crate::limits::{
     CHANGE_BYTES_PER_PROJECT_MAX, CHANGES_PER_PROJECT_MAX, COMMENTS_PER_CHANGE_MAX, CONTRACTS_PER_CONFIG_MAX,
     HISTORY_ROW_BYTES, OPEN_CHANGES_PER_PROJECT_MAX, WINDOW_DAYS_MAX,
 };
+use crate::state::demands::ChangeCase;
 use crate::{
-    Authority, ChangeRequestId, Command, CommentText, Digest, Event, Limit, Permission, ProjectName,
-    Rejection, ReviewRefusal, RolloutPlan, Timestamp,
+    Authority, ChangeRequestId, ChangeSubject, Command, CommentText, ConfigId, Digest, Event, Limit,
+    Permission, ProjectName, Rejection, ReviewRefusal, RolloutPlan, Timestamp,
 };
 use std::collections::BTreeSet;
 
@@ -18,7 +19,8 @@ const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 impl Decision<'_> {
     pub(super) fn submit(&self, submission: &Submission) -> Result<Vec<Event>, Rejection> {
-        let Submission { command, message, window, replaces, plan, waive } = submission;
+        let Submission { command, message, window, replaces, waive, has_cohort_rules, retries, .. } =
+            submission;
         let (state, at) = (self.state, self.proposal.at);
         let (project, subjects) = reviewable(command)?;
         for (subject, _) in subjects.iter().filter(|(_, needed)| *needed != Permission::DocumentRead) {
@@ -28,13 +30,15 @@ impl Decision<'_> {
         state.may_rebind(self.proposal, &planned)?;
         check_window(*window, at)?;
         within(Limit::Waivers, waive.len().saturating_sub(1), CONTRACTS_PER_CONFIG_MAX)?;
-        let plan = self.plan_of(command, &planned, plan.as_deref())?;
+        let is_exemptible = *has_cohort_rules && waive.is_empty();
+        let coverable = if is_exemptible { state.plain_layers(&planned) } else { BTreeSet::new() };
+        let guarded: BTreeSet<_> =
+            planned.iter().filter_map(|one| state.guarded(self.proposal, one)).collect();
+        let plan = self.plan_of(submission, &project, &guarded, &coverable)?;
         let replaced =
             replaces.map(|number| self.own_change(&ChangeRequestId { project: project.clone(), number }));
         let replaced = replaced.transpose()?;
 
-        let guarded: BTreeSet<_> =
-            planned.iter().filter_map(|one| state.guarded(self.proposal, one)).collect();
         let base = match command.unlayered() {
             Command::DefineEnvironment(new) => new.base.as_ref().map(|base| new.id.sibling(base)),
             _ => None,
@@ -43,6 +47,8 @@ impl Decision<'_> {
             version: state.subject_version(&subject),
             is_guarded: guarded.contains(&subject),
             base: base.clone(),
+            is_plain: matches!(&subject, ChangeSubject::Config(id) if coverable.contains(id)),
+            was_pinned: *has_cohort_rules && self.is_pinned(&subject),
             subject,
             permission,
         };
@@ -75,13 +81,25 @@ impl Decision<'_> {
             waive: waive.clone(),
             rollout: None,
             end: None,
+            has_cohort_rules: *has_cohort_rules,
+            retries: *retries,
         };
+        self.carry_approvals(&mut request, command)?;
         request.digest = intent::digest(command, &request);
+        self.submitted(request, command, replaced)
+    }
 
+    /// The events that store a new request, end the one that it replaces, and make room.
+    fn submitted(
+        &self,
+        request: ChangeRequest,
+        command: &Command,
+        replaced: Option<&ChangeRequest>,
+    ) -> Result<Vec<Event>, Rejection> {
         let withdrawn = replaced.filter(|old| old.end.is_none());
-        let open = state.changes(&project).filter(|one| one.end.is_none()).count();
+        let open = self.state.changes(&request.id.project).filter(|one| one.end.is_none()).count();
         within(Limit::OpenChanges, open - usize::from(withdrawn.is_some()), OPEN_CHANGES_PER_PROJECT_MAX)?;
-        let removed = self.make_room(&project, 1, request.bytes(), None)?;
+        let removed = self.make_room(&request.id.project, 1, request.bytes(), None)?;
         let withdrawn =
             withdrawn.map(|old| old.withdrawn(&format!("replaced by change request {}", request.id.number)));
         let body = ChangeBody { id: request.id.body(), command: command.unlayered().clone() };
@@ -89,26 +107,50 @@ impl Decision<'_> {
         Ok([Event::Change(submitted)].into_iter().chain(withdrawn).chain(removed).collect())
     }
 
+    fn is_pinned(&self, subject: &ChangeSubject) -> bool {
+        let ChangeSubject::Config(id) = subject else { return false };
+        self.state.config(id).and_then(|layer| layer.binding.as_ref()?.pinned).is_some()
+    }
+
     /// The plan of a new request: the one asked for, or a minimum plan that meets all policies.
     fn plan_of(
         &self,
-        command: &Command,
-        planned: &[Event],
-        asked: Option<&RolloutPlan>,
+        submission: &Submission,
+        project: &ProjectName,
+        guarded: &BTreeSet<ChangeSubject>,
+        coverable: &BTreeSet<&ConfigId>,
     ) -> Result<Option<RolloutPlan>, ReviewRefusal> {
-        if !command.writes_documents() {
+        let asked = submission.plan.as_deref();
+        if !submission.command.writes_documents() {
             return asked.map_or(Ok(None), |_| Err(ReviewRefusal::NotOfDocuments));
         }
-        if let Some(fault) = asked.and_then(RolloutPlan::fault) {
-            return Err(ReviewRefusal::InvalidPlan(fault));
+        asked.map_or(Ok(()), |plan| self.state.check_plan(project, plan))?;
+        let demands = |plan: Option<&RolloutPlan>| {
+            let case = ChangeCase {
+                subjects: guarded.iter().collect(),
+                plain: coverable.clone(),
+                plan,
+                request: None,
+                has_cohort_rules: submission.has_cohort_rules,
+            };
+            self.state.impact_on(&case, self.proposal.at).demands
+        };
+        let unmet = |plan: &RolloutPlan| {
+            demands(Some(plan)).into_iter().find_map(|one| Some((one.environment, one.shortfall?)))
+        };
+        let strictest = || {
+            let mut minima: Vec<_> = demands(None).into_iter().filter_map(|one| one.min_plan).collect();
+            minima.dedup();
+            minima.iter().find(|min| unmet(min).is_none()).or(minima.first()).cloned()
+        };
+        let Some(plan) = asked.cloned().or_else(strictest) else { return Ok(None) };
+        match unmet(&plan) {
+            None => Ok(Some(plan)),
+            Some((environment, member)) if submission.has_cohort_rules => {
+                Err(ReviewRefusal::PlanFallsShort { environment, member: member.to_owned() })
+            }
+            Some((environment, _)) => Err(ReviewRefusal::PlanTooLoose(environment)),
         }
-        let demands = self.state.impact(self.proposal, planned).demands;
-        let minima =
-            || demands.iter().filter_map(|demand| Some((&demand.environment, demand.min_plan.as_ref()?)));
-        let unmet = |plan: &RolloutPlan| minima().find(|(_, min)| !plan.is_as_careful_as(min));
-        let strictest = minima().map(|(_, min)| min).min_by_key(|min| unmet(min).is_some());
-        let Some(plan) = asked.or(strictest) else { return Ok(None) };
-        unmet(plan).map_or(Ok(Some(plan.clone())), |(id, _)| Err(ReviewRefusal::PlanTooLoose(id.clone())))
     }
 
     /// A request that has ended can still be discussed.
@@ -133,7 +175,10 @@ impl Decision<'_> {
     ) -> Result<Vec<Event>, Rejection> {
         let mut count = self.state.changes(project).count() + requests;
         let mut used: u64 = self.state.changes(project).map(ChangeRequest::bytes).sum();
-        let mut ended = self.state.changes(project).filter(|one| one.end.is_some() && Some(&one.id) != kept);
+        let mut ended = self
+            .state
+            .changes(project)
+            .filter(|one| one.end.is_some() && !one.is_guarded() && Some(&one.id) != kept);
         let mut removed = Vec::new();
         while count > CHANGES_PER_PROJECT_MAX || used + bytes > CHANGE_BYTES_PER_PROJECT_MAX {
             let Some(oldest) = ended.next() else {

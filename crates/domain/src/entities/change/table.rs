@@ -38,7 +38,7 @@ impl State {
 
     /// The first thing whose change makes the request [stale](Self::is_stale).
     pub fn stale_cause(&self, request: &ChangeRequest) -> Option<ChangeSubject> {
-        request.targets.iter().find_map(|target| self.moved(target, request.revision))
+        request.targets.iter().find_map(|target| self.moved(target, request))
     }
 
     /// The environments that the request would reach now.

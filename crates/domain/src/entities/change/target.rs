@@ -28,6 +28,12 @@ pub struct ChangeTarget {
     /// For an environment: the base that it gets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<EnvironmentId>,
+    /// For a config: whether only its document changes, so that an exception of a policy can cover it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_plain: bool,
+    /// For a config: whether its binding was pinned. An undo needs this, and the history does not have it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub was_pinned: bool,
 }
 
 impl ChangeSubject {
@@ -59,7 +65,7 @@ impl ChangeSubject {
 }
 
 impl ChangeTarget {
-    pub(super) fn layer(&self) -> Option<&ConfigId> {
+    pub fn layer(&self) -> Option<&ConfigId> {
         if let ChangeSubject::Config(id) = &self.subject { Some(id) } else { None }
     }
 

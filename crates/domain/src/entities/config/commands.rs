@@ -98,6 +98,7 @@ impl Command {
                 ChangeCommand::Submit(Submission { command, .. })
                 | ChangeCommand::Apply { command, .. }
                 | ChangeCommand::Finish { command, .. }
+                | ChangeCommand::Undo { command, .. }
                 | ChangeCommand::Emergency { command, .. },
             )
             | Self::Contract(crate::ContractCommand::Checked { command, .. }) => command.writes_mut(),

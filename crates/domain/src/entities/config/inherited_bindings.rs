@@ -7,7 +7,7 @@ use crate::{
     Binding, Command, ConfigId, ConfigTombstone, Environment, EnvironmentId, Event, LayerForm, LayerMode,
     NewConfigVersion, NewEnvironmentVersion, Proposal, Rejection,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The format version from which `decide` enforces [`State::may_rebind`].
 pub(crate) const REBIND_RULE_VERSION: u32 = 3;
@@ -55,6 +55,18 @@ impl State {
             }
         }
         Ok(())
+    }
+
+    /// The layers of which these events change only the documents: they unseal nothing, and change no config's binding.
+    pub(crate) fn plain_layers<'a>(&self, events: &'a [Event]) -> BTreeSet<&'a ConfigId> {
+        let forms: NewForms<'a> = events.iter().filter_map(new_form).collect();
+        let keeps_bindings = |id: &&ConfigId| {
+            let mut configs = self.subtree(&id.environment_id()).into_iter().map(|one| one.config(&id.key));
+            configs.all(|one| self.stack(&one).binding() == self.binding_after(&one, &forms).as_ref())
+        };
+        let sealed =
+            events.iter().filter(|event| !matches!(event, Event::ConfigPut(new) if !new.unsealed.is_empty()));
+        sealed.filter_map(new_form).map(|(id, _)| id).filter(keeps_bindings).collect()
     }
 
     /// Whether the environment leaves a base from which it may inherit bindings. Finding these bindings would examine

@@ -226,6 +226,7 @@ impl State {
         self.environments.remove(id);
         self.policies.remove(id);
         self.rollout_marks.remove(id);
+        self.leave_rollouts(id);
         for layer in self.marked_in(id).cloned().collect::<Vec<_>>() {
             self.unmark(&layer);
         }

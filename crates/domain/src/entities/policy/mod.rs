@@ -1,9 +1,13 @@
 //! Policies: what an environment demands of every change that reaches it. The gate enforces
 //! them.
 
+mod exception;
 mod rules;
 
-use crate::{Actor, EnvironmentId, Reason, Revision, Timestamp, UserId};
+pub use exception::PolicyException;
+
+use crate::entities::rollout::minimum::PlanPlace;
+use crate::{Actor, EnvironmentId, EnvironmentName, Reason, Revision, RolloutPlan, Timestamp, UserId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -26,11 +30,14 @@ pub struct PolicyRules {
     /// The only users whose approvals count; `None` for all who have the permission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approvers: Option<BTreeSet<UserId>>,
+    /// `None` in rules from before format version 4, whose minimum plans are compared as they were then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exceptions: Option<Vec<PolicyException>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub freezes: Vec<Freeze>,
     /// Changes to documents need a rollout whose plan is at least as careful.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub min_plan: Option<crate::RolloutPlan>,
+    pub min_plan: Option<RolloutPlan>,
 }
 
 /// A time in which only emergency changes are accepted. The fields are in alphabetical order.
@@ -43,6 +50,28 @@ pub struct Freeze {
 }
 
 impl PolicyRules {
+    pub fn exceptions(&self) -> &[PolicyException] {
+        self.exceptions.as_deref().unwrap_or_default()
+    }
+
+    /// The minimum plans of the policy and of its exceptions.
+    pub fn plans(&self) -> impl Iterator<Item = &RolloutPlan> {
+        self.min_plan.iter().chain(self.exceptions().iter().filter_map(|one| one.min_plan.as_ref()))
+    }
+
+    /// Takes from `old` each member of format version 4 that these rules lack. Older clients do not send them.
+    pub fn keep_members_of(&mut self, old: &Self) {
+        self.exceptions.get_or_insert_with(|| old.exceptions().to_vec());
+        if let Some((new, old)) = self.min_plan.as_mut().zip(old.min_plan.as_ref()) {
+            new.keep_members_of(old);
+        }
+    }
+
+    /// The most approvals that any change needs.
+    fn most_approvals(&self) -> u32 {
+        self.exceptions().iter().filter_map(|one| one.approvals).fold(self.approvals, u32::max)
+    }
+
     /// The freeze at this time; of several, the one that ends last.
     pub fn freeze_at(&self, at: Timestamp) -> Option<&Freeze> {
         self.freezes.iter().filter(|one| (one.from..one.until).contains(&at)).max_by_key(|one| one.until)
@@ -53,11 +82,12 @@ impl PolicyRules {
     }
 
     /// Whether these rules refuse every change that `old` would refuse from the time `at` on.
-    pub(crate) fn is_as_strict_as(&self, old: &Self, at: Timestamp) -> bool {
+    pub(crate) fn is_as_strict_as(&self, old: &Self, environment: &EnvironmentName, at: Timestamp) -> bool {
+        let place = PlanPlace { environment, is_alone: false, has_cohort_rules: self.exceptions.is_some() };
         let has_no_new_approver = match (&self.approvers, &old.approvers) {
             (_, None) => true,
-            (None, Some(_)) => old.approvals == 0,
-            (Some(new), Some(listed)) => old.approvals == 0 || new.is_subset(listed),
+            (None, Some(_)) => old.most_approvals() == 0,
+            (Some(new), Some(listed)) => old.most_approvals() == 0 || new.is_subset(listed),
         };
         let stays_frozen = |freeze: &Freeze| {
             let ends =
@@ -67,9 +97,10 @@ impl PolicyRules {
         let keeps_plan = old
             .min_plan
             .as_ref()
-            .is_none_or(|old| self.min_plan.as_ref().is_some_and(|new| new.is_as_careful_as(old)));
+            .is_none_or(|old| self.min_plan.as_ref().is_some_and(|new| new.shortfall(old, place).is_none()));
         self.approvals >= old.approvals
             && keeps_plan
+            && self.exceptions() == old.exceptions()
             && has_no_new_approver
             && old.freezes.iter().all(stays_frozen)
     }

@@ -3,17 +3,20 @@
 use super::{Policy, PolicyCommand, PolicyEvent, PolicyRules};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
-use crate::limits::{APPROVALS_MAX, APPROVERS_MAX, FREEZES_MAX, REVIEW_FORMAT_VERSION};
+use crate::limits::{
+    APPROVALS_MAX, APPROVERS_MAX, COHORT_FORMAT_VERSION, FREEZES_MAX, REVIEW_FORMAT_VERSION,
+};
 use crate::{
     ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId, EnvironmentName,
     Event, EventEffect, Limit, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind,
-    ReviewRefusal, State,
+    ReviewRefusal, RolloutPlan, State,
 };
 use std::collections::BTreeSet;
 
 impl PolicyRules {
-    fn check(&self) -> Result<(), Rejection> {
-        let (approvals, listed) = (self.approvals as usize, self.approvers.as_ref().map(BTreeSet::len));
+    fn check(&self, state: &State, id: &EnvironmentId) -> Result<(), Rejection> {
+        let (approvals, listed) =
+            (self.most_approvals() as usize, self.approvers.as_ref().map(BTreeSet::len));
         for (limit, count, max) in [
             (Limit::Approvals, approvals, APPROVALS_MAX),
             (Limit::Approvers, listed.unwrap_or(0), APPROVERS_MAX),
@@ -22,19 +25,31 @@ impl PolicyRules {
             within(limit, count.saturating_sub(1), max)?;
         }
         if listed.is_some_and(|listed| listed < approvals.max(1)) {
-            return Err(ReviewRefusal::TooFewApprovers { approvals: self.approvals.max(1) }.into());
+            return Err(ReviewRefusal::TooFewApprovers { approvals: self.most_approvals().max(1) }.into());
         }
         if self.freezes.iter().any(|freeze| freeze.until <= freeze.from) {
             return Err(ReviewRefusal::EmptyFreeze.into());
         }
-        let fault = self.min_plan.as_ref().and_then(crate::RolloutPlan::fault);
-        fault.map_or(Ok(()), |fault| Err(ReviewRefusal::InvalidPlan(fault).into()))
+        if let Some(fault) = self.exception_fault() {
+            return Err(ReviewRefusal::InvalidException(fault).into());
+        }
+        // An environment of a present plan may have been deleted. That must not prevent a freeze.
+        let is_new = |plan: &&RolloutPlan| {
+            state.policy(id).is_none_or(|old| old.rules.plans().all(|old| old != *plan))
+        };
+        Ok(self.plans().filter(is_new).try_for_each(|plan| state.check_plan(&id.project, plan))?)
+    }
+
+    fn format_version(&self) -> u32 {
+        let own = if self.exceptions.is_some() { COHORT_FORMAT_VERSION } else { REVIEW_FORMAT_VERSION };
+        self.plans().map(RolloutPlan::format_version).fold(own, u32::max)
     }
 }
 
 impl<'a> EntityCommand<'a> for &'a PolicyCommand {
     fn properties(&self) -> CommandProperties<'a> {
-        CommandProperties::new(Some(&self.id.project), CommandWeight::Steady, REVIEW_FORMAT_VERSION)
+        let version = self.rules.as_ref().map_or(REVIEW_FORMAT_VERSION, PolicyRules::format_version);
+        CommandProperties::new(Some(&self.id.project), CommandWeight::Steady, version)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
@@ -46,7 +61,7 @@ impl<'a> EntityCommand<'a> for &'a PolicyCommand {
             return Err(ReviewRefusal::PolicyConflict(id.name.clone()).into());
         }
         match rules {
-            Some(rules) => rules.check()?,
+            Some(rules) => rules.check(decision.state, id)?,
             None if current.is_none() => return Err(ReviewRefusal::NoPolicy(id.name.clone()).into()),
             None => {}
         }

@@ -5,8 +5,8 @@ use crate::entities::rules::{Decision, EntityCommand, within};
 use crate::limits::{COHORT_FORMAT_VERSION, REVIEW_FORMAT_VERSION, ROLLOUTS_PER_ENVIRONMENT_MAX};
 use crate::{
     AlertCause, AlertKind, ChangeRequest, ChangeRequestId, CohortWave, CommandProperties, CommandWeight,
-    Ending, EnvironmentId, Event, Limit, Message, Permission, PlanStage, Rejection, Resource, ReviewRefusal,
-    Revision, Rollout, RolloutPlan, StageFindings, StageStart, Timestamp,
+    Ending, EnvironmentId, Event, Limit, Message, PlanStage, Rejection, ReviewRefusal, Revision, Rollout,
+    RolloutPlan, StageFindings, StageStart, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -32,6 +32,22 @@ pub enum RolloutAction {
         reason: Message,
         findings: StageFindings,
     },
+    /// As `Abort`, and all instances return at one time. After an abort or an undo, it only does the latter.
+    AbortAtOnce {
+        reason: Message,
+        findings: StageFindings,
+    },
+    /// Ends a guard whose time is over. System actor only.
+    PassGuard {
+        findings: StageFindings,
+    },
+    /// Ends a guard whose undo was refused. System actor only.
+    FailGuard {
+        reason: Message,
+        findings: StageFindings,
+    },
+    /// Opens the alert about a forgotten pause. System actor only.
+    ReportPause,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -51,10 +67,19 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             | RolloutAction::Admit(_)
             | RolloutAction::Resume
             | RolloutAction::Release => CommandWeight::Steady,
-            RolloutAction::Pause | RolloutAction::Abort { .. } => CommandWeight::Upkeep,
+            RolloutAction::Pause
+            | RolloutAction::Abort { .. }
+            | RolloutAction::AbortAtOnce { .. }
+            | RolloutAction::PassGuard { .. }
+            | RolloutAction::FailGuard { .. }
+            | RolloutAction::ReportPause => CommandWeight::Upkeep,
         };
         let is_released = match &self.action {
-            RolloutAction::Admit(_) => false,
+            RolloutAction::Admit(_)
+            | RolloutAction::AbortAtOnce { .. }
+            | RolloutAction::PassGuard { .. }
+            | RolloutAction::FailGuard { .. }
+            | RolloutAction::ReportPause => false,
             RolloutAction::Abort { findings, .. } => {
                 findings.clone().in_format(REVIEW_FORMAT_VERSION) == *findings
             }
@@ -71,31 +96,46 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
         let (state, who, at) = (decision.state, decision.proposal.principal(), decision.proposal.at);
         let request = state.visible_change(who, &self.id, at)?;
         match self.action {
-            RolloutAction::Place(_) | RolloutAction::Admit(_) => decision.require_system()?,
-            RolloutAction::Resume | RolloutAction::Release => state.may_steer(who, request, at)?,
-            RolloutAction::Pause | RolloutAction::Abort { .. } => {
-                state.may_steer(who, request, at).or_else(|denied| {
-                    decision
-                        .require(Permission::EmergencyWrite, Resource::Project(&self.id.project))
-                        .or(Err(denied))
-                })?;
+            RolloutAction::Place(_)
+            | RolloutAction::Admit(_)
+            | RolloutAction::PassGuard { .. }
+            | RolloutAction::FailGuard { .. }
+            | RolloutAction::ReportPause => decision.require_system()?,
+            RolloutAction::Resume => state.may_resume(who, request, at)?,
+            RolloutAction::Release => state.may_advance(who, request, at)?,
+            RolloutAction::Pause | RolloutAction::Abort { .. } | RolloutAction::AbortAtOnce { .. } => {
+                state.may_stop(who, request, at)?;
             }
         }
-        let (plan, rollout) = request.require_rolling(at)?;
+        let is_stopped = request.ending_at(at) == Some(Ending::Aborted) || request.is_undone();
         let step = match &self.action {
             RolloutAction::Place(placement) => placed(request, *placement, at)?,
             RolloutAction::Admit(wave) => admitted(request, wave, at)?,
-            RolloutAction::Pause => RolloutStep::Paused,
-            RolloutAction::Resume => RolloutStep::Resumed,
+            RolloutAction::Pause => request.require_rolling(at).and(Ok(RolloutStep::Paused))?,
+            RolloutAction::Resume => request.require_rolling(at).and(Ok(RolloutStep::Resumed))?,
             RolloutAction::Release => {
+                let (plan, rollout) = request.require_rolling(at)?;
                 if !baked(plan, rollout, at)?.manual {
                     return Err(ReviewRefusal::NotManual.into());
                 }
                 RolloutStep::Released
             }
-            RolloutAction::Abort { reason, findings } => {
+            RolloutAction::PassGuard { findings } => return decision.pass_guard(request, findings),
+            RolloutAction::FailGuard { reason, findings } => {
+                return decision.fail_guard(request, reason, findings);
+            }
+            RolloutAction::ReportPause => return decision.report_pause(request),
+            RolloutAction::AbortAtOnce { .. } if is_stopped => RolloutStep::Recalled,
+            RolloutAction::Abort { reason, findings } | RolloutAction::AbortAtOnce { reason, findings } => {
+                if request.is_guarded() {
+                    return Err(ReviewRefusal::Guarded(self.id.number).into());
+                }
+                request.require_rolling(at)?;
                 let mut events = vec![request.stepped(RolloutStep::Found(findings.clone()))];
                 decision.abort(request, reason.clone(), &mut events);
+                if matches!(self.action, RolloutAction::AbortAtOnce { .. }) {
+                    events.push(request.stepped(RolloutStep::Recalled));
+                }
                 return Ok(events);
             }
         };
@@ -183,7 +223,7 @@ impl ChangeRequest {
         if is_held { Err(ReviewRefusal::StageHeld) } else { Ok(()) }
     }
 
-    fn stepped(&self, step: RolloutStep) -> Event {
+    pub(super) fn stepped(&self, step: RolloutStep) -> Event {
         Event::Rollout(Box::new(RolloutEvent { label: self.label(), step }))
     }
 }
@@ -218,14 +258,26 @@ impl Decision<'_> {
 
     /// Adds the events that abort a rollout and open its alert.
     pub(crate) fn abort(&self, request: &ChangeRequest, reason: Message, events: &mut Vec<Event>) {
-        let cause = if reason.is_empty() { String::new() } else { format!(": {}", reason.as_str()) };
-        let message = format!("the rollout of change request {} was aborted{cause}", request.id.number);
-        let environment = request.environments.first().filter(|_| request.environments.len() == 1).cloned();
-        let cause = AlertCause {
-            change: Some(request.id.number),
-            ..AlertCause::new(AlertKind::RolloutAborted, environment, message)
-        };
+        let message = format!("the rollout of change request {} was aborted", request.id.number);
+        let message = with_reason(message, &reason);
         events.push(request.closed(Ending::Aborted, reason));
+        self.alert_about(request, AlertKind::RolloutAborted, message, events);
+    }
+
+    pub(super) fn alert_about(
+        &self,
+        request: &ChangeRequest,
+        kind: AlertKind,
+        message: String,
+        events: &mut Vec<Event>,
+    ) {
+        let environment = request.environments.first().filter(|_| request.environments.len() == 1).cloned();
+        let cause =
+            AlertCause { change: Some(request.id.number), ..AlertCause::new(kind, environment, message) };
         self.state.add_alerts(events, &request.id.project, &self.proposal.actor, vec![cause]);
     }
+}
+
+pub(super) fn with_reason(message: String, reason: &Message) -> String {
+    if reason.is_empty() { message } else { format!("{message}: {}", reason.as_str()) }
 }

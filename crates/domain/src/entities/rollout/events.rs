@@ -3,8 +3,9 @@
 use crate::audit::change::AuditChange;
 use crate::entities::rules::EntityEvent;
 use crate::{
-    ChangeAction, ChangeLabel, CohortWave, Commit, EffectAction, Event, EventEffect, Permission, Receipt,
-    Resource, ResourceKind, Rollout, SchemaName, StageFindings, StageStart, State,
+    ChangeAction, ChangeLabel, CohortWave, Commit, EffectAction, Event, EventEffect, GuardState, Message,
+    Permission, Receipt, Resource, ResourceKind, Rollout, RolloutGuard, RolloutPause, SchemaName,
+    StageFindings, StageStart, State, Timestamp, WaveCounts,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -35,8 +36,18 @@ pub enum RolloutStep {
     Paused,
     Resumed,
     Released,
-    /// Comes before the event that ends the request as aborted.
+    /// Comes before the event that ends the request as aborted, or that ends its guard.
     Found(StageFindings),
+    GuardStarted {
+        ends_at: Timestamp,
+    },
+    GuardEnded {
+        state: GuardState,
+        reason: Message,
+    },
+    /// The instances return to the stable configs all at once.
+    Recalled,
+    PauseReported,
 }
 
 impl RolloutEvent {
@@ -51,6 +62,12 @@ impl RolloutEvent {
 
 impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
     fn evolve(&self, state: &mut State, committed: &Commit) {
+        if matches!(self.step, RolloutStep::Started { .. }) {
+            state.update_reach(&self.label.id);
+        }
+        let guard = |state, reason, ends_at| {
+            Some(RolloutGuard { state, reason, ends_at, revision: committed.revision })
+        };
         state.edit_change(&self.label.id, |request| {
             let rollout = request.rollout.get_or_insert_with(|| {
                 Box::new(Rollout {
@@ -66,6 +83,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     cohort: None,
                     guard: None,
                     returns_at_once: false,
+                    pause: None,
                 })
             });
             rollout.stepped = committed.revision;
@@ -89,10 +107,29 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     rollout.is_released &= !begins;
                     Arc::make_mut(rollout.cohort.get_or_insert_default()).admit(wave, committed.at);
                 }
-                RolloutStep::Paused => rollout.is_paused = true,
-                RolloutStep::Resumed => rollout.is_paused = false,
+                RolloutStep::Paused => {
+                    rollout.is_paused = true;
+                    let pause = RolloutPause::after(rollout.pause.as_ref(), &committed.actor, committed.at);
+                    rollout.pause = request.has_cohort_rules.then_some(pause);
+                }
+                RolloutStep::Resumed => {
+                    rollout.is_paused = false;
+                    rollout.pause = None;
+                }
                 RolloutStep::Released => rollout.is_released = true,
                 RolloutStep::Found(findings) => rollout.findings = Some(findings.clone()),
+                RolloutStep::GuardStarted { ends_at } => {
+                    rollout.guard = guard(GuardState::Watching, Message::default(), *ends_at);
+                }
+                RolloutStep::GuardEnded { state, reason } => {
+                    rollout.guard = guard(*state, reason.clone(), committed.at);
+                }
+                RolloutStep::Recalled => rollout.returns_at_once = true,
+                RolloutStep::PauseReported => {
+                    if let Some(pause) = &mut rollout.pause {
+                        pause.is_reported = true;
+                    }
+                }
             }
         });
         if self.spreads() {
@@ -109,12 +146,31 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
             }
             RolloutStep::Admitted { ref wave, begins } => {
                 let action = if begins { ChangeAction::RolloutStage } else { ChangeAction::RolloutAdmit };
-                AuditChange { stage: Some(wave.stage + 1), ..event.label.audited(action) }
+                let cohort = Some(WaveCounts {
+                    admitted: wave.admitted.len(),
+                    expected: wave.expected,
+                    removed: wave.removed.len(),
+                });
+                AuditChange { cohort, stage: Some(wave.stage + 1), ..event.label.audited(action) }
             }
             RolloutStep::Paused => event.label.audited(ChangeAction::RolloutPause),
             RolloutStep::Resumed => event.label.audited(ChangeAction::RolloutResume),
             RolloutStep::Released => event.label.audited(ChangeAction::RolloutRelease),
-            RolloutStep::Found(_) => return None,
+            RolloutStep::GuardStarted { .. } => AuditChange {
+                kind: Some(GuardState::Watching.name()),
+                ..event.label.audited(ChangeAction::RolloutGuard)
+            },
+            RolloutStep::GuardEnded { state, ref reason } => {
+                let is_undo = state == GuardState::Undone;
+                let action = if is_undo { ChangeAction::RolloutUndo } else { ChangeAction::RolloutGuard };
+                AuditChange {
+                    kind: Some(state.name()),
+                    reason: Some(reason.as_str()).filter(|text| !text.is_empty()),
+                    ..event.label.audited(action)
+                }
+            }
+            RolloutStep::Recalled => event.label.audited(ChangeAction::RolloutRecall),
+            RolloutStep::Found(_) | RolloutStep::PauseReported => return None,
         })
     }
 

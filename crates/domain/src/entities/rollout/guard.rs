@@ -1,6 +1,12 @@
 //! The guard: the time after the last stage in which a failure undoes the change.
 
-use crate::{Message, Revision, Timestamp};
+use super::commands::with_reason;
+use super::events::RolloutStep;
+use crate::entities::rules::Decision;
+use crate::{
+    AlertKind, Authority, ChangeKind, ChangeRequest, ChangeRequestId, ChangeTarget, Command, Event, Message,
+    Operation, Rejection, ReviewRefusal, Revision, StageFindings, State, Timestamp,
+};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -24,6 +30,14 @@ pub enum GuardState {
     Failed,
 }
 
+/// The undo of a request during its guard. The approval of the plan covers it, so no policy refuses it.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct GuardUndo {
+    pub id: ChangeRequestId,
+    pub reason: Message,
+    pub findings: StageFindings,
+}
+
 impl GuardState {
     /// The name in the API.
     pub fn name(self) -> &'static str {
@@ -34,4 +48,122 @@ impl GuardState {
             Self::Failed => "failed",
         }
     }
+}
+
+impl ChangeRequest {
+    /// The event that starts the guard, if the plan has one.
+    pub(crate) fn guard_started(&self, at: Timestamp) -> Option<Event> {
+        let seconds = self.plan.as_ref()?.guard_seconds.filter(|seconds| *seconds > 0)?;
+        let ends_at = Timestamp(at.0.saturating_add(i64::from(seconds) * 1000));
+        Some(self.stepped(RolloutStep::GuardStarted { ends_at }))
+    }
+
+    /// The event that ends the guard before its time.
+    pub(crate) fn guard_overtaken(&self, cause: &str) -> Event {
+        let reason =
+            Message::parse(&format!("ended early, because {cause}")).expect("the causes are plain text");
+        self.stepped(RolloutStep::GuardEnded { state: GuardState::Passed, reason })
+    }
+
+    /// Whether its guard has undone it.
+    pub fn is_undone(&self) -> bool {
+        self.guard().is_some_and(|guard| guard.state == GuardState::Undone)
+    }
+
+    fn require_guarded(&self) -> Result<&RolloutGuard, ReviewRefusal> {
+        self.guard().filter(|_| self.is_guarded()).ok_or(ReviewRefusal::NotGuarded(self.id.number))
+    }
+}
+
+impl State {
+    /// Checks that the request has changed documents, and that they are still as it left them.
+    pub fn require_undoable(&self, request: &ChangeRequest) -> Result<(), ReviewRefusal> {
+        let number = request.id.number;
+        let applied = request.end.as_ref().filter(|end| end.ending == crate::Ending::Applied);
+        let Some(end) = applied.filter(|_| request.changed_layers().next().is_some() && !request.is_undone())
+        else {
+            return Err(ReviewRefusal::NotUndoable(number));
+        };
+        let changed = request.changed_layers().find(|id| self.layer_changed(id) > Some(end.revision));
+        changed.map_or(Ok(()), |id| Err(ReviewRefusal::ChangedSince { number, id: id.clone() }))
+    }
+}
+
+impl Decision<'_> {
+    pub(super) fn pass_guard(
+        &self,
+        request: &ChangeRequest,
+        findings: &StageFindings,
+    ) -> Result<Vec<Event>, Rejection> {
+        let ends_at = request.require_guarded()?.ends_at;
+        if self.proposal.at < ends_at {
+            return Err(ReviewRefusal::Baking(ends_at).into());
+        }
+        Ok(ended(request, GuardState::Passed, &Message::default(), findings))
+    }
+
+    pub(super) fn fail_guard(
+        &self,
+        request: &ChangeRequest,
+        reason: &Message,
+        findings: &StageFindings,
+    ) -> Result<Vec<Event>, Rejection> {
+        request.require_guarded()?;
+        let mut events = ended(request, GuardState::Failed, reason, findings);
+        let message = format!("change request {} failed, and is still in force", request.id.number);
+        self.alert_about(request, AlertKind::UndoFailed, with_reason(message, reason), &mut events);
+        Ok(events)
+    }
+
+    /// The proposer has read the earlier documents: `decide` cannot read the archive.
+    pub(crate) fn undo(&self, undo: &GuardUndo, command: &Command) -> Result<Vec<Event>, Rejection> {
+        let who = self.proposal.principal();
+        let request = self.state.visible_change(who, &undo.id, self.proposal.at)?;
+        self.state.may_stop(who, request, self.proposal.at)?;
+        request.require_guarded()?;
+        let operations = command.properties().operations;
+        let targets = || request.targets.iter().filter(|target| target.is_guarded);
+        if operations.is_empty()
+            || operations.len() != targets().count()
+            || !operations.iter().zip(targets()).all(|(operation, target)| restores(operation, target))
+        {
+            return Err(ReviewRefusal::DigestMismatch(undo.id.number).into());
+        }
+        let mut events = Decision { authority: Authority::Granted, ..*self }.events(command)?;
+        let message = format!("change request {} was undone", undo.id.number);
+        self.alert_about(request, AlertKind::ChangeUndone, with_reason(message, &undo.reason), &mut events);
+        events.extend(ended(request, GuardState::Undone, &undo.reason, &undo.findings));
+        Ok(events)
+    }
+}
+
+/// The request that these events, as a command decided them, undo during its guard.
+pub(crate) fn undone(events: &[Event]) -> Option<&ChangeRequestId> {
+    let Event::Rollout(last) = events.last()? else { return None };
+    matches!(last.step, RolloutStep::GuardEnded { state: GuardState::Undone, .. }).then_some(&last.label.id)
+}
+
+fn ended(
+    request: &ChangeRequest,
+    state: GuardState,
+    reason: &Message,
+    findings: &StageFindings,
+) -> Vec<Event> {
+    vec![
+        request.stepped(RolloutStep::Found(findings.clone())),
+        request.stepped(RolloutStep::GuardEnded { state, reason: reason.clone() }),
+    ]
+}
+
+/// Whether the operation returns the target to its version at the submission, and unseals nothing.
+fn restores(operation: &Operation, target: &ChangeTarget) -> bool {
+    let version = match operation {
+        Operation::Put(write) if write.sealing.unsealed.is_empty() => match write.kind {
+            ChangeKind::Rollback { from } | ChangeKind::Undelete { from } => from.0,
+            _ => return false,
+        },
+        Operation::Delete { .. } => 0,
+        Operation::Put(_) | Operation::Check { .. } => return false,
+    };
+    target.layer() == Some(operation.id()) && target.version == version
 }

@@ -1,4 +1,5 @@
 //! The locks that keep candidates valid: until a rollout ends, the inputs of its check stay as they are.
+//! A guard locks nothing: a change to its documents ends it.
 
 use super::events::RolloutStep;
 use crate::entities::change::review_outcome;
@@ -19,8 +20,12 @@ struct RolloutLock<'a> {
 
 impl<'a> RolloutLock<'a> {
     fn of(state: &'a State, request: &'a ChangeRequest) -> Self {
+        Self::on(state, request, request.layers())
+    }
+
+    fn on(state: &'a State, request: &'a ChangeRequest, layers: impl Iterator<Item = &'a ConfigId>) -> Self {
         let mut written: BTreeMap<EnvironmentId, Vec<_>> = BTreeMap::new();
-        for layer in request.layers() {
+        for layer in layers {
             written.entry(layer.environment_id()).or_default().push(&layer.key);
         }
         let mut keys: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
@@ -40,6 +45,27 @@ impl<'a> RolloutLock<'a> {
         self.request.rollout.as_ref().is_some_and(|rollout| rollout.schemas.contains(&id.name))
     }
 
+    /// Why the event ends the guard of the request. A write in an environment that is newer than the rollout does not.
+    fn overtaking(&self, event: &Event) -> Option<String> {
+        let is_new = |id: &ConfigId| {
+            let created = self.state.environment(&id.environment_id()).map(|found| found.revision);
+            created > self.request.rollout.as_ref().map(|rollout| rollout.revision)
+        };
+        let written = |id: &ConfigId| (!is_new(id)).then(|| format!("{} was changed again", id.key));
+        match event {
+            _ if locked_project(event) != Some(&self.request.id.project) || !self.blocks(event) => None,
+            Event::ConfigPut(new) => written(&new.id),
+            Event::ConfigDeleted(gone) => written(&gone.id),
+            Event::EnvironmentDefined(_) | Event::EnvironmentDeleted { .. } => {
+                Some("an environment was deleted, or its base was changed".to_owned())
+            }
+            Event::Rollout(other) => {
+                Some(format!("the rollout of change request {} began", other.label.id.number))
+            }
+            _ => None,
+        }
+    }
+
     /// An event of another kind changes no document, base or schema. The project is the same.
     fn blocks(&self, event: &Event) -> bool {
         match event {
@@ -47,6 +73,15 @@ impl<'a> RolloutLock<'a> {
             Event::ConfigDeleted(gone) => self.has_layer(&gone.id),
             Event::SchemaRegistered(new) => self.has_schema(&new.id),
             Event::SchemaDeleted { id, .. } => self.has_schema(id),
+            // An environment without layers is no input of the check. The end of the rollout checks a new one.
+            Event::EnvironmentDeleted { id } if self.request.has_cohort_rules => {
+                self.request.layers().any(|layer| layer.environment == id.name)
+            }
+            Event::EnvironmentDefined(new)
+                if self.request.has_cohort_rules && self.state.environment(&new.id).is_none() =>
+            {
+                false
+            }
             Event::EnvironmentDeleted { id } => self.keys.contains_key(id),
             Event::EnvironmentDefined(new) => {
                 let old = self.state.environment(&new.id).map(|old| (old.base(), old.is_abstract()));
@@ -88,6 +123,20 @@ impl State {
             }
         }
         Ok(())
+    }
+
+    /// The events that end the guards whose documents these events change. `self` is the state before them.
+    pub(crate) fn overtaken_guards(&self, events: &[Event]) -> Vec<Event> {
+        let projects: BTreeSet<&ProjectName> = events.iter().filter_map(locked_project).collect();
+        let overtaken = |request: &ChangeRequest| {
+            let lock = RolloutLock::on(self, request, request.changed_layers());
+            Some(request.guard_overtaken(&events.iter().find_map(|event| lock.overtaking(event))?))
+        };
+        let guards = projects.into_iter().flat_map(|project| self.guards_of(project));
+        guards
+            .filter(|request| Some(&request.id) != super::guard::undone(events))
+            .filter_map(overtaken)
+            .collect()
     }
 
     /// The rollouts that an emergency change with these events aborts. Writing the stable document again counts too.

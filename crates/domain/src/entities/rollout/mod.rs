@@ -8,6 +8,8 @@ pub(crate) mod events;
 pub(crate) mod findings;
 pub(crate) mod guard;
 mod locks;
+pub(crate) mod minimum;
+pub(crate) mod pause;
 pub(crate) mod plan;
 pub(crate) mod progress;
 mod table;

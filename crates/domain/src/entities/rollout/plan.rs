@@ -2,7 +2,8 @@
 
 use crate::limits::{
     BAKE_SECONDS_MAX, CHECK_INTERVAL_SECONDS_MAX, CHECK_QUERY_BYTES_MAX, CHECKS_PER_PLAN_MAX,
-    FAILURES_TOLERATED_MAX, LABELS_MAX, STAGE_TIMEOUT_SECONDS_MAX, STAGES_PER_PLAN_MAX,
+    COHORT_FORMAT_VERSION, ENVIRONMENTS_PER_STAGE_MAX, FAILURES_TOLERATED_MAX, LABELS_MAX,
+    REVIEW_FORMAT_VERSION, STAGE_EVENTS_MAX, STAGE_TIMEOUT_SECONDS_MAX, STAGES_PER_PLAN_MAX,
 };
 use crate::{CheckName, EnvironmentName, Labels, MetricServerName};
 use serde::{Deserialize, Serialize};
@@ -120,20 +121,9 @@ impl PlanStage {
     pub fn selects(&self, labels: &Labels) -> bool {
         self.selector.iter().all(|(name, value)| labels.get(name) == Some(value))
     }
-
-    fn is_within(&self, other: &Self) -> bool {
-        self.percent <= other.percent && other.selects(&self.selector)
-    }
 }
 
 impl MetricCheck {
-    fn is_as_tight_as(&self, other: &Self) -> bool {
-        (&self.server, &self.query) == (&other.server, &other.query)
-            && self.interval_seconds <= other.interval_seconds
-            && other.max.is_none_or(|max| self.max.is_some_and(|own| own <= max))
-            && other.min.is_none_or(|min| self.min.is_some_and(|own| own >= min))
-    }
-
     fn fault(&self) -> Option<String> {
         let rule = if !(1..=CHECK_QUERY_BYTES_MAX).contains(&self.query.trim().len())
             || self.query.len() > CHECK_QUERY_BYTES_MAX
@@ -183,6 +173,36 @@ impl RolloutPlan {
         self.signals != Some(false)
     }
 
+    /// The plan without the members that format version 4 has added.
+    #[must_use]
+    pub fn in_format_3(&self) -> Self {
+        let stage = |stage: &PlanStage| PlanStage { environments: BTreeSet::new(), ..stage.clone() };
+        Self {
+            abort_after_failures: self.abort_after_failures,
+            checks: self.checks.clone(),
+            enrolled_only: self.enrolled_only,
+            stages: self.stages.iter().map(stage).collect(),
+            timeout_seconds: self.timeout_seconds,
+            ..Self::new(Vec::new())
+        }
+    }
+
+    pub(crate) fn format_version(&self) -> u32 {
+        if self.in_format_3() == *self { REVIEW_FORMAT_VERSION } else { COHORT_FORMAT_VERSION }
+    }
+
+    /// Takes from `old` each member of format version 4 that this plan lacks. Changed stages take no environments.
+    pub(crate) fn keep_members_of(&mut self, old: &Self) {
+        self.guard_seconds = self.guard_seconds.or(old.guard_seconds);
+        self.max_unavailable_percent = self.max_unavailable_percent.or(old.max_unavailable_percent);
+        self.min_events = self.min_events.or(old.min_events);
+        self.signals = self.signals.or(old.signals);
+        self.untested = self.untested.or(old.untested);
+        if self.stages == old.in_format_3().stages {
+            self.stages.clone_from(&old.stages);
+        }
+    }
+
     /// Why the plan cannot be used; `None` if it can.
     pub fn fault(&self) -> Option<String> {
         let any = |is_wrong: fn(&PlanStage) -> bool| self.stages.iter().any(is_wrong);
@@ -226,63 +246,33 @@ impl RolloutPlan {
                 !(1..=STAGE_TIMEOUT_SECONDS_MAX).contains(&self.timeout_seconds),
                 format!("timeout_seconds must be 1 to {STAGE_TIMEOUT_SECONDS_MAX}"),
             ),
+            (
+                any(|stage| stage.environments.len() > ENVIRONMENTS_PER_STAGE_MAX),
+                format!("a stage names at most {ENVIRONMENTS_PER_STAGE_MAX} environments"),
+            ),
+            (
+                !(1..=100).contains(&self.pace_percent()),
+                "max_unavailable_percent must be 1 to 100".to_owned(),
+            ),
+            (
+                self.guard_seconds > Some(BAKE_SECONDS_MAX),
+                format!("guard_seconds must be at most {BAKE_SECONDS_MAX}"),
+            ),
+            (
+                self.min_events > Some(STAGE_EVENTS_MAX),
+                format!("min_events must be at most {STAGE_EVENTS_MAX}"),
+            ),
+            (self.min_events > Some(0) && !self.judges_signals(), "min_events needs signals".to_owned()),
         ];
         let broken = rules.into_iter().find_map(|(is_broken, rule)| is_broken.then_some(rule));
         broken.or_else(|| self.checks.iter().find_map(MetricCheck::fault))
     }
 
     fn has_shrinking_stage(&self) -> bool {
-        self.stages
-            .windows(2)
-            .any(|pair| pair[0].selector == pair[1].selector && pair[1].percent < pair[0].percent)
-    }
-
-    /// Whether this plan stops every change that `min` would stop: it reaches nobody beyond a stage of `min` before a
-    /// cohort within that stage has baked as long, and its checks and limits are at least as tight.
-    pub fn is_as_careful_as(&self, min: &Self) -> bool {
-        let mut passed = 0;
-        for (at, stage) in self.stages.iter().enumerate() {
-            let Some(next) = min.stages.get(passed) else { break };
-            if !min.stages[..=passed].iter().any(|allowed| stage.is_within(allowed)) {
-                return false;
-            }
-            // Only the last stage stands for the last one of `min`, which is everyone.
-            let is_in_turn = passed + 1 < min.stages.len() || at + 1 == self.stages.len();
-            let is_as_slow = stage.bake_seconds >= next.bake_seconds && (stage.manual || !next.manual);
-            passed += usize::from(is_in_turn && is_as_slow && stage.is_within(next));
-        }
-        passed == min.stages.len()
-            && self.abort_after_failures <= min.abort_after_failures
-            && (self.enrolled_only || !min.enrolled_only)
-            && min.checks.iter().all(|check| self.checks.iter().any(|own| own.is_as_tight_as(check)))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn plan(stages: &[(u8, u32)]) -> RolloutPlan {
-        let stage = |&(percent, bake_seconds)| PlanStage::new(percent, bake_seconds);
-        RolloutPlan::new(stages.iter().map(stage).collect())
-    }
-
-    #[test]
-    fn a_plan_must_not_skip_widen_or_shorten_a_stage_of_the_minimum() {
-        let min = plan(&[(5, 60), (50, 30)]);
-        for careful in [&[(5, 60), (50, 30)][..], &[(1, 0), (5, 60), (20, 30), (90, 0), (100, 30)]] {
-            assert!(plan(careful).is_as_careful_as(&min), "{careful:?}");
-        }
-        for loose in [
-            &[(100, 600)][..],
-            &[(6, 60), (50, 30)],
-            &[(5, 59), (50, 60)],
-            &[(5, 60)],
-            &[(5, 60), (50, 30), (90, 30), (100, 0)],
-        ] {
-            assert!(!plan(loose).is_as_careful_as(&min), "{loose:?}");
-        }
-        assert!(!RolloutPlan { abort_after_failures: 2, ..min.clone() }.is_as_careful_as(&min));
-        assert!(!min.is_as_careful_as(&RolloutPlan { enrolled_only: true, ..min.clone() }));
+        self.stages.windows(2).any(|pair| {
+            pair[0].selector == pair[1].selector
+                && pair[0].environments == pair[1].environments
+                && pair[1].percent < pair[0].percent
+        })
     }
 }

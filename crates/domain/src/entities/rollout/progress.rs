@@ -33,6 +33,9 @@ pub struct Rollout {
     /// Whether instances return to the stable configs all at once after the abort.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub returns_at_once: bool,
+    /// `None` unless it is paused, and its request has the rules of format version 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pause: Option<super::pause::RolloutPause>,
 }
 
 /// The cohort of a stage.

@@ -51,6 +51,53 @@ impl State {
         }
     }
 
+    /// Adds the environments that were created between the submission of a request and the start of its rollout.
+    pub(super) fn update_reach(&mut self, id: &ChangeRequestId) {
+        if let Some(request) = self.change(id).filter(|request| request.has_cohort_rules) {
+            let reached = self.reach_of_change(request).into_iter().map(|id| id.name).collect();
+            self.edit_change(id, |request| request.environments = reached);
+        }
+    }
+
+    /// Takes a deleted environment out of rollouts and guards: a later one of the same name must not get their candidates.
+    pub(crate) fn leave_rollouts(&mut self, id: &EnvironmentId) {
+        let active = self.rollouts_of(&id.project).chain(self.guards_of(&id.project));
+        let reaching = active.filter(|one| one.has_cohort_rules && one.environments.contains(&id.name));
+        for request in reaching.map(|one| one.id.clone()).collect::<Vec<_>>() {
+            self.edit_change(&request, |request| request.environments.retain(|name| *name != id.name));
+        }
+    }
+
+    /// The rollouts that change a selected key in the environment, by its own layer or by that of a base.
+    pub fn rollouts_changing<'a>(
+        &'a self,
+        id: &'a EnvironmentId,
+        selects: impl Fn(&crate::ConfigKey) -> bool,
+    ) -> impl Iterator<Item = &'a ChangeRequest> {
+        let chain = self.chain(id);
+        self.rollouts_in(id).filter(move |request| {
+            request
+                .changed_layers()
+                .any(|layer| selects(&layer.key) && chain.contains(&layer.environment_id()))
+        })
+    }
+
+    /// Checks the limits of a plan, and that the environments of its stages exist.
+    pub(crate) fn check_plan(
+        &self,
+        project: &ProjectName,
+        plan: &crate::RolloutPlan,
+    ) -> Result<(), crate::ReviewRefusal> {
+        let unknown = || {
+            let mut named = plan.stages.iter().flat_map(|stage| &stage.environments);
+            let name = named.find(|&name| {
+                self.environment(&EnvironmentId { project: project.clone(), name: name.clone() }).is_none()
+            })?;
+            Some(format!("a stage names the environment {name}, which does not exist"))
+        };
+        plan.fault().or_else(unknown).map_or(Ok(()), |fault| Err(crate::ReviewRefusal::InvalidPlan(fault)))
+    }
+
     /// Marks the end of a rollout that was not applied.
     pub(crate) fn mark_abort(&mut self, id: &ChangeRequestId, revision: Revision) {
         if !planted!(AbortWithoutReset) {

@@ -71,7 +71,7 @@ proptest! {
                 }
                 _ => {
                     let (message, window) = (Message::default(), ChangeWindow::default());
-                    Command::Change(ChangeCommand::Submit(Submission { command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
+                    Command::Change(ChangeCommand::Submit(Submission { has_cohort_rules: false, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
                 }
             };
             let before = protected(&state);
@@ -113,6 +113,7 @@ proptest! {
 #[test]
 fn a_policy_is_as_strict_only_if_it_refuses_all_that_the_old_one_would() {
     let rules = |approvals, approvers: Option<&[&str]>, freezes: &[(i64, i64)]| PolicyRules {
+        exceptions: None,
         approvals,
         min_plan: None,
         approvers: approvers.map(|all| all.iter().map(|id| UserId::parse(id).expect("an id")).collect()),
@@ -126,7 +127,7 @@ fn a_policy_is_as_strict_only_if_it_refuses_all_that_the_old_one_would() {
             .collect(),
     };
     let old = rules(1, Some(&["a", "b"]), &[(0, 5), (8, 20), (30, 40)]);
-    let check = |new: PolicyRules| new.is_as_strict_as(&old, Timestamp(10));
+    let check = |new: PolicyRules| new.is_as_strict_as(&old, &environment("p0", "prod").name, Timestamp(10));
     assert!(check(old.clone()));
     assert!(
         check(rules(2, Some(&["a", "b"]), &[(10, 15), (15, 20), (25, 45)])),

@@ -21,6 +21,8 @@ fn proposed(text: &str) -> Command {
 fn submit(text: &str) -> Command {
     let (command, window) = (Box::new(proposed(text)), ChangeWindow::default());
     Command::Change(ChangeCommand::Submit(Submission {
+        has_cohort_rules: false,
+        retries: None,
         command,
         message: Message::default(),
         window,

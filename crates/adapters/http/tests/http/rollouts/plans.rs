@@ -1,0 +1,120 @@
+//! The limits of plans, minimum plans, and older clients and clusters.
+
+use super::*;
+
+fn careful() -> Value {
+    json!({ "guard_seconds": 60, "max_unavailable_percent": 10, "min_events": 5, "signals": true, "untested": "refuse",
+        "stages": [{ "environments": ["default"], "bake_seconds": 0 }, { "percent": 5, "bake_seconds": 0 }] })
+}
+
+fn stages(percents: &[u8]) -> Value {
+    percents.iter().map(|percent| json!({ "percent": percent, "bake_seconds": 0 })).collect()
+}
+
+#[tokio::test]
+async fn a_bad_plan_is_refused_with_its_cause() {
+    let site = RolloutSite::new().await;
+    for (member, value, cause) in [
+        ("stages", json!([{ "environments": ["prd"], "bake_seconds": 0 }]), "prd"),
+        ("stages", stages(&[1; 10_000]), "1 to 11 stages"),
+        ("max_unavailable_percent", json!(0), "1 to 100"),
+        ("guard_seconds", json!(604_801), "guard_seconds"),
+        ("min_events", json!(1_000_000_001), "min_events"),
+        ("signals", json!(false), "needs signals"),
+    ] {
+        let plan = with(careful(), member, value);
+        let policy = site.policy(json!({ "approvals": 0, "min_plan": plan })).await;
+        for refused in [site.submit(&[put("prod/own", 2)], plan).await, policy] {
+            assert_says(&refused.is_problem(422, "invalid_body")["detail"], cause);
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_plan_meets_every_member_of_the_minimum() {
+    let site = RolloutSite::new().await;
+    let min = with(careful(), "stages", stages(&[5, 50]));
+    let policy = site.policy(json!({ "approvals": 0, "min_plan": min })).await.is(200).json();
+    let change = [put("default/shared", 2)];
+    for (member, value) in [
+        ("stages", stages(&[1, 1])),
+        ("guard_seconds", json!(59)),
+        ("max_unavailable_percent", json!(11)),
+        ("min_events", json!(0)),
+        ("untested", json!("allow")),
+        ("signals", json!(false)),
+    ] {
+        let mut plan = with(min.clone(), member, value);
+        if member == "signals" {
+            plan["min_events"] = json!(0);
+        }
+        site.policy(json!({ "approvals": 0, "min_plan": plan })).await.is_problem(409, "approval_required");
+        assert_says(&site.submit(&change, plan).await.is_problem(422, "plan_too_loose")["detail"], member);
+    }
+    assert_eq!(site.submit(&change, Value::Null).await.is(201).json()["plan"], policy["min_plan"]);
+}
+
+#[tokio::test]
+async fn a_new_base_needs_an_approval_in_place_of_the_plan() {
+    let site = RolloutSite::new().await;
+    site.environment("between").await;
+    site.policy(json!({ "approvals": 0, "min_plan": quick() })).await.is(200);
+    let request = site.send("PATCH", "/environments/prod?propose=true", json!({ "base": "between" })).await;
+    site.post("/changes/1/apply").await.is_problem(409, "approval_required");
+    site.approve(&site.user("admin").await, &request.is(202).json()).await;
+    site.post("/changes/1/apply").await.is(200);
+}
+
+#[tokio::test]
+async fn a_client_of_release_0_2_neither_sees_nor_drops_the_new_members() {
+    let site = RolloutSite::new().await;
+    let rules = json!({ "approvals": 0, "min_plan": careful(), "exceptions": [{ "keys": ["shared"] }] });
+    let before = site.policy(rules).await.is(200).json();
+    site.submit(&[put("prod/own", 2)], Value::Null).await.is(201);
+    let known =
+        json!({ "stages": stages(&[100, 5, 100]), "abort_after_failures": 1, "timeout_seconds": 600 });
+    for (path, pointer) in
+        [(POLICY, "/min_plan"), ("/changes", "/items/0/plan"), ("/changes/1", "/impact/policies/0/min_plan")]
+    {
+        for (agent, plan) in [
+            ("guardian-cli/0.2.0", &known),
+            ("guardian-client/0.2.0", &known),
+            ("guardian-cli/0.20.0", &before["min_plan"]),
+        ] {
+            let found =
+                site.server.send("GET", &format!("{PROJECT}{path}"), &[("user-agent", agent)], "").await;
+            assert_eq!(found.json().pointer(pointer), Some(plan), "{agent} {path}");
+        }
+    }
+    let after = site.policy(json!({ "approvals": 1, "min_plan": known })).await.is(200).json();
+    assert_eq!(after["min_plan"], before["min_plan"]);
+    assert_eq!(after["exceptions"], json!([{ "keys": ["shared"] }]));
+    let whole = json!({ "approvals": 1, "min_plan": quick(), "exceptions": [] });
+    let replaced = site.send("PUT", &format!("{POLICY}?emergency=outage"), whole).await.is(200).json();
+    assert_eq!(json!([replaced["min_plan"]["guard_seconds"], replaced["exceptions"]]), json!([null, null]));
+}
+
+#[tokio::test]
+async fn format_3_refuses_the_new_members_and_its_requests_keep_their_rules() {
+    let site = RolloutSite::new().await;
+    site.server.test.node.lower_version();
+    site.commit(Command::ActivateVersion { version: 3 });
+    let change = [put("prod/own", 2)];
+    for refused in [
+        site.submit(&change, guarded()).await,
+        site.policy(json!({ "approvals": 0, "min_plan": guarded() })).await,
+        site.policy(json!({ "approvals": 0, "exceptions": [{ "keys": ["own"] }] })).await,
+    ] {
+        assert_eq!(refused.json()["code"], "upgrade_incomplete");
+    }
+    site.policy(json!({ "approvals": 0, "min_plan": { "stages": stages(&[5, 50]) }, "exceptions": [] }))
+        .await
+        .is(200);
+    let flat = json!({ "stages": stages(&[1, 1]) });
+    site.roll(&change, flat.clone()).await;
+    site.post("/changes/1/abort?now=true").await.is(200);
+    site.submit(&change, flat.clone()).await.is(201);
+    site.commit(Command::ActivateVersion { version: 4 });
+    site.submit(&change, flat).await.is_problem(422, "plan_too_loose");
+    site.start(2).await;
+}

@@ -1,0 +1,136 @@
+//! Submits the content of an ended change request again. The domain decides which approvals carry over.
+
+use super::ChangeRequests;
+use super::apply::{stale, stored_command};
+use crate::checks::CheckedChange;
+use crate::commit::ChangeResult;
+use crate::error::Error;
+use crate::ports::{Freshness, View};
+use crate::request::{ChangeRoute, RequestContext};
+use crate::write::{Attempts, ChangeSummary, Preparation, WriteOutcome, summary};
+use domain::{
+    ChangeRequest, ChangeRequestId, Command, ConfigId, ConfigWrite, Ending, Operation, Precondition,
+    Rejection, RequestTerms, ReviewRefusal, State, Timestamp, Version,
+};
+
+impl ChangeRequests {
+    /// Makes a new request of the caller, with the content, the plan and the waivers of one that was not applied, or was
+    /// undone. The new request does not start by itself.
+    pub async fn retry(
+        &self,
+        ctx: &RequestContext,
+        id: &ChangeRequestId,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let old = self.get(ctx, id, Freshness::LINEARIZABLE).await?.item.request;
+        let terms = RequestTerms {
+            plan: old.plan.map(|plan| *plan),
+            waive: old.waive,
+            retries: Some(id.number),
+            ..RequestTerms::default()
+        };
+        let mut ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };
+        ctx.origin.message.get_or_insert(old.message);
+        let outcome = if let Some(earlier) = self.writer.replayed(&ctx).await? {
+            earlier
+        } else {
+            let prepare = |freshness| self.prepare_retry(&ctx, id, freshness);
+            let is_outdated =
+                |rejection: &Rejection| matches!(rejection, Rejection::BoundDocumentsChanged(_));
+            let attempts = Attempts::linearizable(&self.writer, &ctx);
+            let (checked, outcome) =
+                attempts.commit(prepare, |checked| &checked.command, is_outdated).await?;
+            outcome.with_layers(checked.effects)
+        };
+        let tried = match outcome {
+            WriteOutcome::Proposed(request) => return Ok(*request),
+            // A dry run, or a command that changes nothing.
+            WriteOutcome::Changed(tried) => tried,
+        };
+        let after = tried.after.clone().ok_or_else(|| stale(id))?;
+        let new = after.changes(&id.project).next_back().filter(|new| new.retries == Some(id.number));
+        tried.map(|_| Ok(summary(&ctx, &after, new.ok_or_else(|| stale(id))?, self.replica.now())))
+    }
+
+    async fn prepare_retry(
+        &self,
+        ctx: &RequestContext,
+        id: &ChangeRequestId,
+        freshness: Freshness,
+    ) -> Result<Preparation<CheckedChange>, Error> {
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
+        let old = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
+        require_retryable(ctx, &view, old, now)?;
+        let mut command = stored_command(&view, id)?;
+        if old.ending_at(now) == Some(Ending::Applied) {
+            expect_present(&view.state, &mut command);
+        }
+        Box::pin(self.check_again(ctx, view, id, command)).await.map(Preparation::Ready)
+    }
+}
+
+/// Checks that the caller may propose the change, and that its targets are as the request found them.
+pub(super) fn require_retryable(
+    ctx: &RequestContext,
+    view: &View,
+    old: &ChangeRequest,
+    now: Timestamp,
+) -> Result<(), Error> {
+    view.state.may_apply(ctx.principal(), old, now).map_err(Error::Rejected)?;
+    let in_force = || Error::Rejected(ReviewRefusal::NotRetryable(old.id.number).into());
+    let is_current = match old.ending_at(now).ok_or_else(in_force)? {
+        Ending::Applied
+            if old.changed_layers().next().is_none() || view.state.require_undoable(old).is_ok() =>
+        {
+            return Err(in_force());
+        }
+        Ending::Applied => is_as_before(view, old)?,
+        Ending::Aborted | Ending::Rejected | Ending::Withdrawn | Ending::Expired => {
+            view.state.stale_cause(old).is_none()
+        }
+    };
+    if is_current { Ok(()) } else { Err(stale(&old.id)) }
+}
+
+/// Whether each layer of an applied request is again what it was at the submission.
+fn is_as_before(view: &View, old: &ChangeRequest) -> Result<bool, Error> {
+    let undone = old.guard().filter(|_| old.is_undone()).map(|guard| guard.revision);
+    for target in old.targets.iter().filter(|target| !target.is_check()) {
+        let Some(id) = target.layer() else { return Ok(false) };
+        let is_same = match view.state.config(id) {
+            None => target.version == 0,
+            Some(layer) if layer.version.0 == target.version || Some(layer.revision) == undone => true,
+            Some(layer) => view
+                .archive
+                .config_revision(id, Version(target.version))?
+                .is_some_and(|earlier| earlier.digest == layer.digest && earlier.mode == layer.mode),
+        };
+        if !is_same {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+/// Replaces the preconditions of the writes, because the undo has made new versions.
+fn expect_present(state: &State, command: &mut Command) {
+    let present = |id: &ConfigId| match state.config(id) {
+        Some(layer) => Precondition::Version(layer.version),
+        None if state.stack(id).exists() => Precondition::Version(Version(0)),
+        None => Precondition::Absent,
+    };
+    match command {
+        Command::PutConfig { write, .. } => write.expected = present(&write.id),
+        Command::DeleteConfig(deletion) => deletion.expected = present(&deletion.id),
+        Command::Transact { operations, .. } => {
+            for operation in operations {
+                if let Operation::Put(ConfigWrite { id, expected, .. }) | Operation::Delete { id, expected } =
+                    operation
+                {
+                    *expected = present(id);
+                }
+            }
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,153 @@
+//! Whether a plan is as careful as the minimum plan of one protected environment.
+
+use super::plan::{MetricCheck, PlanStage, RolloutPlan, UntestedRule};
+use crate::EnvironmentName;
+
+/// Where two plans are compared.
+#[derive(Clone, Copy)]
+pub(crate) struct PlanPlace<'a> {
+    pub(crate) environment: &'a EnvironmentName,
+    /// Whether the change reaches no instances of other environments.
+    pub(crate) is_alone: bool,
+    /// See [`Submission::has_cohort_rules`](crate::Submission::has_cohort_rules).
+    pub(crate) has_cohort_rules: bool,
+}
+
+impl RolloutPlan {
+    /// The first member in which this plan is less careful than `min`; `None` if it stops every change that `min` stops.
+    pub(crate) fn shortfall(&self, min: &Self, place: PlanPlace<'_>) -> Option<&'static str> {
+        let caution = |plan: &Self| match plan.untested {
+            Some(UntestedRule::Allow) => 0,
+            None => 1,
+            Some(UntestedRule::Refuse) => 2,
+        };
+        let has_check = |check| self.checks.iter().any(|own| own.is_as_tight_as(check));
+        let members = [
+            ("stages", self.has_stages_of(min, place)),
+            ("abort_after_failures", self.abort_after_failures <= min.abort_after_failures),
+            ("enrolled_only", self.enrolled_only || !min.enrolled_only),
+            ("checks", min.checks.iter().all(has_check)),
+            ("guard_seconds", self.guard_seconds.unwrap_or(0) >= min.guard_seconds.unwrap_or(0)),
+            ("max_unavailable_percent", self.pace_percent() <= min.pace_percent()),
+            ("signals", self.judges_signals() || !min.judges_signals()),
+            ("min_events", self.min_events.unwrap_or(0) >= min.min_events.unwrap_or(0)),
+            ("untested", caution(self) >= caution(min)),
+        ];
+        members.into_iter().find_map(|(member, is_met)| (!is_met).then_some(member))
+    }
+
+    /// Whether it reaches nobody beyond a stage of `min` before a cohort that stands for that stage has baked as long.
+    fn has_stages_of(&self, min: &Self, place: PlanPlace<'_>) -> bool {
+        let is_here = |stage: &&PlanStage| stage.reaches(place.environment);
+        let mut passed = 0;
+        for (at, stage) in self.stages.iter().enumerate() {
+            let Some(next) = min.stages.get(passed) else { break };
+            let mut allowed = min.stages[..=passed].iter().filter(is_here);
+            if is_here(&stage) && !allowed.any(|allowed| stage.is_within(allowed)) {
+                return false;
+            }
+            // Only the last stage stands for the last one of `min`, which is everyone.
+            let is_in_turn = passed + 1 < min.stages.len() || at + 1 == self.stages.len();
+            let before = min.stages[..passed].iter().rfind(is_here);
+            passed += usize::from(is_in_turn && stage.stands_for(next, before, place));
+        }
+        passed == min.stages.len()
+    }
+}
+
+impl PlanStage {
+    fn is_within(&self, other: &Self) -> bool {
+        self.percent <= other.percent && other.selects(&self.selector)
+    }
+
+    /// Whether this stage proves what the stage `min` would. `before` is the minimum's previous stage in this place.
+    fn stands_for(&self, min: &Self, before: Option<&Self>, place: PlanPlace<'_>) -> bool {
+        let is_as_slow = self.bake_seconds >= min.bake_seconds && (self.manual || !min.manual);
+        let is_there = if min.reaches(place.environment) {
+            self.reaches(place.environment)
+        } else {
+            min.environments.iter().all(|name| self.reaches(name))
+        };
+        let grows = before.is_none_or(|before| min.is_within(before) || !self.is_within(before));
+        // Further labels might select only the instances of another environment.
+        let selects_there = self.selector == min.selector || place.is_alone || self.environments.len() == 1;
+        is_as_slow && is_there && self.is_within(min) && (!place.has_cohort_rules || (grows && selects_there))
+    }
+}
+
+impl MetricCheck {
+    fn is_as_tight_as(&self, other: &Self) -> bool {
+        (&self.server, &self.query) == (&other.server, &other.query)
+            && self.interval_seconds <= other.interval_seconds
+            && other.max.is_none_or(|max| self.max.is_some_and(|own| own <= max))
+            && other.min.is_none_or(|min| self.min.is_some_and(|own| own >= min))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn plan(stages: &[(u8, u32)]) -> RolloutPlan {
+        let stage = |&(percent, bake_seconds)| PlanStage::new(percent, bake_seconds);
+        RolloutPlan::new(stages.iter().map(stage).collect())
+    }
+
+    fn name(text: &str) -> EnvironmentName {
+        EnvironmentName::parse(text).expect("a name")
+    }
+
+    impl RolloutPlan {
+        fn meets(&self, min: &Self) -> bool {
+            let place = PlanPlace { environment: &name("prod"), is_alone: false, has_cohort_rules: true };
+            self.shortfall(min, place).is_none()
+        }
+    }
+
+    #[test]
+    fn a_plan_must_not_skip_widen_or_shorten_a_stage_of_the_minimum() {
+        let min = plan(&[(5, 60), (50, 30)]);
+        for careful in [&[(5, 60), (50, 30)][..], &[(1, 0), (5, 60), (20, 30), (90, 0), (100, 30)]] {
+            assert!(plan(careful).meets(&min), "{careful:?}");
+        }
+        for loose in [
+            &[(100, 600)][..],
+            &[(6, 60), (50, 30)],
+            &[(5, 59), (50, 60)],
+            &[(5, 60)],
+            &[(5, 60), (50, 30), (90, 30), (100, 0)],
+        ] {
+            assert!(!plan(loose).meets(&min), "{loose:?}");
+        }
+        assert!(!RolloutPlan { abort_after_failures: 2, ..min.clone() }.meets(&min));
+        assert!(!min.meets(&RolloutPlan { enrolled_only: true, ..min.clone() }));
+    }
+
+    #[test]
+    fn a_stage_must_grow_unless_the_request_is_older_than_that_rule() {
+        let min = plan(&[(5, 60), (50, 60)]);
+        let flat = plan(&[(1, 60), (1, 60)]);
+        assert!(!flat.meets(&min));
+        assert!(flat.meets(&flat));
+        let earlier = PlanPlace { environment: &name("prod"), is_alone: false, has_cohort_rules: false };
+        assert_eq!(flat.shortfall(&min, earlier), None);
+    }
+
+    #[test]
+    fn only_stages_that_surely_reach_the_environment_count() {
+        let only = |environment, percent| PlanStage {
+            environments: [name(environment)].into(),
+            ..PlanStage::new(percent, 60)
+        };
+        let min = plan(&[(5, 60)]);
+        let dev_first = RolloutPlan::new(vec![only("dev", 100), only("prod", 5)]);
+        assert!(dev_first.meets(&min) && dev_first.meets(&dev_first));
+        assert!(!min.meets(&dev_first));
+        assert!(!RolloutPlan::new(vec![only("dev", 5)]).meets(&min));
+        let mut labelled = min.clone();
+        labelled.stages[0].selector = serde_json::from_str(r#"{"tier":"dev"}"#).expect("labels");
+        assert!(!labelled.meets(&min));
+        labelled.stages[0].environments.insert(name("prod"));
+        assert!(labelled.meets(&min));
+    }
+}

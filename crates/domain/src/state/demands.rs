@@ -1,0 +1,124 @@
+//! What each policy, with its exceptions, demands of one change.
+
+use crate::entities::rollout::minimum::PlanPlace;
+use crate::limits::COHORT_FORMAT_VERSION;
+use crate::{
+    Approval, ChangeRequest, ChangeSubject, ChangeTarget, ConfigId, EnvironmentId, Event, Impact, Policy,
+    PolicyDemand, PolicyException, RolloutPlan, State, Timestamp,
+};
+use std::collections::BTreeSet;
+
+/// A change as the policies see it.
+#[derive(Default)]
+pub(crate) struct ChangeCase<'a> {
+    /// They are all of one kind.
+    pub(crate) subjects: Vec<&'a ChangeSubject>,
+    /// The layers that an exception can cover.
+    pub(crate) plain: BTreeSet<&'a ConfigId>,
+    pub(crate) plan: Option<&'a RolloutPlan>,
+    pub(crate) request: Option<&'a ChangeRequest>,
+    /// See [`Submission::has_cohort_rules`](crate::Submission::has_cohort_rules).
+    pub(crate) has_cohort_rules: bool,
+}
+
+impl<'a> ChangeCase<'a> {
+    pub(super) fn of_request(request: &'a ChangeRequest, subjects: Vec<&'a ChangeSubject>) -> Self {
+        let plain =
+            request.targets.iter().filter(|one| one.is_plain).filter_map(ChangeTarget::layer).collect();
+        Self {
+            subjects,
+            plain,
+            plan: request.plan.as_deref(),
+            request: Some(request),
+            has_cohort_rules: request.has_cohort_rules,
+        }
+    }
+
+    /// A change without a request. The format version decides only with which words it is refused.
+    pub(super) fn of_events(state: &State, events: &'a [Event], subjects: &'a [ChangeSubject]) -> Self {
+        let mut policies = subjects.first().into_iter().flat_map(|first| state.policies(first.project()));
+        let has_exceptions = policies.any(|policy| !policy.rules.exceptions().is_empty());
+        Self {
+            subjects: subjects.iter().collect(),
+            plain: if has_exceptions { state.plain_layers(events) } else { BTreeSet::new() },
+            has_cohort_rules: state.header.active_version >= COHORT_FORMAT_VERSION,
+            ..Self::default()
+        }
+    }
+}
+
+impl State {
+    pub(crate) fn impact_on(&self, case: &ChangeCase<'_>, at: Timestamp) -> Impact {
+        let reached = self.reach(case.subjects.iter().copied());
+        let was_read = |id: &&EnvironmentId| {
+            self.environment(id).is_some_and(|found| {
+                !found.is_abstract() && case.request.is_none_or(|request| found.revision < request.revision)
+            })
+        };
+        let is_alone = case.plan.is_some() && reached.iter().filter(was_read).count() <= 1;
+        let policies = reached.iter().filter_map(|id| self.policy(id));
+        let demands: Vec<_> = policies.map(|policy| self.demand(policy, case, is_alone, at)).collect();
+        let approvals_needed = demands.iter().map(PolicyDemand::missing).max().unwrap_or(0);
+        let environments = reached.into_iter().map(|id| id.name).collect();
+        Impact { environments, demands, approvals_needed, readers: None }
+    }
+
+    fn demand(&self, policy: &Policy, case: &ChangeCase<'_>, is_alone: bool, at: Timestamp) -> PolicyDemand {
+        let Policy { id, rules, .. } = policy;
+        let mut required = 0;
+        let mut minima = Vec::new();
+        for exception in self.clauses(policy, case) {
+            required = required.max(exception.and_then(|one| one.approvals).unwrap_or(rules.approvals));
+            minima.extend(exception.map_or(&rules.min_plan, |one| &one.min_plan));
+        }
+        // A schema changes no document.
+        if case.subjects.iter().all(|one| matches!(one, ChangeSubject::Schema(_))) {
+            minima.clear();
+        }
+        // A new base changes documents, and cannot be staged. An approval stands in for the plan.
+        let is_of_base = case.subjects.iter().any(|one| matches!(one, ChangeSubject::Environment(_)));
+        if is_of_base && case.has_cohort_rules && !minima.is_empty() {
+            required = required.max(1);
+        }
+        let is_of_documents = case.subjects.iter().any(|one| matches!(one, ChangeSubject::Config(_)));
+        let place = PlanPlace { environment: &id.name, is_alone, has_cohort_rules: case.has_cohort_rules };
+        let shortfall_of = |plan: &RolloutPlan| minima.iter().find_map(|min| plan.shortfall(min, place));
+        let shortfall = case.plan.and_then(shortfall_of);
+        let counts = |one: &&Approval| one.environments.contains(&id.name) && rules.counts(&one.user);
+        let given = case.request.iter().flat_map(|request| &request.approvals).filter(counts).count();
+        PolicyDemand {
+            environment: id.clone(),
+            required,
+            given: u32::try_from(given).unwrap_or(u32::MAX),
+            approvers: rules.approvers.clone(),
+            freeze: rules.freeze_at(at).cloned(),
+            lacks_plan: is_of_documents && !minima.is_empty() && (case.plan.is_none() || shortfall.is_some()),
+            shortfall,
+            min_plan: minima.iter().copied().min_by_key(|min| shortfall_of(min).is_some()).cloned(),
+        }
+    }
+
+    /// The exceptions that the change must satisfy; `None` stands for the policy's own demands. An exception may be
+    /// stricter than its policy, so what it cannot cover must satisfy both.
+    fn clauses<'a>(&self, policy: &'a Policy, case: &ChangeCase<'_>) -> Vec<Option<&'a PolicyException>> {
+        let exceptions = policy.rules.exceptions();
+        if exceptions.is_empty() {
+            return vec![None];
+        }
+        let chain = self.chain(&policy.id);
+        let mut found = BTreeSet::new();
+        for subject in &case.subjects {
+            let ChangeSubject::Config(layer) = subject else {
+                return [None].into_iter().chain(exceptions.iter().map(Some)).collect();
+            };
+            if chain.iter().any(|below| below.name == layer.environment) {
+                let config = policy.id.config(&layer.key);
+                found.insert(exceptions.iter().position(|one| one.matches(self, &config)));
+                if !case.plain.contains(layer) {
+                    found.insert(None);
+                }
+            }
+        }
+        found.into_iter().map(|index| exceptions.get(index?)).collect()
+    }
+}
