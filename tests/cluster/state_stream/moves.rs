@@ -5,7 +5,7 @@ use axum::http::{StatusCode, Uri};
 use guardian_client::{Client, InstanceClient, InstanceOptions, InstanceSnapshot, Method, Selection};
 use serde_json::json;
 use std::time::Duration;
-use testkit::{EVENTUALLY, Options, Project, TestCluster, until};
+use testkit::{EVENTUALLY, Options, Project, TestCluster, free_ports, until};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -75,9 +75,11 @@ async fn relay(cluster: &TestCluster, at: usize) -> JoinHandle<()> {
     let status = client.get("/api/v1/cluster").send().await.is(200).json();
     let mut members = status["members"].as_array().expect("members").iter();
     let member = members.find(|member| member["name"] == cluster.node(at).name()).expect("the member");
-    let target = member["peer_addr"].as_str().expect("an address").to_owned();
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    let change = json!({ "peer_addr": listener.local_addr().expect("an address") });
+    cluster.kill(at);
+    let listener =
+        TcpListener::bind(member["peer_addr"].as_str().expect("an address")).await.expect("its port");
+    let target = format!("127.0.0.1:{}", free_ports(1)[0]);
+    cluster.node(at).spawn_under(&[], &[("GUARDIAN__PEER__LISTEN", target.clone())]).expect("a node");
     let task = tokio::spawn(async move {
         let mut connections = JoinSet::new();
         while let Ok((mut peer, _)) = listener.accept().await {
@@ -85,14 +87,7 @@ async fn relay(cluster: &TestCluster, at: usize) -> JoinHandle<()> {
             connections.spawn(async move { copy_bidirectional(&mut peer, &mut node).await });
         }
     });
-    let path = format!("/api/v1/cluster/members/{}", member["id"].to_string().trim_matches('"'));
-    until("the member is moved", EVENTUALLY, async || {
-        (client.patch(&path).json(&change).send().await.status == 200).then_some(())
-    })
-    .await;
-    // Open connections keep the earlier address.
-    cluster.kill(at);
-    cluster.restart(at).await;
+    cluster.ready(at).await;
     task
 }
 

@@ -20,12 +20,14 @@ pub(crate) fn readers_without_permission(
     events: &[Event],
     now: Timestamp,
 ) -> Vec<String> {
-    let project = events.iter().find_map(|event| match event {
-        Event::ConfigPut(new) => Some(&new.id.project),
-        Event::ConfigDeleted(gone) => Some(&gone.id.project),
+    let mut layers = events.iter().filter_map(|event| match event {
+        Event::ConfigPut(new) => Some(&new.id),
+        Event::ConfigDeleted(gone) => Some(&gone.id),
         _ => None,
     });
-    let Some(project) = project.filter(|project| after.seed(project).is_some()) else { return Vec::new() };
+    // The dry run of a project's first secret creates no seed.
+    let layer = layers.find(|id| after.seed(&id.project).is_some() || after.marks(id).is_some());
+    let Some(ConfigId { project, .. }) = layer else { return Vec::new() };
     let mut found = BTreeSet::new();
     for (name, keys) in changed_keys(&view.state, after, events) {
         let environment = EnvironmentId { project: project.clone(), name };
