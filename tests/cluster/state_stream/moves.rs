@@ -4,8 +4,9 @@ use super::{MAY_REVEAL, READER, roll_out, seal, step};
 use axum::http::{StatusCode, Uri};
 use guardian_client::{Client, InstanceClient, InstanceOptions, InstanceSnapshot, Method, Selection};
 use serde_json::json;
+use std::process::Child;
 use std::time::Duration;
-use testkit::{EVENTUALLY, Options, Project, TestCluster, free_ports, until};
+use testkit::{EVENTUALLY, Options, Project, TestCluster, free_ports, until, wait_ready};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -69,8 +70,8 @@ async fn is_listed(project: &Project, text: &str, is_wanted: bool) {
     .await;
 }
 
-/// Makes the other members reach a node through a task. Aborting the task cuts the node off.
-async fn relay(cluster: &TestCluster, at: usize) -> JoinHandle<()> {
+/// Starts a node again, behind a task that relays its peer address. Aborting the task cuts the node off.
+async fn relay(cluster: &TestCluster, at: usize) -> (JoinHandle<()>, Child) {
     let client = cluster.client(cluster.leader().await);
     let status = client.get("/api/v1/cluster").send().await.is(200).json();
     let mut members = status["members"].as_array().expect("members").iter();
@@ -79,7 +80,7 @@ async fn relay(cluster: &TestCluster, at: usize) -> JoinHandle<()> {
     let listener =
         TcpListener::bind(member["peer_addr"].as_str().expect("an address")).await.expect("its port");
     let target = format!("127.0.0.1:{}", free_ports(1)[0]);
-    cluster.node(at).spawn_under(&[], &[("GUARDIAN__PEER__LISTEN", target.clone())]).expect("a node");
+    let process = cluster.node(at).spawn_second(&[("peer.listen", &target)]).expect("a node");
     let task = tokio::spawn(async move {
         let mut connections = JoinSet::new();
         while let Ok((mut peer, _)) = listener.accept().await {
@@ -87,8 +88,8 @@ async fn relay(cluster: &TestCluster, at: usize) -> JoinHandle<()> {
             connections.spawn(async move { copy_bidirectional(&mut peer, &mut node).await });
         }
     });
-    cluster.ready(at).await;
-    task
+    wait_ready(&cluster.client(at)).await;
+    (task, process)
 }
 
 /// Aborts a rollout after the node of its only instance has failed.
@@ -117,8 +118,10 @@ async fn an_abort_reaches_an_instance_whose_node_hangs_or_is_cut_off() {
     let at = (cluster.leader().await + 1) % 3;
     check_abort(&cluster, at, async |_| cluster.pause(at)).await;
     cluster.resume(at);
-    let relay = relay(&cluster, at).await;
+    let (relay, mut process) = relay(&cluster, at).await;
     check_abort(&cluster, at, async |_| relay.abort()).await;
+    process.kill().expect("it runs");
+    process.wait().expect("it ends");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
