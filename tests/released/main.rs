@@ -7,5 +7,6 @@ mod keys;
 mod migrated;
 mod node;
 mod opening;
+mod thresholds;
 mod users;
 mod writes;

@@ -56,7 +56,11 @@ pub async fn finish_rollouts(area: &ArchivedArea<'_>) {
             (area.step(key, "advance").await.status == 200).then_some(())
         })
         .await;
-        area.wait_for(&area.change(key), "state", &json!("applied")).await;
+        until("the rollout is applied", DEADLINE, async || {
+            project.client.put(&instance).json(&report).send().await.is(204);
+            (area.get(&area.change(key)).await["state"] == "applied").then_some(())
+        })
+        .await;
         assert_eq!(project.read(key).await["content"], 2, "{key}");
     }
     project.client.delete(&instance).send().await.is(204);
