@@ -82,10 +82,16 @@ fn kill_at(entry: &LogEntry) -> Option<(&'static str, f64)> {
         Command::Change(ChangeCommand::Apply { id, .. }) if id.project.as_str() == PROJECT => Some(start),
         Command::Change(ChangeCommand::Finish { .. }) => Some(apply),
         Command::Rollout(step) => match step.action {
-            RolloutAction::Place(placement) if placement.stage == 0 => Some(first_cohort),
-            RolloutAction::Place(_) => Some(next_stage),
-            RolloutAction::Abort { .. } => Some(abort),
-            RolloutAction::Pause | RolloutAction::Resume | RolloutAction::Release => None,
+            RolloutAction::Admit(wave) if wave.stage == 0 => Some(first_cohort),
+            RolloutAction::Admit(_) => Some(next_stage),
+            RolloutAction::Abort { .. } | RolloutAction::AbortAtOnce { .. } => Some(abort),
+            RolloutAction::Place(_)
+            | RolloutAction::Pause
+            | RolloutAction::Resume
+            | RolloutAction::Release
+            | RolloutAction::PassGuard { .. }
+            | RolloutAction::FailGuard { .. }
+            | RolloutAction::ReportPause => None,
         },
         _ => None,
     }

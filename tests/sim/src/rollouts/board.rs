@@ -5,9 +5,13 @@ use super::metrics::SimMetrics;
 use super::scene::{PROJECT, RolloutIntent, ServedConfigs, SimReader};
 use crate::node::Machine;
 use adapter_raft::RaftNode;
+use adapter_raft::codec::command::decode_command;
 use application::ports::{Freshness, StateReader as _};
-use domain::{AuditEntry, ChangeRequest, ChangeRequestId, ProjectName, StageStart, State};
+use domain::{
+    AuditEntry, ChangeRequest, ChangeRequestId, CohortWave, Command, ProjectName, RolloutAction, State,
+};
 use futures::FutureExt as _;
+use openraft::EntryPayload;
 use serde_json::Value;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,6 +38,8 @@ pub struct RolloutBoard {
     state: RefCell<Option<Arc<State>>>,
     /// The highest revision that each machine has applied, by its number.
     applied: RefCell<Vec<u64>>,
+    /// The first index of the Raft log that was not searched for waves.
+    next_index: Cell<u64>,
     pub(super) log: RefCell<FleetLog>,
 }
 
@@ -41,6 +47,8 @@ pub struct RolloutBoard {
 pub(super) struct FleetSecrets {
     pub(super) instances: String,
     pub(super) readers: String,
+    /// The first key, as an actor.
+    pub(super) credential: String,
 }
 
 /// What the clients sent and saw. Times are virtual milliseconds.
@@ -60,8 +68,8 @@ pub(super) struct FleetLog {
     pub(super) sights: Vec<Sight>,
     /// For each revision from 1, a time at which a node had applied it. It is at most a few milliseconds late.
     pub(super) commits: Vec<u64>,
-    /// What the leaders chose for the stages, by request and by the revision of its step.
-    pub(super) choices: BTreeMap<(u64, u64), Vec<StageStart>>,
+    /// The waves that the leaders proposed, by the id of the proposal's request.
+    pub(super) waves: BTreeMap<String, CohortWave>,
 }
 
 /// What a reader had at a revision.
@@ -101,12 +109,6 @@ impl RolloutBoard {
                 let log = &mut *self.log.borrow_mut();
                 let count = usize::try_from(view.state.revision().0).expect("a run has few revisions");
                 log.commits.resize(count.max(log.commits.len()), now_ms);
-                for request in view.state.changes(&project()) {
-                    if let Some(rollout) = &request.rollout {
-                        let step = (request.id.number, rollout.stepped.0);
-                        log.choices.entry(step).or_insert_with(|| rollout.stages.clone());
-                    }
-                }
                 self.state.replace(Some(view.state));
             }
         }
@@ -118,6 +120,25 @@ impl RolloutBoard {
         applied.resize(machines.len(), 0);
         for (highest, machine) in applied.iter_mut().zip(machines) {
             *highest = machine.node().map_or(0, |node| node.applied().revision.0).max(*highest);
+            self.note_waves(machine);
+        }
+    }
+
+    /// The audit has only the counts of a wave, so its members are taken from the committed command.
+    fn note_waves(&self, machine: &Machine) {
+        let applied = machine.node().map_or(0, |node| node.applied().index);
+        if applied < self.next_index.get() {
+            return;
+        }
+        for entry in machine.disks.log.entries_from(self.next_index.replace(applied + 1)) {
+            if let EntryPayload::Normal(payload) = &entry.payload
+                && entry.log_id.index <= applied
+                && let Ok(proposal) = decode_command(&payload.command)
+                && let Command::Rollout(step) = proposal.command
+                && let RolloutAction::Admit(wave) = step.action
+            {
+                self.log.borrow_mut().waves.insert(proposal.request_id.as_str().to_owned(), *wave);
+            }
         }
     }
 

@@ -18,6 +18,7 @@ cases! {
     Started = "started",
     Applied = "applied",
     StagePassed = "stage-passed",
+    LaterWave = "later-wave",
     ManualStagePassed = "manual-stage-passed",
     Paused = "paused",
     AbortedByHand = "aborted-by-hand",

@@ -1,11 +1,13 @@
 //! The promises of rollouts, checked against the model: who saw a candidate, which answers each stage had, and how each
-//! change ended. Of the product's state, the checks take only the threshold and the expected count of each stage.
+//! change ended. From the product, the checks take only the waves that the leaders proposed.
 
 use super::board::{FleetLog, RolloutBoard, Sight, SightSource};
 use super::cases::{CaseCounts, RolloutCase};
+use super::cohort::{ModelCohort, tag_of};
 use super::model::{RequestHistory, RolloutModel, keys};
-use super::scene::{Flaw, LayerEdits, LayerSlot, ReaderKind, ServedConfigs, SimReader};
-use domain::{AuditEntry, StageStart};
+use super::scene::{BASE, Flaw, LayerEdits, LayerSlot, PROD, ReaderKind, ServedConfigs, SimReader};
+use domain::{AuditEntry, CohortTag};
+use std::collections::BTreeMap;
 
 /// On a healthy cluster, the time from a step to the watches that it concerns, in virtual milliseconds. It is shorter
 /// than the heartbeat, which wakes every watch.
@@ -17,7 +19,9 @@ pub fn check_rollouts(board: &RolloutBoard, entries: &[AuditEntry]) -> Vec<Strin
     let mut model = RolloutModel::new(&log, &board.cases);
     let entries = &entries[..entries.len().min(log.commits.len())];
     let mut violations: Vec<String> = entries.iter().flat_map(|entry| model.replay(&entry.record)).collect();
-    let judge = RolloutJudge { log: &log, cases: &board.cases, model: &model };
+    let credential = board.secrets.get().map_or("", |secrets| &secrets.credential);
+    let tags = log.instances.iter().map(|one| (one.name.clone(), tag_of(one, credential))).collect();
+    let judge = RolloutJudge { tags, log: &log, cases: &board.cases, model: &model };
     let sights = log.sights.iter().filter(|sight| sight.revision <= entries.len() as u64);
     violations.extend(sights.filter_map(|sight| judge.check_sight(sight).err()));
     for (number, request) in &model.requests {
@@ -30,6 +34,8 @@ pub fn check_rollouts(board: &RolloutBoard, entries: &[AuditEntry]) -> Vec<Strin
 }
 
 struct RolloutJudge<'a> {
+    /// By the name of the instance.
+    tags: BTreeMap<String, CohortTag>,
     log: &'a FleetLog,
     cases: &'a CaseCounts,
     model: &'a RolloutModel<'a>,
@@ -41,25 +47,13 @@ impl RolloutJudge<'_> {
         self.model.requests[&number].intent.edits.keys().any(|slot| slot.reaches(reader))
     }
 
-    /// What the leader chose for a stage at the revision that placed it.
-    fn choice(&self, number: u64, index: usize, placed: u64) -> StageStart {
-        let later = self.log.choices.range((number, placed)..(number + 1, 0)).next();
-        *later
-            .and_then(|(_, stages)| stages.get(index))
-            .expect("the row of a request has the stages of its audit")
-    }
-
     /// Whether the reader is in the cohort of a request at a revision.
     fn is_in_cohort(&self, number: u64, revision: u64, reader: &SimReader) -> bool {
-        let request = &self.model.requests[&number];
-        let placed = self.model.at(revision).rolling.get(&number).into_iter().flatten();
-        let covers = |(index, placed): (usize, &u64)| {
-            request.intent.stages[index].selects(reader)
-                && rank(request.started, &reader.name) < self.choice(number, index, *placed).threshold
-        };
+        let has =
+            |cohort: &ModelCohort| cohort.is_open || cohort.members.contains_key(&self.tags[&reader.name]);
         reader.kind == ReaderKind::Instance
             && self.is_affected(number, reader)
-            && placed.enumerate().any(covers)
+            && self.model.at(revision).rolling.get(&number).is_some_and(has)
     }
 
     /// What the reader must get at a revision.
@@ -134,7 +128,7 @@ impl RolloutJudge<'_> {
         } else if epoch
             .rolling
             .iter()
-            .any(|(number, stages)| !stages.is_empty() && self.is_affected(*number, reader))
+            .any(|(number, cohort)| !cohort.members.is_empty() && self.is_affected(*number, reader))
         {
             let is_instance = reader.kind == ReaderKind::Instance;
             self.cases.count(if is_instance {
@@ -150,44 +144,66 @@ impl RolloutJudge<'_> {
         Ok(())
     }
 
-    /// The cohort has the size of the plan. During the faults, the leader may not know all instances.
-    fn check_cohort(&self, number: u64, index: usize, placed: u64) -> Result<(), String> {
+    /// A wave admits only instances that its stage selects, up to the share of each environment.
+    fn check_wave(&self, number: u64, index: usize, placed: u64) -> Result<(), String> {
         let request = &self.model.requests[&number];
-        let (stage, expected) =
-            (request.intent.stages[index], self.choice(number, index, placed).expected as usize);
-        let readers = || self.log.instances.iter().filter(|one| self.is_affected(number, one));
-        let size = readers().filter(|one| self.is_in_cohort(number, placed, one)).count();
-        let share = (readers().filter(|one| stage.selects(one)).count() * stage.percent).div_ceil(100);
-        let fits = expected <= size && (index > 0 || expected <= share);
-        if !fits || (request.intent.is_calm && (expected, size) != (share, share)) {
-            return Err(format!(
-                "stage {} expects {expected} and covers {size}, but its share is {share}",
-                index + 1
-            ));
+        let stage = request.intent.stages[index];
+        let ordinal = index + 1;
+        let is_member = |one: &SimReader| self.is_in_cohort(number, placed, one);
+        let is_new = |one: &SimReader| is_member(one) && !self.is_in_cohort(number, placed - 1, one);
+        let mut shares = 0;
+        for environment in [BASE, PROD] {
+            let group = self
+                .log
+                .instances
+                .iter()
+                .filter(|one| one.environment == environment && self.is_affected(number, one));
+            let selected = group.clone().filter(|one| stage.selects(one));
+            let share = (selected.clone().count() * stage.percent).div_ceil(100);
+            let size = selected.filter(|one| is_member(one)).count();
+            if let Some(one) = group.clone().find(|one| is_new(one) && (size > share || !stage.selects(one)))
+            {
+                return Err(format!(
+                    "stage {ordinal} admits {} to {size} members of a share of {share}",
+                    one.name
+                ));
+            }
+            shares += share;
+        }
+        let expected = self.model.at(placed).rolling[&number].expected;
+        if request.intent.is_calm && expected != shares {
+            return Err(format!("stage {ordinal} expects {expected}, but its share is {shares}"));
         }
         self.check_delivery(number, request, placed)
     }
 
-    /// A stage passes only when its cohort has run the candidate for the bake time.
+    /// A stage passes only when its healthy members run the candidate, and half of them have done so for the bake time.
+    /// On a healthy cluster, its whole share has.
     fn check_stage(&self, number: u64, request: &RequestHistory<'_>, index: usize) -> Result<(), String> {
-        let (intent, ordinal, mut expected) = (request.intent, index + 1, 0);
+        let intent = request.intent;
+        let ordinal = index + 1;
         for placed in &request.stages[index] {
-            self.check_cohort(number, index, *placed)?;
-            expected = self.choice(number, index, *placed).expected as usize;
+            self.check_wave(number, index, *placed)?;
         }
         let applied = request.end.filter(|end| end.is_applied).map(|end| end.revision);
         let Some(passed) = request.stages.get(ordinal).map(|next| next[0]).or(applied) else { return Ok(()) };
         let (stage, passed_ms) = (intent.stages[index], self.time_of(passed));
         let cohort: Vec<_> =
             self.log.instances.iter().filter(|one| self.is_in_cohort(number, passed - 1, one)).collect();
-        let has_baked = |one: &SimReader| {
+        let has_run = |one: &SimReader, seconds: u64| {
             let applied_ms = self.log.applied.get(&(number, one.name.clone()));
-            applied_ms.is_some_and(|at_ms| at_ms + stage.bake_seconds * 1000 <= passed_ms)
+            applied_ms.is_some_and(|at_ms| at_ms + seconds * 1000 <= passed_ms)
         };
         let has_left =
             |one: &SimReader| self.log.goodbyes.get(&one.name).is_some_and(|at_ms| *at_ms <= passed_ms);
-        let baked = cohort.iter().filter(|one| has_baked(one)).count();
-        if baked == 0 || cohort.iter().filter(|one| has_baked(one) || has_left(one)).count() < expected {
+        let named = &self.model.at(passed - 1).rolling[&number];
+        let mut awaited = cohort
+            .iter()
+            .filter(|one| named.members.get(&self.tags[&one.name]) == Some(&true) && !has_left(one));
+        let baked = cohort.iter().filter(|one| has_run(one, stage.bake_seconds)).count();
+        let expected = named.expected;
+        let needed = if intent.is_calm { expected } else { awaited.clone().count().div_ceil(2) };
+        if baked < needed.max(1) || !awaited.all(|one| has_run(one, 0)) {
             return Err(format!(
                 "stage {ordinal} passes on silence at revision {passed}: {baked} of {expected} instances had run the \
                  candidate for {} s",
@@ -263,17 +279,4 @@ impl RolloutJudge<'_> {
     fn time_of(&self, revision: u64) -> u64 {
         self.log.commits[usize::try_from(revision - 1).expect("a run has few revisions")]
     }
-}
-
-/// The place of an instance in the order of a rollout that started at this revision. Members of all releases must
-/// compute the same number, so this copy also keeps it from changing.
-fn rank(started: u64, name: &str) -> u64 {
-    let mut hash = started;
-    for byte in name.bytes().map(u64::from).chain([0, 0]) {
-        for (shift, factor) in [(32, 0x9e37_79b9_7f4a_7c15), (29, 0xbf58_476d_1ce4_e5b9)] {
-            hash = (hash ^ (hash >> shift)).wrapping_mul(factor);
-        }
-        hash ^= byte;
-    }
-    hash >> 1
 }

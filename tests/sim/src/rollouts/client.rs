@@ -136,14 +136,15 @@ impl FleetClient {
             let edits = [slot, slot.companion()].map(|slot| (slot, Some(document(&self.label(), LOW, None))));
             self.send(post("transactions", json!({ "operations": self.operations(&edits.into()) }))).await;
         }
-        let secret = async |permissions: &[&str]| {
-            let answer =
-                self.send(post("api-keys", json!({ "name": "fleet", "permissions": permissions }))).await;
-            answer.body["key"].as_str().expect("a new API key has a secret").to_owned()
+        let key = async |permissions: &[&str]| {
+            self.send(post("api-keys", json!({ "name": "fleet", "permissions": permissions }))).await.body
         };
+        let text = |value: &Value| value.as_str().expect("a new API key has an id and a secret").to_owned();
+        let reporter = key(&["config:document:read", "fleet:instance:report"]).await;
         FleetSecrets {
-            instances: secret(&["config:document:read", "fleet:instance:report"]).await,
-            readers: secret(&["config:document:read"]).await,
+            instances: text(&reporter["key"]),
+            readers: text(&key(&["config:document:read"]).await["key"]),
+            credential: format!("api-key:{}", text(&reporter["id"])),
         }
     }
 

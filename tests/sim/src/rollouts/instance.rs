@@ -48,7 +48,7 @@ pub(super) fn readers(operator: &FleetClient) -> Vec<LocalBoxFuture<'static, ()>
     });
     let mut tasks: Vec<_> = steady.collect();
     tasks.push(come_and_go(client(&secrets.instances)).boxed_local());
-    // The name is that of an instance, so it is in the same cohorts by its hash.
+    // The name is that of an instance, which is often a member of a cohort.
     let outsider =
         |kind| SimReader { name: format!("{WEB}0"), kind, environment: PROD, prefix: WEB, zone: "a" };
     for (kind, secret) in
@@ -176,20 +176,23 @@ impl<'a> SimProcess<'a> {
         let (client, board) = (self.client, &self.client.board);
         loop {
             let (verdicts, is_settled) = (self.verdicts(), board.is_settled());
+            let mut pause_ms = client.within(REPORT_MS);
             if let Some(verdicts) = &verdicts {
                 if client.chance(25) {
                     client.roam();
                 }
                 let answer = client.attempt(self.request(verdicts)).await;
-                if answer.is_none_or(|answer| answer.status != 204) {
+                let Some(answer) = answer.filter(|answer| answer.status == 204) else {
                     client.pause(RETRY_MS).await;
                     continue;
-                }
+                };
+                let asked_ms = answer.header("guardian-report-after-ms").and_then(|ms| ms.parse().ok());
+                pause_ms = pause_ms.min(asked_ms.expect("a node says when to report again"));
                 if is_settled {
                     board.heard.borrow_mut().insert(self.reader.name.clone());
                 }
             }
-            let due_ms = now_ms() + client.within(REPORT_MS);
+            let due_ms = now_ms() + pause_ms;
             until(|| now_ms() >= due_ms || board.is_settled() != is_settled || self.verdicts() != verdicts)
                 .await;
         }

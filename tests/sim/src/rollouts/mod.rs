@@ -5,6 +5,7 @@ mod board;
 mod cases;
 mod checks;
 mod client;
+mod cohort;
 mod instance;
 mod metrics;
 mod model;

@@ -3,6 +3,7 @@
 
 use super::board::FleetLog;
 use super::cases::{CaseCounts, RolloutCase};
+use super::cohort::ModelCohort;
 use super::scene::{BASE, LayerEdits, LayerSlot, NARROW, PROD, PROJECT, RACED, ROLLED, RolloutIntent};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,8 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Default)]
 pub(super) struct ProjectEpoch {
     layers: BTreeMap<LayerSlot, Value>,
-    /// For each rolling request, the revision that last placed each stage that has begun.
-    pub(super) rolling: BTreeMap<u64, Vec<u64>>,
+    /// The cohort of each rolling request.
+    pub(super) rolling: BTreeMap<u64, ModelCohort>,
     /// The `maximum` of each schema.
     maxima: BTreeMap<&'static str, u64>,
     /// The keys with a contract in force.
@@ -42,9 +43,7 @@ impl ProjectEpoch {
 /// What the audit chain says about a change request.
 pub(super) struct RequestHistory<'a> {
     pub(super) intent: &'a RolloutIntent,
-    /// The revision of its start.
-    pub(super) started: u64,
-    /// The revisions that placed each stage. The leader places one again if its cohort is empty or clocks differ.
+    /// For each stage, the revisions of its waves.
     pub(super) stages: Vec<Vec<u64>>,
     pub(super) end: Option<RequestEnd>,
     is_paused: bool,
@@ -69,6 +68,7 @@ pub(super) struct RolloutModel<'a> {
 /// An audit entry, with the changes to this project.
 struct ProjectEntry<'a> {
     revision: u64,
+    request_id: &'a str,
     is_by_system: bool,
     changes: Vec<&'a Value>,
 }
@@ -97,6 +97,7 @@ impl<'a> RolloutModel<'a> {
         let changes = record["changes"].as_array().into_iter().flatten();
         let entry = ProjectEntry {
             revision: record["revision"].as_u64().expect("an audit record has a revision"),
+            request_id: record["request_id"].as_str().unwrap_or_default(),
             is_by_system: record["actor"] == "system",
             changes: changes.filter(|change| resource(change).next() == Some(PROJECT)).collect(),
         };
@@ -185,7 +186,7 @@ impl<'a> RolloutModel<'a> {
         {
             let request = RequestHistory {
                 intent,
-                started: 0,
+
                 stages: Vec::new(),
                 end: None,
                 is_paused: false,
@@ -203,15 +204,17 @@ impl<'a> RolloutModel<'a> {
         let mut verdict = Ok(());
         match action {
             "rollout.start" if !was_rolling && request.end.is_none() => {
-                request.started = entry.revision;
-                epoch.rolling.insert(number, Vec::new());
+                epoch.rolling.insert(number, ModelCohort::default());
                 self.cases.count(RolloutCase::Started);
             }
-            "rollout.stage" if was_rolling => {
-                verdict = request.place(change["stage"].as_u64(), entry.revision, self.cases);
-                epoch
-                    .rolling
-                    .insert(number, request.stages.iter().filter_map(|one| one.last().copied()).collect());
+            "rollout.stage" | "rollout.admit" if was_rolling => {
+                let wave = self
+                    .log
+                    .waves
+                    .get(entry.request_id)
+                    .ok_or_else(|| format!("no leader proposed {change}"))?;
+                verdict = request.place(change, entry.revision, self.cases);
+                epoch.rolling.entry(number).or_default().follow(wave);
             }
             "rollout.pause" => {
                 request.is_paused = true;
@@ -283,14 +286,17 @@ impl<'a> RolloutModel<'a> {
 }
 
 impl RequestHistory<'_> {
-    /// Begins the next stage, or the present one again. Stages count from 1.
-    fn place(&mut self, stage: Option<u64>, revision: u64, cases: &CaseCounts) -> Result<(), String> {
+    /// Begins the next stage, or adds a wave to the present one. Stages count from 1.
+    fn place(&mut self, change: &Value, revision: u64, cases: &CaseCounts) -> Result<(), String> {
+        let stage = change["stage"].as_u64();
+        let begins = change["action"] == "rollout.stage";
         let begun = self.stages.len() as u64;
-        if let Some(present) = self.stages.last_mut().filter(|_| stage == Some(begun)) {
+        if let Some(present) = self.stages.last_mut().filter(|_| !begins && stage == Some(begun)) {
             present.push(revision);
-            return Ok(());
+            cases.count(RolloutCase::LaterWave);
+            return if self.is_paused { Err("a wave is admitted during a pause".to_owned()) } else { Ok(()) };
         }
-        if stage != Some(begun + 1) || self.stages.len() == self.intent.stages.len() {
+        if !begins || stage != Some(begun + 1) || self.stages.len() == self.intent.stages.len() {
             return Err(format!("stage {stage:?} follows stage {begun}"));
         }
         let verdict = self.pass(cases);

@@ -191,7 +191,6 @@ impl FleetClient {
         };
         // The instances of zone b come and go, so they may never answer.
         let zone = (is_late || self.chance(30)).then_some("a");
-        // For a while after its start, a leader may leave a cohort below 50 % smaller than its share, or empty.
         let percent = if flaw.is_some() || is_calm { 50 } else { self.pick(&[1, 25, 25, 50, 50]) };
         let mut stages = vec![stage(percent, zone)];
         if !is_calm && self.chance(25) {
