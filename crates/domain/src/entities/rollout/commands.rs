@@ -196,7 +196,7 @@ fn admitted(request: &ChangeRequest, wave: &CohortWave, at: Timestamp) -> Result
     if begins && wave.stage > 0 {
         request.require_stage_ended(wave.after, at)?;
     }
-    Ok(RolloutStep::Admitted { wave: Box::new(wave.clone()), begins })
+    Ok(RolloutStep::Admitted { wave: Box::new(wave.clone()), begins, at })
 }
 
 impl ChangeRequest {

@@ -32,6 +32,8 @@ pub enum RolloutStep {
         wave: Box<CohortWave>,
         /// Whether the wave is the first of its stage.
         begins: bool,
+        /// By the leader's clock. The time of a commit never falls, so it can be far ahead of that clock.
+        at: Timestamp,
     },
     Paused,
     Resumed,
@@ -96,16 +98,13 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     rollout.stages.push(*start);
                     rollout.is_released &= is_same;
                 }
-                RolloutStep::Admitted { wave, begins } => {
+                RolloutStep::Admitted { wave, begins, at: now } => {
                     // The clock of the leader before may have been ahead.
-                    let at = rollout
-                        .stages
-                        .get(wave.stage)
-                        .map_or(committed.at, |begun| begun.at.min(committed.at));
+                    let at = rollout.stages.get(wave.stage).map_or(*now, |begun| begun.at.min(*now));
                     rollout.stages.truncate(wave.stage);
                     rollout.stages.push(StageStart { threshold: 0, expected: wave.expected, at });
                     rollout.is_released &= !begins;
-                    Arc::make_mut(rollout.cohort.get_or_insert_default()).admit(wave, committed.at);
+                    Arc::make_mut(rollout.cohort.get_or_insert_default()).admit(wave, *now);
                 }
                 RolloutStep::Paused => {
                     rollout.is_paused = true;
@@ -144,7 +143,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
             RolloutStep::Placed { stage, .. } => {
                 AuditChange { stage: Some(stage + 1), ..event.label.audited(ChangeAction::RolloutStage) }
             }
-            RolloutStep::Admitted { ref wave, begins } => {
+            RolloutStep::Admitted { ref wave, begins, .. } => {
                 let action = if begins { ChangeAction::RolloutStage } else { ChangeAction::RolloutAdmit };
                 let cohort = Some(WaveCounts {
                     admitted: wave.admitted.len(),
