@@ -116,6 +116,8 @@ pub use transfer::{
     IMPORT_PLANNED_BYTES_MAX, IMPORT_RETAINED_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX,
     Import, ImportFailure, ImportMode, ImportReport, ImportRequest, SchemaRecord, Totals, Transfer,
 };
-pub use watch::{ActiveWatch, OpenWatch, WatchPart, Watches};
+pub use watch::{
+    ActiveWatch, OpenWatch, StateEntries, StateEntry, StateMark, StatePart, StateWatch, WatchPart, Watches,
+};
 pub use webhooks::{ChangedWebhook, UpdateWebhook, WebhookPorts, Webhooks};
 pub use write::{ChangeSummary, WriteOutcome};

@@ -1,7 +1,7 @@
 //! Divides the readers of a change into groups: by environment, by service, and by the changed keys that they read.
 
 use super::participant::{KeyReader, RolloutMoment};
-use crate::fleet::{KnownInstance, PaceSlots, ServiceKey};
+use crate::fleet::{InstanceHistory, PaceSlots, ServiceKey, is_single};
 use crate::key_filter::KeyFilter;
 use crate::planted::RolloutFault;
 use domain::{
@@ -25,6 +25,8 @@ pub(crate) struct ReaderGroup<T = KeyReader> {
     pub(crate) readers: Vec<T>,
     /// Whether none of them is healthy, so that the sick ones must test the change.
     pub(crate) is_only_sick: bool,
+    /// Whether it is a pool of different services, so that its instances need not behave alike.
+    pub(crate) is_mixed: bool,
 }
 
 /// The instances that read a key of a rollout.
@@ -47,12 +49,12 @@ pub(super) fn grouped<T>(
     environment: &EnvironmentName,
     changed: &BTreeSet<&ConfigKey>,
     readers: Vec<T>,
-    seen: impl Fn(&T) -> &KnownInstance,
+    history: impl Fn(&T) -> &InstanceHistory,
 ) -> Vec<ReaderGroup<T>> {
     let mut key_sets: BTreeMap<Vec<&ConfigKey>, usize> = BTreeMap::new();
     let mut previous: Option<(&KeyFilter, usize)> = None;
     let mut members: BTreeMap<GroupKey<'_>, Vec<usize>> = BTreeMap::new();
-    for (at, one) in readers.iter().map(seen).enumerate() {
+    for (at, one) in readers.iter().map(|one| &history(one).seen).enumerate() {
         let reads = &one.report.reads;
         // Neighbours by name mostly read the same keys.
         let set = previous.filter(|(same, _)| *same == reads).map_or_else(
@@ -69,13 +71,16 @@ pub(super) fn grouped<T>(
             if RolloutFault::OneGroup.is_planted() { (None, None) } else { (Some(one.service()), Some(set)) };
         members.entry(key).or_default().push(at);
     }
-    let singles: Vec<_> = members.extract_if(.., |_, all| all.len() == 1).collect();
-    for ((_, set), single) in singles {
+    let is_one = |all: &[usize]| is_single(all.iter().map(|at| history(&readers[*at])));
+    let singles: Vec<_> = members.extract_if(.., |_, all| is_one(all)).collect();
+    let mut labels: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for ((service, set), single) in singles {
+        labels.entry(set).or_default().insert(service);
         members.entry((None, set)).or_default().extend(single);
     }
     let mut by_size: Vec<_> = members.into_iter().collect();
-    by_size.sort_by_key(|(_, all)| std::cmp::Reverse(all.len()));
-    let kept = by_size.iter().take(GROUPS_MAX).take_while(|(_, all)| all.len() > 1).count();
+    by_size.sort_by_cached_key(|(_, all)| (is_one(all), std::cmp::Reverse(all.len())));
+    let kept = by_size.iter().take(GROUPS_MAX).take_while(|(_, all)| !is_one(all)).count();
     if by_size.len() > kept + 1 {
         let rest = by_size.drain(kept..).flat_map(|(_, all)| all).collect();
         by_size.push(((None, None), rest));
@@ -100,11 +105,21 @@ pub(super) fn grouped<T>(
         }
         groups.push(ReaderGroup {
             tag: CohortTag::of(&lines),
-            name,
+            // A pool that has only one service is shown under its name.
+            name: match labels
+                .get(&set)
+                .filter(|all| service.is_none() && all.len() == 1)
+                .and_then(BTreeSet::first)
+            {
+                Some(Some(ServiceKey::Label(only))) => (*only).to_owned(),
+                _ => name,
+            },
             environment: environment.clone(),
             keys: keys.iter().take(KEYS_SHOWN_MAX).copied().cloned().collect(),
             readers: Vec::with_capacity(all.len()),
             is_only_sick: false,
+            is_mixed: service.is_none()
+                && labels.get(&set).is_none_or(|all| matches!(all.first(), Some(Some(ServiceKey::Label(_))))),
         });
     }
     for (reader, place) in readers.into_iter().zip(places) {

@@ -53,6 +53,13 @@ impl<'a> RolloutMoment<'a> {
         self.now.saturating_sub(self.time.0.saturating_sub(at.0).max(0).saturating_mul(1000))
     }
 
+    /// When the rollout started. Its recorded time may come from a clock that was ahead; that of a stage is corrected.
+    pub(crate) fn started(&self) -> Micros {
+        self.past(
+            self.rollout.stages.iter().map(|begun| begun.at).fold(self.rollout.started_at, Timestamp::min),
+        )
+    }
+
     pub(crate) fn cohort(&self) -> Option<&'a Cohort> {
         self.rollout.cohort.as_deref()
     }
@@ -118,7 +125,7 @@ impl KeyReader {
         };
         let is_behind = missing.is_some_and(|missing| missing < rollout.revision) && history.is_present();
         let is_behind = is_behind && history.process().starting.is_none();
-        let has_had_time = moment.now - moment.past(rollout.started_at) >= LAG_MAX.min(moment.timeout() / 2);
+        let has_had_time = moment.now - moment.started() >= LAG_MAX.min(moment.timeout() / 2);
         let known = memory.sick.get(&history.tag).copied();
         let sickness = if admitted.is_some() {
             known.or(seat.and_then(|seat| seat.sickness))
@@ -205,7 +212,7 @@ impl KeyReader {
         (is_older_client && process.end.is_none_or(|(_, at)| at >= admitted)).then(|| CandidateUse {
             took: admitted.max(process.began),
             run: domain::is_silence_success().then_some(Micros::MAX),
-            is_doubtful: until < moment.past(moment.rollout.started_at),
+            is_doubtful: until < moment.started(),
         })
     }
 

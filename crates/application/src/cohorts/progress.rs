@@ -69,10 +69,18 @@ fn last_sentence(request: &ChangeRequest, still_running: usize) -> String {
         if reason.is_empty() { String::new() } else { format!(" ({})", reason.as_str()) }
     };
     let retry = command_for(request, "change retry");
+    let is_unread = request.end.as_ref().is_some_and(|end| end.by == Actor::System)
+        && request
+            .rollout
+            .as_ref()
+            .is_some_and(|rollout| rollout.stages.iter().all(|begun| begun.expected == 0));
     let next = match still_running {
+        0 if is_unread => {
+            format!("start an instance that reads it and use {retry}, or propose it with --allow-untested")
+        }
         0 => format!("correct the change, or try it again with {retry}"),
         count => format!(
-            "{count} {} it, and {} makes those that wait for their turn restart at once",
+            "{count} {} it; those that must restart take turns, which {} skips",
             if count == 1 { "instance still runs" } else { "instances still run" },
             command_for(request, "rollout abort --now")
         ),

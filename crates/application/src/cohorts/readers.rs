@@ -78,7 +78,8 @@ impl Cohorts {
         let uptime = self.fleet.uptime();
         let started =
             self.clock.now().0.saturating_sub(i64::try_from(uptime.as_millis()).unwrap_or(i64::MAX));
-        uptime < OVERDUE && state.project(project).is_some_and(|project| project.created_at.0 < started)
+        !self.fleet.has_everyone()
+            && state.project(project).is_some_and(|project| project.created_at.0 < started)
     }
 
     /// The keys whose effective documents a rollout changes, or has changed if its guard watches.
@@ -131,7 +132,7 @@ impl Cohorts {
                 survey.read.insert(name.clone());
             }
             readers.retain(|one| one.report().identity.is_enrolled || !moment.plan.enrolled_only);
-            survey.groups.extend(grouped(name, &changed, readers, |one| &one.history.seen));
+            survey.groups.extend(grouped(name, &changed, readers, |one| &one.history));
             survey.pace.insert(name.clone(), pace.services);
         }
         for group in &mut survey.groups {
@@ -197,7 +198,7 @@ impl Cohorts {
             unread_keys.insert(name, unread(keys, live.map(|one| &one.seen.report.reads)));
             let Some(plan) = plan else { continue };
             all.retain(|one| one.seen.report.identity.is_enrolled || !plan.enrolled_only);
-            for mut group in grouped(name, &changed, all, |one| &one.seen) {
+            for mut group in grouped(name, &changed, all, |one| one) {
                 group.readers.retain(InstanceHistory::is_present);
                 let labels: Vec<_> =
                     group.readers.iter().map(|one| &one.seen.report.identity.labels).collect();

@@ -161,6 +161,7 @@ impl MemberExchange {
         peer.cursor = news.cursor;
         peer.is_heard |= !has_more;
         peer.heard_at = now;
+        peer.uptime = news.sent;
         let mut rows = locked(&self.table.rows);
         let urgent = rows.urgent;
         news.merge(&mut rows, &mut locked(&self.notes), peer, now);

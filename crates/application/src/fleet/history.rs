@@ -3,17 +3,15 @@
 use super::boot::CandidateTrial;
 use super::counters::CounterMarks;
 use super::report::{InstanceHealth, KnownInstance, OVERDUE};
-use super::time::{Micros, SECOND};
+use super::time::{Micros, SECOND, micros};
 use domain::{CohortTag, Sickness};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// An instance that has been starting for this long is stuck.
 const STUCK_AFTER: Micros = 300 * SECOND;
-/// Two deaths within this time are a crash loop. Kubernetes waits for up to five minutes between two starts.
-const CRASH_LOOP_WINDOW: Micros = 720 * SECOND;
-/// For this long, the successor of a process that died young is expected to die too.
-const PROBATION: Micros = 60 * SECOND;
+/// A death after so short a life is the start of a crash loop. Two deaths in a row are one after five times as long.
+const SHORT_LIFE: Micros = 60 * SECOND;
 
 #[derive(Clone, Debug)]
 pub(crate) struct InstanceHistory {
@@ -57,10 +55,15 @@ impl InstanceHistory {
         !self.seen.has_left && self.seen.silent < OVERDUE && !self.seen.report.vitals.is_stopping
     }
 
+    /// Whether it rejects a stable config, but works with the one before. It is sick, yet a restart takes it away.
+    pub(crate) fn serves_old_configs(&self) -> bool {
+        self.is_present() && self.seen.report.is_ready() && !self.seen.report.rejected.is_empty()
+    }
+
     /// What its own reports show to be wrong with it now.
     pub(crate) fn sickness(&self, now: Micros) -> Option<Sickness> {
         let report = &self.seen.report;
-        if self.is_restarting(now) {
+        if self.is_restarting() {
             Some(Sickness::Restarting)
         } else if matches!(report.vitals.health, Some(InstanceHealth::Failing(_)))
             || !report.rejected.is_empty()
@@ -77,18 +80,30 @@ impl InstanceHistory {
         }
     }
 
-    fn is_restarting(&self, now: Micros) -> bool {
-        let mut deaths = 0;
-        for pair in self.processes.windows(2) {
-            let since = now - pair[1].began;
-            let has_died = pair[0].end.is_some_and(|(end, _)| end != ProcessEnd::Goodbye);
-            // A candidate that killed it is no longer there.
-            if has_died && since < CRASH_LOOP_WINDOW && !pair[0].trials.values().any(|one| one.is_held) {
-                let has_died_young = pair[0].heard - pair[0].began < PROBATION;
-                let is_on_probation = self.process().heard - pair[1].began < PROBATION;
-                deaths += if has_died_young && is_on_probation { 2 } else { 1 };
-            }
-        }
-        deaths >= 2
+    /// Whether its processes die young, and the present one has not clearly outlived the last.
+    fn is_restarting(&self) -> bool {
+        let life = |process: &ProcessSpan| process.heard - process.began;
+        // A candidate that killed a process is no longer there.
+        let has_died = |process: &&ProcessSpan| {
+            process.end.is_some_and(|(end, _)| end != ProcessEnd::Goodbye)
+                && !process.trials.values().any(|one| one.is_held)
+        };
+        let mut lives = self.processes.iter().rev().skip(1).take_while(has_died).map(life);
+        let Some(last) = lives.next() else { return false };
+        let is_loop =
+            last < SHORT_LIFE || lives.next().is_some_and(|before| before.max(last) < 5 * SHORT_LIFE);
+        is_loop && life(self.process()) < 2 * last + micros(OVERDUE)
     }
+}
+
+/// Whether these ids never ran at the same time, like the pods of a service with one replica.
+pub(crate) fn is_single<'a>(instances: impl Iterator<Item = &'a InstanceHistory> + Clone) -> bool {
+    if instances.clone().filter(|one| one.is_present()).nth(1).is_some() {
+        return false;
+    }
+    let life =
+        |one: &InstanceHistory| (one.processes[0].began, one.process().end.map_or(Micros::MAX, |(_, at)| at));
+    let mut lives: Vec<_> = instances.map(life).collect();
+    lives.sort_unstable();
+    lives.windows(2).all(|pair| pair[0].1 <= pair[1].0)
 }

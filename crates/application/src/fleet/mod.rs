@@ -23,7 +23,7 @@ mod time;
 
 pub(crate) use boot::CandidateTrial;
 pub(crate) use counters::counted_since;
-pub(crate) use history::{InstanceHistory, ProcessEnd, ProcessSpan};
+pub(crate) use history::{InstanceHistory, ProcessEnd, ProcessSpan, is_single};
 pub use instances::Fleet;
 pub use listing::{InstanceFilter, InstanceList, InstancePosition, ListedInstance, RunningVersion};
 pub(crate) use pace::{EnvironmentPace, PacePlace, PaceSlots, RecalledChange};

@@ -1,12 +1,18 @@
 //! How many instances of each service are taking a change, over all rollouts, and whose turn it is to return after an
 //! abort or an undo. Pure, so every node gives the same answer for the same reports.
 
-use super::history::InstanceHistory;
-use super::report::{CandidateVerdict, InstanceReport, LOST_AFTER};
+use super::history::{InstanceHistory, is_single};
+use super::report::{CandidateVerdict, InstanceHealth, InstanceReport, LOST_AFTER};
 use super::time::Micros;
 use crate::planted::RolloutFault;
-use domain::{ChangeRequest, CohortTag, Ending, EnvironmentId, GuardState, Revision, State, Timestamp};
+use domain::{
+    ChangeRequest, CohortSeat, CohortTag, Ending, EnvironmentId, GuardState, Revision, Sickness, State,
+    Timestamp,
+};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// For how long a sick member that still works may keep others waiting, in milliseconds.
+const SICK_SLOT_MS: i64 = 60_000;
 
 /// A change that was aborted or undone.
 #[derive(Clone, Copy)]
@@ -102,25 +108,26 @@ impl EnvironmentPace {
 
         // The index 0 is for services with one instance.
         let mut loads = vec![ServiceLoad::default()];
-        let mut indexes = BTreeMap::new();
-        for one in instances {
-            let separate = |index: &mut usize| {
-                if *index == 0 {
-                    *index = loads.len();
-                    loads.push(ServiceLoad::default());
-                }
-            };
-            indexes.entry(one.seen.service()).and_modify(separate).or_insert(0);
+        let mut services: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (at, one) in instances.iter().enumerate() {
+            services.entry(one.seen.service()).or_default().push(at);
+        }
+        let mut indexes = vec![0; instances.len()];
+        for all in services.values().filter(|all| !is_single(all.iter().map(|at| &instances[*at]))) {
+            for at in all {
+                indexes[*at] = loads.len();
+            }
+            loads.push(ServiceLoad::default());
         }
         let mut pace = Self::default();
-        for one in instances {
-            let service = indexes[&one.seen.service()];
+        for (one, service) in instances.iter().zip(indexes) {
             let process = one.process();
             let report = &one.seen.report;
             let has_served = process.starting.is_none_or(|since| since > process.began);
-            let is_healthy = one.is_present() && has_served && one.sickness(now).is_none();
+            let is_healthy =
+                one.is_present() && has_served && one.sickness(now).is_none() || one.serves_old_configs();
             let is_unavailable = (is_healthy && process.starting.is_some() && !is_alone)
-                || rolling.iter().any(|request| is_taking(one, request));
+                || rolling.iter().any(|request| is_taking(one, request, time));
             let is_returning = is_healthy
                 && !is_unavailable
                 && report.vitals.reloads_by_restart
@@ -141,13 +148,20 @@ impl EnvironmentPace {
     }
 }
 
-/// Whether the instance was admitted in good health, and has not answered yet.
-fn is_taking(one: &InstanceHistory, request: &ChangeRequest) -> bool {
+/// Whether the instance was admitted while it worked, and has not answered yet.
+fn is_taking(one: &InstanceHistory, request: &ChangeRequest, time: Timestamp) -> bool {
+    let has_slot = |seat: &CohortSeat| {
+        let is_working =
+            one.is_present() && !matches!(one.seen.report.vitals.health, Some(InstanceHealth::Failing(_)));
+        seat.sickness.is_none_or(|why| {
+            why == Sickness::Failing && is_working && time.0.saturating_sub(seat.at.0) < SICK_SLOT_MS
+        })
+    };
     let cohort = request.rollout.as_ref().and_then(|rollout| rollout.cohort.as_ref());
     let trials = || one.processes.iter().filter_map(|process| process.trials.get(&request.id.number));
     !one.seen.has_left
         && (one.seen.silent < LOST_AFTER || one.is_unheard)
-        && cohort.and_then(|cohort| cohort.members.get(&one.tag)).is_some_and(|seat| seat.sickness.is_none())
+        && cohort.and_then(|cohort| cohort.members.get(&one.tag)).is_some_and(has_slot)
         && !one.seen.report.changes.contains_key(&request.id.number)
         // The successor of a member starts with the candidate, so the rollout does not take it away.
         && (one.process().starting != Some(one.process().began) || trials().all(|trial| trial.applied.is_none()))

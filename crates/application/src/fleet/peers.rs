@@ -29,6 +29,8 @@ pub(crate) struct FleetPeer {
     pub(crate) is_heard: bool,
     /// When its last message arrived.
     pub(crate) heard_at: Micros,
+    /// The age of its table at that time.
+    pub(crate) uptime: Micros,
     /// Instances whose report the peer has left out, but this node lacks.
     pub(crate) wanted: Vec<InstanceKey>,
     /// The peer's watchers that do not report.

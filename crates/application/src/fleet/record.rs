@@ -255,8 +255,13 @@ impl InstanceRecord {
         })
     }
 
-    /// Its processes, the one of the last report last.
-    pub(super) fn processes(&self, seen: &KnownInstance, now: Micros) -> Vec<ProcessSpan> {
+    /// Its processes, the one of the last report last. `heard` says when this node last heard each peer.
+    pub(super) fn processes(
+        &self,
+        seen: &KnownInstance,
+        heard: &std::collections::BTreeMap<u64, Micros>,
+        now: Micros,
+    ) -> Vec<ProcessSpan> {
         let span = |(at, boot): (usize, &BootSpan)| {
             let next = self.boots.get(at + 1);
             let overdue = boot.last.at + micros(OVERDUE);
@@ -265,6 +270,10 @@ impl InstanceRecord {
                 (Some(at), _) => Some((ProcessEnd::Goodbye, at)),
                 (None, Some(at)) if age(at, now) < RESTART_CONFIRMED_AFTER => {
                     Some((ProcessEnd::Suspected, at.min(overdue)))
+                }
+                // Its node may have a goodbye that it could not pass on.
+                (None, Some(at)) if heard.get(&boot.last.origin).is_some_and(|heard| *heard < at) => {
+                    Some((ProcessEnd::Goodbye, at))
                 }
                 (None, Some(at)) => Some((ProcessEnd::Restart, at.min(overdue))),
                 // Its credential was revoked, or it was one of two processes with this id.

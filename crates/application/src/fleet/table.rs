@@ -101,18 +101,18 @@ impl FleetTable {
     /// As [`Self::instances`], with their processes.
     pub(crate) fn histories(&self, state: &State, environment: &EnvironmentId) -> Vec<InstanceHistory> {
         let is_unheard = |peer: &&FleetPeer| !peer.is_heard || self.now() - peer.heard_at > PEER_SILENCE;
-        let unheard: BTreeMap<_, _> = locked(&self.peers)
-            .values()
-            .filter(is_unheard)
-            .map(|peer| (peer.cursor.origin, peer.heard_at))
-            .collect();
+        let peers = locked(&self.peers);
+        let heard: BTreeMap<_, _> = peers.values().map(|peer| (peer.cursor.origin, peer.heard_at)).collect();
+        let unheard: BTreeSet<_> = peers.values().filter(is_unheard).map(|peer| peer.cursor.origin).collect();
+        drop(peers);
         self.collect(state, environment, |mut seen, row, now| {
             let arrival = row.record.last.as_ref()?.arrival;
             let is_unheard = seen.silent >= OVERDUE
                 && !seen.has_left
-                && unheard.get(&arrival.origin).is_some_and(|heard| arrival.at + micros(OVERDUE) > *heard);
+                && unheard.contains(&arrival.origin)
+                && arrival.at + micros(OVERDUE) > heard[&arrival.origin];
             seen.has_left |= is_unheard && RolloutFault::UnheardExcused.is_planted();
-            let processes = row.record.processes(&seen, now);
+            let processes = row.record.processes(&seen, &heard, now);
             (!processes.is_empty()).then(|| InstanceHistory {
                 seen,
                 tag: row.tag,
@@ -157,6 +157,12 @@ impl FleetTable {
     /// Whether the node has the tables of all other members, and still hears from them.
     pub fn is_complete(&self) -> bool {
         locked(&self.peers).values().all(|peer| peer.is_heard)
+    }
+
+    /// Whether this table, or one that it has read, is old enough to have a report of every instance.
+    pub(crate) fn has_everyone(&self) -> bool {
+        self.uptime() >= OVERDUE
+            || locked(&self.peers).values().any(|peer| peer.is_heard && peer.uptime >= micros(OVERDUE))
     }
 
     /// Counts a watch without an instance.

@@ -64,7 +64,8 @@ impl WaveBasis<'_> {
             let mut seats = GroupSeats::of(group, moment, stage, baseline.has_baked);
             let mut own = Vec::new();
             let has_doubts = matches!(verdict, GroupVerdict::Doubts(_));
-            if !has_doubts {
+            let awaits_successor = !begins && watch.bake.is_troubled && seats.expects_successor;
+            if !has_doubts && !awaits_successor {
                 let is_replacing = !begins
                     && (!seats.freed.is_empty() || watch.bake.end.is_some() || watch.bake.is_troubled);
                 if seats.missing > 0 {
@@ -73,7 +74,8 @@ impl WaveBasis<'_> {
                 let services = pace.get_mut(&group.environment)?;
                 for one in &seats.eligible {
                     let slots = &mut services[one.pace.service];
-                    let is_paced = one.sickness.is_none() && !RolloutFault::NoPace.is_planted();
+                    let is_paced = (one.sickness.is_none() || one.history.serves_old_configs())
+                        && !RolloutFault::NoPace.is_planted();
                     if own.len() < seats.missing && (!is_paced || slots.free > 0) {
                         slots.free -= usize::from(is_paced);
                         own.push(*one);

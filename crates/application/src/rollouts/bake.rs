@@ -4,9 +4,12 @@ use super::churn::{GroupChurn, MemberEnd};
 use super::seats::{GroupSeats, SEAT_KEPT};
 use super::words::Obstacle;
 use crate::cohorts::{KeyReader, RolloutMoment};
-use crate::fleet::Micros;
+use crate::fleet::{Micros, SECOND};
 use domain::CohortTag;
 use std::collections::BTreeSet;
+
+/// For this long after the bake, the goodbye of a process that has baked may still come from a hang within it.
+const AFTERMATH: Micros = 30 * SECOND;
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(super) enum GroupVerdict {
@@ -52,8 +55,9 @@ impl GroupBake {
         need: Micros,
         moment: &RolloutMoment<'_>,
     ) -> bool {
-        let is_early =
-            |end: &&MemberEnd<'_>| self.end.is_none_or(|baked| end.at < baked) || end.used.run < Some(need);
+        let is_early = |end: &&MemberEnd<'_>| {
+            self.end.is_none_or(|baked| end.at < baked + AFTERMATH) || end.used.run < Some(need)
+        };
         // Without stable instances to compare with, a deploy must cost at most one more bake.
         let counts = !is_everyone || churn.repeated > 0 || (churn.replaced > 0 && self.repeats.is_none());
         let first = churn.goodbyes.iter().map(|end| end.at).min();
@@ -121,6 +125,16 @@ pub(super) fn vacancy(seats: &GroupSeats<'_>) -> GroupVerdict {
     if seats.missing > 0 && !seats.eligible.is_empty() {
         return GroupVerdict::Fills;
     }
-    let advice = "if this lasts, see whether the service starts";
-    GroupVerdict::Waits(Obstacle::of_vacancy("an instance that is ready to take the change", advice))
+    if seats.expects_more {
+        let what = "instances that are busy with another change, or whose node the leader does not hear";
+        return GroupVerdict::Waits(Obstacle::of_vacancy(
+            what,
+            "if this lasts, see `guardian instance list`",
+        ));
+    }
+    let advice = "if this lasts, see `guardian instance list`";
+    GroupVerdict::Waits(Obstacle::of_vacancy(
+        "an instance that is healthy and ready to take the change",
+        advice,
+    ))
 }

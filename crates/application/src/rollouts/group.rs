@@ -2,7 +2,7 @@
 
 use super::bake::{GroupBake, GroupVerdict, vacancy};
 use super::churn::{GroupChurn, MemberEnd, needed_run};
-use super::seats::{GroupSeats, is_cut_off};
+use super::seats::{BACK_OFF_MAX, GroupSeats, is_cut_off};
 use super::signals::GroupSignals;
 use super::words::{Obstacle, instances};
 use crate::cohorts::{KeyReader, ReaderGroup, RolloutMoment};
@@ -90,7 +90,7 @@ impl GroupWatch {
         let newest_contact = group.readers.iter().map(|one| one.history.process().heard).max();
         // A probe starts a successor. A service that stays away was scaled to zero.
         let is_retired = group.readers.iter().all(KeyReader::is_gone)
-            && (!has_taken || newest_contact < Some(moment.now - moment.timeout() * 3 / 5));
+            && (!has_taken || newest_contact < Some(moment.now - BACK_OFF_MAX));
         let is_unplaced = moment.cohort().is_none() && members.is_empty() && !has_taken;
         let verdict = if !is_selected
             || is_retired
@@ -130,7 +130,7 @@ impl GroupWatch {
     ) -> Option<Obstacle> {
         let mut unheard: Vec<_> = members.iter().copied().filter(|one| one.history.is_unheard).collect();
         if group.is_only_sick && !moment.is_open() {
-            unheard.extend(group.readers.iter().filter(|one| is_cut_off(one)));
+            unheard.extend(group.readers.iter().filter(|one| is_cut_off(one, moment)));
         }
         if !unheard.is_empty() {
             let what = instances(&unheard, "to report again, whose node the leader does not hear");
@@ -152,7 +152,10 @@ impl GroupWatch {
                 SignalVerdict::Shared => "look for an outage of something that the instances share",
                 SignalVerdict::Pending | SignalVerdict::Passing => return None,
             };
-            Some(Obstacle::new(format!("fewer errors: {}", rates(signal, group)), advice))
+            Some(Obstacle::new(
+                format!("the error rate of signal {} in group {} to fall", signal.name, group.name),
+                advice,
+            ))
         })
     }
 
@@ -178,6 +181,14 @@ impl GroupWatch {
             members.iter().copied().filter(|one| !(is_proven(one) || has_proof && is_excused(one))).collect();
         if !unproven.is_empty() {
             let is_running = unproven.iter().all(|one| one.has_applied(moment));
+            // An older client cannot be asked to report early, and a short timeout must not abort for that.
+            let is_on_time = |one: &&KeyReader| {
+                moment.now - end
+                    < if one.report().vitals.proven_ms.is_empty() { 20 * SECOND } else { 3 * SECOND }
+            };
+            if is_running && unproven.iter().all(is_on_time) {
+                return GroupVerdict::Bakes;
+            }
             let to_do = if is_running {
                 "to report good health after the bake"
             } else {

@@ -83,7 +83,9 @@ impl StageEvidence<'_> {
             let percent = moment.plan.pace_percent();
             (
                 RolloutPhase::Waiting,
-                format!("It gives the change to more instances, at most {percent} % of a service at a time."),
+                format!(
+                    "It gives the change to more instances, at most {percent} % of a service at a time over all rollouts."
+                ),
             )
         } else if baked.is_none() || verdicts.contains(&GroupVerdict::Bakes) {
             let sentence = if moment.is_guard() {
@@ -91,6 +93,8 @@ impl StageEvidence<'_> {
                     "The change is applied, and the guard undoes it if instances fail; {} does so now.",
                     command("change undo")
                 )
+            } else if baked.is_some() {
+                "The bake is over, and it waits for the members to show that they are still well.".to_owned()
             } else if self.is_untested() {
                 "No instance tests the change in this stage, which passes after its bake and its checks."
                     .to_owned()

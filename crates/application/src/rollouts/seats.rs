@@ -8,12 +8,14 @@ use std::time::Duration;
 
 /// A member that has said goodbye keeps its place for this long, because its id may return.
 pub(super) const SEAT_KEPT: Micros = 5 * SECOND;
-/// A sick member that stays away for longer than the pause of a crash loop makes room for one that was heard since.
-const SICK_SEAT_KEPT: Duration = Duration::from_mins(6);
-/// For this long, an instance that fell silent with its node is expected to be well.
-const CUT_OFF_WAIT: Duration = Duration::from_mins(2);
+/// Longer than the pauses of a crash loop. A sick member that stays away for this long makes room for another.
+pub(super) const BACK_OFF_MAX: Micros = 360 * SECOND;
+/// For this long, an instance that fell silent with its node is expected to be well, but for at most half
+/// of the timeout: it may have been lost in the same outage.
+const CUT_OFF_WAIT: Duration = Duration::from_mins(5);
 
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(super) struct GroupSeats<'a> {
     /// How many of the selected instances should be members.
     pub(super) share: usize,
@@ -25,14 +27,16 @@ pub(super) struct GroupSeats<'a> {
     pub(super) eligible: Vec<&'a KeyReader>,
     /// Whether further ones will be, once they have caught up or are heard again.
     pub(super) expects_more: bool,
+    /// Whether the only new processes are still starting. One of them may succeed a member that has ended.
+    pub(super) expects_successor: bool,
     /// Whether a place is kept for a member that leaves.
     pub(super) has_leavers: bool,
     /// Whether the group appeared during the rollout, and gets one member until that has baked.
     pub(super) is_late: bool,
 }
 
-pub(super) fn is_cut_off(one: &KeyReader) -> bool {
-    one.history.is_unheard && one.history.seen.silent < CUT_OFF_WAIT
+pub(super) fn is_cut_off(one: &KeyReader, moment: &RolloutMoment<'_>) -> bool {
+    one.history.is_unheard && micros(one.history.seen.silent) < micros(CUT_OFF_WAIT).min(moment.timeout() / 2)
 }
 
 impl<'a> GroupSeats<'a> {
@@ -49,14 +53,20 @@ impl<'a> GroupSeats<'a> {
         }
         let outsiders = group.selected(stage).filter(|one| !one.is_member() && !one.is_gone());
         let is_everyone = stage.percent == 100;
+        let is_new = |one: &KeyReader| {
+            moment.now - one.history.process().began < 90 * SECOND
+                && one.history.process().began > moment.began
+        };
         for one in outsiders {
             let is_healthy = one.sickness.is_none() && one.history.is_present();
             let is_busy = one.is_lagging || one.pace.is_unavailable;
             if group.is_only_sick || (is_healthy && !is_busy && one.report().is_ready()) {
                 seats.eligible.push(one);
             }
-            seats.expects_more |= (is_healthy && is_busy) || (is_everyone && is_cut_off(one));
+            seats.expects_successor |= is_healthy && is_new(one) && !is_everyone;
+            seats.expects_more |= (is_healthy && is_busy) || (is_everyone && is_cut_off(one, moment));
         }
+        seats.expects_successor &= !seats.eligible.iter().any(|one| is_new(one));
         let newest = seats.eligible.iter().map(|one| one.history.seen.silent).min();
         let keeps_seat = |one: &KeyReader| {
             let seen = &one.history.seen;
@@ -67,7 +77,7 @@ impl<'a> GroupSeats<'a> {
             } else if one.sickness.is_none() {
                 !one.is_lost(moment)
             } else if group.is_only_sick {
-                seen.silent < SICK_SEAT_KEPT || newest.is_none_or(|newest| newest >= seen.silent)
+                micros(seen.silent) < BACK_OFF_MAX || newest.is_none_or(|newest| newest >= seen.silent)
             } else {
                 one.has_applied(moment) && !one.is_lost(moment)
             }

@@ -30,6 +30,8 @@ const SUSPICIOUS: f64 = 20.0;
 const REFERENCE_EVENTS_MIN: f64 = 20.0;
 /// With so many events, the stable instances show the group's rate better than the past does.
 const SOLID_EVENTS: f64 = 500.0;
+/// The reference of a group that has none, such as a service that could not start before. It gives a limit of 5 %.
+const ASSUMED: EventSum = EventSum { total: 1.0, bad: 0.02, own: 0.0 };
 /// Maximum number of signals of one group.
 const SIGNALS_MAX: usize = 16;
 /// Maximum number of values that a signal or a check is shown with.
@@ -50,14 +52,16 @@ fn rate_of(counts: EventCounts) -> f64 {
 
 impl EventSum {
     /// Takes the events and the own earlier rate of each instance. No instance decides by its numbers alone: it weighs
-    /// at most four times the median, and the worst of three or more counts like the second worst.
-    fn of(instances: impl Iterator<Item = (EventCounts, f64)>) -> Self {
+    /// at most four times the median, and the worst of three or more counts like the second worst. The latter does
+    /// not hold in a pool of different services, where each instance speaks for its own.
+    fn of(instances: impl Iterator<Item = (EventCounts, f64)>, is_mixed: bool) -> Self {
         let mut all: Vec<_> = instances.filter(|(counts, _)| counts.total > 0).collect();
         all.sort_by_key(|(counts, _)| counts.total);
         let Some((median, _)) = all.get(all.len().saturating_sub(1) / 2) else { return Self::default() };
         let weight_max = median.total.saturating_mul(4).max(100);
         all.sort_by(|(one, _), (other, _)| rate_of(*other).total_cmp(&rate_of(*one)));
-        let rate_max = if all.len() < 3 { 1.0 } else { rate_of(all[1].0) };
+        let rate_max = if all.len() < 3 || is_mixed { 1.0 } else { rate_of(all[1].0) };
+
         let weighted = all.into_iter().map(|(counts, own)| {
             let total = counts.total.min(weight_max) as f64;
             Self { total, bad: total * rate_of(counts).min(rate_max), own: total * own.min(rate_max) }
@@ -144,10 +148,10 @@ impl SignalWatch {
         }
     }
 
-    fn judge(&mut self, earlier: EventCounts, moment: &RolloutMoment<'_>) {
+    fn judge(&mut self, earlier: EventCounts, is_mixed: bool, moment: &RolloutMoment<'_>) {
         let open = SignalWindow {
-            members: EventSum::of(self.members.values().copied()),
-            stable: EventSum::of(self.stable.values().copied()),
+            members: EventSum::of(self.members.values().copied(), is_mixed),
+            stable: EventSum::of(self.stable.values().copied(), is_mixed),
         };
         let all = || self.windows.iter().chain([&open]);
         let members = all().map(|one| one.members).fold(EventSum::default(), EventSum::plus);
@@ -160,9 +164,9 @@ impl SignalWatch {
             EventSum { total: earlier.total as f64, bad: earlier.bad as f64, own: 0.0 }.as_reference();
         // An outage before the rollout excuses nothing once the stable instances have recovered.
         let recovered = stable.filter(|now| {
-            now.total >= SOLID_EVENTS && earlier.is_some_and(|then| 2.0 * now.rate() < then.rate())
+            now.total >= SOLID_EVENTS && earlier.is_some_and(|then| 2.0 * now.rate() + 0.04 < then.rate())
         });
-        let usual = recovered.or(earlier).or(stable).unwrap_or_default();
+        let usual = recovered.or(earlier).or(stable).unwrap_or(ASSUMED);
         let reference = usual.higher(stable);
         let reference_of = |one: &SignalWindow| reference.higher(one.stable.as_reference());
         let is_bad = |one: &SignalWindow| one.members.rate() > one.members.limit(reference_of(one));
@@ -229,7 +233,7 @@ pub(super) struct GroupSignals {
 impl GroupSignals {
     pub(super) fn begin_stage(&mut self) {
         for watch in self.watches.values_mut() {
-            watch.counted = -EventSum::of(watch.members.values().copied()).total;
+            watch.counted = -EventSum::of(watch.members.values().copied(), false).total;
             watch.result.events = 0;
         }
     }
@@ -287,7 +291,7 @@ impl GroupSignals {
         for (name, watch) in
             self.watches.iter_mut().filter(|(_, watch)| has_news || moment.now - watch.opened >= WINDOW)
         {
-            watch.judge(earlier.get(name).copied().unwrap_or_default(), moment);
+            watch.judge(earlier.get(name).copied().unwrap_or_default(), group.is_mixed, moment);
         }
     }
 }
@@ -311,14 +315,17 @@ pub(super) fn add_earlier_rates(
 ) {
     let mut samples: BTreeMap<LabelName, Vec<_>> = BTreeMap::new();
     let is_stable = |one: &&KeyReader| !one.is_member() && (one.sickness.is_none() || group.is_only_sick);
-    let is_recent = |one: &&KeyReader| one.history.seen.silent.as_secs() < 240 && one.trial(moment).is_none();
+    let is_recent = |one: &&KeyReader| {
+        let has_ended_on_candidate = one.is_gone() && !one.report().changes.is_empty();
+        one.history.seen.silent.as_secs() < 240 && one.trial(moment).is_none() && !has_ended_on_candidate
+    };
     for (name, counts) in
         group.readers.iter().filter(is_stable).filter(is_recent).flat_map(|one| recent(one, state, moment))
     {
         samples.entry(name).or_default().push((counts, 0.0));
     }
     for (name, all) in samples {
-        let sum = EventSum::of(all.into_iter());
+        let sum = EventSum::of(all.into_iter(), group.is_mixed);
         let is_better = earlier
             .get(&name)
             .map_or(earlier.len() < SIGNALS_MAX, |known| (known.total as f64) < sum.total.min(SOLID_EVENTS));

@@ -143,6 +143,11 @@ impl WatchedRollout {
         };
         let mut next =
             (is_settled && !rollout.is_paused).then(|| self.next(&evidence, state, has_passed)).flatten();
+        if has_passed && next.is_none() && survey.readers().any(|one| super::seats::is_cut_off(one, moment)) {
+            phase = RolloutPhase::Waiting;
+            "It waits for instances whose node the leader does not hear; see `guardian cluster status`."
+                .clone_into(&mut detail);
+        }
         if next.is_some() {
             let refused = self.refused.filter(|(at, _)| now - at < RETRY_PAUSE).map(|(_, why)| why);
             if let Some(why) = blocker(state, moment).or(refused) {
@@ -225,6 +230,11 @@ impl WatchedRollout {
                 // A group also appears when a single instance gets company.
                 watch.baseline.has_baked = is_first || group.readers.iter().any(KeyReader::is_member);
                 add_earlier_rates(&mut watch.baseline.signals, group, state, moment);
+            }
+            // A group that began during the rollout has no past, and shows its background only now.
+            let started = moment.started();
+            if !moment.is_open() && group.readers.iter().all(|one| one.history.processes[0].began > started) {
+                watch.baseline.churn = earlier_churn(group, moment);
             }
             self.groups.insert(group.tag, watch);
         }

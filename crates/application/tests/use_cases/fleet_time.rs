@@ -26,12 +26,12 @@ pub struct Campus {
     uptime: Duration,
     term: u64,
     /// The reports that are repeated before each run of the jobs.
-    live: BTreeMap<&'static str, InstanceReport>,
+    pub live: BTreeMap<&'static str, InstanceReport>,
 }
 
 impl Campus {
     /// A leader of more than a minute, with these instances.
-    async fn new(names: &[&'static str]) -> Self {
+    pub async fn new(names: &[&'static str]) -> Self {
         Self::in_world(Box::new(Box::pin(World::new()).await), names).await
     }
 
@@ -156,9 +156,10 @@ impl Campus {
     }
 }
 
-/// To zone `a`, then to everyone.
+/// To zone `a`, then to everyone, each in one wave.
 pub fn plan(bake_seconds: u32) -> RolloutPlan {
-    RolloutPlan::new(vec![PlanStage { selector: zone("a"), ..PlanStage::new(100, bake_seconds) }])
+    let first = PlanStage { selector: zone("a"), ..PlanStage::new(100, bake_seconds) };
+    RolloutPlan { max_unavailable_percent: Some(100), ..RolloutPlan::new(vec![first]) }
 }
 
 fn first() -> ChangeRequestId {

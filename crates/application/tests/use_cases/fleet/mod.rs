@@ -5,3 +5,4 @@ mod alerts;
 mod exchange;
 mod members;
 mod reports;
+mod signals;
