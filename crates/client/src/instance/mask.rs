@@ -38,6 +38,14 @@ impl SecretMask {
         for (at, fragment) in lower.as_bytes().windows(FRAGMENT_BYTES).enumerate() {
             fragments.entry(fragment).or_default().push(at);
         }
+        // A writer could otherwise put guesses beside a secret, and learn it byte by byte from what is masked.
+        for public in self.0.values().flatten().filter_map(public_text) {
+            for part in public.as_bytes().windows(FRAGMENT_BYTES) {
+                if let Some(places) = fragments.get_mut(part) {
+                    places.clear();
+                }
+            }
+        }
         let mut is_secret = vec![false; text.len()];
         for form in self.values().iter().flat_map(|value| encodings(value)) {
             for (at, _) in lower.match_indices(&form) {
@@ -73,6 +81,17 @@ impl SecretMask {
         }
         values
     }
+}
+
+/// The texts of a document that are not secret, in lower case.
+fn public_text(document: &Document) -> Option<String> {
+    let mut root = document.parse::<Value>().ok()?;
+    for pointer in document.secrets() {
+        root.pointer_mut(pointer)?.take();
+    }
+    let mut texts = BTreeSet::new();
+    collect_texts(&root, &mut texts);
+    Some(texts.into_iter().collect::<Vec<_>>().join("\0").to_ascii_lowercase())
 }
 
 /// The names of members in a sealed object are secret too.
@@ -149,6 +168,7 @@ mod tests {
         check("correct horse battery staple", "input='correct h...y staple'", "input='***...***'");
         check(json!({"pin": [4711]}), "pin is 4711", "*** is ***");
         check("", "nothing", "nothing");
+        check("republican", "user public, key republican", "user public, key ***");
     }
 
     #[test]
