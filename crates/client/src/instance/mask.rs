@@ -185,6 +185,6 @@ mod tests {
         ] {
             check("p\"ä &'/-", text, "***");
         }
-        check("hunter2", "Basic dXNlcjpodW50ZXIy", "Basic dXNlcjpo***");
+        check("hunter7", "Basic dXNlcjpodW50ZXI3", "Basic dXNlcjpo***");
     }
 }

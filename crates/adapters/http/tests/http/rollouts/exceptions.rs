@@ -88,7 +88,7 @@ async fn bad_exceptions_are_refused_and_idle_ones_get_a_warning() {
     site.schema("s").await;
     site.write(&[bound("default/ui.dark", "s")]).await.is(200);
     let exceptions = json!([{ "keys": ["own"] }, { "prefixes": ["ui."] }, { "schema": "s" },
-        { "keys": ["onw"] }, { "prefixes": ["own."] }, { "schema": "s", "keys": ["own"] }]);
+        { "keys": ["absent"] }, { "prefixes": ["own."] }, { "schema": "s", "keys": ["own"] }]);
     let policy = site.policy(json!({ "approvals": 1, "exceptions": exceptions })).await.is(200).json();
     let expected = [4, 5, 6].map(|number| format!("exception {number} matches no config of prod"));
     assert_eq!(policy["warnings"], json!(expected));
