@@ -203,7 +203,9 @@ impl World<'_> {
         let send =
             |report| block_on(fleet.report(&self.slots[slot].ctx, &within, report)).expect("a stored report");
         if self.slots[slot].ailment == Some(Ailment::Duplicate) {
-            send(InstanceReport { boot_id: "twin".to_owned(), ..report.clone() });
+            // The twin outlives the process, so it cannot share its counters.
+            let vitals = InstanceVitals { signals: BTreeMap::new(), ..report.vitals.clone() };
+            send(InstanceReport { boot_id: "twin".to_owned(), vitals, ..report.clone() });
         }
         let reply = send(report);
         let asked = u32::try_from(reply.report_after.as_millis()).unwrap_or(INTERVAL);

@@ -127,8 +127,14 @@ impl KeyReader {
         let is_behind = is_behind && history.process().starting.is_none();
         let has_had_time = moment.now - moment.started() >= LAG_MAX.min(moment.timeout() / 2);
         let known = memory.sick.get(&history.tag).copied();
-        let sickness = if admitted.is_some() {
-            known.or(seat.and_then(|seat| seat.sickness))
+        let sickness = if let Some(admitted) = admitted {
+            // A check that fails from the start looks like a slow start, until the process is ready or has failed anew.
+            let process = history.process();
+            let is_unready = process.was_never_ready
+                && process.began < moment.past(admitted)
+                && process.end.is_none()
+                && process.trials.values().all(|trial| !trial.has_rejected);
+            known.or(seat.and_then(|seat| seat.sickness)).or(is_unready.then_some(Sickness::Failing))
         } else {
             let is_stuck = is_behind && has_had_time && !pace.is_returning;
             let known = known.filter(|_| moment.cohort().is_some());

@@ -23,6 +23,9 @@ pub(super) struct BootSpan {
     /// Since when it has been starting, if it still is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) starting: Option<Micros>,
+    /// Whether every report so far said that it is starting or failing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) was_never_ready: bool,
     /// By change request.
     #[serde(default)]
     pub(super) trials: Arc<BTreeMap<u64, CandidateTrial>>,
@@ -65,6 +68,7 @@ impl BootSpan {
             id: report.boot_id.clone(),
             first: arrival,
             last: arrival,
+            was_never_ready: !report.is_ready(),
             stopping: vitals.is_stopping.then_some(arrival.at),
             starting: (vitals.health == Some(InstanceHealth::Starting)).then_some(arrival.at),
             trials: Arc::new(report.changes.keys().chain(&vitals.pending).map(trial).collect()),
@@ -81,6 +85,7 @@ impl BootSpan {
             self.last = other.last;
             self.starting = other.starting.and(earliest(self.starting, other.starting));
         }
+        self.was_never_ready &= other.was_never_ready;
         self.stopping = earliest(self.stopping, other.stopping);
         let trials = Arc::make_mut(&mut self.trials);
         for (number, new) in &*other.trials {

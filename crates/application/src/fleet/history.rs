@@ -30,6 +30,7 @@ pub(crate) struct ProcessSpan {
     /// Its last report.
     pub(crate) heard: Micros,
     pub(crate) starting: Option<Micros>,
+    pub(crate) was_never_ready: bool,
     pub(crate) end: Option<(ProcessEnd, Micros)>,
     pub(crate) trials: Arc<BTreeMap<u64, CandidateTrial>>,
 }

@@ -159,8 +159,7 @@ fn is_taking(one: &InstanceHistory, request: &ChangeRequest, time: Timestamp) ->
     };
     let cohort = request.rollout.as_ref().and_then(|rollout| rollout.cohort.as_ref());
     let trials = || one.processes.iter().filter_map(|process| process.trials.get(&request.id.number));
-    !one.seen.has_left
-        && (one.seen.silent < LOST_AFTER || one.is_unheard)
+    !one.seen.has_left && !one.processes.iter().all(|process| process.was_never_ready) && (one.seen.silent < LOST_AFTER || one.is_unheard)
         && cohort.and_then(|cohort| cohort.members.get(&one.tag)).is_some_and(has_slot)
         && !one.seen.report.changes.contains_key(&request.id.number)
         // The successor of a member starts with the candidate, so the rollout does not take it away.

@@ -287,6 +287,7 @@ impl InstanceRecord {
                 began: boot.first.at,
                 heard: boot.last.at,
                 starting: boot.starting,
+                was_never_ready: boot.was_never_ready,
                 end,
                 trials: boot.trials.clone(),
             }

@@ -169,8 +169,12 @@ impl StageEvidence<'_> {
             GroupVerdict::Waits(obstacle) => Some((1 + u8::from(obstacle.needs_members), obstacle)),
             _ => None,
         });
-        if let Some((_, obstacle)) = of_groups.min_by_key(|(order, _)| *order) {
-            return Some(obstacle.clone());
+        if let Some((_, obstacle)) = of_groups.clone().min_by_key(|(order, _)| *order) {
+            let mut obstacle = obstacle.clone();
+            if of_groups.count() > 1 {
+                obstacle.what.push_str(", and for other groups");
+            }
+            return Some(obstacle);
         }
         let plan = self.moment.plan;
         if !self.moment.is_guard() {

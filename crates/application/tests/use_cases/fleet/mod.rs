@@ -5,4 +5,5 @@ mod alerts;
 mod exchange;
 mod members;
 mod reports;
+mod sickness;
 mod signals;

@@ -187,7 +187,7 @@ impl Replica {
         let is_new_offer = earlier != candidates;
         for id in earlier.requests().filter(|id| !candidates.contains(*id)) {
             note(&format!(
-                "change request {id}: the rollout has ended for this instance; the stable configs apply"
+                "change request {id}: the rollout has ended for this instance; the stable configs apply, with the change if it passed"
             ));
         }
         self.verdicts.retain(|id, _| candidates.contains(*id));
@@ -202,7 +202,9 @@ impl Replica {
     /// Returns to the stable configs until a server offers the candidates again. Returns whether there were any.
     pub(super) fn withdraw(&mut self) -> bool {
         for id in self.running() {
-            note(&format!("change request {id}: the cluster refuses the watch; the stable configs apply"));
+            note(&format!(
+                "change request {id}: the cluster refuses the watch; the stable configs apply, with the change if it passed"
+            ));
         }
         self.verdicts.retain(|_, verdict| verdict.is_err());
         let Some(offer) = self.offer.take() else { return false };
