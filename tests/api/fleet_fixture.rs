@@ -259,7 +259,12 @@ impl FarmHost {
     pub async fn send(&self, revision: u64, more: Value) -> Answer {
         let body =
             json!({ "labels": { "zone": self.zone }, "boot_id": self.boot, "applied_revision": revision });
-        self.desk.set(&self.path(), &with(body, more)).send().await
+        let body = with(body, more);
+        // A node that was frozen closes its unused connections when it wakes. An instance then reports again.
+        match self.desk.set(&self.path(), &body).try_send().await {
+            Ok(answer) => answer,
+            Err(_) => self.desk.set(&self.path(), &body).send().await,
+        }
     }
 
     /// Reports that it has processed everything so far.

@@ -4,7 +4,7 @@ use crate::call::Call;
 use crate::change::{Change, Put};
 use crate::error::Error;
 use crate::flag::{EvaluationRequest, FlagEvaluation};
-use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter};
+use crate::instance::InstanceOptions;
 use crate::operation;
 use crate::pages::{PAGE_SIZE_MAX, Pages};
 use crate::precondition::CallPrecondition;
@@ -174,7 +174,8 @@ impl EnvironmentClient {
     }
 
     /// As [`Self::watch`], for an instance. The stream has only the stable changes, and [`Watch::candidates`] has the
-    /// candidates. The caller must report them with an [`InstanceReporter`]. Most programs want [`Self::instance`].
+    /// candidates. The caller must report them with an [`InstanceReporter`](crate::InstanceReporter).
+    /// Most programs want [`Self::instance`].
     pub async fn watch_as(&self, options: &InstanceOptions, selection: Selection) -> Result<Watch, Error> {
         Watch::start(self.instance_calls(options, &selection)?).await
     }
@@ -209,21 +210,11 @@ impl EnvironmentClient {
         self.transport.nodes.endpoints.reconnected.notified().await;
     }
 
-    /// Follows the selected configs as an instance, which reports what it runs and takes part in rollouts. Returns once
-    /// the initial state is loaded. Without the permission `fleet:instance:report`, it gets only stable configs.
-    pub async fn instance(
+    pub(crate) fn instance_calls(
         &self,
-        options: InstanceOptions,
-        selection: Selection,
-    ) -> Result<InstanceClient, Error> {
-        let calls = WatchCalls { wants_state: true, ..self.instance_calls(&options, &selection)? };
-        let snapshot = Snapshot::start(calls, |_| {}).await?;
-        let environment = self.clone();
-        let reporter = InstanceReporter::start(&options, &selection, move || environment.clone())?;
-        Ok(InstanceClient::start(options, snapshot, reporter))
-    }
-
-    fn instance_calls(&self, options: &InstanceOptions, selection: &Selection) -> Result<WatchCalls, Error> {
+        options: &InstanceOptions,
+        selection: &Selection,
+    ) -> Result<WatchCalls, Error> {
         let watch = self.selecting("watch", selection).header(INSTANCE_HEADER, options.header()?);
         Ok(WatchCalls {
             watch,

@@ -88,10 +88,11 @@ pub use entities::rollout::findings::{
     CohortCounts, CohortMember, CohortStanding, GroupFindings, MetricResult, MetricVerdict, SignalResult,
     SignalVerdict, StageFindings, TimedValue,
 };
-pub use entities::rollout::guard::{GuardState, GuardUndo, RolloutGuard};
-pub use entities::rollout::pause::RolloutPause;
+
 pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan, UntestedRule};
-pub use entities::rollout::progress::{Rollout, StageStart};
+pub use entities::rollout::progress::{
+    GuardState, GuardUndo, Rollout, RolloutGuard, RolloutPause, StageStart,
+};
 pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };

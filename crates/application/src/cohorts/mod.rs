@@ -10,7 +10,7 @@ mod readers;
 pub(crate) use groups::{FleetSurvey, ReaderGroup, count};
 pub use note::RolloutPhase;
 pub(crate) use note::{StageNote, pending_result};
-pub(crate) use participant::{CandidateUse, KeyReader, MemberMemory, RolloutMoment};
+pub(crate) use participant::{CandidateRun, KeyReader, MemberMemory, RolloutMoment};
 pub use progress::RolloutProgress;
 pub(crate) use progress::{command_for, paused_sentence, retained};
 pub(crate) use readers::Cohorts;

@@ -97,7 +97,7 @@ pub(crate) struct KeyReader {
 
 /// What is known about the candidate in one process.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct CandidateUse {
+pub(crate) struct CandidateRun {
     pub(crate) took: Micros,
     /// For how long it is known to have run well.
     pub(crate) run: Option<Micros>,
@@ -193,7 +193,7 @@ impl KeyReader {
     }
 
     /// `None` if the process ran only stable configs.
-    pub(crate) fn use_in(&self, process: &ProcessSpan, moment: &RolloutMoment<'_>) -> Option<CandidateUse> {
+    pub(crate) fn use_in(&self, process: &ProcessSpan, moment: &RolloutMoment<'_>) -> Option<CandidateRun> {
         let until = process
             .end
             .map_or(process.heard, |(end, at)| if end == ProcessEnd::Goodbye { at } else { process.heard });
@@ -201,10 +201,10 @@ impl KeyReader {
             process.trials.get(&moment.request.id.number).filter(|one| one.is_held || moment.is_guard())
         {
             let run = trial.applied.map(|applied| proven(trial).unwrap_or(until - applied));
-            return Some(CandidateUse { took: trial.took, run, is_doubtful: false });
+            return Some(CandidateRun { took: trial.took, run, is_doubtful: false });
         }
         if moment.is_guard() && process.heard >= moment.began {
-            return Some(CandidateUse {
+            return Some(CandidateRun {
                 took: process.began.max(moment.began),
                 run: None,
                 is_doubtful: false,
@@ -215,7 +215,7 @@ impl KeyReader {
             self.former.filter(|(_, removed)| process.heard <= *removed).map(|(admitted, _)| admitted);
         let admitted = former.or(self.admitted.filter(|_| self.sickness.is_none()))?;
         let is_older_client = self.report().vitals.sdk.is_none();
-        (is_older_client && process.end.is_none_or(|(_, at)| at >= admitted)).then(|| CandidateUse {
+        (is_older_client && process.end.is_none_or(|(_, at)| at >= admitted)).then(|| CandidateRun {
             took: admitted.max(process.began),
             run: domain::is_silence_success().then_some(Micros::MAX),
             is_doubtful: until < moment.started(),

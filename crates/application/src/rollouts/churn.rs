@@ -3,7 +3,7 @@
 
 #![expect(clippy::cast_precision_loss, reason = "rates are estimates")]
 
-use crate::cohorts::{CandidateUse, KeyReader, ReaderGroup, RolloutMoment};
+use crate::cohorts::{CandidateRun, KeyReader, ReaderGroup, RolloutMoment};
 use crate::fleet::{Micros, OVERDUE, ProcessEnd, ProcessSpan, SECOND, micros};
 use crate::planted::RolloutFault;
 use domain::{ChurnCounts, Sickness};
@@ -28,7 +28,7 @@ pub(super) struct MemberEnd<'a> {
     pub(super) kind: ProcessEnd,
     pub(super) began: Micros,
     pub(super) at: Micros,
-    pub(super) used: CandidateUse,
+    pub(super) used: CandidateRun,
 }
 
 #[derive(Debug, Default)]
@@ -147,7 +147,7 @@ impl<'a> GroupChurn<'a> {
         &mut self,
         reader: &'a KeyReader,
         process: &ProcessSpan,
-        used: CandidateUse,
+        used: CandidateRun,
         moment: &RolloutMoment<'_>,
         from: Micros,
     ) {

@@ -11,7 +11,10 @@ mod sender;
 mod signals;
 mod status;
 
+use crate::environment::EnvironmentClient;
+use crate::error::Error;
 use crate::snapshot::{Snapshot, SnapshotState};
+use crate::watch::{Selection, WatchCalls};
 use ledger::{ConfigOffer, OfferLedger};
 use link::InstanceLink;
 use std::collections::BTreeSet;
@@ -54,6 +57,22 @@ pub struct InstanceClient {
 pub struct InstanceSnapshot {
     offer: ConfigOffer,
     instance: Weak<InstanceLink>,
+}
+
+impl EnvironmentClient {
+    /// Follows the selected configs as an instance, which reports what it runs and takes part in rollouts. Returns once
+    /// the initial state is loaded. Without the permission `fleet:instance:report`, it gets only stable configs.
+    pub async fn instance(
+        &self,
+        options: InstanceOptions,
+        selection: Selection,
+    ) -> Result<InstanceClient, Error> {
+        let calls = WatchCalls { wants_state: true, ..self.instance_calls(&options, &selection)? };
+        let snapshot = Snapshot::start(calls, |_| {}).await?;
+        let environment = self.clone();
+        let reporter = InstanceReporter::start(&options, &selection, move || environment.clone())?;
+        Ok(InstanceClient::start(options, snapshot, reporter))
+    }
 }
 
 impl InstanceClient {

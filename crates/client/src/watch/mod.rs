@@ -7,6 +7,7 @@ mod origin;
 mod silence;
 mod state_link;
 mod state_parts;
+mod update;
 
 use crate::call::Call;
 use crate::error::Error;
@@ -14,7 +15,7 @@ use crate::secrets::SecretReading;
 use connection::WatchConnection;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{Stream, StreamExt as _};
-use guardian_api::{UnreadableConfig, WatchPut};
+use guardian_api::UnreadableConfig;
 use silence::LastArrival;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -22,9 +23,11 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
+use update::WatchExtras;
 
 pub use candidates::OfferedCandidates;
 pub use origin::ConfigOrigin;
+pub use update::{ConfigDeletion, WatchUpdate};
 
 /// Selects the configs that a watch follows, by key or by key prefix. At most 100 keys and prefixes are allowed in
 /// total. The default is every config.
@@ -56,33 +59,6 @@ impl Selection {
     }
 }
 
-/// One event of a watch.
-#[derive(Clone, Debug, PartialEq)]
-pub enum WatchUpdate {
-    /// A config existed at the start, or was written.
-    Put(Box<WatchPut>),
-    /// A config was deleted.
-    Deleted(ConfigDeletion),
-    /// All changes up to this revision were delivered. The first such event ends the initial state.
-    Synced {
-        revision: u64,
-        /// The cluster that sent the events. It changes if another cluster responds at the same address.
-        origin: Arc<ConfigOrigin>,
-    },
-}
-
-/// A deleted config.
-#[derive(Clone, Debug, PartialEq)]
-pub struct ConfigDeletion {
-    pub key: String,
-    /// The revision of the deletion, or a later one.
-    pub revision: u64,
-    /// The actor; `None` if the deletion happened while the watch was disconnected.
-    pub deleted_by: Option<String>,
-    /// When the config was deleted; `None` if the deletion happened while the watch was disconnected.
-    pub deleted_at: Option<String>,
-}
-
 /// The changes in an environment as a stream.
 ///
 /// - It begins with the current state: one [`WatchUpdate::Put`] for each config, then [`WatchUpdate::Synced`].
@@ -98,13 +74,6 @@ pub struct Watch {
     events: BoxStream<'static, Result<(WatchUpdate, WatchExtras), Error>>,
     arrival: LastArrival,
     extras: WatchExtras,
-}
-
-/// What a state has beside its stable documents.
-#[derive(Clone, Debug, Default)]
-struct WatchExtras {
-    candidates: Arc<OfferedCandidates>,
-    unreadable: Arc<BTreeMap<String, UnreadableConfig>>,
 }
 
 /// The calls of a watch.

@@ -1,7 +1,8 @@
 //! Collects the parts of one state of a state stream, and converts it to updates. It does no I/O.
 
+use super::candidates::OfferedCandidates;
 use super::delivered::DeliveredConfigs;
-use super::{ConfigDeletion, OfferedCandidates, WatchExtras, WatchUpdate};
+use super::update::{ConfigDeletion, WatchExtras, WatchUpdate};
 use guardian_api::{StateBody, StateDeletion, UnreadableConfig, WatchPut};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 
 use crate::change::{ChangeArgs, ReviewArgs};
 use crate::hints::HintOptions;
-use crate::locks::require_unlocked;
+use crate::lock_check::require_unlocked;
 use crate::output::{Output, note, unpermitted_line};
 use crate::proposal;
 use crate::readers::{ChangedConfigs, applied_text, revision_of};

@@ -14,6 +14,7 @@ mod folder;
 mod hints;
 mod inference;
 mod invocation;
+mod lock_check;
 mod locks;
 mod migration;
 mod misspelt;

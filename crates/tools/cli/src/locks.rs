@@ -3,10 +3,11 @@
 
 use crate::change::ReviewArgs;
 use crate::invocation::Invocation;
+use crate::lock_check::lock_text;
 use crate::output::{note, request_status};
 use crate::proposal::{PAUSE_ROLLING, brief_request};
 use futures_util::future::LocalBoxFuture;
-use guardian_client::{Call, ProjectClient};
+use guardian_client::ProjectClient;
 use guardian_toolkit::advice::is_outage;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -14,25 +15,6 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 const TIMEOUT_DEFAULT: Duration = Duration::from_hours(24);
-
-/// Fails if a rollout locks a change that is about to be proposed with `--wait`. `call` is the direct change.
-pub async fn require_unlocked(call: &Call, review: &ReviewArgs) -> Result {
-    if !review.wait || !review.proposes() || review.at.is_some() {
-        return Ok(());
-    }
-    match call.another().query("dry_run", true).send().await.map_err(Failure::from) {
-        Err(failure) if failure.locked_by.is_some() => Err(failure),
-        // The proposal itself gets any other refusal that concerns it.
-        _ => Ok(()),
-    }
-}
-
-/// The note on a wait for the rollout of the change request `id`.
-pub fn lock_text(id: u64) -> String {
-    format!(
-        "waiting for the rollout of change request {id}, which locks this change; see `guardian rollout show {id}`"
-    )
-}
 
 impl Invocation {
     /// Runs `attempt`. With `--wait`, runs it again after each rollout whose lock has made it fail.

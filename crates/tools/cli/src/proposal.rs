@@ -3,7 +3,7 @@
 use crate::change::ReviewArgs;
 use crate::hints::HintOptions;
 use crate::invocation::Invocation;
-use crate::locks::lock_text;
+use crate::lock_check::lock_text;
 use crate::output::{
     LiveStatus, RolloutView, comment_text, guard_state, is_in_progress, note, parse_time, request_status,
 };
@@ -58,7 +58,7 @@ pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, revie
     };
     warn_of_expiry(request);
     if !review.wait && request.state != "aborted" {
-        warn_of_gaps(invocation, &wait.project, request).await;
+        warn_of_gaps(&invocation.hints, &wait.project, request).await;
         return out.value(request, &id.to_string(), || text);
     }
     // A closed output ends other commands with success, which here would claim that the request was applied.
@@ -68,7 +68,7 @@ pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, revie
     // The advice of the warnings depends on whether the rollout has started.
     wait.warns_at_start = request.state == "open" && request.ready;
     if !wait.warns_at_start {
-        warn_of_gaps(invocation, &wait.project, request).await;
+        warn_of_gaps(&invocation.hints, &wait.project, request).await;
     }
     wait.run().await
 }
@@ -271,7 +271,7 @@ impl<'a> RequestWait<'a> {
                 self.request = applied;
                 if self.warns_at_start {
                     status.clear();
-                    warn_of_gaps(self.invocation, &self.project, &self.request).await;
+                    warn_of_gaps(&self.invocation.hints, &self.project, &self.request).await;
                 }
                 return Ok(());
             }

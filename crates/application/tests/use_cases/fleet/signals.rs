@@ -18,7 +18,8 @@ async fn outcome(
     let mut campus = Campus::new(names).await;
     for time in (-120..=100).step_by(5) {
         for (name, report) in &mut campus.live {
-            let counts = report.vitals.signals.entry(LabelName::parse("http").expect("a name")).or_default();
+            let counts =
+                report.vitals.signals.entry(LabelName::parse("requests").expect("a name")).or_default();
             let (total, bad) = events(name, time);
             counts.total += total;
             counts.bad += bad;

@@ -2,53 +2,12 @@
 
 use super::commands::with_reason;
 use super::events::RolloutStep;
+use super::progress::{GuardState, GuardUndo, RolloutGuard};
 use crate::entities::rules::Decision;
 use crate::{
     AlertKind, Authority, ChangeKind, ChangeRequest, ChangeRequestId, ChangeTarget, Command, Event, Message,
-    Operation, Rejection, ReviewRefusal, Revision, StageFindings, State, Timestamp,
+    Operation, Rejection, ReviewRefusal, StageFindings, State, Timestamp,
 };
-use serde::{Deserialize, Serialize};
-
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct RolloutGuard {
-    pub state: GuardState,
-    /// Why it undid the change, failed, or ended early.
-    pub reason: Message,
-    /// The earliest time at which it passes; after its end, the time of the end.
-    pub ends_at: Timestamp,
-    /// The revision at which it got its state.
-    pub revision: Revision,
-}
-
-#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum GuardState {
-    Watching,
-    Passed,
-    Undone,
-    /// The undo was refused.
-    Failed,
-}
-
-/// The undo of a request during its guard. The approval of the plan covers it, so no policy refuses it.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct GuardUndo {
-    pub id: ChangeRequestId,
-    pub reason: Message,
-    pub findings: StageFindings,
-}
-
-impl GuardState {
-    /// The name in the API.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Watching => "watching",
-            Self::Passed => "passed",
-            Self::Undone => "undone",
-            Self::Failed => "failed",
-        }
-    }
-}
 
 impl ChangeRequest {
     /// The event that starts the guard, if the plan has one.

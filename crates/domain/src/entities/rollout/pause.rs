@@ -1,32 +1,14 @@
 //! Who may stop a rollout and let it go on, and the alert about a forgotten pause.
 
 use super::events::RolloutStep;
+use super::progress::RolloutPause;
 use crate::access::{Principal, authorize};
 use crate::entities::rules::Decision;
 use crate::limits::PAUSE_ALERT_MS;
 use crate::{
-    Actor, AlertEvent, AlertKind, AlertState, ChangeEvent, ChangeRequest, Event, Permission, Rejection,
-    Resource, ReviewRefusal, State, Timestamp,
+    AlertEvent, AlertKind, AlertState, ChangeEvent, ChangeRequest, Event, Permission, Rejection, Resource,
+    ReviewRefusal, State, Timestamp,
 };
-use serde::{Deserialize, Serialize};
-
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct RolloutPause {
-    /// `None` if several actors have paused the rollout.
-    pub by: Option<Actor>,
-    /// When it was last paused.
-    pub at: Timestamp,
-    /// Whether it has opened an alert since.
-    pub is_reported: bool,
-}
-
-impl RolloutPause {
-    /// A second pause does not take over the first one.
-    pub(super) fn after(earlier: Option<&Self>, actor: &Actor, at: Timestamp) -> Self {
-        let is_own = earlier.is_none_or(|earlier| earlier.by.as_ref() == Some(actor));
-        Self { by: is_own.then(|| actor.clone()), at, is_reported: false }
-    }
-}
 
 impl ChangeRequest {
     fn pause(&self) -> Option<&RolloutPause> {

@@ -1,7 +1,7 @@
 //! How far a rollout has come, and who is in its cohort.
 
-use super::{cohort::Cohort, findings::StageFindings, guard::RolloutGuard, plan::RolloutPlan};
-use crate::{Actor, InstanceName, Labels, Revision, SchemaName, Timestamp};
+use super::{cohort::Cohort, findings::StageFindings, plan::RolloutPlan};
+use crate::{Actor, ChangeRequestId, InstanceName, Labels, Message, Revision, SchemaName, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -35,7 +35,7 @@ pub struct Rollout {
     pub returns_at_once: bool,
     /// `None` unless it is paused, and its request has the rules of format version 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub pause: Option<super::pause::RolloutPause>,
+    pub pause: Option<RolloutPause>,
 }
 
 /// The cohort of a stage.
@@ -47,6 +47,65 @@ pub struct StageStart {
     /// The live instances in the cohort at that time.
     pub expected: u32,
     pub at: Timestamp,
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct RolloutGuard {
+    pub state: GuardState,
+    /// Why it undid the change, failed, or ended early.
+    pub reason: Message,
+    /// The earliest time at which it passes; after its end, the time of the end.
+    pub ends_at: Timestamp,
+    /// The revision at which it got its state.
+    pub revision: Revision,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum GuardState {
+    Watching,
+    Passed,
+    Undone,
+    /// The undo was refused.
+    Failed,
+}
+
+impl GuardState {
+    /// The name in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Watching => "watching",
+            Self::Passed => "passed",
+            Self::Undone => "undone",
+            Self::Failed => "failed",
+        }
+    }
+}
+
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct RolloutPause {
+    /// `None` if several actors have paused the rollout.
+    pub by: Option<Actor>,
+    /// When it was last paused.
+    pub at: Timestamp,
+    /// Whether it has opened an alert since.
+    pub is_reported: bool,
+}
+
+impl RolloutPause {
+    /// A second pause does not take over the first one.
+    pub(super) fn after(earlier: Option<&Self>, actor: &Actor, at: Timestamp) -> Self {
+        let is_own = earlier.is_none_or(|earlier| earlier.by.as_ref() == Some(actor));
+        Self { by: is_own.then(|| actor.clone()), at, is_reported: false }
+    }
+}
+
+/// The undo of a request during its guard. The approval of the plan covers it, so no policy refuses it.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct GuardUndo {
+    pub id: ChangeRequestId,
+    pub reason: Message,
+    pub findings: StageFindings,
 }
 
 impl Rollout {

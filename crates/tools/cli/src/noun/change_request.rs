@@ -213,7 +213,7 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
                 }
                 applied => applied.map_err(|error| unapplied(error, id))?,
             };
-            warn_of_gaps(invocation, &project, &request).await;
+            warn_of_gaps(&invocation.hints, &project, &request).await;
             if !wait && request.state != "aborted" {
                 return print_status(invocation, &request, "");
             }

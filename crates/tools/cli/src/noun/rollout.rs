@@ -121,7 +121,7 @@ pub async fn wait(invocation: &Invocation, args: FollowArgs, applies: bool) -> R
     if request.state == "open" && !request.stale {
         note(&format!("Change request {} {}.", request.id, request_status(&request)));
     }
-    warn_of_gaps(invocation, &project, &request).await;
+    warn_of_gaps(&invocation.hints, &project, &request).await;
     let mut wait = RequestWait::new(invocation, project, request, args.limit.duration());
     wait.applies = applies;
     wait.run().await

@@ -1,6 +1,9 @@
 //! Numbers with their nouns and units.
 
-use super::{INSTANCES_SHOWN_MAX, inert};
+use super::inert;
+
+/// Maximum number of instances that are named.
+pub const INSTANCES_SHOWN_MAX: usize = 20;
 
 /// A number with its noun, such as `1 config` or `3 configs`.
 pub fn counted(count: &impl ToString, noun: &str) -> String {

@@ -20,7 +20,7 @@ use guardian_toolkit::writer::yaml;
 use serde::Serialize;
 use std::io::{self, Write as _};
 
-pub use amount::{counted, span, tally};
+pub use amount::{INSTANCES_SHOWN_MAX, counted, span, tally};
 pub use diff::{coloured, unified, unified_with};
 pub use guardian_toolkit::output::{Format, ago, inert, note, parse_time};
 pub use json::{compact, pretty};
@@ -28,7 +28,7 @@ pub use live::LiveStatus;
 pub use plan::{label_terms, plan_facts, stages_text, unpermitted_line, unstaged_lines, untested_line};
 pub use progress::Progress;
 pub use review::{actor_name, comment_text, impact_lines, request_page, request_status};
-pub use rollout::{INSTANCES_SHOWN_MAX, RolloutView, guard_state, is_in_progress, stage_text};
+pub use rollout::{RolloutView, guard_state, is_in_progress, stage_text};
 pub use table::ListTable;
 
 /// Standard output with the requested format.

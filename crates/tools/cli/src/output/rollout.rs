@@ -1,6 +1,6 @@
 //! The progress of a rollout and of its guard as text for users.
 
-use super::amount::{counted, named, span};
+use super::amount::{INSTANCES_SHOWN_MAX, counted, named, span};
 use super::evidence::{counts_text, group_lines, history_line, percentage, rounded, signal_text};
 use super::plan::{bounds, cohort, untested_line};
 use super::table::ListTable;
@@ -8,9 +8,6 @@ use super::{inert, parse_time};
 use crate::hints::HintOptions;
 use guardian_client::api::{ChangeRequestBody, CohortGroupBody, MetricResultBody, RolloutBody, SignalBody};
 use time::OffsetDateTime;
-
-/// Maximum number of instances that are named.
-pub const INSTANCES_SHOWN_MAX: usize = 20;
 
 pub fn guard_state(request: &ChangeRequestBody) -> Option<&str> {
     request.guard.as_ref().map(|guard| guard.state.as_str())

@@ -1,12 +1,12 @@
 //! Says at once what a rollout cannot test, instead of leaving that to its timeout.
 
-use crate::invocation::Invocation;
+use crate::hints::HintOptions;
 use crate::output::{note, unstaged_lines, untested_line};
 use guardian_client::ProjectClient;
 use guardian_client::api::{ChangeRequestBody, ReadersBody};
 
 /// Names the untested configs of an open or rolling request with a plan, and the readers that cannot take part.
-pub async fn warn_of_gaps(invocation: &Invocation, project: &ProjectClient, request: &ChangeRequestBody) {
+pub async fn warn_of_gaps(hints: &HintOptions, project: &ProjectClient, request: &ChangeRequestBody) {
     if request.plan.is_none() || !matches!(request.state.as_str(), "open" | "rolling") {
         return;
     }
@@ -17,7 +17,7 @@ pub async fn warn_of_gaps(invocation: &Invocation, project: &ProjectClient, requ
         note(&line);
     }
     if let Some(warning) = empty_cohort(request, readers) {
-        invocation.hint(&warning);
+        note(&hints.complete(&warning));
     }
 }
 
