@@ -88,7 +88,8 @@ pub(crate) struct KeyReader {
     pub(crate) pace: PacePlace,
     /// When it became a member.
     pub(crate) admitted: Option<Micros>,
-    former: Option<(Micros, Micros)>,
+    /// When it was admitted and removed, if that was in this stage.
+    pub(crate) former: Option<(Micros, Micros)>,
     /// Of a member: before its admission.
     pub(crate) sickness: Option<Sickness>,
     /// Whether it is busy with an earlier change, and may turn out healthy or stuck.

@@ -126,9 +126,14 @@ impl EnvironmentPace {
             let has_served = process.starting.is_none_or(|since| since > process.began);
             let is_healthy =
                 one.is_present() && has_served && one.sickness(now).is_none() || one.serves_old_configs();
-            let is_unavailable = (is_healthy && process.starting.is_some() && !is_alone)
+            let is_unavailable = (process.starting.is_some()
+                && has_served
+                && !is_alone
+                && (is_healthy || one.is_present() && one.sickness(now) == Some(Sickness::Restarting)))
                 || rolling.iter().any(|request| is_taking(one, request, time));
-            let is_returning = is_healthy
+            let has_recovered =
+                || one.is_present() && report.is_ready() && one.sickness(now) == Some(Sickness::Restarting);
+            let is_returning = (is_healthy || has_recovered())
                 && !is_unavailable
                 && report.vitals.reloads_by_restart
                 && recalled.iter().any(|change| change.is_run_by(report));

@@ -131,7 +131,8 @@ impl WaveBasis<'_> {
     /// In an open cohort, an instance without a seat counts as healthy. So the sick ones get theirs when it opens.
     fn needs_seat(&self, one: &KeyReader, wave: &CohortWave) -> bool {
         let tag = one.history.tag;
-        if wave.opens {
+        // A member that was lost in this stage may be a victim of the change, so it must not return as sick.
+        if wave.opens && one.former.is_none() {
             let may_return = one.sickness.is_some_and(|why| why != Sickness::Silent);
             return (!one.is_member() || wave.removed.contains(&tag) && may_return)
                 && (!one.is_gone() || may_return);

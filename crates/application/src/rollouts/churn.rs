@@ -79,6 +79,15 @@ pub(super) fn earlier_churn(group: &ReaderGroup, moment: &RolloutMoment<'_>) -> 
     background(group, moment, moment.now - HISTORY)
 }
 
+/// Whether more successors have ended than the group has instances. A deploy ends each process only once.
+pub(super) fn is_recycled(group: &ReaderGroup) -> bool {
+    let processes = group.readers.iter().flat_map(|one| &one.history.processes);
+    let ended = processes.filter_map(|process| Some((process.began, process.end?.1)));
+    let Some(first) = ended.clone().map(|(_, at)| at).min() else { return false };
+    ended.filter(|(began, _)| *began >= first).count()
+        > group.readers.iter().filter(|one| !one.is_gone()).count()
+}
+
 /// For how long one process must run the candidate: the bake, or most of its usual life if that is shorter.
 pub(super) fn needed_run(earlier: ChurnCounts, bake: Micros) -> Micros {
     let ends = u64::from(earlier.goodbyes) + u64::from(earlier.deaths);
@@ -128,7 +137,9 @@ impl<'a> GroupChurn<'a> {
         if churn.goodbyes.is_empty() && churn.deaths.is_empty() && churn.suspects.is_empty() {
             return churn;
         }
-        let outside = background(group, moment, from);
+        // Under a guard, the few moments without the change would give a wild rate.
+        let outside =
+            if moment.is_guard() { ChurnCounts::default() } else { background(group, moment, from) };
         let size = group.readers.iter().filter(|one| !one.is_gone()).count() as f64;
         // The background is taken at twice its rate, because it is an estimate.
         let mean = |ends: fn(ChurnCounts) -> u32, observed_min: f64| {

@@ -3,7 +3,7 @@
 
 use super::admission::WaveBasis;
 use super::bake::{GroupBake, GroupVerdict};
-use super::churn::earlier_churn;
+use super::churn::{earlier_churn, is_recycled};
 use super::group::{GroupWatch, MemberFailures};
 use super::judge::{Judgement, StageEvidence};
 use super::metric_checks::RunningCheck;
@@ -211,9 +211,8 @@ impl WatchedRollout {
     fn follow_groups(&mut self, survey: &FleetSurvey, state: &State, moment: &RolloutMoment<'_>) {
         self.instances = survey.readers().count();
         let mut known = std::mem::take(&mut self.groups);
-        let is_first = moment
-            .cohort()
-            .is_none_or(|cohort| cohort.members.is_empty() && moment.rollout.stages.len() == 1);
+        let is_first =
+            moment.cohort().is_none_or(|cohort| cohort.groups.is_empty() && moment.rollout.stages.len() == 1);
         for group in &survey.groups {
             let old = known.remove(&group.tag).filter(|_| !moment.rollout.stages.is_empty());
             let is_new = old.is_none();
@@ -233,7 +232,10 @@ impl WatchedRollout {
             }
             // A group that began during the rollout has no past, and shows its background only now.
             let started = moment.started();
-            if !moment.is_open() && group.readers.iter().all(|one| one.history.processes[0].began > started) {
+            if !moment.is_open()
+                && group.readers.iter().all(|one| one.history.processes[0].began > started)
+                && is_recycled(group)
+            {
                 watch.baseline.churn = earlier_churn(group, moment);
             }
             self.groups.insert(group.tag, watch);
