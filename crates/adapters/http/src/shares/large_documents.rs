@@ -73,12 +73,16 @@ impl TenantThreads {
         task.spawn(share::with_deadline(Some(share::deadline()), async move {
             let turn =
                 share.take(&tenant, 1).await.map_err(|_| Error::Overloaded(Overload::LargeDocuments))?;
-            let working = spawn_blocking(move || {
+            let charged_work = move || {
                 let (result, counts) = work();
                 turn.charge(if counts { bytes } else { 0 });
                 result
-            });
-            working.await.map_err(|error| Error::Internal(error.into()))
+            };
+            #[cfg(feature = "simulation")]
+            if planted::runs_in_place() {
+                return Ok(charged_work());
+            }
+            spawn_blocking(charged_work).await.map_err(|error| Error::Internal(error.into()))
         }));
         let ended = task.join_next().await.expect("the set has a task");
         ended.map_err(|error| Error::Internal(error.into()))?
