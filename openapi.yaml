@@ -4610,6 +4610,11 @@ components:
         impact:
           $ref: '#/components/schemas/Impact'
           description: What it reaches. A request that has ended has only `environments`, as they were at its submission.
+        locked_by:
+          type: integer
+          format: int64
+          description: The request whose rollout locks one of its configs. Until that ends, it cannot be applied even if it is `ready`.
+          minimum: 0
         message: {type: string, description: The reason for the change.}
         names:
           type: object

@@ -31,6 +31,7 @@ function standing(change: ChangeRequest): [text: string, icon: IconName, tone?: 
     return [`Rolling out: stage ${change.stage} of ${change.plan?.stages.length}`, 'rollout', 'accent'];
   if (state !== 'open') return [state.charAt(0).toUpperCase() + state.slice(1), 'hidden'];
   if (change.stale) return ['Stale', 'alert', 'warn'];
+  if (change.locked_by) return [`Locked by #${change.locked_by}`, 'lock', 'warn'];
   if (change.ready) return ['Ready', 'request', 'accent'];
   if (impact.approvals_needed > 0) return [`Needs ${counted(impact.approvals_needed, 'approval')}`, 'request', 'warn'];
   if (change.not_before) return ['Scheduled', 'clock', 'accent'];

@@ -84,6 +84,9 @@ pub struct ChangeRequestBody {
     pub stale: bool,
     /// Whether approvals, freezes and the window allow it to be applied now.
     pub ready: bool,
+    /// The request whose rollout locks one of its configs. Until that ends, it cannot be applied even if it is `ready`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub locked_by: Option<u64>,
     /// SHA-256 of the content, the window, the plan and the waivers. An approval names it.
     pub digest: String,
     /// The reason for the change.
@@ -136,6 +139,7 @@ pub struct ChangeRequestBody {
     pub names: BTreeMap<String, String>,
     /// The plan of its rollout.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::known_members::deserialize")]
     pub plan: Option<crate::RolloutPlanBody>,
     /// The consumers whose contracts it may break.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

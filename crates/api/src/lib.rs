@@ -30,6 +30,7 @@ mod history;
 mod instance;
 mod job;
 mod join_token;
+mod known_members;
 mod list;
 mod member;
 mod members;
@@ -105,6 +106,7 @@ pub use join_token::{
     InstanceCertificateBody, JOIN_TOKEN_PREFIX, JoinTokenBody, NewJoinTokenBody, NewTrustRuleBody,
     SHORT_LIVED_TOKEN_PREFIX, ShortLivedTokenBody, TokenExchangeBody, TrustRuleBody,
 };
+pub use known_members::CLIENT_HEADER;
 pub use list::List;
 pub use member::{MemberPut, RoleMemberBody};
 pub use overview::{

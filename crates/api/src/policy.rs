@@ -73,9 +73,11 @@ pub struct PolicyBody {
     pub names: BTreeMap<String, String>,
     /// Changes to documents need a rollout whose plan is at least as careful as this one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::known_members::deserialize")]
     pub min_plan: Option<crate::RolloutPlanBody>,
     /// Other rules for some keys; the first match counts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "crate::known_members::deserialize")]
     pub exceptions: Vec<PolicyExceptionBody>,
     /// The exceptions that match no config. Absent in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -115,6 +117,7 @@ pub struct PolicyDemandBody {
     pub freeze: Option<FreezeBody>,
     /// Changes to documents need a rollout whose plan is at least as careful as this one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::known_members::deserialize")]
     pub min_plan: Option<crate::RolloutPlanBody>,
 }
 

@@ -40,7 +40,10 @@ impl Nodes {
         read: &impl AsyncFn(Response) -> Result<T, reqwest::Error>,
     ) -> Result<T, AttemptFailure> {
         let ((_, endpoint), started, status) = (self.endpoints.current(), Instant::now(), AtomicU16::new(0));
-        let mut message = request.to(&self.http, endpoint).header("X-Request-ID", extra.request_id);
+        let mut message = request
+            .to(&self.http, endpoint)
+            .header("X-Request-ID", extra.request_id)
+            .header(guardian_api::CLIENT_HEADER, env!("CARGO_PKG_VERSION"));
         if let Some(token) = extra.token {
             message = message.bearer_auth(token.expose());
         }

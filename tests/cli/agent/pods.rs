@@ -113,3 +113,16 @@ async fn a_job_runs_once_on_stable_and_the_end_of_a_rollout_restarts_nothing() {
         .await;
     assert_eq!(wrote(&shell, "started", "2\n").await, "1\n2\n");
 }
+
+#[tokio::test]
+async fn a_pod_that_is_not_ready_says_why() {
+    let (shell, operator) = service("").await;
+    let _pod = pod(&shell, "a", &format!("exec {RUN} --health 'cat ready' -- sh app.sh 2> log"));
+    let instance = operator.sees("says why", |instance| instance["health"]["reason"].is_string()).await;
+    assert_eq!(instance["health"]["state"], "starting");
+    wrote(&shell, "log", "No such file or directory\n").await;
+    shell.write("ready", "");
+    assert!(operator.sees_health("ok").await["health"]["reason"].is_null());
+    let log = wrote(&shell, "log", "the health check passes\n").await;
+    assert_eq!(log.matches("not ready yet: the health check failed").count(), 1, "{log}");
+}

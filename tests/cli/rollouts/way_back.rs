@@ -110,3 +110,29 @@ async fn the_wait_for_a_plain_change_fails_if_it_makes_an_instance_unhealthy() {
     assert!(page.contains("\nHealth    failing\n"), "{page}");
     assert!(shell.run_line("set db 20 --wait").ok().ends_with("Applied by 1 instance."));
 }
+
+#[tokio::test]
+async fn the_status_and_the_advice_fit_the_state_and_an_undo_names_its_request() {
+    let fleet = PlayedFleet::new().await;
+    let says = |line: &str, text: &str| {
+        let printed = fleet.shell.run_line(line).ok();
+        assert!(printed.contains(text), "{line}: {printed}");
+    };
+    let advises = |line: &str, text: &str| {
+        let message = fleet.shell.run_line(line).fails(4);
+        assert!(message.contains(text), "{line}: {message}");
+    };
+    says("set web 2 --stages 100%", "Started");
+    says("set web 3 --propose", "It is locked by the rollout of change request 1.");
+    says("change list", "2   locked");
+    advises("change undo 1", "back: guardian change abort 1");
+    advises("change abort 2", "back: guardian change withdraw 2");
+    says("change abort 1", "aborted");
+    advises("change abort 1", "state: guardian change show 1");
+    says("change list", "2   ready");
+    says("change apply 2", "applied");
+    advises("change abort 2", "back: guardian change undo 2");
+    says("change undo 2 -m slow", "Undid");
+    says("history web", "undo change request 2: slow");
+    advises("change abort 2", "state: guardian change show 2");
+}

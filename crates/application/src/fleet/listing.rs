@@ -268,6 +268,7 @@ impl FleetReader<'_> {
         if let Some(super::report::InstanceHealth::Failing(reason)) = &mut report.vitals.health {
             reason.clear();
         }
+        report.vitals.start_failure = None;
         report.rejected.retain(|(key, _)| has_key(key));
         report.changes.retain(|number, _| {
             let configs = changed_configs(&self.view.state, self.environment, *number).into_iter().flatten();

@@ -41,6 +41,8 @@ pub struct InstanceReport {
 pub struct InstanceVitals {
     /// `None` without a health check.
     pub health: Option<InstanceHealth>,
+    /// Why the checks fail while it is starting.
+    pub start_failure: Option<String>,
     pub is_stopping: bool,
     /// The change requests whose candidates it takes, or has taken without being ready yet.
     pub pending: BTreeSet<u64>,
@@ -163,6 +165,7 @@ impl InstanceReport {
             .chain(self.rejected.iter().flat_map(|(key, reason)| [key.as_str(), reason.as_str()]))
             .chain(verdicts)
             .chain(failure)
+            .chain(self.vitals.start_failure.as_deref())
             .chain(self.vitals.sdk.as_deref())
             // A node keeps earlier readings of each signal too.
             .chain(self.vitals.signals.keys().flat_map(|name| [name.as_str(); 3]))

@@ -6,7 +6,7 @@ use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext, yield_now};
 use crate::transactions::{Step, Transact};
 use crate::write::{ChangeSummary, WriteOutcome};
-use domain::limits::COMMAND_CONTENT_BYTES_MAX;
+use domain::limits::{COMMAND_CONTENT_BYTES_MAX, MESSAGE_BYTES_MAX};
 use domain::{
     Binding, BindingChange, ChangeKind, ChangeRequestId, ChangeTarget, ConfigId, Content, GuardUndo, Message,
     Permission, Precondition, Resource, StageFindings, Version,
@@ -83,8 +83,11 @@ impl ChangeRequests {
             steps.push(step);
             yield_now().await;
         }
-        let named = Message::parse(&format!("undo change request {}", id.number)).unwrap_or_default();
-        let message = ctx.origin.message.clone().unwrap_or(named);
+        let reason = ctx.origin.message.as_ref().filter(|reason| !reason.is_empty());
+        let reason = reason.map(|reason| format!(": {}", reason.as_str())).unwrap_or_default();
+        let text = format!("undo change request {}{reason}", id.number);
+        let message =
+            Message::parse(&text[..text.floor_char_boundary(MESSAGE_BYTES_MAX)]).unwrap_or_default();
         Box::pin(self.transactions.transact(ctx, Transact { steps, message })).await?.map(|_| Ok(()))
     }
 }

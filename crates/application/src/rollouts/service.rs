@@ -61,9 +61,7 @@ impl Rollouts {
         ctx: &RequestContext,
         id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let reason = ctx.origin.message.clone().unwrap_or_default();
-        let findings = self.present_findings(ctx, id).await?;
-        self.steer(ctx, id, RolloutAction::Abort { reason, findings }).await
+        self.stop(ctx, id, |reason, findings| RolloutAction::Abort { reason, findings }).await
     }
 
     /// As [`Self::abort`], and the instances return all at once. After an abort or an undo, it only does the latter.
@@ -72,9 +70,7 @@ impl Rollouts {
         ctx: &RequestContext,
         id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
-        let reason = ctx.origin.message.clone().unwrap_or_default();
-        let findings = self.present_findings(ctx, id).await?;
-        match self.steer(ctx, id, RolloutAction::AbortAtOnce { reason, findings }).await {
+        match self.stop(ctx, id, |reason, findings| RolloutAction::AbortAtOnce { reason, findings }).await {
             // An unfinished upgrade must not keep a bad change rolling.
             Err(Error::VersionNotActive { .. }) => self.abort(ctx, id).await,
             done => done,
@@ -104,6 +100,17 @@ impl Rollouts {
             &reason.as_str()[..reason.as_str().floor_char_boundary(MESSAGE_BYTES_MAX - refusal.len())];
         let reason = Message::parse(&format!("{failure}{refusal}")).unwrap_or_default();
         self.end_guard(id, RolloutAction::FailGuard { reason, findings }).await
+    }
+
+    async fn stop(
+        &self,
+        ctx: &RequestContext,
+        id: &ChangeRequestId,
+        action: fn(Message, StageFindings) -> RolloutAction,
+    ) -> Result<ChangeResult<ChangeSummary>, Error> {
+        let reason = ctx.origin.message.clone().unwrap_or_default();
+        let findings = self.present_findings(ctx, id).await?;
+        self.steer(ctx, id, action(reason, findings)).await
     }
 
     /// Does nothing if something else has ended the guard meanwhile.

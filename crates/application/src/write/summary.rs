@@ -14,8 +14,10 @@ pub struct ChangeSummary {
     /// `None` while it is open.
     pub ending: Option<Ending>,
     pub is_stale: bool,
-    /// Whether nothing but the validation of its documents could refuse it now.
+    /// Whether nothing but a lock or the validation of its documents could refuse it now.
     pub is_ready: bool,
+    /// The request whose rollout locks one of its configs.
+    pub locked_by: Option<u64>,
     pub impact: Impact,
     /// The name of the API key that is the author, if the caller may read that key.
     pub author_key: Option<KeyLabel>,
@@ -42,6 +44,9 @@ pub(crate) fn summary(
     ChangeSummary {
         ending,
         is_stale: ending.is_none() && state.is_stale(request),
+        locked_by: (ending.is_none() && !request.is_rolling())
+            .then(|| state.locking_rollout(request))
+            .flatten(),
         progress: None,
         is_ready: request.rollout.is_none()
             && state.require_applicable(request, now).is_ok()

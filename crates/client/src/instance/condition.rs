@@ -26,6 +26,8 @@ pub struct InstanceCondition {
     result: Option<Result<Instant, String>>,
     /// Present from a start until the application is ready, or has used up its time.
     start: Option<StartPeriod>,
+    /// Why the last check of that time failed.
+    start_failure: Option<String>,
     candidates: BTreeMap<u64, TakenCandidate>,
     /// Whether a healthy application has got a stable change, and has passed no check since.
     has_unproven_change: bool,
@@ -111,6 +113,7 @@ impl InstanceCondition {
     pub fn passed(&mut self, began: Instant, requests: &BTreeSet<u64>) {
         self.result = Some(Ok(began));
         self.start = None;
+        self.start_failure = None;
         self.blamed = None;
         self.has_unproven_change = false;
         for (id, candidate) in &mut self.candidates {
@@ -124,6 +127,7 @@ impl InstanceCondition {
     pub fn failed(&mut self, reason: &str) -> HealthFinding {
         if let Some(start) = &mut self.start {
             start.began.get_or_insert_with(Instant::now);
+            self.start_failure = Some(super::body::one_line(reason));
         }
         if self.is_stopping() || self.start.is_some_and(|start| !start.left().is_zero()) {
             return HealthFinding::Inconclusive;
@@ -176,6 +180,7 @@ impl InstanceCondition {
     /// Whether the cluster must learn at once of the difference.
     pub(super) fn is_news(&self, earlier: &Self) -> bool {
         self.state() != earlier.state()
+            || self.start_failure.is_some() != earlier.start_failure.is_some()
             || self.stage != earlier.stage
             || self.candidates != earlier.candidates
             || self.restart != earlier.restart
@@ -222,7 +227,7 @@ impl InstanceCondition {
         let reason = self.result.clone().and_then(Result::err).or_else(|| rejection?.reason.clone());
         let state = if reason.is_some() { HealthStateBody::Failing } else { self.state() };
         let mut health = InstanceHealthBody::new(state);
-        health.reason = reason;
+        health.reason = reason.or_else(|| self.start_failure.clone());
         health
     }
 
@@ -232,6 +237,7 @@ impl InstanceCondition {
 
     fn blame(&mut self, request: Option<u64>, reason: &str) -> HealthFinding {
         self.blamed = request;
+        self.start_failure = None;
         self.start = request.map(|_| StartPeriod { limit: RECOVERY_TIME, began: None });
         self.result = request.is_none().then(|| Err(super::body::one_line(reason)));
         match request {
@@ -298,7 +304,8 @@ mod tests {
         condition.take_stable_change();
         condition.starting(SECOND);
         assert_eq!(condition.failed("down"), HealthFinding::Inconclusive);
-        assert_eq!(condition.state(), HealthStateBody::Starting);
+        let health = report(&condition).health.expect("health");
+        assert_eq!((health.state, health.reason.as_deref()), (HealthStateBody::Starting, Some("down")));
         advance(SECOND).await;
         assert_eq!(condition.failed("down"), HealthFinding::StableChange);
     }

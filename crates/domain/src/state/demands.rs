@@ -94,6 +94,7 @@ impl State {
             freeze: rules.freeze_at(at).cloned(),
             lacks_plan: is_of_documents && !minima.is_empty() && (case.plan.is_none() || shortfall.is_some()),
             shortfall,
+            has_cohort_rules: case.has_cohort_rules,
             min_plan: minima.iter().copied().min_by_key(|min| shortfall_of(min).is_some()).cloned(),
         }
     }

@@ -26,8 +26,10 @@ pub struct PolicyDemand {
     pub min_plan: Option<RolloutPlan>,
     /// Whether it writes documents without a plan that is as careful.
     pub lacks_plan: bool,
-    /// The member in which its plan is less careful.
-    pub shortfall: Option<&'static str>,
+    /// In what its plan is less careful.
+    pub shortfall: Option<String>,
+    /// Without them, a refusal must be one of format version 3.
+    pub has_cohort_rules: bool,
 }
 
 impl PolicyDemand {
@@ -55,11 +57,12 @@ impl Impact {
         let unplanned = || {
             let lacks =
                 |one: &&PolicyDemand| if has_request { one.lacks_plan } else { one.min_plan.is_some() };
-            let environment = self.demands.iter().find(lacks)?.environment.clone();
-            Some(if has_request {
-                ReviewRefusal::PlanTooLoose(environment)
-            } else {
-                ReviewRefusal::RolloutRequired(environment)
+            let demand = self.demands.iter().find(lacks)?;
+            let environment = demand.environment.clone();
+            Some(match demand.shortfall.clone().filter(|_| demand.has_cohort_rules) {
+                _ if !has_request => ReviewRefusal::RolloutRequired(environment),
+                Some(shortfall) => ReviewRefusal::PlanFallsShort { environment, shortfall },
+                None => ReviewRefusal::PlanTooLoose(environment),
             })
         };
         let unapproved = || {

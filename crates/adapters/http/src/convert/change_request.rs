@@ -36,6 +36,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
             .to_owned(),
         stale: summary.is_stale,
         ready: summary.is_ready,
+        locked_by: summary.locked_by,
         digest: request.digest.to_string(),
         message: request.message.as_str().to_owned(),
         created_by: request.author.to_string(),

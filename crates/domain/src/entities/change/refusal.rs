@@ -88,8 +88,8 @@ pub enum ReviewRefusal {
     /// The caller checks again and retries.
     #[error("a contract or a document that it concerns changed during the check")]
     ContractsOutdated,
-    #[error("the plan is less careful than the min_plan of environment {}: compare their {member}", .environment.name)]
-    PlanFallsShort { environment: EnvironmentId, member: String },
+    #[error("the plan is less careful than the min_plan of environment {}: {shortfall}", .environment.name)]
+    PlanFallsShort { environment: EnvironmentId, shortfall: String },
     #[error("{0}")]
     InvalidException(String),
     #[error("the policy demands approvals, so only an approver can advance a stage or end another's pause")]

@@ -146,8 +146,8 @@ impl Decision<'_> {
         let Some(plan) = asked.cloned().or_else(strictest) else { return Ok(None) };
         match unmet(&plan) {
             None => Ok(Some(plan)),
-            Some((environment, member)) if submission.has_cohort_rules => {
-                Err(ReviewRefusal::PlanFallsShort { environment, member: member.to_owned() })
+            Some((environment, shortfall)) if submission.has_cohort_rules => {
+                Err(ReviewRefusal::PlanFallsShort { environment, shortfall })
             }
             Some((environment, _)) => Err(ReviewRefusal::PlanTooLoose(environment)),
         }

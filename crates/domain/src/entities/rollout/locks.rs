@@ -125,6 +125,14 @@ impl State {
         Ok(())
     }
 
+    /// The number of another request whose rollout locks a config of this one.
+    pub fn locking_rollout(&self, request: &ChangeRequest) -> Option<u64> {
+        self.rollouts_of(&request.id.project).filter(|other| other.id != request.id).find_map(|other| {
+            let lock = RolloutLock::of(self, other);
+            request.changed_layers().any(|layer| lock.has_layer(layer)).then_some(other.id.number)
+        })
+    }
+
     /// The events that end the guards whose documents these events change. `self` is the state before them.
     pub(crate) fn overtaken_guards(&self, events: &[Event]) -> Vec<Event> {
         let projects: BTreeSet<&ProjectName> = events.iter().filter_map(locked_project).collect();

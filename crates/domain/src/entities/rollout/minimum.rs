@@ -14,48 +14,77 @@ pub(crate) struct PlanPlace<'a> {
 }
 
 impl RolloutPlan {
-    /// The first member in which this plan is less careful than `min`; `None` if it stops every change that `min` stops.
-    pub(crate) fn shortfall(&self, min: &Self, place: PlanPlace<'_>) -> Option<&'static str> {
+    /// The first demand of `min` that this plan does not meet, in words.
+    pub(crate) fn shortfall(&self, min: &Self, place: PlanPlace<'_>) -> Option<String> {
         let caution = |plan: &Self| match plan.untested {
             Some(UntestedRule::Allow) => 0,
             None => 1,
             Some(UntestedRule::Refuse) => 2,
         };
         let has_check = |check| self.checks.iter().any(|own| own.is_as_tight_as(check));
-        let members = [
-            ("stages", self.has_stages_of(min, place)),
-            ("abort_after_failures", self.abort_after_failures <= min.abort_after_failures),
-            ("enrolled_only", self.enrolled_only || !min.enrolled_only),
-            ("checks", min.checks.iter().all(has_check)),
-            ("guard_seconds", self.guard_seconds.unwrap_or(0) >= min.guard_seconds.unwrap_or(0)),
-            ("max_unavailable_percent", self.pace_percent() <= min.pace_percent()),
-            ("signals", self.judges_signals() || !min.judges_signals()),
-            ("min_events", self.min_events.unwrap_or(0) >= min.min_events.unwrap_or(0)),
-            ("untested", caution(self) >= caution(min)),
+        let at_most = |member: &str, own: u32, most: u32| {
+            (own > most).then(|| format!("{member} is {own}, and must be at most {most}"))
+        };
+        let at_least = |member: &str, own: Option<u32>, least: Option<u32>| {
+            let (own, least) = (own.unwrap_or(0), least.unwrap_or(0));
+            (own < least).then(|| format!("{member} is {own}, and must be at least {least}"))
+        };
+        let set = |member: &str, own: bool, is_demanded: bool| {
+            (is_demanded && !own).then(|| format!("{member} must be true"))
+        };
+        let untested = if min.untested.is_some() { "must be refuse" } else { "must not be allow" };
+        let shortfalls = [
+            self.missing_stage(min, place),
+            at_most("abort_after_failures", self.abort_after_failures, min.abort_after_failures),
+            set("enrolled_only", self.enrolled_only, min.enrolled_only),
+            min.checks.iter().find(|check| !has_check(*check)).map(|MetricCheck { name, .. }| {
+                format!("checks must include {name}, with bounds and an interval at least as tight")
+            }),
+            at_least("guard_seconds", self.guard_seconds, min.guard_seconds),
+            at_most("max_unavailable_percent", self.pace_percent().into(), min.pace_percent().into()),
+            set("signals", self.judges_signals(), min.judges_signals()),
+            at_least("min_events", self.min_events, min.min_events),
+            (caution(self) < caution(min)).then(|| format!("untested {untested}")),
         ];
-        members.into_iter().find_map(|(member, is_met)| (!is_met).then_some(member))
+        shortfalls.into_iter().flatten().next()
     }
 
-    /// Whether it reaches nobody beyond a stage of `min` before a cohort that stands for that stage has baked as long.
-    fn has_stages_of(&self, min: &Self, place: PlanPlace<'_>) -> bool {
+    /// `None` if it reaches nobody beyond a stage of `min` before a cohort that stands for that stage has baked as long.
+    fn missing_stage(&self, min: &Self, place: PlanPlace<'_>) -> Option<String> {
         let is_here = |stage: &&PlanStage| stage.reaches(place.environment);
         let mut passed = 0;
         for (at, stage) in self.stages.iter().enumerate() {
             let Some(next) = min.stages.get(passed) else { break };
             let mut allowed = min.stages[..=passed].iter().filter(is_here);
             if is_here(&stage) && !allowed.any(|allowed| stage.is_within(allowed)) {
-                return false;
+                let (number, cohort) = (at + 1, stage.cohort_text());
+                return Some(format!(
+                    "before stage {number} ({cohort}), its stages need {}",
+                    next.demand_text()
+                ));
             }
             // Only the last stage stands for the last one of `min`, which is everyone.
             let is_in_turn = passed + 1 < min.stages.len() || at + 1 == self.stages.len();
             let before = min.stages[..passed].iter().rfind(is_here);
             passed += usize::from(is_in_turn && stage.stands_for(next, before, place));
         }
-        passed == min.stages.len()
+        min.stages.get(passed).map(|next| format!("at their end, its stages need {}", next.demand_text()))
     }
 }
 
 impl PlanStage {
+    /// As on the command line, such as `@prod+zone=a+5%`.
+    fn cohort_text(&self) -> String {
+        let environments = self.environments.iter().map(|name| format!("@{name}"));
+        let labels = self.selector.iter().map(|(name, value)| format!("{name}={}", value.as_str()));
+        environments.chain(labels).chain([format!("{}%", self.percent)]).collect::<Vec<_>>().join("+")
+    }
+
+    fn demand_text(&self) -> String {
+        let manual = if self.manual { " and is manual" } else { "" };
+        format!("one of {} that bakes for at least {} s{manual}", self.cohort_text(), self.bake_seconds)
+    }
+
     fn is_within(&self, other: &Self) -> bool {
         self.percent <= other.percent && other.selects(&self.selector)
     }
@@ -68,7 +97,10 @@ impl PlanStage {
         } else {
             min.environments.iter().all(|name| self.reaches(name))
         };
-        let grows = before.is_none_or(|before| min.is_within(before) || !self.is_within(before));
+        // The first stage limits the harm, and may be smaller. A later one proves the change at its share.
+        let grows = before.is_none_or(|before| {
+            min.is_within(before) || (self.percent == min.percent && !self.is_within(before))
+        });
         // Further labels might select only the instances of another environment.
         let selects_there = self.selector == min.selector || place.is_alone || self.environments.len() == 1;
         is_as_slow && is_there && self.is_within(min) && (!place.has_cohort_rules || (grows && selects_there))
@@ -107,7 +139,7 @@ mod tests {
     #[test]
     fn a_plan_must_not_skip_widen_or_shorten_a_stage_of_the_minimum() {
         let min = plan(&[(5, 60), (50, 30)]);
-        for careful in [&[(5, 60), (50, 30)][..], &[(1, 0), (5, 60), (20, 30), (90, 0), (100, 30)]] {
+        for careful in [&[(1, 60), (50, 30)][..], &[(1, 0), (5, 60), (20, 0), (50, 30), (90, 0), (100, 30)]] {
             assert!(plan(careful).meets(&min), "{careful:?}");
         }
         for loose in [
@@ -115,6 +147,7 @@ mod tests {
             &[(6, 60), (50, 30)],
             &[(5, 59), (50, 60)],
             &[(5, 60)],
+            &[(1, 60), (6, 60)],
             &[(5, 60), (50, 30), (90, 30), (100, 0)],
         ] {
             assert!(!plan(loose).meets(&min), "{loose:?}");

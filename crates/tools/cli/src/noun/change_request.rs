@@ -2,7 +2,8 @@
 
 use super::first;
 use super::rollout::{self, FollowArgs, SteeringVerb, wait};
-use super::undo::{self, RetryArgs, UndoArgs};
+use super::state_advice::advised;
+use super::undo::{self, UndoArgs};
 use crate::change::ReviewArgs;
 use crate::invocation::Invocation;
 use crate::output::{
@@ -73,7 +74,8 @@ pub enum ChangeRequestVerb {
     Undo(Box<UndoArgs>),
     /// Submit the content of an aborted request again, and start it unless it needs an approval
     #[command(after_help = "Example: guardian change retry 7 --wait")]
-    Retry(RetryArgs),
+    #[command(mut_arg("wait", |wait| wait.help("Wait for the approvals, and follow the rollout")))]
+    Retry(ApplyArgs),
 }
 
 /// The id of a change request.
@@ -118,17 +120,17 @@ pub struct SubmitArgs {
     staging: StagingArgs,
 }
 
-/// `guardian change apply`.
+/// `guardian change apply` and `guardian change retry`.
 #[derive(Args, Debug)]
 #[command(mut_arg("wait_timeout", |limit| limit.requires("wait")))]
 pub struct ApplyArgs {
     #[command(flatten)]
-    request: IdArg,
+    pub request: IdArg,
     /// Wait for the rollout, or for the instances that read the change
     #[arg(long)]
-    wait: bool,
+    pub wait: bool,
     #[command(flatten)]
-    limit: WaitLimitArg,
+    pub limit: WaitLimitArg,
 }
 
 /// `guardian change approve`.
@@ -258,6 +260,7 @@ pub fn state(request: &ChangeRequestBody) -> String {
         },
         _ if request.stale => "stale".to_owned(),
         _ if needed > 0 => format!("needs {needed}{}", if given > 0 { " more" } else { "" }),
+        _ if request.locked_by.is_some() => "locked".to_owned(),
         _ if request.ready => "ready".to_owned(),
         Some(time) => format!("due {}", ago(time)),
         None => "frozen".to_owned(),
@@ -334,18 +337,9 @@ async fn approve(invocation: &Invocation, args: ApproveArgs) -> Result {
 impl ActionArgs {
     /// Acts on the request, and returns its new state. `now` is for an abort.
     pub async fn send(self, invocation: &Invocation, verb: &str, now: bool) -> Result<ChangeRequestBody> {
-        let id = self.request.id;
         let call = self.request.post(invocation, verb)?.query_if("now", now.then_some(true));
         let answer = call.query_if("message", self.message).json().await.map_err(Failure::from);
-        answer.map_err(|failure| match failure.code {
-            Some(Code::RolloutState | Code::ChangeClosed) if verb == "abort" => failure.advise(format!(
-                "see its state with `guardian change show {id}`; if it is applied: guardian change undo {id}"
-            )),
-            Some(Code::RolloutState) => {
-                failure.advise(format!("see its progress: guardian change show {id}"))
-            }
-            _ => failure,
-        })
+        advised(invocation, self.request.id, verb, answer).await
     }
 }
 

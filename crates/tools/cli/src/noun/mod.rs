@@ -31,6 +31,7 @@ pub mod rollout;
 pub mod schema;
 mod secret_key;
 pub mod session;
+mod state_advice;
 pub mod transfer;
 mod undo;
 pub mod user;

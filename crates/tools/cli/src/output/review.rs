@@ -81,6 +81,7 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
         (needed > 0).then(|| format!("needs {}", approvals(needed))),
         request.not_before.as_ref().map(|time| format!("is scheduled for {time}")),
         freezes.map(|freeze| &freeze.until).max().map(|until| format!("is held by a freeze until {until}")),
+        request.locked_by.map(|other| format!("is locked by the rollout of change request {other}")),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     if parts.is_empty() { "is ready to be applied".to_owned() } else { parts.join(", and ") }

@@ -46,6 +46,8 @@ pub enum HealthStep {
 /// How the application fares with the configs that it has got last.
 enum TakenOutcome {
     Unknown,
+    /// Its checks fail, and do not count yet.
+    Unready,
     Healthy,
     /// It fails since a stable change, for this reason.
     Harmed(String),
@@ -162,6 +164,8 @@ impl Participant {
         }
         if matches!(self.outcome, TakenOutcome::Harmed(_) | TakenOutcome::Sick) {
             note("the health check passes again");
+        } else if matches!(self.outcome, TakenOutcome::Unready) {
+            note("the health check passes");
         }
         self.outcome = TakenOutcome::Healthy;
         self.reporter.condition(|condition| condition.passed(began, &self.taken.running()));
@@ -204,7 +208,7 @@ impl Participant {
                 }
             }
             TakenOutcome::Sick if !rejected.is_empty() || stable.configs == self.confirmed => {}
-            TakenOutcome::Sick | TakenOutcome::Unknown => {
+            TakenOutcome::Sick | TakenOutcome::Unknown | TakenOutcome::Unready => {
                 self.status.rejected.extend(rejected);
                 return self.report();
             }
@@ -238,7 +242,8 @@ impl Participant {
     }
 
     fn blame(&mut self, finding: HealthFinding, reason: String) {
-        let is_new = matches!(self.outcome, TakenOutcome::Unknown | TakenOutcome::Healthy);
+        let is_new =
+            matches!(self.outcome, TakenOutcome::Unknown | TakenOutcome::Unready | TakenOutcome::Healthy);
         match finding {
             HealthFinding::Candidate(id) => {
                 self.outcome = TakenOutcome::Unknown;
@@ -248,6 +253,10 @@ impl Participant {
             HealthFinding::StableChange if is_new => {
                 note(&format!("the last change is rejected: {reason}"));
                 self.outcome = TakenOutcome::Harmed(reason);
+            }
+            HealthFinding::Inconclusive if matches!(self.outcome, TakenOutcome::Unknown) => {
+                note(&format!("not ready yet: {reason}"));
+                self.outcome = TakenOutcome::Unready;
             }
             HealthFinding::Sick if is_new => {
                 note(&reason);

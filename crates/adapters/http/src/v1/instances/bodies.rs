@@ -124,7 +124,10 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
         HealthStateBody::Starting => Ok(InstanceHealth::Starting),
         _ => reason("health", health.reason.clone().unwrap_or_default()).map(InstanceHealth::Failing),
     };
+    let starting = body.health.as_ref().filter(|health| health.state == HealthStateBody::Starting);
+    let start_failure = starting.and_then(|health| health.reason.clone());
     Ok(InstanceVitals {
+        start_failure: start_failure.map(|text| reason("health", text)).transpose()?,
         health: body.health.as_ref().map(health).transpose()?,
         is_stopping: body.stopping,
         pending: body.pending.iter().copied().collect(),
@@ -185,7 +188,7 @@ pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
         silent_ms: u64::try_from(instance.silent.as_millis()).unwrap_or(u64::MAX),
         restarts: instance.restarts,
         runs: listed.runs.map(running_body),
-        health: report.vitals.health.as_ref().map(health_body),
+        health: health_body(&report.vitals),
         stopping: report.vitals.is_stopping,
         signals: report
             .vitals
@@ -197,16 +200,15 @@ pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
     }
 }
 
-fn health_body(health: &InstanceHealth) -> InstanceHealthBody {
-    match health {
-        InstanceHealth::Ok => InstanceHealthBody::new(HealthStateBody::Ok),
-        InstanceHealth::Starting => InstanceHealthBody::new(HealthStateBody::Starting),
-        InstanceHealth::Failing(reason) => {
-            let mut body = InstanceHealthBody::new(HealthStateBody::Failing);
-            body.reason = Some(reason.clone()).filter(|reason| !reason.is_empty());
-            body
-        }
-    }
+fn health_body(vitals: &InstanceVitals) -> Option<InstanceHealthBody> {
+    let (state, reason) = match vitals.health.as_ref()? {
+        InstanceHealth::Ok => (HealthStateBody::Ok, None),
+        InstanceHealth::Starting => (HealthStateBody::Starting, vitals.start_failure.as_ref()),
+        InstanceHealth::Failing(reason) => (HealthStateBody::Failing, Some(reason)),
+    };
+    let mut body = InstanceHealthBody::new(state);
+    body.reason = reason.filter(|reason| !reason.is_empty()).cloned();
+    Some(body)
 }
 
 pub(super) fn reader_body(reader: &application::fleet::SilentReader) -> guardian_api::SilentReaderBody {

@@ -76,14 +76,18 @@ async fn a_client_of_release_0_2_neither_sees_nor_drops_the_new_members() {
     for (path, pointer) in
         [(POLICY, "/min_plan"), ("/changes", "/items/0/plan"), ("/changes/1", "/impact/policies/0/min_plan")]
     {
-        for (agent, plan) in [
-            ("guardian-cli/0.2.0", &known),
-            ("guardian-client/0.2.0", &known),
-            ("guardian-cli/0.20.0", &before["min_plan"]),
+        let (own, id) = (("user-agent", "shop/1"), ("x-request-id", "0198c0de-1234-7abc-8def-0123456789ab"));
+        for (headers, plan) in [
+            (&[("user-agent", "guardian-cli/0.2.0")][..], &known),
+            (&[("user-agent", "guardian-client/0.2.0")], &known),
+            (&[own, id], &known),
+            (&[own, id, ("guardian-client", "0.3.0")], &before["min_plan"]),
+            (&[own, ("x-request-id", "0198c0de-1234-4abc-8def-0123456789ab")], &before["min_plan"]),
+            (&[("user-agent", "curl/8.5.0"), id], &before["min_plan"]),
+            (&[("user-agent", "guardian-cli/0.20.0")], &before["min_plan"]),
         ] {
-            let found =
-                site.server.send("GET", &format!("{PROJECT}{path}"), &[("user-agent", agent)], "").await;
-            assert_eq!(found.json().pointer(pointer), Some(plan), "{agent} {path}");
+            let found = site.server.send("GET", &format!("{PROJECT}{path}"), headers, "").await;
+            assert_eq!(found.json().pointer(pointer), Some(plan), "{headers:?} {path}");
         }
     }
     let after = site.policy(json!({ "approvals": 1, "min_plan": known })).await.is(200).json();
@@ -117,4 +121,34 @@ async fn format_3_refuses_the_new_members_and_its_requests_keep_their_rules() {
     site.commit(Command::ActivateVersion { version: 4 });
     site.submit(&change, flat).await.is_problem(422, "plan_too_loose");
     site.start(2).await;
+}
+
+#[tokio::test]
+async fn unknown_members_of_a_plan_are_refused_in_requests_and_skipped_in_responses() {
+    fn skips<T: serde::de::DeserializeOwned + serde::Serialize>(body: &Value) {
+        let later = ["\"stages\":", "\"bake_seconds\":"]
+            .iter()
+            .fold(body.to_string(), |text, known| text.replace(known, &format!("\"later\":1,{known}")));
+        assert_eq!(json!(serde_json::from_str::<T>(&later).expect("a body")), *body);
+    }
+    let site = RolloutSite::new().await;
+    let exceptions = json!([{ "keys": ["shared"], "min_plan": careful() }]);
+    let rules = json!({ "approvals": 0, "min_plan": careful(), "exceptions": exceptions });
+    skips::<guardian_api::PolicyBody>(&site.policy(rules).await.is(200).json());
+    let change = [put("prod/own", 2)];
+    skips::<guardian_api::ChangeRequestBody>(&site.submit(&change, Value::Null).await.is(201).json());
+    let refused = site.submit(&change, with(careful(), "later", json!(1))).await;
+    assert_says(&refused.is_problem(422, "unknown_field")["detail"], "later");
+}
+
+#[tokio::test]
+async fn a_plan_that_is_too_loose_learns_what_is_demanded() {
+    let site = RolloutSite::new().await;
+    let (change, plan) = ([put("prod/own", 2)], json!({ "stages": stages(&[1, 6]) }));
+    site.submit(&change, plan.clone()).await.is(201);
+    site.policy(json!({ "approvals": 0, "min_plan": { "stages": stages(&[5, 50]) } })).await.is(200);
+    for refused in [site.submit(&change, plan).await, site.post("/changes/1/apply").await] {
+        let demand = "before stage 3 (100%), its stages need one of 50% that bakes for at least 0 s";
+        assert_says(&refused.is_problem(422, "plan_too_loose")["detail"], demand);
+    }
 }

@@ -1,0 +1,40 @@
+//! The advice for a step that the state of a change request does not allow.
+
+use crate::invocation::Invocation;
+use guardian_client::api::{ChangeRequestBody, Code};
+use guardian_toolkit::failure::Result;
+
+/// Adds advice to the refusal of `verb`. After an abort or an undo, it names the way back that the request offers.
+pub async fn advised<T>(invocation: &Invocation, id: u64, verb: &str, result: Result<T>) -> Result<T> {
+    let Err(failure) = result else { return result };
+    let show = format!("guardian change show {id}");
+    let advice = match failure.code {
+        Some(Code::ChangeStale) if verb == "undo" => {
+            format!(
+                "compare `{show}` with the present configs; unless it is undone already, make a new change"
+            )
+        }
+        Some(Code::ChangeStale) => format!("see what it changed with `{show}`, and make a new change"),
+        Some(Code::RolloutState | Code::ChangeClosed) => {
+            let request = match verb {
+                "abort" | "undo" => invocation.project()?.change_request(id).await.ok(),
+                _ => None,
+            };
+            match request.as_ref().and_then(way_back) {
+                Some(other) => format!("to take it back: guardian change {other} {id}"),
+                None => format!("see its state: {show}"),
+            }
+        }
+        _ => return Err(failure),
+    };
+    Err(failure.advise(advice))
+}
+
+fn way_back(request: &ChangeRequestBody) -> Option<&'static str> {
+    let verb = match request.state.as_str() {
+        "open" => "withdraw",
+        "rolling" => "abort",
+        _ => "undo",
+    };
+    request.actions.iter().flatten().any(|action| action == verb).then_some(verb)
+}
