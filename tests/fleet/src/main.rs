@@ -26,6 +26,17 @@ use world::World;
 
 /// The most commands that a rollout to 10,000 instances may write.
 const LARGE_COMMANDS_MAX: u64 = 50;
+/// Situations that occur in about one of 10,000 scenarios, and that only a rule of their own gets right.
+const RARE_SEEDS: &[u64] = &[
+    106_811, // A hang in the guard less than triples the goodbyes of recycled workers.
+    107_637, // A deploy says its goodbyes to a node that is cut off.
+    108_646, // Members are replaced for ever, and none of them bakes.
+    108_993, // An old client dies together with its node, and returns after the bake.
+    202_249, // An old client returns to a node that is cut off before its first report.
+    207_336, // A host dies just before the stage in which three members do.
+    208_278, // A young worker loses its host, and serves again when the cohort opens.
+    209_721, // A single recycled worker hangs in the guard, and only its last processes are remembered.
+];
 
 /// Simulates rollouts to fleets in virtual time.
 #[derive(Parser)]
@@ -42,6 +53,8 @@ enum FleetCommand {
         #[arg(long)]
         seconds: Option<u64>,
     },
+    /// Runs the seeds of rare situations. Fails on a violation.
+    Rare,
     /// Prints the scenario of a seed, and what happens in it.
     One { seed: u64 },
     /// Finds, for each planted fault, a seed that fails only with it.
@@ -57,6 +70,7 @@ enum FleetCommand {
 fn main() -> ExitCode {
     let has_passed = match FleetCommand::parse() {
         FleetCommand::Many { count, first, jobs, seconds } => many(count, first, jobs, seconds),
+        FleetCommand::Rare => judge(&RARE_SEEDS.iter().map(|seed| run(*seed, None)).collect::<Vec<_>>()),
         FleetCommand::One { seed } => one(seed),
         FleetCommand::Mutants { count } => mutants(count),
         FleetCommand::Large => large(),
@@ -89,7 +103,11 @@ fn many(count: u64, first: u64, jobs: usize, seconds: Option<u64>) -> bool {
     });
     runs.sort_by_key(|run| run.scenario.seed);
     println!("{} scenarios from seed {first} in {:.0?}", runs.len(), began.elapsed());
-    summary::print(&runs);
+    judge(&runs)
+}
+
+fn judge(runs: &[SeedRun]) -> bool {
+    summary::print(runs);
     !runs.is_empty() && !runs.iter().any(SeedRun::has_violation)
 }
 

@@ -1,7 +1,7 @@
 //! Divides the readers of a change into groups: by environment, by service, and by the changed keys that they read.
 
 use super::participant::{KeyReader, RolloutMoment};
-use crate::fleet::{InstanceHistory, PaceSlots, ServiceKey, is_single};
+use crate::fleet::{InstanceHistory, Micros, PaceSlots, ServiceKey, is_single};
 use crate::key_filter::KeyFilter;
 use crate::planted::RolloutFault;
 use domain::{
@@ -27,6 +27,8 @@ pub(crate) struct ReaderGroup<T = KeyReader> {
     pub(crate) is_only_sick: bool,
     /// Whether it is a pool of different services, so that its instances need not behave alike.
     pub(crate) is_mixed: bool,
+    /// Instances that began later do not raise its share yet: they may replace others whose goodbye is on its way.
+    pub(super) counted_until: Micros,
 }
 
 /// The instances that read a key of a rollout.
@@ -118,6 +120,7 @@ pub(super) fn grouped<T>(
             keys: keys.iter().take(KEYS_SHOWN_MAX).copied().cloned().collect(),
             readers: Vec::with_capacity(all.len()),
             is_only_sick: false,
+            counted_until: Micros::MAX,
             is_mixed: service.is_none()
                 && labels.get(&set).is_none_or(|all| matches!(all.first(), Some(Some(ServiceKey::Label(_))))),
         });
@@ -163,7 +166,9 @@ impl ReaderGroup {
                 one.sickness.is_none() && one.history.is_present()
             }
         };
-        share_of(stage, self.selected(stage).filter(counts).count())
+        let mut all = self.selected(stage).filter(counts);
+        let certain = all.clone().filter(|one| one.history.processes[0].began <= self.counted_until).count();
+        share_of(stage, certain.max(usize::from(all.next().is_some())))
     }
 
     /// Whether any process has had the candidate.

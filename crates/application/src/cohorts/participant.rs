@@ -195,13 +195,10 @@ impl KeyReader {
 
     /// `None` if the process ran only stable configs.
     pub(crate) fn use_in(&self, process: &ProcessSpan, moment: &RolloutMoment<'_>) -> Option<CandidateRun> {
-        let until = process
-            .end
-            .map_or(process.heard, |(end, at)| if end == ProcessEnd::Goodbye { at } else { process.heard });
         if let Some(trial) =
             process.trials.get(&moment.request.id.number).filter(|one| one.is_held || moment.is_guard())
         {
-            let run = trial.applied.map(|applied| proven(trial).unwrap_or(until - applied));
+            let run = trial.applied.map(|applied| proven(trial).unwrap_or(process.alive - applied));
             return Some(CandidateRun { took: trial.took, run, is_doubtful: false });
         }
         if moment.is_guard() && process.heard >= moment.began {
@@ -219,7 +216,7 @@ impl KeyReader {
         (is_older_client && process.end.is_none_or(|(_, at)| at >= admitted)).then(|| CandidateRun {
             took: admitted.max(process.began),
             run: domain::is_silence_success().then_some(Micros::MAX),
-            is_doubtful: until < moment.started(),
+            is_doubtful: process.alive < moment.started(),
         })
     }
 

@@ -143,6 +143,9 @@ impl Cohorts {
                     && (!one.is_gone() || one.history.seen.silent < OVERDUE && one.is_member())
             });
             group.is_only_sick = !has_healthy && known().next().is_some();
+            let present = group.readers.iter().map(|one| &one.history).filter(|one| one.is_present());
+            group.counted_until =
+                present.map(|one| one.node_heard).min().unwrap_or(moment.now).max(moment.started());
         }
         survey.untested = self.untested(state, &request.id.project, affected, &unread_keys);
         survey

@@ -22,6 +22,8 @@ pub(crate) struct InstanceHistory {
     pub(crate) marks: Option<Arc<CounterMarks>>,
     /// Whether it fell silent together with its node, so that it may still report there.
     pub(crate) is_unheard: bool,
+    /// Later news of it may be missing: when its node was last heard, or after a goodbye each node that was up then.
+    pub(crate) node_heard: Micros,
 }
 
 #[derive(Clone, Debug)]
@@ -29,6 +31,8 @@ pub(crate) struct ProcessSpan {
     pub(crate) began: Micros,
     /// Its last report.
     pub(crate) heard: Micros,
+    /// Its last report, or its goodbye if that has arrived.
+    pub(crate) alive: Micros,
     pub(crate) starting: Option<Micros>,
     pub(crate) was_never_ready: bool,
     pub(crate) end: Option<(ProcessEnd, Micros)>,
@@ -59,6 +63,11 @@ impl InstanceHistory {
     /// Whether it rejects a stable config, but works with the one before. It is sick, yet a restart takes it away.
     pub(crate) fn serves_old_configs(&self) -> bool {
         self.is_present() && self.seen.report.is_ready() && !self.seen.report.rejected.is_empty()
+    }
+
+    /// Whether it has died young, but serves now.
+    pub(crate) fn has_recovered(&self) -> bool {
+        self.is_present() && self.seen.report.is_ready() && self.is_restarting()
     }
 
     /// What its own reports show to be wrong with it now.

@@ -131,9 +131,7 @@ impl EnvironmentPace {
                 && !is_alone
                 && (is_healthy || one.is_present() && one.sickness(now) == Some(Sickness::Restarting)))
                 || rolling.iter().any(|request| is_taking(one, request, time));
-            let has_recovered =
-                || one.is_present() && report.is_ready() && one.sickness(now) == Some(Sickness::Restarting);
-            let is_returning = (is_healthy || has_recovered())
+            let is_returning = (is_healthy || one.has_recovered())
                 && !is_unavailable
                 && report.vitals.reloads_by_restart
                 && recalled.iter().any(|change| change.is_run_by(report));

@@ -266,7 +266,8 @@ impl InstanceRecord {
             let next = self.boots.get(at + 1);
             let overdue = boot.last.at + micros(OVERDUE);
             let successor = next.filter(|next| next.first.is_after(boot.last)).map(|next| next.first.at);
-            let end = match (self.goodbye_of(boot, next), successor) {
+            let goodbye = self.goodbye_of(boot, next);
+            let end = match (goodbye, successor) {
                 (Some(at), _) => Some((ProcessEnd::Goodbye, at)),
                 (None, Some(at)) if age(at, now) < RESTART_CONFIRMED_AFTER => {
                     Some((ProcessEnd::Suspected, at.min(overdue)))
@@ -286,6 +287,7 @@ impl InstanceRecord {
             ProcessSpan {
                 began: boot.first.at,
                 heard: boot.last.at,
+                alive: goodbye.unwrap_or(boot.last.at),
                 starting: boot.starting,
                 was_never_ready: boot.was_never_ready,
                 end,

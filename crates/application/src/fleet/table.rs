@@ -112,6 +112,11 @@ impl FleetTable {
                 && unheard.contains(&arrival.origin)
                 && arrival.at + micros(OVERDUE) > heard[&arrival.origin];
             seen.has_left |= is_unheard && RolloutFault::UnheardExcused.is_planted();
+            let node_heard = if seen.has_left {
+                heard.values().filter(|at| **at + PEER_SILENCE > now - micros(seen.silent)).min()
+            } else {
+                heard.get(&arrival.origin)
+            };
             let processes = row.record.processes(&seen, &heard, now);
             (!processes.is_empty()).then(|| InstanceHistory {
                 seen,
@@ -119,6 +124,7 @@ impl FleetTable {
                 processes,
                 marks: row.record.marks.clone(),
                 is_unheard,
+                node_heard: node_heard.copied().unwrap_or(now),
             })
         })
     }

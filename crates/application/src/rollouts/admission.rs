@@ -100,6 +100,13 @@ impl WaveBasis<'_> {
         }
         // With nobody there, a whole service could start on a change that nothing has tested.
         wave.opens &= wave.expected > 0;
+        // One early death makes an instance sick, but it may serve again. It then waits for room like the others.
+        wave.opens &= survey.groups.iter().all(|group| {
+            let mut outside = group.readers.iter().filter(|one| !one.is_member() && !group.is_only_sick);
+            !outside.any(|one| {
+                one.history.has_recovered() && pace[&group.environment][one.pace.service].free == 0
+            })
+        });
         for (group, own) in survey.groups.iter().zip(&mut chosen) {
             own.extend(group.readers.iter().filter(|one| self.needs_seat(one, &wave)));
         }

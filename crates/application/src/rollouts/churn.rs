@@ -16,6 +16,8 @@ const WINDOW: Micros = 600 * SECOND;
 const UNEXPLAINED: f64 = 0.001;
 /// Ends that it would cause less often than this make the group bake again.
 const UNUSUAL: f64 = 0.05;
+/// Unusual goodbyes abort too, once they have replaced the whole group this often. A guard cannot bake again.
+const GENERATIONS_MAX: usize = 5;
 /// One death in a fleet that has just started is no rate: each instance counts as observed for at least this long.
 const OBSERVED_MIN: Micros = 300 * SECOND;
 /// A process that began this long before another one ended may be its successor.
@@ -67,7 +69,8 @@ fn background(group: &ReaderGroup, moment: &RolloutMoment<'_>, from: Micros) -> 
             counts.observed_ms += ((until - process.began.max(from)).max(0) / 1000).unsigned_abs();
             match process.end.filter(|(_, at)| took.is_none() && *at >= from) {
                 Some((ProcessEnd::Goodbye, _)) => counts.goodbyes += 1,
-                Some(_) => counts.deaths += 1,
+                // Silence shows late. A death from before this time must not excuse those of members.
+                Some(_) => counts.deaths += u32::from(process.alive >= from),
                 None => {}
             }
         }
@@ -220,7 +223,10 @@ impl<'a> GroupChurn<'a> {
         let is_young =
             |end: &&MemberEnd<'_>| end.began >= first && end.at - end.used.took < 2 * bake + 60 * SECOND;
         self.repeated = self.goodbyes.iter().filter(is_young).count().saturating_sub(all - self.replaced);
-        self.is_restart_loop = all >= 3 && self.repeated >= 2 && explained(mean, UNEXPLAINED, all) < all;
+        let size = group.readers.iter().filter(|one| !one.is_gone()).count();
+        let is_lasting = self.repeated >= GENERATIONS_MAX * size.max(1);
+        self.is_restart_loop =
+            all >= 3 && self.repeated >= 2 && (is_lasting || explained(mean, UNEXPLAINED, all) < all);
     }
 }
 

@@ -54,7 +54,14 @@ impl StageEvidence<'_> {
         let obstacle = self.obstacle(baked);
         let is_idle = |one: &Obstacle| moment.rollout.is_paused && one.needs_members;
         let is_timed = obstacle.as_ref().is_some_and(|one| !is_idle(one)) && !self.is_partial;
-        *deadline = is_timed.then(|| deadline.unwrap_or(moment.now + moment.timeout()));
+        // Replacing a member is no break in a wait, or members that keep leaving would hold the stage for ever.
+        let is_replacing = obstacle.is_none()
+            && baked.is_some()
+            && verdicts.contains(&GroupVerdict::Fills)
+            && !moment.rollout.is_paused;
+        if !is_replacing {
+            *deadline = is_timed.then(|| deadline.unwrap_or(moment.now + moment.timeout()));
+        }
         let subject = if moment.is_guard() { "guard" } else { "stage" };
         if let Some(Obstacle { what, stuck, .. }) =
             obstacle.as_ref().filter(|_| deadline.is_some_and(|at| at <= moment.now))

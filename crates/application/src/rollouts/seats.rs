@@ -36,7 +36,11 @@ pub(super) struct GroupSeats<'a> {
 }
 
 pub(super) fn is_cut_off(one: &KeyReader, moment: &RolloutMoment<'_>) -> bool {
-    one.history.is_unheard && micros(one.history.seen.silent) < micros(CUT_OFF_WAIT).min(moment.timeout() / 2)
+    one.history.is_unheard && is_awaited(one, moment)
+}
+
+fn is_awaited(one: &KeyReader, moment: &RolloutMoment<'_>) -> bool {
+    micros(one.history.seen.silent) < micros(CUT_OFF_WAIT).min(moment.timeout() / 2)
 }
 
 impl<'a> GroupSeats<'a> {
@@ -73,7 +77,10 @@ impl<'a> GroupSeats<'a> {
             if one.rejection(moment).is_some() && group.testifies(one, moment) {
                 true
             } else if seen.has_left {
-                micros(seen.silent) < SEAT_KEPT.min(moment.timeout() / 4)
+                // An older client may have returned to a node that is cut off now, and would keep the candidate there.
+                let unheard =
+                    if one.report().vitals.sdk.is_none() { moment.now - one.history.node_heard } else { 0 };
+                micros(seen.silent) - unheard < SEAT_KEPT.min(moment.timeout() / 4) && is_awaited(one, moment)
             } else if one.sickness.is_none() {
                 !one.is_lost(moment)
             } else if group.is_only_sick {
@@ -93,7 +100,7 @@ impl<'a> GroupSeats<'a> {
         let taken = group.selected(stage).filter(|one| one.is_member() && keeps_seat(one)).count();
         seats.is_late = !has_baked
             && !group.is_only_sick
-            && seats.share > 1
+            && (seats.share > 1 || is_everyone && taken + seats.eligible.len() > 1)
             && !RolloutFault::LateGroupUnbaked.is_planted();
         if seats.is_late {
             seats.share = 1;
