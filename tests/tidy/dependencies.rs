@@ -1,10 +1,8 @@
 //! Dependencies point inward. The allow-list defines the architecture; changing it is an architectural
 //! decision.
 
-use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
-use std::process::Command;
-use testkit::workspace;
+use crate::packages::{Graph, cargo, manifests, reachable, resolved, tree};
+use std::collections::BTreeSet;
 
 /// The crates of the workspace that each crate may depend on.
 const INSIDE: &[(&str, &[&str])] = &[
@@ -12,7 +10,10 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("guardian-api", &[]),
     ("guardian-client", &["guardian-api", "user-files"]),
     ("guardian-toolkit", &["exact-json", "format-writers", "guardian-client", "user-files"]),
-    ("guardian-cli", &["backup-files", "exact-json", "guardian-client", "guardian-toolkit", "user-files"]),
+    (
+        "guardian-cli",
+        &["backup-files", "exact-json", "flag-rules", "guardian-client", "guardian-toolkit", "user-files"],
+    ),
     (
         "guardian-agent",
         &["adapter-kubernetes", "exact-json", "guardian-client", "guardian-toolkit", "user-files"],
@@ -34,7 +35,8 @@ const INSIDE: &[(&str, &[&str])] = &[
     // What the adapters `http` and `compat` know of each other.
     ("drop-in", &["application", "domain", "guardian-api"]),
     ("adapter-compat", &["application", "domain", "drop-in", "exact-json", "flag-rules", "format-writers"]),
-    ("adapter-http", &["application", "domain", "drop-in", "exact-json", "guardian-api", "share"]),
+    // `planted` only with the feature `simulation`.
+    ("adapter-http", &["application", "domain", "drop-in", "exact-json", "guardian-api", "planted", "share"]),
     ("adapter-backup", &["application", "backup-files", "domain"]),
     ("adapter-egress", &["application", "domain"]),
     ("adapter-kubernetes", &[]),
@@ -215,38 +217,6 @@ const OUTSIDE: &[(&str, &[&str])] = &[
     ),
 ];
 
-type Graph = BTreeMap<String, BTreeSet<String>>;
-
-/// The normal dependencies of every crate of the workspace, as their manifests say.
-fn manifests() -> Graph {
-    let text = cargo(&["metadata", "--format-version", "1", "--no-deps"]);
-    let metadata: Value = serde_json::from_str(&text).expect("cargo metadata is JSON");
-    let packages = metadata["packages"].as_array().expect("packages").iter();
-    let name = |value: &Value| value["name"].as_str().expect("a name").to_owned();
-    packages
-        .map(|package| {
-            let all = package["dependencies"].as_array().expect("dependencies").iter();
-            let normal = all.filter(|one| one["kind"].is_null()).map(name).collect();
-            (name(package), normal)
-        })
-        .collect()
-}
-
-/// All direct and transitive dependencies of a crate.
-fn tree(package: &str) -> BTreeSet<String> {
-    let text = cargo(&["tree", "--package", package, "--edges", "normal", "--prefix", "none"]);
-    let name = |line: &str| line.split(' ').next().unwrap_or_default().to_owned();
-    text.lines().map(name).filter(|name| !name.is_empty() && name != package).collect()
-}
-
-fn cargo(arguments: &[&str]) -> String {
-    let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    let output =
-        Command::new(cargo).args(arguments).current_dir(workspace()).output().expect("cargo can be run");
-    assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
-    String::from_utf8(output.stdout).expect("cargo writes UTF-8")
-}
-
 fn allowed(list: &[(&str, &[&str])], package: &str) -> Option<BTreeSet<String>> {
     let (_, names) = list.iter().find(|(name, _)| *name == package)?;
     Some(names.iter().map(|name| (*name).to_owned()).collect())
@@ -284,6 +254,8 @@ fn dependencies_point_inward() {
 #[test]
 fn transitive_dependencies_point_inward_too() {
     let members: BTreeSet<String> = manifests().into_keys().collect();
+    let graph = resolved();
+    assert!(reachable(&graph, "guardian-cli").contains("guardian-api"), "indirect dependencies are missing");
     for (package, _) in INSIDE {
         let inside = allowed(INSIDE, package).expect("the crate is in the list");
         // The dependencies of allowed crates are allowed too.
@@ -296,7 +268,7 @@ fn transitive_dependencies_point_inward_too() {
             }
             through.extend(more);
         }
-        let built_with = tree(package);
+        let built_with = reachable(&graph, package);
         let extra: Vec<_> =
             built_with.iter().filter(|name| members.contains(*name) && !through.contains(*name)).collect();
         assert!(extra.is_empty(), "{package} is built with {extra:?}");

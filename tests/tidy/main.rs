@@ -9,6 +9,7 @@ mod layers;
 mod migrations;
 mod monitoring;
 mod names;
+mod packages;
 mod promql;
 mod released;
 mod requests;

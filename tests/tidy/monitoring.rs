@@ -175,8 +175,10 @@ fn every_alert_has_a_test_and_a_page() {
 
 #[test]
 fn the_tests_of_the_rules_pass() {
-    let run =
-        |arguments: [&str; 3]| Command::new("promtool").args(arguments).current_dir(workspace()).output();
+    // By default, promtool spends a third of its time on garbage collection.
+    let run = |arguments: [&str; 3]| {
+        Command::new("promtool").env("GOGC", "800").args(arguments).current_dir(workspace()).output()
+    };
     if run(["check", "rules", RULES]).is_err() {
         skip_without("the alert rules", "promtool");
         return;
