@@ -40,7 +40,9 @@ impl TestClient {
     /// A client of the node at `url`, with or without an API key.
     pub fn new(url: &str, key: Option<&str>) -> Self {
         key.into_iter().for_each(leaks::secret);
-        let http = reqwest::Client::builder().no_proxy().tcp_nodelay(true).build().expect("a client");
+        // Loading the certificates of the system costs more than most requests, and no node of a test needs them.
+        let http = reqwest::Client::builder().no_proxy().tcp_nodelay(true).tls_certs_only([]);
+        let http = http.build().expect("a client");
         Self { http, url: url.to_owned(), key: key.map(str::to_owned), timeout: TIMEOUT }
     }
 

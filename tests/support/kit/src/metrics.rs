@@ -36,7 +36,8 @@ impl Metrics {
         let of_name = |series: &str| series.split('{').next() == Some(name);
         let has_all = |series: &str| labels.iter().all(|label| series.contains(label));
         self.samples
-            .iter()
+            .range(name.to_owned()..)
+            .take_while(|(series, _)| series.starts_with(name))
             .filter(|(series, _)| of_name(series) && has_all(series))
             .map(|(_, value)| value)
             .sum()

@@ -14,6 +14,8 @@ const DRY_RUN: &str = "#/components/schemas/DryRun";
 pub struct Contract {
     document: Value,
     components: Value,
+    /// The path templates, each with its segments. A parameter is `None`.
+    templates: Vec<(String, Vec<Option<String>>)>,
     validators: Mutex<HashMap<String, Arc<Validator>>>,
 }
 
@@ -37,7 +39,10 @@ impl Contract {
         );
         let mut components = document["components"].clone();
         close(&mut components);
-        Self { document, components, validators: Mutex::default() }
+        let literal = |segment: &str| (!segment.starts_with('{')).then(|| segment.to_owned());
+        let paths = document["paths"].as_object().into_iter().flat_map(Map::keys);
+        let templates = paths.map(|path| (path.clone(), path.split('/').map(literal).collect())).collect();
+        Self { document, components, templates, validators: Mutex::default() }
     }
 
     /// Every documented operation: method in upper case, path template.
@@ -181,7 +186,7 @@ impl Contract {
             && dry_run["$ref"] == DRY_RUN
             && let Some(example) = self.resolve(body).get("example")
         {
-            let whole = json!({ "allOf": [schema], "components": self.document["components"] });
+            let whole = standalone(schema, &self.document["components"]);
             let options = jsonschema::options().with_draft(Draft::Draft202012);
             let validator = options.build(&whole).unwrap_or_else(|error| panic!("{name}: {error}"));
             let fault = validator.iter_errors(example).next();
@@ -238,7 +243,7 @@ impl Contract {
         if let Some(validator) = validators.get(name) {
             return Ok(validator.clone());
         }
-        let whole = json!({ "allOf": [schema], "components": self.components });
+        let whole = standalone(schema, &self.components);
         let options = jsonschema::options().with_draft(Draft::Draft202012).should_validate_formats(true);
         let validator = options.build(&whole).map_err(|error| format!("the schema: {error}"))?;
         let validator = Arc::new(validator);
@@ -248,15 +253,36 @@ impl Contract {
 
     /// The path template that matches with the fewest parameters.
     fn path(&self, path: &str) -> Option<(&String, &Value)> {
-        let path = path.split('?').next().unwrap_or_default();
-        let fits = |template: &str| {
-            let (ours, theirs): (Vec<_>, Vec<_>) = (path.split('/').collect(), template.split('/').collect());
-            ours.len() == theirs.len()
-                && ours.iter().zip(&theirs).all(|(own, part)| own == part || part.starts_with('{'))
-        };
-        let paths = self.document["paths"].as_object()?.iter();
-        paths.filter(|(template, _)| fits(template)).min_by_key(|(template, _)| template.matches('{').count())
+        let given: Vec<_> = path.split('?').next()?.split('/').collect();
+        let fitting = self.templates.iter().filter(|(_, segments)| {
+            segments.len() == given.len()
+                && segments.iter().zip(&given).all(|(part, own)| part.as_ref().is_none_or(|part| part == own))
+        });
+        let (template, _) = fitting.min_by_key(|(template, _)| template.matches('{').count())?;
+        Some((template, &self.document["paths"][template]))
     }
+}
+
+/// A schema with only the components that it refers to, because a validator copies and indexes its whole document.
+fn standalone(schema: &Value, components: &Value) -> Value {
+    let (mut used, mut open) = (Map::new(), vec![schema]);
+    while let Some(value) = open.pop() {
+        match value {
+            Value::Object(members) => open.extend(members.values()),
+            Value::Array(items) => open.extend(items),
+            Value::String(text) => {
+                if let Some(name) = text.strip_prefix("#/components/schemas/")
+                    && !used.contains_key(name)
+                    && let Some(component) = components["schemas"].get(name)
+                {
+                    used.insert(name.to_owned(), component.clone());
+                    open.push(component);
+                }
+            }
+            _ => {}
+        }
+    }
+    json!({ "allOf": [schema], "components": { "schemas": used } })
 }
 
 /// Removes the members that any change or a dry run can add to a body. The schemas of bodies do not list these members,
@@ -306,6 +332,7 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
             "idempotent-replayed"
             | "guardian-restart"
             | "guardian-dry-run"
+            | "guardian-warning"
             | "ratelimit"
             | "ratelimit-policy"
             | "traceresponse" => false,

@@ -3,8 +3,9 @@
 use anyhow::Context as _;
 use std::time::{Duration, Instant};
 
-/// Pause between two checks of a condition.
-const PAUSE: Duration = Duration::from_millis(20);
+/// Bounds of the pause between two checks of a condition.
+const PAUSE_MIN: Duration = Duration::from_millis(20);
+const PAUSE_MAX: Duration = Duration::from_millis(200);
 
 /// Polls `check` until it returns a value; panics with `what` after the deadline.
 pub async fn until<T>(what: &str, deadline: Duration, check: impl AsyncFnMut() -> Option<T>) -> T {
@@ -24,13 +25,17 @@ pub async fn try_until<T>(
 pub async fn within<T>(deadline: Duration, mut check: impl AsyncFnMut() -> Option<T>) -> Option<T> {
     let since = Instant::now();
     loop {
+        let began = Instant::now();
         if let Some(found) = check().await {
             return Some(found);
         }
         if since.elapsed() >= deadline {
             return None;
         }
-        tokio::time::sleep(PAUSE).await;
+        // A costly check must leave the CPU to the nodes. Cheap checks and short waits keep the shortest pause.
+        let pause = (began.elapsed() * 10).min(since.elapsed() / 5);
+        let left = deadline.saturating_sub(since.elapsed());
+        tokio::time::sleep(pause.min(left).clamp(PAUSE_MIN, PAUSE_MAX)).await;
     }
 }
 
