@@ -16,7 +16,8 @@ export default defineConfig({
     screenshot: 'only-on-failure',
   },
   projects: [
-    { name: 'tests', testDir: 'e2e', testMatch: '*.spec.ts' },
+    // Without a GPU, animations take CPU time from the nodes.
+    { name: 'tests', testDir: 'e2e', testMatch: '*.spec.ts', use: { contextOptions: { reducedMotion: 'reduce' } } },
     { name: 'pictures', testDir: 'e2e', testMatch: 'pictures.ts' },
     { name: 'benchmark', testDir: 'e2e', testMatch: 'benchmark.ts' },
   ],

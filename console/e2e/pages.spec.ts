@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { PROGRAM } from './kit/cluster';
 import { PAGES } from './kit/pages';
+import { expectFitsDarkPhone } from './kit/rollouts';
 import { button, confirm, expect, expectAccessible, field, link, openAs, test } from './kit/test';
 
 /** Changes the page as a link does, without loading the console again. */
@@ -212,22 +213,24 @@ test('a role with a scope sees which cells it may not read', async ({ page, demo
   await expect(page.getByRole('alert')).toHaveCount(0);
 });
 
-test('an operator moves the leadership, and pauses changes', async ({ page, demo }) => {
-  await openAs(page, demo, 'admin@localhost', '/cluster');
-  const before = await demo.leader();
+test('an operator moves the leadership, and pauses changes', async ({ page, own }) => {
+  await own.start();
+  await openAs(page, own, 'admin@localhost', '/cluster');
+  const before = await own.leader();
   await button(page, /^Make .* the leader/)
     .first()
     .click();
   await button(page, 'Transfer leadership').click();
   await expect(page.getByRole('dialog')).toBeHidden();
-  await expect.poll(async () => (await demo.leader()) ?? before).not.toBe(before);
+  await expect.poll(async () => (await own.leader()) ?? before).not.toBe(before);
 
   await button(page, 'Make read-only').click();
   await button(page.getByRole('dialog'), 'Make read-only').click();
   await expect(page.getByText('The cluster is read-only for maintenance.')).toBeVisible();
-  await expect(demo.put('dev/paused', { content: 1 })).rejects.toThrow('read_only');
+  await expect(own.api('POST', '/projects', { name: 'paused' })).rejects.toThrow('read_only');
   await button(page, 'Accept changes').click();
   await button(page.getByRole('dialog'), 'Accept changes').click();
   await expect(button(page, 'Make read-only')).toBeVisible();
   await expect(page.getByRole('figure').first()).toContainText(/now \d/);
+  await expectFitsDarkPhone(page);
 });

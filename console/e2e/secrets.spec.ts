@@ -267,23 +267,24 @@ test('keys, join tokens and roles can get the permission', async ({ page, demo }
   }
 });
 
-test('the page Cluster shows the root key, and rotates it once all members have the new one', async ({
-  page,
-  demo,
-}) => {
-  const { revealed } = await createProject(demo, 'rotated');
+test('the page Cluster shows the root key, and rotates it once all members have the new one', async ({ page, own }) => {
+  await own.start();
+  for (const name of ['ana', 'ben']) {
+    await own.api('POST', '/users', { email: `${name}@example.com`, name, password: own.dev.admin.password });
+  }
+  const { revealed } = await createProject(own, 'rotated');
   const key = randomBytes(32).toString('base64');
   const addKey = ({ name }: { name: string }) =>
-    writeFileSync(join(demo.folder, name, 'secrets/root-2.key'), key, { mode: 0o600 });
-  await openAs(page, demo, 'admin@localhost', '/cluster');
+    writeFileSync(join(own.folder, name, 'secrets/root-2.key'), key, { mode: 0o600 });
+  await openAs(page, own, 'admin@localhost', '/cluster');
   await expect(field(page, 'Root keys').getByText('ready')).toHaveCount(3);
-  addKey(demo.served);
+  addKey(own.served);
   await expect(field(page, 'Seeds that need attention')).toContainText('rotated');
   await button(page, 'Rotate the root key').click();
   await button(page, 'Rotate').click();
   await expect(dialog(page).getByRole('alert')).toBeVisible();
 
-  demo.dev.nodes.filter((node) => node !== demo.served).forEach(addKey);
+  own.dev.nodes.filter((node) => node !== own.served).forEach(addKey);
   await expect(field(page, 'Root keys')).not.toContainText('None');
   await button(page, 'Rotate').click();
   await button(page, 'Done').click();

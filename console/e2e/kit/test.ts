@@ -2,15 +2,20 @@
 // content security policy, and on a finding of axe in its last state.
 import AxeBuilder from '@axe-core/playwright';
 import { test as base, expect, type BrowserContext, type Locator, type Page } from '@playwright/test';
+import { readFileSync } from 'node:fs';
 import { Cluster } from './cluster';
 
 export { expect };
+
+const AXE = readFileSync(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
 /** Fails on any finding of axe for WCAG 2.2 AA. */
 export async function expectAccessible(page: Page): Promise<void> {
   const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'];
   await settled(page);
-  const { violations } = await new AxeBuilder({ page })
+  // By default, every check sends and compiles the whole source of axe again.
+  const axeSource = (await page.evaluate(() => 'axe' in window)) ? ';' : AXE;
+  const { violations } = await new AxeBuilder({ page, axeSource })
     .setLegacyMode()
     .withTags(tags)
     .options({ resultTypes: ['violations'], runOnly: tags, preload: false })
@@ -98,9 +103,10 @@ interface Fixtures {
 
 export const test = base.extend<Fixtures, { demo: Cluster }>({
   demo: [
-    async ({}, use) => {
+    async ({}, use, { project }) => {
       const cluster = new Cluster();
-      await use(await cluster.start(['--demo']));
+      // A test that needs several nodes starts its own.
+      await use(await cluster.start(['--demo', '--nodes', project.name === 'tests' ? '1' : '3']));
       await cluster.remove();
     },
     { scope: 'worker', timeout: 300_000 },
