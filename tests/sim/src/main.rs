@@ -48,7 +48,7 @@ enum Command {
     Run(RunArgs),
     /// Runs many seeds, each in a separate process, and prints a table.
     Many(many::ManyArgs),
-    /// Runs each seed twice and compares the traces byte by byte.
+    /// Runs each seed twice and compares the traces byte by byte. A violation is a failure too.
     Twice(many::ManyArgs),
     /// Activates each planted fault (a deliberate bug) in turn and prints the seed that detects it.
     Mutants(many::MutantArgs),

@@ -221,7 +221,7 @@ pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
 }
 
 pub fn twice(args: &ManyArgs) -> anyhow::Result<ExitCode> {
-    let mut differing = 0;
+    let mut failed = 0;
     let dir = tempfile::tempdir()?;
     for seed in args.from..args.from + args.count {
         let paths = ["first", "second"].map(|name| dir.path().join(format!("{seed}-{name}")));
@@ -230,20 +230,22 @@ pub fn twice(args: &ManyArgs) -> anyhow::Result<ExitCode> {
             let path = path.to_str().context("a path in UTF-8")?;
             runs.push(start(seed, args.seconds, None, &["--trace", path])?);
         }
-        for run in runs {
-            run.wait()?;
+        let ended = runs.into_iter().map(Run::wait).collect::<anyhow::Result<Vec<_>>>()?;
+        if let Some(bad) = ended.iter().find(|run| !run.good) {
+            failed += 1;
+            out(format_args!("seed {seed} failed:\n{}", bad.errors.trim_end()))?;
         }
         let [first, second] = [std::fs::read(&paths[0])?, std::fs::read(&paths[1])?];
         if first == second && !first.is_empty() {
             out(format_args!("seed {seed}: the two traces are equal ({} bytes)", first.len()))?;
         } else {
-            differing += 1;
+            failed += 1;
             let differ = first.iter().zip(&second).position(|(a, b)| a != b);
             out(format_args!("seed {seed}: the traces differ from byte {differ:?} on"))?;
         }
     }
-    out(format_args!("sums: - {} - {differing}", 2 * args.count))?;
-    Ok(if differing == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    out(format_args!("sums: - {} - {failed}", 2 * args.count))?;
+    Ok(if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// A seed has found a planted fault only if it passes without that fault.
