@@ -89,3 +89,13 @@ async fn only_keywords_of_schemas_that_check_nothing_are_listed() {
         assert_eq!(found.join(", "), expected, "{schema}");
     }
 }
+
+#[tokio::test]
+async fn a_schema_that_names_no_draft_is_read_as_draft_7() {
+    let shell = Shell::new().await;
+    let schema = r#"{"$schema":"http://json-schema.org/schema#","items":[{"const":1}]}"#;
+    let said = shell.run(&["schema", "set", "chart", schema]).fails(0);
+    assert!(said.contains("/$schema: `$schema` names no draft, so draft 7 applies"), "{said}");
+    shell.run_line("set values [1,2] --schema chart").ok();
+    shell.run_line("set values [2]").fails(5);
+}

@@ -44,12 +44,19 @@ fn named(uri: &str) -> Option<Dialect> {
 /// The dialect that the schema's `$schema` names; 2020-12 if the keyword is missing.
 pub(crate) fn of(schema: &Json) -> Result<Dialect, Violation> {
     let Some(asked) = schema.get("$schema") else { return Ok(Dialect::Draft202012) };
-    meant(asked).ok_or_else(|| unknown("/$schema"))
+    // The generators that write the URI without a draft use the keywords of draft 7.
+    meant(asked, Dialect::Draft7).ok_or_else(|| unknown("/$schema"))
 }
 
-/// The dialect for a value of `$schema`.
-pub(crate) fn meant(asked: &Json) -> Option<Dialect> {
-    asked.as_str().and_then(named)
+/// The dialect for a value of `$schema`; `assumed` if it names no draft.
+pub(crate) fn meant(asked: &Json, assumed: Dialect) -> Option<Dialect> {
+    if names_no_draft(asked) { Some(assumed) } else { asked.as_str().and_then(named) }
+}
+
+/// Whether a value of `$schema` is the URI of JSON Schema as such.
+pub(crate) fn names_no_draft(asked: &Json) -> bool {
+    let uri = asked.as_str().map(|uri| uri.strip_suffix('#').unwrap_or(uri));
+    matches!(uri, Some("http://json-schema.org/schema" | "https://json-schema.org/schema"))
 }
 
 /// The violation for an unknown `$schema`.

@@ -1,6 +1,7 @@
 //! Finds the keywords of a valid schema that check nothing: misspelt ones, those of another dialect, and those that
 //! `$ref` hides. JSON Schema requires a validator to ignore them, so they are warnings and not refusals.
 
+use crate::dialect::names_no_draft;
 use crate::format::FORMATS;
 use crate::keywords::{self, hides_siblings};
 use crate::uri;
@@ -62,6 +63,8 @@ enum NoEffect {
     Format(&'static str),
     /// It resembles `"x-secret": true`.
     NoSecret,
+    /// It is a `$schema` that selects no dialect.
+    NoDraft,
 }
 
 /// The warnings about a document, sorted by the pointers of their sub-schemas.
@@ -91,6 +94,9 @@ fn cause(name: &str, value: &Json, dialect: Dialect, is_hidden: bool) -> Option<
         ["x-secret", "x-secrets", "x_secret"].iter().any(|like| name.eq_ignore_ascii_case(like));
     if is_like_mark && (name != "x-secret" || !matches!(value, Json::Bool(_))) {
         return Some(NoEffect::NoSecret);
+    }
+    if name == "$schema" && names_no_draft(value) {
+        return Some(NoEffect::NoDraft);
     }
     if name.starts_with("x-") || ANNOTATIONS.contains(&name) || TOOL_ANNOTATIONS.contains(&name) {
         return None;
@@ -125,6 +131,7 @@ fn warning(pointer: String, name: &str, cause: NoEffect, dialect: Dialect) -> Sc
             (format!("`{keyword}` is not a keyword and checks nothing"), suggestion)
         }
         NoEffect::NoSecret => (r#"only `"x-secret": true` seals a value"#.to_owned(), None),
+        NoEffect::NoDraft => (format!("`$schema` names no draft, so draft {draft} applies"), None),
         NoEffect::OtherDialect => (
             format!("`{keyword}` is not a keyword of draft {draft} and checks nothing"),
             own().find(|own| letters(own) == letters(name)),

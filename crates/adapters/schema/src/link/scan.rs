@@ -40,7 +40,7 @@ impl<'v> Linker<'v> {
     fn dialect_of(&self, schema: &Json, location: &Location, around: Dialect) -> Result<Dialect, Violation> {
         let Some(asked) = schema.get("$schema") else { return Ok(around) };
         let (document, at) = (location.0, uri::join(&location.1, "$schema"));
-        match dialect::meant(asked) {
+        match dialect::meant(asked, around) {
             None => Err(dialect::unknown(&at)),
             Some(named) if named == around || self.is_lenient(document) => Ok(named),
             Some(_) => Err(self.wrong(
