@@ -4,10 +4,10 @@ groups:
   - name: guardian-recording
     rules:
       - record: job:guardian_http_requests:rate5m
-        expr: sum by (job) (rate(guardian_http_requests_total{route=~"/(api|compat|v1)/.+"}[5m]))
+        expr: sum by (job) (rate(guardian_http_requests_total{route=~"/(api|compat|ofrep|v1)/.+"}[5m]))
       - record: job:guardian_http_errors:ratio_rate5m
         expr: >-
-          sum by (job) (rate(guardian_http_requests_total{route=~"/(api|compat|v1)/.+", status=~"5.."}[5m]))
+          sum by (job) (rate(guardian_http_requests_total{route=~"/(api|compat|ofrep|v1)/.+", status=~"5.."}[5m]))
           / job:guardian_http_requests:rate5m
       - record: job:guardian_raft_proposal_duration_seconds:p99_rate5m
         expr: histogram_quantile(0.99, sum by (job, le) (rate(guardian_raft_proposal_duration_seconds_bucket[5m])))
@@ -326,6 +326,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has rollouts that have been paused for a day"
           runbook: docs/alerts.md#guardianrolloutpaused
+      - alert: GuardianScheduleMissed
+        expr: max by (job) (guardian_alerts_open{kind="schedule_missed"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has scheduled changes that cannot be applied"
+          runbook: docs/alerts.md#guardianschedulemissed
       - alert: GuardianInstancesRejecting
         expr: max by (job) (guardian_alerts_open{kind="instances_rejecting"}) > 0
         for: 2m

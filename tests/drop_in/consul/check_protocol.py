@@ -201,3 +201,14 @@ def a_single_node_knows_its_leader(bed):
             # The query outlasts the silence after which a node of a larger cluster has lost its leader.
             response = node.call("GET", f"{path}&index={index(node.call('GET', path))}&wait=4s")
             assert (response.status, response.headers["X-Consul-KnownLeader"]) == (404, "true"), str(response)
+
+
+@check("consul", quick=True)
+def an_exact_read_changes_no_name(bed):
+    project = bed.project()
+    project.put("default", "web/a", 1)
+    key = project.api_key()
+    for root in "/v1/kv/default", f"/compat/consul/{project.name}/default/v1/kv":
+        for name, status in [("web/a.", 200), ("web/a.?exact", 404), ("web/a?exact", 200),
+                             ("_web/?recurse&exact", 404), ("web/?recurse&exact", 200)]:
+            assert bed.call("GET", f"{root}/{name}", key=key).status == status, name

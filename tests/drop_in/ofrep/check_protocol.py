@@ -165,3 +165,20 @@ def the_work_of_a_bulk_evaluation_is_bounded(bed):
     found = bulk(project, key, large)
     refused(found, 400, "GENERAL", "invalid_parameter")
     assert "too much work" in found.json()["errorDetails"], found
+
+
+@check("ofrep", quick=True)
+def the_root_serves_the_only_environment_of_the_key(bed):
+    project = bed.project()
+    for environment in "prod", "qa":
+        project.environment(environment)
+        project.put_flag(environment, "banner", banner(environment))
+
+    def at_root(name, **scope):
+        key = project.api_key(EVALUATOR, **scope)
+        return bed.call("POST", f"/ofrep/v1/evaluate/flags{name}", {"context": PRO}, key=key)
+
+    assert at_root("/banner", environments=["prod"]).json()["value"] == "prod"
+    assert values(at_root("", environments=["qa"])) == {"banner": "qa"}
+    refused(at_root("/banner", environments=["prod", "qa"]), 400, "GENERAL", "invalid_parameter")
+    refused(at_root("/banner"), 400, "GENERAL", "invalid_parameter")

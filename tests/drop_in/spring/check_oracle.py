@@ -65,7 +65,7 @@ class Comparison:
                     folder, settings = self.bed.folder(), []
                     for side, path in [(theirs, f"/{tree}/web"), (ours, f"/{project.name}/{tree}(_)web")]:
                         file = folder / f"{len(settings)}.{form.replace('json', 'yml')}"
-                        file.write_bytes(side.expect("GET", f"{path}-prod,eu.{form}").body)
+                        file.write_bytes(side.expect("GET", f"{path}-prod,eu.{form}?brackets=true").body)
                         settings.append({"spring.config.import": f"file:{file}"})
                     self.pairs.append((tree, form, *settings))
 

@@ -149,16 +149,30 @@ def values_keep_their_text_in_all_forms(bed):
             '"to[0].url":"${n.b}\\n${no:ü}"}')
     assert flat in reader.text("my-web/default"), reader.text("my-web/default")
     same(reader.text("my-web-default.json"),
-         '{"n":{"a":1.10,"b":12345678901234567890},"none":"","list":"","map[/a.b]":"no","log":{"a":1,"a.b":2},'
+         '{"n":{"a":1.10,"b":12345678901234567890},"none":"","list":"","map":{"/a.b":"no"},"log":{"a":1,"a.b":2},'
          '"to":[{"url":"12345678901234567890\\nü"}]}')
     same(reader.text("main/my-web-default.properties"),
          "n.a: 1.10\nn.b: 12345678901234567890\nnone: \nlist: \nmap[/a.b]: no\nlog.a: 1\nlog.a.b: 2\n"
          "to[0].url: 12345678901234567890\\n\\u00fc\n")
-    same(reader.text("my-web-default.yaml?resolvePlaceholders=false"),
+    same(reader.text("my-web-default.yaml?resolvePlaceholders=false&brackets=true"),
          "'n':\n  a: 1.10\n  b: 12345678901234567890\nnone: ''\nlist: ''\nmap[/a.b]: 'no'\nlog:\n  a: 1\n  a.b: 2\n"
          "to:\n- url: |-\n    ${n.b}\n    ${no:ü}\n")
     same(reader.sources("text/default"), [("default/text", {"document": "plain"})])
     same(reader.text("text-default.yml"), "plain\n")
+
+
+@check("spring", quick=True)
+def maps_stay_whole_for_readers_that_are_not_spring(bed):
+    project = bed.project()
+    keys = {"app": 1, "team/owner": 2, "a b": {"größe": 3}, "/a.b": 4, "%2E": 5, "page[size]": 6, "a-b": 7, "AB": 8}
+    document = {"labels": keys, "list": [keys]}
+    project.put("default", "web", document | {"owner": "${labels[team/owner]}"})
+    project.put("default", "net", {"app": {"Logging:LogLevel": {"A\\.B": ["x"]}}})
+    reader = Reader(project)
+    same(json.loads(reader.text("web-default.json")), document | {"owner": "2"})
+    assert reader.text("web-default.yml").startswith("labels:\n  app: 1\n  team/owner: 2\n")
+    flat = bed.call("GET", f"/compat/steeltoe/{project.name}/net/default", key=project.api_key()).json()
+    same(flat["propertySources"][0]["source"], {"app.Logging:LogLevel.A\\.B[0]": "x"})
 
 
 @check("spring", quick=True)

@@ -76,6 +76,15 @@ impl DropInReads {
         Ok(ProjectReading { replica, secrets, fleet, ctx, dialect, project, view, now })
     }
 
+    /// The environment of the caller's API key, if the key is limited to exactly one.
+    pub async fn only_environment(&self, ctx: &RequestContext) -> Result<Option<EnvironmentId>, Error> {
+        let Actor::ApiKey(id) = &ctx.actor else { return Ok(None) };
+        let view = self.replica.view(Freshness::STALE).await?;
+        let names = view.state.api_key(id).and_then(|key| key.environments.as_ref());
+        let name = names.filter(|names| names.len() == 1).and_then(|names| names.first());
+        Ok(id.project.clone().zip(name.cloned()).map(|(project, name)| EnvironmentId { project, name }))
+    }
+
     /// The scope of the caller's API key in words, for a refusal. Such clients have no other way to look it up.
     pub async fn scope_of(&self, ctx: &RequestContext) -> Option<String> {
         let Actor::ApiKey(id) = &ctx.actor else { return None };

@@ -17,6 +17,8 @@ pub(super) struct KvName {
     pub(super) asked_bytes: usize,
     /// The client's spelling of the target; at the root, with the environment.
     pub(super) spelling: String,
+    /// Where the key begins in `spelling`.
+    key_start: usize,
 }
 
 /// A key or prefix in an environment.
@@ -38,7 +40,13 @@ impl KvName {
         }
         let asked_bytes = asked.len();
         if let Some(environment) = environment {
-            return Ok(Self { environment, target: target(&asked, form), asked_bytes, spelling: asked });
+            return Ok(Self {
+                environment,
+                target: target(&asked, form),
+                asked_bytes,
+                spelling: asked,
+                key_start: 0,
+            });
         }
         if asked.is_empty() {
             return Err(invalid("Missing environment: at this address, a prefix must begin with its name"));
@@ -46,7 +54,24 @@ impl KvName {
         let (first, rest) = asked.split_once('/').unwrap_or((&asked, ""));
         let environment = EnvironmentName::parse(first)
             .map_err(|error| DropInError::Refused(Code::EnvironmentNotFound, error.to_string()))?;
-        Ok(Self { environment, target: target(rest, form), asked_bytes, spelling: format!("{first}/{rest}") })
+        Ok(Self {
+            environment,
+            target: target(rest, form),
+            asked_bytes,
+            spelling: format!("{first}/{rest}"),
+            key_start: first.len() + 1,
+        })
+    }
+
+    /// Makes the target select nothing if it differs from the client's spelling.
+    pub(super) fn forbid_change(&mut self) {
+        let read = match &self.target {
+            KvTarget::Key(key) => key.as_str(),
+            KvTarget::Prefix(prefix) => prefix,
+        };
+        if read != &self.spelling[self.key_start..] {
+            self.target = KvTarget::Prefix(format!("{read}//"));
+        }
     }
 
     /// The client's name for a key that the target has selected.

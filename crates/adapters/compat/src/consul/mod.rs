@@ -60,7 +60,10 @@ impl DropInDialect for ConsulKv {
         let body = match address.endpoint {
             ConsulEndpoint::Kv(name) => {
                 let query = KvQuery::parse(call.head.uri)?;
-                let name = key_name::KvName::new(address.environment, name, &query.form)?;
+                let mut name = key_name::KvName::new(address.environment, name, &query.form)?;
+                if parameter(call.head.uri, "exact").is_some() {
+                    name.forbid_change();
+                }
                 return blocking::KvRead { call: &call, project: &project, name, query }.respond().await;
             }
             // Every node serves every read, so the address that the client used is as good as the leader's.

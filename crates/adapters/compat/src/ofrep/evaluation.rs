@@ -138,11 +138,12 @@ fn write_success(out: &mut String, result: &FlagResult<'_>, metadata: &str) {
         FlagReason::Static => "STATIC",
         FlagReason::Default => "DEFAULT",
         FlagReason::TargetingMatch => "TARGETING_MATCH",
-        FlagReason::Disabled => {
-            // Only without a value does every provider return the default of the application's code.
-            return append(out, &[r#""reason":"DISABLED","variant":"","metadata":"#, metadata, "}"]);
-        }
+        FlagReason::Disabled => "DISABLED",
     };
+    if result.reason == FlagReason::Disabled || result.variant.is_empty() {
+        // Only without a value does every provider return the default of the application's code.
+        return append(out, &[r#""reason":""#, reason, r#"","variant":"","metadata":"#, metadata, "}"]);
+    }
     let variant = quoted(result.variant);
     append(out, &[r#""value":"#, result.value, r#","reason":""#, reason, r#"","variant":"#, &variant]);
     append(out, &[r#","metadata":"#, metadata, "}"]);

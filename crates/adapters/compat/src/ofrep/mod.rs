@@ -37,7 +37,8 @@ pub(crate) struct Ofrep {
 impl DropInDialect for Ofrep {
     fn routes(&self) -> &'static [&'static str] {
         // A wildcard, so that a mistyped base URL does not get the router's 404.
-        &["/compat/ofrep/{*path}"]
+        // The provider for .NET drops the path of its base URL.
+        &["/compat/ofrep/{*path}", "/ofrep/{*path}"]
     }
 
     fn plan(&self, head: DropInHead<'_>) -> DropInPlan {
@@ -45,7 +46,7 @@ impl DropInDialect for Ofrep {
         let is_stream = path.operation == OfrepOperation::Events;
         DropInPlan {
             credential: is_stream.then(|| events::key_in_query(head.uri)).flatten(),
-            project: ProjectName::parse(path.project).ok(),
+            project: path.project.and_then(|name| ProjectName::parse(name).ok()),
             consistency: request::consistency(head.uri).unwrap_or(Consistency::Stale),
             is_stream,
             ..DropInPlan::default()
@@ -59,7 +60,7 @@ impl DropInDialect for Ofrep {
             let detail = format!("this path accepts only {method}; change flags with the native API");
             return Err(DropInError::Refused(Code::MethodNotAllowed, detail));
         }
-        let environment = path.environment()?;
+        let environment = path.environment(&call).await?;
         match path.operation {
             OfrepOperation::Single(key) => self.evaluate(&call, &environment, &request::key(key)?).await,
             OfrepOperation::Bulk => Box::pin(bulk::evaluate(&call, &environment, &self.flags)).await,

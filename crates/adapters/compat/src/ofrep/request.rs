@@ -3,17 +3,21 @@
 use crate::wire::{decoded, invalid, parameter};
 use application::ports::Consistency;
 use domain::{ConfigKey, EnvironmentId, EnvironmentName, ProjectName};
-use drop_in::{Code, DropInError};
+use drop_in::{Code, DropInCall, DropInError};
 use flag_rules::FlagContext;
 use http::Uri;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
+const NO_ENVIRONMENT: &str = "this path names no environment: use an API key that is limited to one \
+                              (--only-env), or the base URL /compat/ofrep/{project}/{environment}";
+
 /// The parts of a path, not decoded.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct OfrepPath<'a> {
-    pub(super) project: &'a str,
-    environment: &'a str,
+    /// `None` at the root, as is the environment.
+    pub(super) project: Option<&'a str>,
+    environment: Option<&'a str>,
     pub(super) operation: OfrepOperation<'a>,
 }
 
@@ -36,8 +40,10 @@ type OfrepMembers<'a> = std::collections::BTreeMap<String, &'a RawValue>;
 
 impl<'a> OfrepPath<'a> {
     pub(super) fn split(path: &'a str) -> Option<Self> {
-        let (project, rest) = path.strip_prefix("/compat/ofrep/")?.split_once('/')?;
-        let (environment, rest) = rest.split_once('/')?;
+        let mut parts = path.strip_prefix("/compat/ofrep/").into_iter().flat_map(|rest| rest.splitn(3, '/'));
+        let project = parts.next();
+        let environment = parts.next();
+        let rest = parts.next().unwrap_or(path);
         // Some providers append their path to a base URL that ends with a slash.
         let operation = match rest.strip_prefix('/').unwrap_or(rest).strip_prefix("ofrep/v1/")? {
             "evaluate/flags" => OfrepOperation::Bulk,
@@ -47,10 +53,13 @@ impl<'a> OfrepPath<'a> {
         Some(Self { project, environment, operation })
     }
 
-    pub(super) fn environment(&self) -> Result<EnvironmentId, DropInError> {
+    pub(super) async fn environment(&self, call: &DropInCall<'_>) -> Result<EnvironmentId, DropInError> {
+        let Some((project, environment)) = self.project.zip(self.environment) else {
+            return call.reads.only_environment(call.ctx).await?.ok_or_else(|| invalid(NO_ENVIRONMENT));
+        };
         Ok(EnvironmentId {
-            project: ProjectName::parse(self.project).map_err(invalid)?,
-            name: EnvironmentName::parse(self.environment).map_err(invalid)?,
+            project: ProjectName::parse(project).map_err(invalid)?,
+            name: EnvironmentName::parse(environment).map_err(invalid)?,
         })
     }
 }

@@ -1,6 +1,7 @@
 //! Flattens documents as Spring flattens YAML: `db.url`, `hosts[0]`, `routes[/a]`.
 
 use super::budget::{RenderFault, WorkBudget};
+use super::names::NameStyle;
 use exact_json::JsonNode;
 use std::collections::BTreeMap;
 
@@ -59,18 +60,25 @@ impl<T: Copy> NamedValues<T> {
 impl<'a> SpringEntries<'a> {
     pub(super) fn of_document(
         document: &'a JsonNode<'a>,
+        style: NameStyle,
         budget: &mut WorkBudget,
     ) -> Result<Self, RenderFault> {
         let name = if matches!(document, JsonNode::Object(_)) { "" } else { WHOLE };
         let mut entries = Self::default();
-        walk(document, &mut name.to_owned(), false, budget, &mut |name, value| entries.insert(name, value))?;
+        walk(document, &mut name.to_owned(), false, style, budget, &mut |name, value| {
+            entries.insert(name, value);
+        })?;
         Ok(entries)
     }
 
     /// The members of an object in a list, named as after the index.
-    pub(super) fn of_item(item: &'a JsonNode<'a>, budget: &mut WorkBudget) -> Result<Self, RenderFault> {
+    pub(super) fn of_item(
+        item: &'a JsonNode<'a>,
+        style: NameStyle,
+        budget: &mut WorkBudget,
+    ) -> Result<Self, RenderFault> {
         let mut entries = Self::default();
-        walk(item, &mut "_".to_owned(), false, budget, &mut |name, value| {
+        walk(item, &mut "_".to_owned(), false, style, budget, &mut |name, value| {
             let name = name.strip_prefix("_.").or(name.strip_prefix('_')).unwrap_or(name);
             entries.insert(name, value);
         })?;
@@ -78,11 +86,15 @@ impl<'a> SpringEntries<'a> {
     }
 
     /// The same values with a name for each item of a list.
-    pub(super) fn properties(&self, budget: &mut WorkBudget) -> Result<SpringProperties<'a>, RenderFault> {
+    pub(super) fn properties(
+        &self,
+        style: NameStyle,
+        budget: &mut WorkBudget,
+    ) -> Result<SpringProperties<'a>, RenderFault> {
         let mut properties = SpringProperties::default();
         for (name, value) in self.iter() {
             let mut add = |name: &str, value: &'a JsonNode<'a>| properties.insert(name, scalar(value));
-            walk(value, &mut name.to_owned(), true, budget, &mut add)?;
+            walk(value, &mut name.to_owned(), true, style, budget, &mut add)?;
         }
         Ok(properties)
     }
@@ -110,6 +122,7 @@ fn walk<'a>(
     node: &'a JsonNode<'a>,
     name: &mut String,
     enters_lists: bool,
+    style: NameStyle,
     budget: &mut WorkBudget,
     found: &mut impl FnMut(&str, &'a JsonNode<'a>),
 ) -> Result<(), RenderFault> {
@@ -122,8 +135,8 @@ fn walk<'a>(
             }
             members.iter().try_for_each(|member| {
                 let own = member.name();
-                append(name, &own, spellings.len() < members.len() && spellings[&relaxed(&own)] > 1);
-                walk(&member.value, name, enters_lists, budget, found)?;
+                style.append(name, &own, spellings.len() < members.len() && spellings[&relaxed(&own)] > 1);
+                walk(&member.value, name, enters_lists, style, budget, found)?;
                 name.truncate(length);
                 Ok(())
             })
@@ -131,7 +144,7 @@ fn walk<'a>(
         JsonNode::Array(items) if enters_lists && !items.is_empty() => {
             items.iter().enumerate().try_for_each(|(at, item)| {
                 name.extend(["[", &at.to_string(), "]"]);
-                walk(item, name, enters_lists, budget, found)?;
+                walk(item, name, enters_lists, style, budget, found)?;
                 name.truncate(length);
                 Ok(())
             })
@@ -143,18 +156,4 @@ fn walk<'a>(
 /// What Spring's binder compares of a name outside brackets.
 fn relaxed(member: &str) -> String {
     member.to_ascii_lowercase().replace(['-', '_'], "")
-}
-
-/// Appends the name of a member. Outside brackets, Spring's binder drops most punctuation from the key of a map, and
-/// confuses twins such as `a-b` and `AB`.
-fn append(name: &mut String, member: &str, has_twin: bool) {
-    let is_plain = !has_twin && member.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
-    let has_brackets = member.contains(['[', ']']);
-    if name.is_empty() || member.starts_with('[') {
-        name.push_str(member);
-    } else if is_plain || has_brackets {
-        name.extend([".", member]);
-    } else {
-        name.extend(["[", member, "]"]);
-    }
 }

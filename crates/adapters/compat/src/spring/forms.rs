@@ -3,6 +3,7 @@
 use super::budget::{RenderFault, WorkBudget};
 use super::entries::{SpringEntries, SpringProperties, WHOLE, quoted, scalar, unquoted};
 use super::layers::SpringLayers;
+use super::names::NameStyle;
 use super::placeholders;
 use super::request::{SpringForm, SpringRequest};
 use super::sources::{self, SpringSource};
@@ -21,20 +22,21 @@ pub(super) fn body(
     budget: &mut WorkBudget,
 ) -> Result<String, RenderFault> {
     let parsed = sources::ordered(request, layers);
-    let mut sources = sources::sources(&parsed, layers.are_alternatives, budget)?;
+    let mut sources = sources::sources(&parsed, layers.are_alternatives, request.style, budget)?;
     if request.is_provisional {
         sources = sources::provisional(sources);
     }
     if request.form == SpringForm::Environment {
         return environment(request, layers, &sources, budget);
     }
-    let mut merged = SpringEntries::default();
-    for (name, value) in sources.iter().rev().flat_map(|source| source.entries.iter()) {
-        merged.insert(name, value);
+    let mut merged = merge(&sources);
+    let properties = merged.properties(request.style, budget)?;
+    let style = if request.nests_maps { NameStyle::Escapes } else { request.style };
+    if request.nests_maps {
+        merged = merge(&sources::sources(&parsed, layers.are_alternatives, style, budget)?);
     }
-    let properties = merged.properties(budget)?;
     let scope = request.resolves_placeholders.then_some(&properties);
-    let mut writer = MergeWriter { scope, budget, out: String::new() };
+    let mut writer = MergeWriter { scope, style, budget, out: String::new() };
     if request.form == SpringForm::Properties {
         writer.properties(&properties)?;
         return Ok(writer.out);
@@ -47,6 +49,14 @@ pub(super) fn body(
         return Ok(writer.out);
     }
     parse(&writer.out).map(|node| yaml::from_node(&node)).ok_or_else(too_deep)
+}
+
+fn merge<'a>(sources: &[SpringSource<'a>]) -> SpringEntries<'a> {
+    let mut merged = SpringEntries::default();
+    for (name, value) in sources.iter().rev().flat_map(|source| source.entries.iter()) {
+        merged.insert(name, value);
+    }
+    merged
 }
 
 fn environment(
@@ -66,7 +76,7 @@ fn environment(
     budget.write(&mut out, &[&head])?;
     for (at, SpringSource { name, entries }) in sources.iter().enumerate() {
         budget.write(&mut out, &[comma(at), r#"{"name":"#, &quoted(name), r#","source":{"#])?;
-        for (at, (name, json)) in entries.properties(budget)?.iter().enumerate() {
+        for (at, (name, json)) in entries.properties(request.style, budget)?.iter().enumerate() {
             budget.write(&mut out, &[comma(at), &quoted(name), ":", json])?;
         }
         budget.write(&mut out, &["}}"])?;
@@ -79,6 +89,7 @@ fn environment(
 struct MergeWriter<'a> {
     /// The values of placeholders; `None` if they are not resolved.
     scope: Option<&'a SpringProperties<'a>>,
+    style: NameStyle,
     budget: &'a mut WorkBudget,
     out: String,
 }
@@ -114,7 +125,7 @@ impl MergeWriter<'_> {
         self.write(&["{"])?;
         for (at, (name, value, below)) in members.into_iter().enumerate() {
             self.indent(1, depth)?;
-            self.write(&[comma(at), &quoted(name), ":"])?;
+            self.write(&[comma(at), &quoted(&self.style.member(name)), ":"])?;
             match value {
                 Some(value) => self.value(value, depth + 1)?,
                 None => self.object(&below, depth + 1)?,
@@ -126,7 +137,7 @@ impl MergeWriter<'_> {
     fn value(&mut self, value: &JsonNode<'_>, depth: usize) -> Result<(), RenderFault> {
         match value {
             JsonNode::Object(_) => {
-                let entries = SpringEntries::of_item(value, self.budget)?;
+                let entries = SpringEntries::of_item(value, self.style, self.budget)?;
                 self.object(&entries.iter().collect::<Vec<_>>(), depth)
             }
             JsonNode::Array(items) if !items.is_empty() => {

@@ -5,6 +5,7 @@ mod budget;
 mod entries;
 mod forms;
 mod layers;
+mod names;
 mod placeholders;
 mod profiles;
 mod request;
@@ -30,14 +31,19 @@ const CONSISTENCY: Consistency = Consistency::LinearizableOrStale;
 /// The header of `spring.cloud.config.token`.
 const TOKEN: &str = "x-config-token";
 
-/// The endpoints below `/compat/spring`.
+/// The endpoints below `/compat/spring` and `/compat/steeltoe`.
 #[derive(Debug)]
 pub(crate) struct SpringDialect;
 
 #[async_trait]
 impl DropInDialect for SpringDialect {
     fn routes(&self) -> &'static [&'static str] {
-        &["/compat/spring/{project}", "/compat/spring/{project}/", "/compat/spring/{project}/{*path}"]
+        &[
+            "/compat/spring/{project}",
+            "/compat/spring/{project}/",
+            "/compat/spring/{project}/{*path}",
+            "/compat/steeltoe/{project}/{*path}",
+        ]
     }
 
     fn plan(&self, head: DropInHead<'_>) -> DropInPlan {

@@ -1,5 +1,6 @@
 //! The paths and parameters of Spring Cloud Config's server.
 
+use super::names::NameStyle;
 use crate::wire::{decoded, invalid, parameter};
 use domain::{ConfigKey, ProjectName, Revision};
 use drop_in::{Code, DropInError, DropInHead};
@@ -41,6 +42,9 @@ pub(super) struct SpringRequest {
     /// The revision that the label names; `None` for the newest.
     pub revision: Option<Revision>,
     pub form: SpringForm,
+    pub style: NameStyle,
+    /// Whether the keys of a map stay members of it, whatever their punctuation.
+    pub nests_maps: bool,
     pub resolves_placeholders: bool,
     /// Whether Spring Boot asks for `default`. It does so before it knows its profiles, and keeps the response.
     pub is_provisional: bool,
@@ -77,7 +81,14 @@ impl SpringRequest {
             project: project(head.uri)?,
             keys: keys(&name)?,
             revision: label.as_deref().map_or(Ok(None), revision)?,
-            resolves_placeholders: resolves_placeholders(head.uri)?,
+            resolves_placeholders: switch(head.uri, "resolvePlaceholders")?.unwrap_or(true),
+            style: if head.uri.path().starts_with("/compat/steeltoe/") {
+                NameStyle::Dots
+            } else {
+                NameStyle::Brackets
+            },
+            nests_maps: matches!(form, SpringForm::Json | SpringForm::Yaml)
+                && switch(head.uri, "brackets")? != Some(true),
             is_provisional: profiles == [DEFAULT]
                 && form == SpringForm::Environment
                 && accepted.contains(SPRING_MEDIA_TYPE),
@@ -181,10 +192,11 @@ fn revision(label: &str) -> Result<Option<Revision>, DropInError> {
     }
 }
 
-fn resolves_placeholders(uri: &Uri) -> Result<bool, DropInError> {
-    match parameter(uri, "resolvePlaceholders").unwrap_or_default().to_ascii_lowercase().as_str() {
-        "" | "true" | "on" | "yes" | "1" => Ok(true),
-        "false" | "off" | "no" | "0" => Ok(false),
-        _ => Err(invalid("resolvePlaceholders must be true or false")),
+fn switch(uri: &Uri, name: &str) -> Result<Option<bool>, DropInError> {
+    match parameter(uri, name).unwrap_or_default().to_ascii_lowercase().as_str() {
+        "" => Ok(None),
+        "true" | "on" | "yes" | "1" => Ok(Some(true)),
+        "false" | "off" | "no" | "0" => Ok(Some(false)),
+        _ => Err(invalid(format_args!("{name} must be true or false"))),
     }
 }

@@ -4,6 +4,7 @@
 use super::budget::{RenderFault, WorkBudget};
 use super::entries::SpringEntries;
 use super::layers::{EnvironmentParts, SpringLayers};
+use super::names::NameStyle;
 use super::request::SpringRequest;
 use domain::{ConfigKey, EnvironmentName};
 use exact_json::{JsonNode, parse};
@@ -55,14 +56,15 @@ pub(super) fn ordered<'a>(request: &SpringRequest, layers: &'a SpringLayers) -> 
 pub(super) fn sources<'a>(
     parsed: &'a [ParsedLayer<'a>],
     are_alternatives: bool,
+    style: NameStyle,
     budget: &mut WorkBudget,
 ) -> Result<Vec<SpringSource<'a>>, RenderFault> {
     let mut sources = Vec::new();
     for ParsedLayer { name, parts } in parsed {
         let Some((first, others)) = parts.split_first() else { continue };
-        let mut entries = SpringEntries::of_document(first, budget)?;
+        let mut entries = SpringEntries::of_document(first, style, budget)?;
         for other in others {
-            let other = SpringEntries::of_document(other, budget)?;
+            let other = SpringEntries::of_document(other, style, budget)?;
             if are_alternatives {
                 other.iter().for_each(|(name, value)| entries.insert(name, value));
             } else {

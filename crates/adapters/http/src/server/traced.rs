@@ -10,7 +10,7 @@ const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
 const TRACERESPONSE: HeaderName = HeaderName::from_static("traceresponse");
 
 /// The path prefixes of the API and the drop-in endpoints. Probes and metrics scrapes are not traced.
-const TRACED: [&str; 3] = ["/api/", "/compat/", "/v1/"];
+const TRACED: [&str; 4] = ["/api/", "/compat/", "/ofrep/", "/v1/"];
 
 /// How the spans of requests are made.
 #[derive(Clone, Copy, Debug)]

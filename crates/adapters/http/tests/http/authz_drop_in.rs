@@ -4,10 +4,11 @@ use crate::authz_cases::{Case, body};
 use crate::support::{CONFIGS, Server};
 
 /// Name, method and path of each request.
-pub const REQUESTS: [(&str, &str, &str); 12] = [
+pub const REQUESTS: [(&str, &str, &str); 14] = [
     ("spring_environment", "GET", "/compat/spring/demo/a/default"),
     ("spring_properties", "GET", "/compat/spring/demo/a-default.properties"),
     ("spring_flag", "GET", "/compat/spring/demo/flag/default"),
+    ("steeltoe_environment", "GET", "/compat/steeltoe/demo/a/default"),
     ("consul_key", "GET", "/compat/consul/demo/default/v1/kv/a?raw"),
     ("consul_prefix", "GET", "/compat/consul/demo/default/v1/kv/?recurse"),
     ("consul_root", "GET", "/v1/kv/default/a?raw"),
@@ -15,6 +16,7 @@ pub const REQUESTS: [(&str, &str, &str); 12] = [
     ("ofrep_flag", "POST", "/compat/ofrep/demo/default/ofrep/v1/evaluate/flags/flag"),
     ("ofrep_config", "POST", "/compat/ofrep/demo/default/ofrep/v1/evaluate/flags/a"),
     ("ofrep_bulk", "POST", "/compat/ofrep/demo/default/ofrep/v1/evaluate/flags"),
+    ("ofrep_root", "POST", "/ofrep/v1/evaluate/flags/flag"),
     ("ofrep_events", "GET", "/compat/ofrep/demo/default/ofrep/v1/events"),
     ("eso_config", "GET", "/compat/eso/demo/default/a"),
 ];
