@@ -27,6 +27,13 @@ test('a flag is created, switched, split and evaluated, and a viewer only reads 
   await toggle.press('Space');
   await confirm(page, 'Turn on', 'Start');
   await expect(evaluation.getByRole('definition')).toHaveText(['on', 'true', 'The flag has no targeting']);
+  await toggle.click();
+  await confirm(page, 'Turn off', 'Kill');
+  await expect(evaluation.getByRole('definition')).toHaveText(['off', 'false', 'The targeting chose it']);
+  await expect(toggle).toHaveText('Killed');
+  await toggle.click();
+  await confirm(page, 'Turn on', 'Back');
+  await expect(toggle).toBeChecked();
   expect(await layer()).toEqual({ state: 'ENABLED' });
 
   // The base gets a rule while the percentages are edited. It is replaced only after a warning.

@@ -156,3 +156,98 @@ async fn many_flags_with_long_keys_are_listed() {
     shell.run_line("apply --yes").ok();
     assert_eq!(shell.run_line("flag list -o name").ok(), keys.join("\n"));
 }
+
+#[tokio::test]
+async fn a_killed_flag_serves_its_off_variant_and_keeps_its_rule() {
+    let shell = Shell::new().await;
+    shell.run_line(&format!("flag set cart --targeting {RULE} --on")).ok();
+    let before = shell.run_line("get cart").ok();
+    assert!(shell.run_line("flag off cart").fails(0).contains("guardian flag kill"));
+    assert!(shell.run_line("flag kill cart").ok().ends_with("gets off (false), until `guardian flag on`."));
+    assert!(shell.run_line("flag kill cart").ok().contains("is unchanged"));
+    assert_eq!(value(&shell, "cart -a plan=pro"), "false");
+    shell.run_line("flag on cart").ok();
+    assert_eq!(shell.run_line("get cart").ok(), before);
+
+    shell.run_line("flag set theme --variant light --variant dark").ok();
+    assert!(shell.run_line("flag kill theme").fails(2).contains("--variant: light, dark"));
+    shell.run_line("flag kill theme --variant dark").ok();
+    shell.run_line("flag set theme --split light=100 --on").ok();
+    assert_eq!(value(&shell, "theme -t ann"), r#""dark""#);
+    assert!(shell.run_line("flag on theme").ok().contains("serves 100% light"));
+}
+
+#[tokio::test]
+async fn after_a_kill_a_layer_inherits_what_it_inherited_before() {
+    let shell = Shell::new().await;
+    shell.run_line("env create prod --base default").ok();
+    let check = |change: &str, in_prod: &str| {
+        let said = shell.run_line(&format!("flag {change}")).fails(0);
+        assert_eq!(value(&shell, "cart -e prod -t ann -a plan=pro"), in_prod, "{change}");
+        said
+    };
+    check("set cart --on", "true");
+    check("kill cart -e prod", "false");
+    check("set cart --split on=100", "false");
+    check("on cart -e prod", "true");
+    assert_eq!(shell.run_line("get cart --own -e prod").ok(), r#"{"state":"ENABLED"}"#);
+    assert_eq!(check("kill cart", "false"), "");
+    check("on cart", "true");
+
+    check("set cart --split on=100 -e prod", "true");
+    let refused = shell.run_line("flag kill cart").fails(5);
+    assert!(refused.contains("prod") && refused.contains("kill the flag there first"), "{refused}");
+    check("kill cart -e prod", "false");
+    check("kill cart", "false");
+    check("on cart -e prod", "true");
+    assert!(check("kill cart", "true").contains("prod overrides the flag"));
+}
+
+#[tokio::test]
+async fn a_misread_constant_is_refused_unless_the_flag_has_it() {
+    let shell = Shell::new().await;
+    let rule = |id| format!(r#"{{"if":[{{"in":[{{"var":"targetingKey"}},[{id}]]}},"off"]}}"#);
+    let set = |id| shell.run_line(&format!("flag set cart --targeting {}", rule(id)));
+    assert!(set("1001").fails(5).contains(r#"write "1001""#));
+    set(r#""1001""#).ok();
+    shell.run_line("export all.ndjson").ok();
+    let export = fs::read_to_string(shell.path("all.ndjson")).expect("the export");
+    shell.write("all.ndjson", export.replace(r#""1001""#, "1001"));
+    shell.run_line("delete cart").ok();
+    shell.run_line("import all.ndjson").ok();
+    shell.run_line("env create prod --base default").ok();
+    for place in ["default", "prod"] {
+        for (verb, served) in [("off", ""), ("kill", "false"), ("on", "true")] {
+            shell.run_line(&format!("flag {verb} cart -e {place}")).ok();
+            assert_eq!(value(&shell, &format!("cart -t 1001 -e {place}")), served, "{verb} in {place}");
+        }
+    }
+    set("1002").fails(5);
+}
+
+#[tokio::test]
+async fn a_file_of_flagd_is_imported() {
+    let shell = Shell::new().await;
+    let file = r#"{"metadata": {"team": "web", "tier": 1}, "flags": {"cart": {
+        "description": "The cart", "state": "ENABLED", "variants": {"on": 1.50}, "metadata": {"tier": 2},
+        "targeting": {"if": [{"$ref": "new"}, "on"]}}},
+        "$evaluators": {"new": {"sem_ver": [{"$ref": "app"}, ">", "2026.1.0"]}, "app": {"var": "app"}}}"#;
+    let import = |text: &str| {
+        shell.write("flags.json", text);
+        shell.run_line("import --from flagd flags.json --yes")
+    };
+    assert!(import(&file.replace(r#""var""#, r#""$ref""#)).fails(5).contains("in a circle"));
+    assert!(import(&file.replace(r#""new":"#, r#""old":"#)).fails(5).contains(r#"has no "new""#));
+    assert!(import("[]").fails(2).contains("no file of flagd"));
+    assert!(import(file).fails(0).contains("leading zero"));
+    assert_eq!(import(file).ok(), "No changes.");
+    assert_eq!(value(&shell, "cart -a app=2026.1.5"), "1.50");
+    let other = shell.run_line("flag evaluate cart -a app=2026.01.5");
+    assert!(other.err.contains(r#""app" is no version"#), "{}", other.err);
+    assert!(other.ok().contains("has no default variant"));
+    assert_eq!(shell.run_line("get cart --pointer /metadata").ok(), r#"{"team":"web","tier":2}"#);
+    assert!(shell.run_line("flag set all --definition @flags.json").fails(2).contains("--from flagd"));
+    import(r#"{"flags": [{"key": "b", "state": "ENABLED", "variants": {"a": 1}, "defaultVariant": null}]}"#)
+        .ok();
+    assert_eq!(shell.run_line("flag list -o name").ok(), "b\ncart");
+}

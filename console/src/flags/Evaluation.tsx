@@ -25,6 +25,7 @@ const REASONS = new Map([
 function Result({ reply }: { reply: Reply<Answer> }): ReactElement {
   const { reason, variant } = reply.body;
   if (reason === 'DISABLED') return <Notice>This flag is off. {OFF_MEANS}</Notice>;
+  if (!variant) return <Notice>This flag has no default variant. {OFF_MEANS}</Notice>;
   const facts = {
     Variant: <code>{variant}</code>,
     Value: <code>{reply.raw('value')}</code>,

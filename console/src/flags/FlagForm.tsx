@@ -10,7 +10,7 @@ import { Button, Copyable } from '../ui/controls';
 import { Section } from '../ui/layout';
 import { Failure, Notice } from '../ui/states';
 import { reviewEdits } from './changes';
-import { definitionOf, edited, editsOf, faultOf, type Definition, type Variant } from './definition';
+import { definitionOf, edited, editsOf, faultOf, keepingKill, type Definition, type Variant } from './definition';
 
 const TARGETINGS: Record<Definition['targeting'], string> = {
   none: 'Everyone gets the default variant',
@@ -151,7 +151,7 @@ export function FlagForm({ place, source, document, refusal }: Props): ReactElem
   );
   const opening = useMutation({
     mutationFn: () =>
-      reviewEdits(place, source, edits, {
+      reviewEdits(place, source, keepingKill(document, edits), {
         title: `Change ${key} in ${environment}`,
         submit: `Save to ${environment}`,
         done: `${key} is saved in ${environment}.`,

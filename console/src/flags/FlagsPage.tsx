@@ -15,9 +15,9 @@ import { isProduction } from '../ui/format';
 import { Facts, PageHead, Section, Table } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
-import { OFF_MEANS, Switch, askForFlag } from './changes';
+import { Switch, askForFlag } from './changes';
 import { Connect } from './Connect';
-import { defaultOf, definitionOf, isOn } from './definition';
+import { defaultOf, definitionOf } from './definition';
 import { Evaluation } from './Evaluation';
 import { FlagForm } from './FlagForm';
 import { useFlags } from './listing';
@@ -39,7 +39,7 @@ function Serves({ document }: { document: string }): ReactNode {
   return (
     <>
       {targeting === 'rule' && 'By a rule, or else '}
-      <code>{defaultOf(definition)}</code>
+      {defaultOf(definition) ? <code>{defaultOf(definition)}</code> : 'the default in the code'}
     </>
   );
 }
@@ -79,7 +79,7 @@ function Rows({ place, prefix, refusal }: { place: Place; prefix: string; refusa
                 </Link>
               ),
               State: ({ meta, text }) => (
-                <Switch key={meta.key} place={{ ...place, key: meta.key }} on={isOn(text)} refusal={refusal} />
+                <Switch key={meta.key} place={{ ...place, key: meta.key }} text={text} refusal={refusal} />
               ),
               'Variant while on': ({ text }) => <Serves document={text} />,
               Layer: ({ meta }) => <Origin meta={meta} />,
@@ -119,7 +119,11 @@ function List({ place, names }: { place: Place; names: string[] }): ReactElement
   const [obstacle, refusal] = [useObstacle(project), useWriteRefusal(project, environment)];
   return (
     <>
-      <PageHead title="Flags" beside={<EnvironmentBadge name={environment} />} summary={OFF_MEANS}>
+      <PageHead
+        title="Flags"
+        beside={<EnvironmentBadge name={environment} />}
+        summary="A killed flag serves its off variant. While a flag is off, applications use the default in their code."
+      >
         <Button icon="terminal" onClick={() => tell('Connect an application', <Connect {...place} />, 'wide')}>
           Connect
         </Button>
@@ -194,7 +198,7 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
           }
           const { meta, text } = data.effective;
           const facts = {
-            State: <Switch place={place} on={isOn(text)} refusal={refusal} />,
+            State: <Switch place={place} text={text} refusal={refusal} />,
             'Variant while on': <Serves document={text} />,
             Layer: <Origin meta={meta} />,
             Changed: <When at={meta.updated_at} />,

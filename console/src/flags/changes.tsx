@@ -4,14 +4,16 @@ import type { ReactElement } from 'react';
 import { CONFIG, RawJson, request, type ConfigPlace } from '../api/request';
 import { send } from '../api/session';
 import { checkUnused, readBase, readSource, type ConfigSource } from '../config/source';
+import { textAt } from '../json/text';
 import { review, type Change } from '../review/Review';
 import { FLAG_SCHEMA, isBuiltIn } from '../schemas/builtIn';
 import { Button, Field, Select } from '../ui/controls';
 import { ask, tell } from '../ui/dialogs';
 import { Failure, Notice } from '../ui/states';
-import { edited, editedLayer, switched, type Edit } from './definition';
+import { definitionOf, edited, editedLayer, isEnabled, isOn, switched, type Edit } from './definition';
+import { killOf, killRule, offVariantOf } from './kill';
 
-export const OFF_MEANS = 'While a flag is off, applications use the default value in their code.';
+export const OFF_MEANS = 'Applications use the default value in their code.';
 
 /** The variants that a new flag starts with, by the type of its values. The first one is the default. */
 const TYPES: Record<string, object> = {
@@ -45,17 +47,54 @@ export async function reviewEdits(
   review({ ...change, call: () => call });
 }
 
+/** Opens the review of a kill, or of its end. A flag that cannot be killed is disabled. */
+async function reviewSwitch(place: ConfigPlace, next: 'on' | 'off'): Promise<void> {
+  const { key, environment } = place;
+  const source = await readSource(place);
+  const { effective, own } = source;
+  const text = effective?.text ?? '{}';
+  const kill = killOf(text);
+  const change = {
+    title: `Turn ${key} ${next} in ${environment}`,
+    submit: `Turn ${next}`,
+    done: `${key} is ${next} in ${environment}.`,
+  };
+  const hasCopy = own?.meta.mode === 'merge' && killOf(own.text)?.isInherited;
+  if (next === 'on' && hasCopy) {
+    const inheriting = { ...own, text: edited(own.text, [[['targeting'], undefined]]) };
+    const done = `${key} has the rule of its base again in ${environment}.`;
+    return reviewEdits(place, { ...source, own: inheriting }, [switched(true)], { ...change, done });
+  }
+  if (next === 'on') {
+    const restoring: Edit[] = kill ? [[['targeting'], kill.kept]] : [];
+    return reviewEdits(place, source, [switched(true), ...restoring], change);
+  }
+  const variant = kill?.variant ?? offVariantOf(text);
+  if (!variant || effective?.meta.secrets?.length) {
+    const note = (
+      <Notice tone="warn">
+        This flag has {variant ? 'secrets' : 'no off variant'}, so it is disabled. {OFF_MEANS}
+      </Notice>
+    );
+    return reviewEdits(place, source, [switched(false)], { ...change, note });
+  }
+  const isInherited = hasCopy || !own || (own.meta.mode === 'merge' && !textAt(own.text, ['targeting']));
+  const rule = killRule({ variant, kept: definitionOf(text).rule, isInherited });
+  const note = (
+    <Notice>
+      Everyone gets the variant <code>{variant}</code>, and the rule is kept. If another environment overrides the rule,
+      turn the flag off there first.
+    </Notice>
+  );
+  return reviewEdits(place, source, [switched(true), [['targeting'], rule]], { ...change, note });
+}
+
 /** Shows the saved state. A click opens the review of the other one. */
-export function Switch({ place, on, refusal }: { place: ConfigPlace; on: boolean; refusal?: string }): ReactElement {
-  const [{ key, environment }, next] = [place, on ? 'off' : 'on'];
+export function Switch({ place, text, refusal }: { place: ConfigPlace; text: string; refusal?: string }): ReactElement {
+  const { key } = place;
+  const on = isOn(text);
   const opening = useMutation({
-    mutationFn: async () =>
-      reviewEdits(place, await readSource(place), [switched(!on)], {
-        title: `Turn ${key} ${next} in ${environment}`,
-        submit: `Turn ${next}`,
-        done: `${key} is ${next} in ${environment}.`,
-        note: on && <Notice>{OFF_MEANS}</Notice>,
-      }),
+    mutationFn: () => reviewSwitch(place, on ? 'off' : 'on'),
     onError: (error) => tell(`${key} is not changed`, <Failure error={error} />),
   });
   return (
@@ -68,7 +107,7 @@ export function Switch({ place, on, refusal }: { place: ConfigPlace; on: boolean
       onClick={() => opening.isPending || opening.mutate()}
     >
       <span className="track" />
-      <span aria-hidden="true">{on ? 'On' : 'Off'}</span>
+      <span aria-hidden="true">{on ? 'On' : isEnabled(text) ? 'Killed' : 'Off'}</span>
     </Button>
   );
 }

@@ -1,6 +1,16 @@
 import { expect, test } from 'vitest';
 import { overlay } from '../json/merge';
-import { definitionOf, edited, editedLayer, editsOf, faultOf, switched, type Definition } from './definition';
+import {
+  definitionOf,
+  edited,
+  editedLayer,
+  editsOf,
+  faultOf,
+  isOn,
+  keepingKill,
+  switched,
+  type Definition,
+} from './definition';
 
 const flag = (targeting?: string, variants = '{"on":true,"off":false}'): string =>
   `{"state":"ENABLED","variants":${variants},"defaultVariant":"off"${targeting ? `,"targeting":${targeting}` : ''}}`;
@@ -88,4 +98,22 @@ test('a merging layer removes a variant, and replaces an object as a whole', () 
     );
   expect(overlay(base, to('{"a":{"b":1}}'))).toBe(flag(undefined, '{"off":{"a":{"b":1}}}'));
   expect(() => to('{"a":null}')).toThrow('cannot set null');
+});
+
+test('growing shares take their users from the one that shrinks', () => {
+  const variants = '{"a":1,"b":2,"off":3}';
+  const saved = definitionOf(flag('{"fractional":[["a",10],["b",10],["off",80]]}', variants));
+  const rule = '{"fractional":[["a",10],["b",10],["off",60],["a",10],["b",10]]}';
+  expect(editsOf(saved, withPercentages(saved, '20', '20', '60'))).toEqual([[['targeting'], rule]]);
+  const raised = definitionOf(flag(rule, variants));
+  expect(raised.variants.map(({ percent }) => percent)).toEqual(['20', '20', '60']);
+  expect(editsOf(raised, raised)).toEqual([]);
+});
+
+test('the form of a killed flag edits the kept rule', () => {
+  const killed = flag(`{"if":["killed","off",${RULE}]}`);
+  const saved = definitionOf(killed);
+  expect([isOn(killed), saved.rule]).toEqual([false, RULE]);
+  const edits = keepingKill(killed, editsOf(saved, { ...saved, targeting: 'none' }));
+  expect(edited(killed, edits)).toBe(flag('{"if":["killed","off",null]}'));
 });

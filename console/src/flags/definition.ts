@@ -3,6 +3,8 @@ import type { Node } from 'jsonc-parser';
 import { editMerged } from '../editor/layer';
 import { overlay } from '../json/merge';
 import { compact, members, nodeAt, parse, setAt, textAt, textOf, type Path } from '../json/text';
+import { keepingUsers, type Bucket } from './buckets';
+import { killOf, killRule } from './kill';
 
 export interface Variant {
   name: string;
@@ -27,7 +29,8 @@ export interface Definition {
 /** A value to set. Without a text, it is removed. */
 export type Edit = [path: Path, text: string | undefined];
 
-export const isOn = (document: string): boolean => nodeAt(parse(document).tree, ['state'])?.value === 'ENABLED';
+export const isEnabled = (document: string): boolean => nodeAt(parse(document).tree, ['state'])?.value === 'ENABLED';
+export const isOn = (document: string): boolean => isEnabled(document) && !killOf(document);
 export const switched = (on: boolean): Edit => [['state'], on ? '"ENABLED"' : '"DISABLED"'];
 
 /** The names and percentages of a rule that is only a `fractional` by targeting key, with weights that add up to 100. */
@@ -37,16 +40,17 @@ function sharesOf(text: string, rule: Node | undefined, names: string[]): Map<st
   const shares = new Map<string, string>();
   for (const { type, children: [name, weight, extra] = [] } of buckets.children ?? []) {
     const percent = weight ? textOf(text, weight) : '';
-    const isNew = name?.type === 'string' && names.includes(name.value) && !shares.has(name.value);
-    if (type !== 'array' || !isNew || extra || !/^\d+$/.test(percent)) return undefined;
-    shares.set(name.value, percent);
+    const isKnown = name?.type === 'string' && names.includes(name.value);
+    if (type !== 'array' || !isKnown || extra || !/^\d+$/.test(percent)) return undefined;
+    shares.set(name.value, String(Number(shares.get(name.value) ?? 0) + Number(percent)));
   }
   return [...shares.values()].reduce((sum, percent) => sum + Number(percent), 0) === 100 ? shares : undefined;
 }
 
-/** Accepts any JSON: the document of an abstract environment may be incomplete. */
+/** Accepts any JSON: the document of an abstract environment may be incomplete. A killed flag shows its kept rule. */
 export function definitionOf(document: string): Definition {
-  const text = compact(document);
+  const kill = killOf(document);
+  const text = edited(document, kill ? [[['targeting'], kill.kept]] : []);
   const { tree } = parse(text);
   const [variants, targeting] = [members(text, nodeAt(tree, ['variants'])), nodeAt(tree, ['targeting'])];
   const rule = targeting && !['{}', 'null'].includes(textOf(text, targeting)) ? textOf(text, targeting) : undefined;
@@ -87,7 +91,13 @@ function ruleOf(saved: Definition, { variants, targeting }: Definition): string 
   const buckets = variants
     .filter(({ rank, percent }) => saved.targeting !== 'percentages' || rank !== undefined || Number(percent) > 0)
     .toSorted((a, b) => (a.rank ?? Number.MAX_SAFE_INTEGER) - (b.rank ?? Number.MAX_SAFE_INTEGER));
-  return JSON.stringify({ fractional: buckets.map(({ name, percent }) => [name, Number(percent)]) });
+  const wanted = buckets.map(({ name, percent }): Bucket => [name, Number(percent)]);
+  const earlier: Bucket[] = saved.targeting === 'percentages' && saved.rule ? JSON.parse(saved.rule).fractional : [];
+  const renamed = earlier.map(([old, percent]): Bucket => {
+    const rank = saved.variants.find(({ name }) => name === old)?.rank;
+    return [variants.find((variant) => variant.rank === rank)?.name ?? old, percent];
+  });
+  return JSON.stringify({ fractional: keepingUsers(renamed, wanted) });
 }
 
 /** Only what the user changed, so that a merging layer inherits the rest. The form must have no fault. */
@@ -103,6 +113,15 @@ export function editsOf(saved: Definition, form: Definition): Edit[] {
   const rule = ruleOf(saved, form);
   if (rule !== saved.rule) edits.push([['targeting'], rule]);
   return edits;
+}
+
+/** The edits of a form, for a flag that may be killed: it stays killed, and keeps the new rule. */
+export function keepingKill(document: string, edits: Edit[]): Edit[] {
+  const variant = killOf(document)?.variant;
+  return edits.map(([path, text]) => [
+    path,
+    variant && path[0] === 'targeting' ? killRule({ variant, kept: text }) : text,
+  ]);
 }
 
 export function edited(document: string, edits: Edit[]): string {
@@ -130,5 +149,7 @@ export function editedLayer(base: string | undefined, layer: string, edits: Edit
     }
     return setAt(text, path, replacing(base && textAt(base, path), value));
   };
-  return compact(edits.reduce(apply, layer));
+  const next = edits.reduce(apply, layer);
+  // The base can then get percentages while the flag is killed here.
+  return compact(killOf(next) ? setAt(next, ['targeting', 'fractional'], 'null') : next);
 }

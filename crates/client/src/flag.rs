@@ -13,10 +13,11 @@ pub const FLAG_SCHEMA: &str = "guardian.flag";
 #[non_exhaustive]
 pub struct FlagEvaluation {
     pub key: String,
-    /// The value of the variant. `None` if the flag is off: the application then uses its own default.
+    /// The value of the variant. `None` if the flag is off, or lacks the default variant that it would serve: the
+    /// application then uses its own default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<Document>,
-    /// The name of the variant; empty if the flag is off.
+    /// The name of the variant; empty if there is no value.
     #[serde(default)]
     pub variant: String,
     /// Why this is the result: `STATIC`, `DEFAULT`, `TARGETING_MATCH` or `DISABLED`. Later releases may add reasons.

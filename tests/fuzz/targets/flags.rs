@@ -71,7 +71,14 @@ fn check(definition: &str, context: &str) {
     let (Ok(context), Ok(written)) = (context, written) else { return };
     let result = flag.evaluate("key", &context, 1_800_000_000);
     assert_eq!(flag.evaluate("key", &context, 1_800_000_000), result);
+    for fault in flag_rules::misread_constants(definition) {
+        assert!(written.pointer(&fault.pointer).is_some(), "{fault:?}");
+    }
     if let Ok(result) = result {
+        if result.variant.is_empty() {
+            assert!(written["defaultVariant"].is_null() && result.value.is_empty(), "{result:?}");
+            return;
+        }
         assert!(written["variants"].get(result.variant).is_some(), "{result:?}");
         assert!(serde_json::from_str::<Value>(result.value).is_ok(), "{result:?}");
     }

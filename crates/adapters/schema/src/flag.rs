@@ -5,7 +5,8 @@ use crate::pool::Pool;
 use application::ports::{CheckFault, Validator, Violation};
 use async_trait::async_trait;
 use domain::{Content, ProjectName};
-use flag_rules::{Flag, FlagFault};
+use flag_rules::{Flag, FlagFault, misread_constants};
+use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 /// The keyword of a violation that the JSON Schema does not describe.
@@ -31,16 +32,47 @@ pub(crate) struct FlagValidator {
 #[async_trait]
 impl Validator for FlagValidator {
     async fn violations(&self, document: &Content) -> Result<Vec<Violation>, CheckFault> {
-        let violations = self.shape.violations(document).await?;
-        if !violations.is_empty() {
-            return Ok(violations);
-        }
-        let document = document.clone();
-        let faults = self.pool.run(&self.project, move |_| Flag::parse(document.as_str()).err()).await?;
-        Ok(faults.into_iter().flatten().take(crate::VIOLATIONS_MAX).map(violation).collect())
+        self.check(document.clone(), None).await
+    }
+
+    async fn violations_allowing(
+        &self,
+        document: &Content,
+        stored: &Content,
+    ) -> Result<Vec<Violation>, CheckFault> {
+        self.check(document.clone(), Some(stored.clone())).await
     }
 }
 
-fn violation(FlagFault { pointer, message }: FlagFault) -> Violation {
-    Violation { pointer, schema_pointer: String::new(), keyword: KEYWORD.to_owned(), message }
+impl FlagValidator {
+    async fn check(&self, document: Content, stored: Option<Content>) -> Result<Vec<Violation>, CheckFault> {
+        let violations = self.shape.violations(&document).await?;
+        if !violations.is_empty() {
+            return Ok(violations);
+        }
+        self.pool.run(&self.project, move |_| rule_violations(&document, stored.as_ref())).await
+    }
+}
+
+fn rule_violations(document: &Content, stored: Option<&Content>) -> Vec<Violation> {
+    if let Err(faults) = Flag::parse(document.as_str()) {
+        return violations(faults, KEYWORD);
+    }
+    // Only a flag is within the limits of a rule.
+    let stored = stored.map(Content::as_str).filter(|stored| Flag::parse(stored).is_ok());
+    let known: BTreeSet<_> =
+        stored.into_iter().flat_map(misread_constants).map(|fault| fault.message).collect();
+    let mut faults = misread_constants(document.as_str());
+    faults.retain(|fault| !known.contains(&fault.message));
+    violations(faults, Violation::FLAG_CONSTANT)
+}
+
+fn violations(faults: Vec<FlagFault>, keyword: &str) -> Vec<Violation> {
+    let violation = |FlagFault { pointer, message }| Violation {
+        pointer,
+        schema_pointer: String::new(),
+        keyword: keyword.to_owned(),
+        message,
+    };
+    faults.into_iter().take(crate::VIOLATIONS_MAX).map(violation).collect()
 }

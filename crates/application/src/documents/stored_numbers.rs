@@ -1,15 +1,17 @@
 //! Checks of documents with numbers beyond the schema engine's limits.
 //!
 //! The limits apply only to new numbers. A number that is already stored, for example by the first release, can be
-//! written again and does not block a schema version.
+//! written again and does not block a schema version. The same holds for a constant that the rule of a flag misreads.
 
 use crate::ports::{Archive, CheckFault, Validator, Violation};
 use domain::{ConfigId, Content, Version};
 use std::sync::Arc;
 
-/// Whether the check ended at a number beyond the limits.
+/// Whether the check ended at a number or a constant that is allowed if it is already stored.
 pub(crate) fn hit_limit(violations: &[Violation]) -> bool {
-    violations.first().is_some_and(|first| first.keyword == Violation::NUMBER_LIMIT)
+    violations.first().is_some_and(|first| {
+        [Violation::NUMBER_LIMIT, Violation::FLAG_CONSTANT].contains(&first.keyword.as_str())
+    })
 }
 
 /// As [`Validator::survey`], for stored documents: their numbers are not limited.

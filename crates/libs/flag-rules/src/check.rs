@@ -50,7 +50,8 @@ fn not_one_operator(members: &RuleMembers) -> String {
 
 fn unknown_operator(name: &str) -> String {
     if name == "$ref" {
-        return "\"$ref\" is not supported, because flags share no evaluators; write the rule in its place"
+        return "\"$ref\" is not supported, because flags share no evaluators; write the rule in its place, \
+                as `guardian import --from flagd` does"
             .to_owned();
     }
     if LOOPS.contains(&name) {
@@ -119,7 +120,9 @@ fn unmet_need(function: RuleFunction, index: usize, operand: &RuleValue) -> Opti
             let is_known = operand.as_text().is_some_and(|text| COMPARISONS.contains(&text));
             return (!is_known).then_some("one of the comparisons = != < <= > >= ^ ~");
         }
-        (RuleFunction::Test(RuleTest::SemVer), _) => (is_version(operand), "a version such as \"1.2.3\""),
+        (RuleFunction::Test(RuleTest::SemVer), _) => {
+            (is_version(operand), "a version such as \"1.2.3\", without leading zeros,")
+        }
         (RuleFunction::Test(RuleTest::StartsWith | RuleTest::EndsWith), _) => (is_text, "a string"),
         (RuleFunction::Test(RuleTest::In), 1) => (is_text || is_list, "a string or an array"),
         (RuleFunction::Var, 0) | (RuleFunction::Missing, _) => (is_text, "a path such as \"user.plan\""),

@@ -152,7 +152,7 @@ impl<'a> RuleEvaluation<'a> {
     }
 
     /// Follows a path of names and indexes with dots between them.
-    fn find(&self, path: &str) -> Option<&RuleValue> {
+    pub(crate) fn find(&self, path: &str) -> Option<&RuleValue> {
         let mut steps = path.split('.').filter(|step| !step.is_empty());
         let start = match steps.next() {
             None => self.whole_context(),

@@ -10,7 +10,7 @@ use crate::rule::{RuleCost, TargetingRule};
 use crate::value::RuleValue;
 use exact_json::{JsonMember, JsonNode};
 
-const MEMBERS: [&str; 5] = ["state", "variants", "defaultVariant", "targeting", "metadata"];
+const MEMBERS: [&str; 6] = ["state", "variants", "defaultVariant", "targeting", "description", "metadata"];
 /// Maximum length of the targeting rule as compact JSON, in bytes.
 const RULE_BYTES_MAX: usize = 128 * 1024;
 /// The memory of a variant besides its texts, in bytes.
@@ -23,7 +23,7 @@ const RULE_MEMORY_FACTOR: usize = 4;
 pub struct Flag {
     is_enabled: bool,
     variants: FlagVariants,
-    default_variant: String,
+    default_variant: Option<String>,
     targeting: Option<FlagTargeting>,
     metadata: String,
 }
@@ -38,6 +38,7 @@ struct FlagTargeting {
 /// The result of an evaluation.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct FlagResult<'f> {
+    /// Empty, as is the value, if the result is the default variant and the flag has none.
     pub variant: &'f str,
     /// The JSON text of the variant as it was written. If any variant has a fraction or an exponent, integers end in
     /// `.0`, so that a client that asks for a float gets one.
@@ -50,7 +51,7 @@ pub struct FlagResult<'f> {
 pub enum FlagReason {
     /// The flag has no targeting rule.
     Static,
-    /// The rule returned `null`.
+    /// The rule returned `null`, or the flag has neither a rule nor a default variant.
     Default,
     /// The rule returned the variant.
     TargetingMatch,
@@ -65,7 +66,7 @@ impl Flag {
         let compact = exact_json::compact(json, exact_json::NESTING_MAX)
             .map_err(|error| whole(format!("the flag is not valid JSON: {error}")))?;
         let Some(JsonNode::Object(members)) = exact_json::parse(&compact) else {
-            return Err(whole("a flag is an object with state, variants and defaultVariant".to_owned()));
+            return Err(whole("a flag is an object with state and variants".to_owned()));
         };
         let mut faults = FlagFaults::default();
         for name in members.iter().map(JsonMember::name).filter(|name| !MEMBERS.contains(&&**name)) {
@@ -79,11 +80,18 @@ impl Flag {
             faults.add("/state", "the state is \"ENABLED\" or \"DISABLED\"");
         }
         let variants = read_variants(member("variants"), &mut faults);
-        let default_variant = text("defaultVariant").unwrap_or_default();
-        if default_variant.is_empty() {
-            faults.add("/defaultVariant", "a flag needs the name of its default variant");
-        } else if !variants.is_empty() && !variants.contains_key(&default_variant) {
-            faults.add("/defaultVariant", unknown_variant(&default_variant, &variants));
+        let default_variant = text("defaultVariant");
+        match &default_variant {
+            Some(name) if !variants.is_empty() && !variants.contains_key(name) => {
+                faults.add("/defaultVariant", unknown_variant(name, &variants));
+            }
+            None if member("defaultVariant").is_some_and(|node| !node.is_null()) => {
+                faults.add("/defaultVariant", "the default variant is a name, or null");
+            }
+            _ => {}
+        }
+        if member("description").is_some() && text("description").is_none() {
+            faults.add("/description", "the description is a string");
         }
         let targeting = member("targeting").and_then(|node| read_targeting(node, &variants, &mut faults));
         let metadata =
@@ -112,15 +120,17 @@ impl Flag {
         unix_seconds: i64,
     ) -> Result<FlagResult<'_>, FlagFailure> {
         if !self.is_enabled {
-            return self.result(&self.default_variant, FlagReason::Disabled);
+            return self.default_result(FlagReason::Disabled);
         }
         let Some(targeting) = &self.targeting else {
-            return self.result(&self.default_variant, FlagReason::Static);
+            let reason =
+                if self.default_variant.is_some() { FlagReason::Static } else { FlagReason::Default };
+            return self.default_result(reason);
         };
         let outcome = RuleEvaluation::new(key, context, unix_seconds).evaluate(&targeting.rule)?;
         match variant_name(&outcome) {
             Some(name) => self.result(&name, FlagReason::TargetingMatch),
-            None if outcome.is_null() => self.result(&self.default_variant, FlagReason::Default),
+            None if outcome.is_null() => self.default_result(FlagReason::Default),
             None => {
                 Err(FlagFailure::new(format!("the rule returned {}, which is no variant", outcome.kind())))
             }
@@ -137,7 +147,8 @@ impl Flag {
         let variants =
             self.variants.iter().map(|(name, value)| VARIANT_OVERHEAD_BYTES + name.len() + value.len());
         let rule = self.targeting.as_ref().map_or(0, |targeting| targeting.memory_bytes);
-        size_of::<Self>() + variants.sum::<usize>() + self.default_variant.len() + self.metadata.len() + rule
+        let default = self.default_variant.as_ref().map_or(0, String::len);
+        size_of::<Self>() + variants.sum::<usize>() + default + self.metadata.len() + rule
     }
 
     /// An upper bound of the work of one evaluation, as the bytes of the values that it handles; at most 4 MiB. Zero if
@@ -146,6 +157,13 @@ impl Flag {
         let context_bytes = context.bytes + PROPERTIES_BYTES_MAX;
         let targeting = self.targeting.as_ref().filter(|_| self.is_enabled);
         targeting.map_or(0, |targeting| targeting.cost.with_context(context_bytes).min(WORK_BYTES_MAX))
+    }
+
+    fn default_result(&self, reason: FlagReason) -> Result<FlagResult<'_>, FlagFailure> {
+        match &self.default_variant {
+            Some(name) => self.result(name, reason),
+            None => Ok(FlagResult { variant: "", value: "", reason }),
+        }
     }
 
     fn result(&self, name: &str, reason: FlagReason) -> Result<FlagResult<'_>, FlagFailure> {

@@ -7,7 +7,9 @@
 mod bucketing;
 mod check;
 mod coercion;
+mod constants;
 mod context;
+mod doubts;
 mod evaluation;
 mod fault;
 mod flag;
@@ -19,8 +21,11 @@ mod rule;
 mod tests;
 mod value;
 mod version;
+mod walk;
 
+pub use constants::misread_constants;
 pub use context::FlagContext;
+pub use doubts::doubts;
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
 

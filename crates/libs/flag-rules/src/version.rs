@@ -28,6 +28,13 @@ pub(crate) fn is_version(value: &RuleValue) -> bool {
     version_text(value).is_some_and(|text| SemanticVersion::parse(&text).is_some())
 }
 
+/// Whether a version is one of the calendar, such as `2026.1.5`.
+pub(crate) fn begins_with_year(text: &str) -> bool {
+    text.trim_start_matches(['v', 'V'])
+        .split_once('.')
+        .is_some_and(|(first, _)| first.len() == 4 && is_numeric(first))
+}
+
 /// A number counts with its text, unless flagd would write it with an exponent.
 fn version_text(value: &RuleValue) -> Option<Cow<'_, str>> {
     match value {

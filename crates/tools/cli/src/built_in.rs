@@ -1,7 +1,8 @@
 //! The built-in schema of feature flags. It is in no list of schemas, has only the version 0, and cannot be changed.
 
-use guardian_client::api::{Code, ConfigMeta, SchemaVersionBody};
+use guardian_client::api::{BindingBody, BindingField, Code, ConfigMeta, SchemaVersionBody};
 use guardian_client::{Error, FLAG_SCHEMA, Method, ProjectClient};
+use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 
 /// The version of the built-in schema. The versions of a project's schemas begin at 1.
@@ -18,6 +19,19 @@ pub async fn version(project: &ProjectClient) -> std::result::Result<Option<u64>
         Err(error) if error.code() == Some(Code::SchemaNotFound) => Ok(None),
         schema => Ok(Some(schema?.item.version)),
     }
+}
+
+/// The binding of a new flag. Fails if it would mean a schema of the project.
+pub async fn flag_binding(project: &ProjectClient) -> Result<BindingField> {
+    // A caller who may not read schemas can still write flags.
+    if let Ok(Some(version)) = version(project).await
+        && version != BUILT_IN_VERSION
+    {
+        let message = format!("the project has its own schema {FLAG_SCHEMA}, which hides that of flags");
+        return Err(Failure::new(exit::CONFLICT, message)
+            .advise("bind its configs to a copy with another name, and delete it"));
+    }
+    Ok(BindingField::Named(BindingBody { name: FLAG_SCHEMA.to_owned(), version: None }))
 }
 
 /// Fails if the name means the built-in schema. A schema that is registered under this name would hide it.

@@ -25,7 +25,8 @@ fn members_are_checked() {
     refused(&with("variants", json!({"a": [], "b": 1})), "/variants/a", "not an array");
     refused(&with("variants", json!({"a": 1, "": 1})), "/variants/", "needs a name");
     refused(&with("defaultVariant", json!("c")), "/defaultVariant", "\"c\"; the variants are \"a\", \"b\"");
-    refused(&with("defaultVariant", Value::Null), "/defaultVariant", "default variant");
+    refused(&with("defaultVariant", json!(1)), "/defaultVariant", "default variant");
+    refused(&with("description", json!(1)), "/description", "a string");
     refused(&with("targeting", json!("a")), "/targeting", "is an object");
     refused(&with("metadata", json!({"team": {}})), "/metadata/team", "a boolean, a number or a string");
 }
@@ -112,5 +113,6 @@ fn the_reason_says_how_the_variant_was_chosen() {
     assert_eq!(chosen(&definition(&json!({"if": [false, "b"]}))), ("a".into(), FlagReason::Default));
     assert_eq!(chosen(&definition(&json!({}))), ("a".into(), FlagReason::Static));
     assert_eq!(flag(&with("metadata", json!({"team": "web"}))).metadata(), r#"{"team":"web"}"#);
+    assert_eq!(chosen(&with("defaultVariant", Value::Null)), (String::new(), FlagReason::Default));
     assert_eq!(flag(&targeted).metadata(), "{}");
 }

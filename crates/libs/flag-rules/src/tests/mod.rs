@@ -1,6 +1,7 @@
 //! Tests through the public interface. `tests/drop_in/flagd` compares many more rules with flagd itself.
 
 mod buckets;
+mod constants;
 mod definitions;
 mod limits;
 mod targeting;

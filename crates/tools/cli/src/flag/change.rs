@@ -1,18 +1,21 @@
-//! `guardian flag set`, `on` and `off`. No concurrent change is lost, and an inherited flag gets a merge layer.
+//! `guardian flag set`, `on`, `off` and `kill`. No concurrent change is lost, and an inherited flag gets a merge layer.
 
 use super::edit::{EditedFlag, FlagEdit, FlagEditArgs};
-use super::object::TextObject;
-use super::summary::{FlagOutline, OFF_MEANS, TARGETING, TargetingForm};
-use crate::built_in::{self, BUILT_IN_VERSION, is_flag};
+use super::heirs::warn_of_survivors;
+use super::kill::KillSwitch;
+use super::object::{TextObject, quoted};
+use super::summary::{ENABLED, FlagOutline, OFF_MEANS, STATE, TARGETING, TargetingForm};
+use crate::built_in::{self, is_flag};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::config::update::{ConfigUpdate, REPLACE, put_body, tree, until_unopposed};
 use crate::config::{suggest, written};
 use crate::invocation::{Confirmation, Invocation};
+use crate::output::note;
 use crate::secret::mask::is_ciphertext;
 use clap::Args;
 use exact_json::{JsonNode, compose, merge_patch};
-use guardian_client::api::{BindingBody, BindingField, Code, ConfigBody, ConfigPut};
+use guardian_client::api::{Code, ConfigBody, ConfigPut, Document};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, FLAG_SCHEMA, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -22,6 +25,16 @@ use guardian_toolkit::failure::{Failure, Result};
 pub struct SetArgs {
     #[command(flatten)]
     edit: FlagEditArgs,
+    #[command(flatten)]
+    flag: ChangedFlagArgs,
+}
+
+/// `guardian flag kill`.
+#[derive(Args, Debug)]
+pub struct KillArgs {
+    /// The variant that everyone gets. Default: the one named off, or else the one that is false
+    #[arg(long, value_name = "NAME")]
+    variant: Option<String>,
     #[command(flatten)]
     flag: ChangedFlagArgs,
 }
@@ -46,14 +59,23 @@ struct FlagChange<'a> {
     edit: FlagEdit,
 }
 
-/// Switches an existing flag on or off.
-pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, is_on: bool) -> Result {
-    let change = FlagChange {
-        invocation,
-        environment: invocation.environment()?,
-        args,
-        edit: FlagEdit::switch(is_on),
-    };
+/// Serves one variant of an existing flag to everyone.
+pub async fn kill(invocation: &Invocation, KillArgs { variant, flag }: KillArgs) -> Result {
+    switch(invocation, &flag, FlagEdit::kill(variant)).await.map_err(|failure| match failure.code {
+        Some(Code::ChangeBreaksDocuments) => {
+            failure.advise("if another environment overrides the rule, kill the flag there first")
+        }
+        _ => failure,
+    })?;
+    if flag.change.dry_run || flag.change.review.proposes() {
+        return Ok(());
+    }
+    warn_of_survivors(invocation, &flag.key).await
+}
+
+/// Changes an existing flag.
+pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, edit: FlagEdit) -> Result {
+    let change = FlagChange { invocation, environment: invocation.environment()?, args, edit };
     let done = change.update().await.map_err(|failure| match failure.code {
         Some(Code::ConfigNotFound) => {
             failure.advise("see the flags with `guardian flag list`; `guardian flag set` creates one")
@@ -82,16 +104,9 @@ pub async fn set(invocation: &Invocation, args: SetArgs) -> Result {
 
 impl FlagChange<'_> {
     async fn create(&self) -> Result {
-        let definition = self.edit.apply(None)?.definition.text();
-        // A caller who may not read schemas can still write flags.
-        if let Ok(Some(version)) = built_in::version(&self.invocation.project()?).await
-            && version != BUILT_IN_VERSION
-        {
-            let message = format!("the project has its own schema {FLAG_SCHEMA}, which hides that of flags");
-            return Err(Failure::new(exit::CONFLICT, message)
-                .advise("bind its configs to a copy with another name, and delete it"));
-        }
-        let schema = BindingField::Named(BindingBody { name: FLAG_SCHEMA.to_owned(), version: None });
+        let definition = self.edit.apply(None, false)?.definition.text();
+        self.warn(&definition);
+        let schema = built_in::flag_binding(&self.invocation.project()?).await?;
         let call = self.environment.call(Method::PUT, &["configs", &self.args.key]);
         let call = call.body(&ConfigPut { schema, ..put_body(&tree(&definition)?)? });
         let created = self.send(call.precondition(CallPrecondition::Absent), false).await;
@@ -115,7 +130,9 @@ impl FlagChange<'_> {
 
     async fn attempt(&self) -> Result {
         let key = &self.args.key;
-        let update = ConfigUpdate::read(&self.environment, key, self.args.if_version).await?;
+        let update =
+            ConfigUpdate::read(&self.environment, key, self.args.if_version, &self.args.change.review)
+                .await?;
         if !is_flag(&update.config.meta) {
             return Err(Failure::new(exit::CONFLICT, format!("{key} is a config, but not a flag")).advise(format!(
                 "choose another key. If its document defines a flag: guardian schema bind {FLAG_SCHEMA} --key {key}"
@@ -130,22 +147,39 @@ impl FlagChange<'_> {
             return Err(sealed());
         }
         let present = TextObject::parse(before).unwrap_or_default();
-        let EditedFlag { definition, given } = self.edit.apply(Some(&present))?;
+        let layer = update.own_layer().await?;
+        let mut layer = layer.and_then(|layer| TextObject::parse(layer.as_str())).unwrap_or_default();
+        let has_copy = update.is_merged() && KillSwitch::of(&layer).is_some_and(|kill| kill.is_inherited);
+        if has_copy && self.edit.ends_kill() {
+            layer.remove(TARGETING);
+            layer.set(STATE, quoted(ENABLED));
+            return self.send(update.rewrite(&Document::from_checked(layer.text().into()))?, false).await;
+        }
+        let inherits_rule = has_copy || (update.is_merged() && layer.get(TARGETING).is_none());
+        let EditedFlag { definition, given } = self.edit.apply(Some(&present), inherits_rule)?;
         let loses_secret = |(name, value)| is_ciphertext(value) && definition.get(name) != Some(value);
         if present.members().any(loses_secret) {
             return Err(sealed());
         }
-        let loses_rule = matches!(TargetingForm::of(&present), TargetingForm::Custom)
-            && present.get(TARGETING) != definition.get(TARGETING);
+        let loses_rule = loses_rule(present, definition.clone());
+        let writes_kill = KillSwitch::of(&given).is_some();
         let (after, given) = (definition.text(), given.text());
+        self.warn(&after);
         let wanted = tree(&after)?;
         if !update.is_merged() {
             return self.send(update.replace(&wanted)?, loses_rule).await;
         }
         let unmergeable =
             || Failure::usage(format!("the layer of {key} cannot express this change")).advise(REPLACE);
-        let patch = layer_patch(&tree(before)?, &wanted, &tree(&given)?).ok_or_else(unmergeable)?;
+        let mut patch = layer_patch(&tree(before)?, &wanted, &tree(&given)?).ok_or_else(unmergeable)?;
+        if writes_kill {
+            // The base can then get percentages while the flag is killed here.
+            patch = compose(patch, tree(r#"{"targeting":{"fractional":null}}"#)?).ok_or_else(unmergeable)?;
+        }
         if matches!(&patch, JsonNode::Object(members) if members.is_empty()) {
+            if self.args.change.review.at.is_some() {
+                note("Nothing is scheduled: the flag will already have this definition at that time.");
+            }
             // An empty patch would add an empty layer.
             let config = ConfigBody { unchanged: Some(true), ..update.config.clone() };
             return self.invocation.out.value(&config, key, || confirmation(&config, false).text);
@@ -154,10 +188,26 @@ impl FlagChange<'_> {
         self.send(call.ok_or_else(unmergeable)?, loses_rule).await
     }
 
+    fn warn(&self, definition: &str) {
+        if self.edit.names_rule() {
+            for doubt in flag_rules::doubts(definition, None) {
+                note(&format!("warning: {doubt}"));
+            }
+        }
+    }
+
     async fn send(&self, call: Call, loses_rule: bool) -> Result {
         let done = |config: &ConfigBody| confirmation(config, loses_rule);
         self.invocation.change_config(&self.args.key, call, &self.args.change, done).await
     }
+}
+
+/// Whether a rule that is more than percentages is gone. A killed flag still has its rule.
+fn loses_rule(mut before: TextObject, mut after: TextObject) -> bool {
+    KillSwitch::take(&mut before);
+    KillSwitch::take(&mut after);
+    matches!(TargetingForm::of(&before), TargetingForm::Custom)
+        && before.get(TARGETING) != after.get(TARGETING)
 }
 
 /// The merge patch from `before` to `wanted`. It also has the given members that are unchanged, so that a flag that is
@@ -179,6 +229,7 @@ fn confirmation(config: &ConfigBody, loses_rule: bool) -> Confirmation {
     let FlagOutline { state, serves, .. } = FlagOutline::of(&config.content);
     let effect = match state {
         "on" => format!("It is on, and serves {serves}."),
+        "killed" => format!("It is killed: everyone gets {serves}, until `guardian flag on`."),
         "off" => format!("It is off: {OFF_MEANS}."),
         _ => "It has no state.".to_owned(),
     };

@@ -1,5 +1,6 @@
 //! Turns the options of `guardian flag set` into the new definition of a flag. It makes no request.
 
+use super::kill::KillSwitch;
 use super::object::{TextObject, loose_value, quoted};
 use super::split::{VariantSplit, require_variant};
 use super::summary::{DEFAULT, DISABLED, ENABLED, STATE, TARGETING, TargetingForm, VARIANTS};
@@ -60,6 +61,18 @@ pub struct FlagEdit {
     removed: Vec<String>,
     default: Option<String>,
     rule: RuleEdit,
+    kill: KillEdit,
+}
+
+#[derive(Debug, Default)]
+enum KillEdit {
+    /// A killed flag stays killed. The edit applies to the rule that it keeps.
+    #[default]
+    Keep,
+    Begin {
+        variant: Option<String>,
+    },
+    End,
 }
 
 #[derive(Debug, Default)]
@@ -104,23 +117,51 @@ impl FlagEditArgs {
             (None, None) => RuleEdit::Keep,
         };
         let definition = definition.map(|text| TextObject::argument("--definition", &text)).transpose()?;
-        Ok(FlagEdit { is_on: on.then_some(true), definition, added, removed, default, rule })
+        if definition.as_ref().is_some_and(|whole| whole.get("flags").is_some()) {
+            return Err(Failure::usage("--definition takes one flag, and this is a whole file of flagd")
+                .advise("import its flags: guardian import --from flagd FILE"));
+        }
+        Ok(FlagEdit {
+            is_on: on.then_some(true),
+            definition,
+            added,
+            removed,
+            default,
+            rule,
+            kill: KillEdit::Keep,
+        })
     }
 }
 
 impl FlagEdit {
-    /// The edit that changes only the state.
+    /// The edit that changes the state. Switching on also ends a kill.
     pub fn switch(is_on: bool) -> Self {
-        Self { is_on: Some(is_on), ..Self::default() }
+        let kill = if is_on { KillEdit::End } else { KillEdit::Keep };
+        Self { is_on: Some(is_on), kill, ..Self::default() }
     }
 
-    /// Edits the present definition, or that of a new flag.
-    pub fn apply(&self, present: Option<&TextObject>) -> Result<EditedFlag> {
+    /// The edit that serves one variant to everyone.
+    pub fn kill(variant: Option<String>) -> Self {
+        Self { is_on: Some(true), kill: KillEdit::Begin { variant }, ..Self::default() }
+    }
+
+    pub fn ends_kill(&self) -> bool {
+        matches!(self.kill, KillEdit::End)
+    }
+
+    /// Whether the edit sets or removes the rule.
+    pub fn names_rule(&self) -> bool {
+        self.definition.is_some() || !matches!(self.rule, RuleEdit::Keep)
+    }
+
+    /// Edits the present definition, or that of a new flag. `inherits_rule` says that the environment has no rule of its own.
+    pub fn apply(&self, present: Option<&TextObject>, inherits_rule: bool) -> Result<EditedFlag> {
         let mut flag = match (&self.definition, present) {
             (Some(whole), _) => EditedFlag { definition: whole.clone(), given: whole.clone() },
             (None, Some(present)) => EditedFlag { definition: present.clone(), ..EditedFlag::default() },
             (None, None) => self.new_flag(),
         };
+        let killed = KillSwitch::take(&mut flag.definition).or_else(|| present.and_then(KillSwitch::of));
         if let Some(is_on) = self.is_on {
             flag.set(STATE, &quoted(if is_on { ENABLED } else { DISABLED }));
         }
@@ -130,6 +171,18 @@ impl FlagEdit {
             RuleEdit::Remove => flag.definition.remove(TARGETING),
             RuleEdit::Replace(rule) => flag.set(TARGETING, &rule.text()),
             RuleEdit::Split { split, replaces_rule } => self.split(&mut flag, split, *replaces_rule)?,
+        }
+        let earlier = killed.as_ref().map(|kill| kill.variant.as_str());
+        match (&self.kill, &killed) {
+            (KillEdit::Begin { variant }, _) => {
+                let kill = KillSwitch::new(&flag.definition, variant.as_deref().or(earlier))?;
+                flag.set(TARGETING, &KillSwitch { is_inherited: inherits_rule, ..kill }.rule());
+            }
+            (KillEdit::Keep, Some(_)) if self.names_rule() => {
+                flag.set(TARGETING, &KillSwitch::new(&flag.definition, earlier)?.rule());
+            }
+            (KillEdit::Keep, Some(kill)) => flag.definition.set(TARGETING, kill.rule()),
+            (KillEdit::Keep, None) | (KillEdit::End, _) => {}
         }
         Ok(flag)
     }
@@ -167,7 +220,7 @@ impl FlagEdit {
         let variants = flag.definition.object(VARIANTS);
         let mut split = split.completed(&variants, flag.definition.string(DEFAULT).as_deref())?;
         match TargetingForm::of(&flag.definition) {
-            TargetingForm::Split(earlier) => split.keep_order(&earlier),
+            TargetingForm::Split(earlier) => split.keep_users(&earlier),
             TargetingForm::Custom if !replaces_rule => {
                 return Err(Failure::new(exit::CONFLICT, "the flag has a rule that --split would overwrite")
                     .advise("see the rule with `guardian get KEY`; to give it up, add --replace-rule"));

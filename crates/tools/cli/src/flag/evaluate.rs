@@ -7,6 +7,7 @@ use crate::config::suggest;
 use crate::invocation::Invocation;
 use crate::output::{Format, inert, note};
 use clap::Args;
+use flag_rules::{FlagContext, doubts};
 use guardian_client::api::Document;
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -30,9 +31,20 @@ pub struct EvaluateArgs {
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: EvaluateArgs) -> Result {
     let (environment, out, key) = (invocation.environment()?, &invocation.out, &args.key);
-    let evaluated = environment.evaluate_flag(key, &args.context()?).await.map_err(Failure::from);
+    let context = args.context()?;
+    let evaluated = environment.evaluate_flag(key, &context).await.map_err(Failure::from);
     let evaluated = suggest(&environment, key, evaluated).await?;
-    let off = format!("{key} is off: {OFF_MEANS}.");
+    // A caller who may only evaluate flags cannot read the rule.
+    if matches!(evaluated.reason.as_str(), "DEFAULT" | "TARGETING_MATCH")
+        && let Ok(context) = FlagContext::parse(context.as_str())
+        && let Ok(config) = environment.config(key).await
+    {
+        for doubt in doubts(config.content.as_str(), Some(&context)) {
+            note(&format!("warning: {doubt}"));
+        }
+    }
+    let cause = if evaluated.reason == "DISABLED" { "is off" } else { "has no default variant" };
+    let off = format!("{key} {cause}: {OFF_MEANS}.");
     match (out.format(), &evaluated.value) {
         (Some(Format::Raw), Some(value)) => out.text(value.as_str()),
         (Some(Format::Raw), None) => {

@@ -3,13 +3,17 @@
 mod change;
 mod edit;
 mod evaluate;
+mod heirs;
+mod kill;
 mod list;
-mod object;
+pub mod object;
 mod split;
 mod summary;
 
 use crate::invocation::Invocation;
+use crate::output::note;
 use clap::Subcommand;
+use edit::FlagEdit;
 use guardian_toolkit::failure::Result;
 
 /// `guardian flag`.
@@ -26,12 +30,17 @@ pub enum FlagVerb {
         after_help = "Examples:\n  guardian flag set new-cart\n  guardian flag set new-cart --split on=25\n  guardian flag set theme --variant light --variant dark --default light --on\n  guardian flag set theme --targeting @rule.yaml"
     )]
     Set(Box<change::SetArgs>),
-    /// Switch a flag on: it serves what its rule chooses, or else its default variant
+    /// Switch a flag on, also after a kill: it serves what its rule chooses, or else its default variant
     #[command(after_help = "Example: guardian flag on new-cart --env prod -m 'launch'")]
     On(change::ChangedFlagArgs),
     /// Switch a flag off: applications use the default in their code. Its rule is kept
-    #[command(after_help = "Example: guardian flag off new-cart --env prod -m 'carts are lost'")]
+    ///
+    /// That default may be true. To serve the off variant to everyone, use `guardian flag kill`.
+    #[command(after_help = "Example: guardian flag off new-cart --env prod -m 'the code decides'")]
     Off(change::ChangedFlagArgs),
+    /// Serve the off variant to everyone. The rule is kept, and `guardian flag on` brings it back
+    #[command(after_help = "Example: guardian flag kill new-cart --env prod -m 'carts are lost'")]
+    Kill(change::KillArgs),
     /// Show what a flag serves to a user
     ///
     /// `-o raw` prints only the value, and nothing if the flag is off.
@@ -46,8 +55,15 @@ pub async fn run(invocation: &Invocation, command: FlagVerb) -> Result {
     match command {
         FlagVerb::List(args) => list::run(invocation, args).await,
         FlagVerb::Set(args) => change::set(invocation, *args).await,
-        FlagVerb::On(args) => change::switch(invocation, &args, true).await,
-        FlagVerb::Off(args) => change::switch(invocation, &args, false).await,
+        FlagVerb::On(args) => change::switch(invocation, &args, FlagEdit::switch(true)).await,
+        FlagVerb::Off(args) => {
+            change::switch(invocation, &args, FlagEdit::switch(false)).await?;
+            note(
+                "The default in the code may be true. `guardian flag kill` serves the off variant to everyone.",
+            );
+            Ok(())
+        }
+        FlagVerb::Kill(args) => change::kill(invocation, args).await,
         FlagVerb::Evaluate(args) => evaluate::run(invocation, args).await,
     }
 }

@@ -17,6 +17,11 @@ impl TextObject {
         Some(Self(members.iter().map(|member| (member.name().into_owned(), member.value.text())).collect()))
     }
 
+    /// The members of a document; none if it is no object.
+    pub fn of(document: &Document) -> Result<Self> {
+        Ok(Self::parse(&compact_text(document)?).unwrap_or_default())
+    }
+
     /// Reads the value of an option: JSON, `@FILE`, or `-` for standard input.
     pub fn argument(option: &str, value: &str) -> Result<Self> {
         let advice =

@@ -1,5 +1,6 @@
 //! What the definition of a flag says, for tables and messages. In an abstract environment, it may be incomplete.
 
+use super::kill::KillSwitch;
 use super::object::TextObject;
 use super::split::VariantSplit;
 use crate::output::inert;
@@ -36,30 +37,34 @@ impl TargetingForm {
 /// The parts of a definition, as text for a terminal.
 #[derive(Debug)]
 pub struct FlagOutline {
-    /// `on` or `off`.
+    /// `on`, `off` or `killed`.
     pub state: &'static str,
     pub default: String,
     pub variants: String,
     /// The percentages, or `rule`; empty without targeting.
     pub targeting: String,
-    /// What the flag serves while it is on.
+    /// What the flag serves while it is on or killed.
     pub serves: String,
 }
 
 impl FlagOutline {
     pub fn of(definition: &Document) -> Self {
-        let flag = TextObject::parse(definition.as_str()).unwrap_or_default();
+        let mut flag = TextObject::parse(definition.as_str()).unwrap_or_default();
+        let kill = KillSwitch::take(&mut flag);
         let state = match flag.string(STATE).as_deref() {
+            Some(ENABLED) if kill.is_some() => "killed",
             Some(ENABLED) => "on",
             Some(DISABLED) => "off",
             _ if is_ciphertext(flag.get(STATE).unwrap_or(definition.as_str())) => "(secret)",
             _ => "incomplete",
         };
         let (variants, name) = (flag.object(VARIANTS), flag.string(DEFAULT).unwrap_or_default());
-        let default = match variants.get(&name) {
+        let described = |name: &str| match variants.get(name) {
             Some(value @ ("true" | "false")) => format!("{name} ({value})"),
-            _ => name.clone(),
+            None if name.is_empty() => "the default in the application's code".to_owned(),
+            _ => name.to_owned(),
         };
+        let default = described(&name);
         let (targeting, serves) = match TargetingForm::of(&flag) {
             TargetingForm::Absent => (String::new(), default),
             TargetingForm::Split(split) => {
@@ -72,7 +77,7 @@ impl FlagOutline {
             default: inert(&name),
             variants: inert(&variants.names().join(", ")),
             targeting: inert(&targeting),
-            serves: inert(&serves),
+            serves: inert(&kill.map_or(serves, |kill| described(&kill.variant))),
         }
     }
 }

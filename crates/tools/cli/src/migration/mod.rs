@@ -2,11 +2,12 @@
 //! be changed to become a valid config key. An interrupted import can be repeated; the second run makes only the
 //! remaining changes.
 
-mod ciphers;
+pub mod ciphers;
 mod consul;
 mod directory;
 mod etcd;
 mod findings;
+mod flagd;
 mod key_value;
 mod names;
 mod options;
@@ -14,6 +15,7 @@ mod plan;
 mod spring;
 mod walk;
 
+use crate::built_in;
 use crate::change::ReviewArgs;
 use crate::folder::{DocumentFile, PlanSubmission};
 use crate::invocation::Invocation;
@@ -55,6 +57,7 @@ impl Migration {
             System::Etcd => etcd::read(source, prefix, options.binary).await?,
             System::Consul => consul::read(source, prefix, options.binary)?,
             System::Dir => directory::read(source, prefix, options)?,
+            System::Flagd => flagd::read(source, prefix)?,
             System::Spring => spring::read(source, prefix, base, options)?,
         };
         findings.report()?;
@@ -62,6 +65,9 @@ impl Migration {
             return Err(Failure::usage(format!("there is no config with the prefix {prefix:?}")));
         }
         let (mut names, mut layers) = (Names::default(), Layers::default());
+        if self.system == System::Flagd {
+            layers.schema = built_in::flag_binding(&project).await?;
+        }
         for environment in findings.environments {
             layers.profiles.entry(environment).or_default();
         }
@@ -92,6 +98,9 @@ impl Migration {
             plan.print(invocation)?;
         }
         plan.report_secrets(invocation, &project, SuspectReport::IMPORT);
+        if !self.dry_run {
+            plan.report_unpermitted();
+        }
         if self.dry_run || plan.is_empty() {
             return Ok(());
         }

@@ -2,6 +2,7 @@
 
 use clap::{Args, ValueEnum};
 use guardian_toolkit::failure::{Failure, Result};
+use user_files::EnvReferences;
 
 /// The source system of an import.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, ValueEnum)]
@@ -14,6 +15,8 @@ pub enum System {
     Dir,
     /// A folder of Spring Cloud Config.
     Spring,
+    /// A file of flagd.
+    Flagd,
 }
 
 /// What an import does with a value that is not text.
@@ -37,6 +40,9 @@ pub struct MigrationOptions {
     /// With --from dir: also import .env files
     #[arg(long, requires = "from")]
     pub dotenv: bool,
+    /// With --dotenv: expand or keep ${NAME}. An expanded copy of a secret is not sealed with it
+    #[arg(long, requires = "dotenv", value_name = "HOW")]
+    pub variables: Option<EnvReferences>,
     /// With --from dir: import files of other types as strings
     #[arg(long, requires = "from")]
     pub text: bool,
@@ -49,7 +55,7 @@ impl MigrationOptions {
     /// Refuses an option that would have no effect.
     pub fn check(&self, system: System) -> Result {
         let (is_spring, is_dir) = (system == System::Spring, system == System::Dir);
-        let has_bytes = self.text || !(is_spring || is_dir);
+        let has_bytes = self.text || matches!(system, System::Etcd | System::Consul);
         let rules = [
             (self.profiles.is_some() && !is_spring, "--profiles needs --from spring"),
             (self.merge_shared && !is_spring, "--merge-shared needs --from spring"),

@@ -19,12 +19,14 @@ pub struct Layers {
     pub profiles: BTreeMap<String, BTreeMap<String, DocumentFile>>,
     /// The documents that are empty because a file is: the names of these files, by environment and key.
     pub empty_files: BTreeMap<(String, String), String>,
+    /// The binding of all documents.
+    pub schema: BindingField,
 }
 
 impl Layers {
     /// Plans the changes that the project still needs. `base` is the environment of the command.
     pub async fn plan(self, project: &ProjectClient, base: &str) -> Result<Plan> {
-        let Self { mut common, profiles, empty_files } = self;
+        let Self { mut common, profiles, empty_files, schema } = self;
         let mut plan = Plan::new(Vec::new());
         let below = server::configs(project, base, false).await?;
         if below.is_none() {
@@ -34,7 +36,7 @@ impl Layers {
         plan.trace(&below);
         refuse_emptying(&empty_files, base, &below)?;
         keep_entered(base, &mut common, &below)?;
-        plan.configs.extend(changes(base, &common, &below));
+        plan.configs.extend(changes(base, &common, &below, &schema));
         for (profile, mut files) in profiles {
             for (key, file) in &mut files {
                 let stored = below.own.get(key).map(|config| &config.content);
@@ -51,7 +53,7 @@ impl Layers {
                 note(&format!("warning: {profile}/{key} keeps its layer, which the source does not have"));
             }
             keep_entered(&profile, &mut files, &present)?;
-            plan.configs.extend(changes(&profile, &files, &present));
+            plan.configs.extend(changes(&profile, &files, &present, &schema));
         }
         // Keep the layers of a key together: changing only the base's layer could invalidate a profile's document.
         plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
@@ -105,9 +107,10 @@ fn changes(
     environment: &str,
     files: &BTreeMap<String, DocumentFile>,
     present: &ServerConfigs,
+    schema: &BindingField,
 ) -> Vec<PlannedChange> {
     let differing = files.iter().filter_map(|(key, file)| {
-        PlannedChange::between(environment, key, present.own.get(key), Some(file), BindingField::Missing)
+        PlannedChange::between(environment, key, present.own.get(key), Some(file), schema.clone())
     });
     differing.map(|change| if present.has_base { change.in_layers() } else { change }).collect()
 }

@@ -51,7 +51,7 @@ pub struct ExportArgs {
 pub struct ImportArgs {
     /// File that `guardian export` wrote. With --from, a file, a folder or a URL
     file: PathBuf,
-    /// Import from another system: etcd, consul, dir or spring
+    /// Import from another system: etcd, consul, dir, spring or flagd
     #[arg(long, value_enum, value_name = "SYSTEM", hide_possible_values = true)]
     from: Option<System>,
     /// With --from: import only names with this prefix, and remove it from the keys
@@ -132,6 +132,7 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     invocation.target.refuse_environment("the file")?;
     let (mut text, project) = (read_export(&args)?, invocation.project()?);
     let secrets = ImportedSecrets::inspect(&mut text, args.seal, SuspectReport::new(invocation, &project))?;
+    secrets.report_unpermitted(&project, &args.review).await;
 
     let text = Arc::new(text);
     let mode = match args.mode {
