@@ -1,5 +1,6 @@
 //! Encoding of rows of the state and the archive: a version byte, then `MessagePack` with field names.
 
+use domain::{FORMAT_VERSION_MAX, Row};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::cell::Cell;
@@ -7,6 +8,8 @@ use std::io;
 
 /// The format version of newly written rows.
 const ROW_VERSION: u8 = 1;
+/// From this format version on, the header of the state begins with the active version instead.
+const MARKED_VERSION_MIN: u32 = 4;
 /// The size of the buffer that a thread retains, in bytes.
 const BUFFER_BYTES: usize = 16 * 1024;
 
@@ -27,10 +30,25 @@ pub fn encode<T: Serialize>(row: &T) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
+/// Encodes a row of the state. The header is the first row of a state file, a snapshot and a backup. An older release
+/// therefore refuses them by their format version, before it can take a newer row for damage.
+pub(crate) fn encode_state(row: &Row) -> io::Result<Vec<u8>> {
+    let mut bytes = encode(row)?;
+    if let Row::Header(header) = row
+        && header.active_version >= MARKED_VERSION_MIN
+    {
+        bytes[0] = u8::try_from(header.active_version).map_err(io::Error::other)?;
+    }
+    Ok(bytes)
+}
+
 /// Decodes a row; fails for unknown versions and malformed bytes.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
     match bytes.split_first() {
-        Some((&ROW_VERSION, body)) => {
+        Some((&version, body))
+            if version == ROW_VERSION
+                || (MARKED_VERSION_MIN..=FORMAT_VERSION_MAX).contains(&version.into()) =>
+        {
             rmp_serde::from_slice(body).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
         }
         Some((version, _)) => Err(unknown(*version)),
@@ -39,6 +57,27 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
 }
 
 fn unknown(version: u8) -> io::Error {
-    let message = format!("a row of format version {version}; this program reads version {ROW_VERSION}");
+    let message = format!(
+        "a row of format version {version}; this release supports only versions up to {FORMAT_VERSION_MAX}"
+    );
     io::Error::new(io::ErrorKind::InvalidData, message)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::{Header, State};
+
+    #[test]
+    fn the_header_begins_with_a_format_version_that_older_releases_refuse() {
+        let header = |active_version| {
+            encode_state(&Row::Header(Header { active_version, ..State::default().header().clone() }))
+                .expect("encodes")
+        };
+        assert_eq!([header(3)[0], header(4)[0]], [ROW_VERSION, 4]);
+        assert!(matches!(decode(&header(4)), Ok(Row::Header(Header { active_version: 4, .. }))));
+        let next = FORMAT_VERSION_MAX + 1;
+        let refusal = decode::<Row>(&header(next)).expect_err("it is newer").to_string();
+        assert!(refusal.contains(&format!("format version {next}")), "{refusal}");
+    }
 }

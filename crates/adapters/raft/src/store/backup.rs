@@ -270,7 +270,7 @@ impl VerifiedBackup {
         // version before it stores the other rows.
         for (key, changed) in &changed {
             if let Some(changed) = state.row(changed) {
-                out.record(Table::State, key, &row::encode(&changed)?)?;
+                out.record(Table::State, key, &row::encode_state(&changed)?)?;
             }
         }
         while let Some(records) = frames.next_records()? {

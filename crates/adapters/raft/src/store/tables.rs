@@ -136,7 +136,7 @@ fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<Batch
     let mut dirty: Vec<RowKey> = dirty.into_iter().collect();
     dirty.sort_unstable();
     for key in dirty {
-        let value = published.state.row(&key).map(|row| row::encode(&row)).transpose()?;
+        let value = published.state.row(&key).map(|row| row::encode_state(&row)).transpose()?;
         batch.changes.push((Table::State, key.to_bytes(), value));
     }
     let (sealed, view) = (published.sealed.read(), published.engine.view()?);

@@ -56,8 +56,11 @@ impl Segments {
             if file.bytes()? < bytes {
                 return Err(segments.damaged(number, file.bytes()?, "it ends too early"));
             }
-            let table =
-                Table::from_number(table).ok_or_else(|| segments.damaged(number, 0, "unknown table"))?;
+            let table = Table::from_number(table).ok_or_else(|| {
+                let message =
+                    format!("the table {table} is of a newer format version: install a newer release");
+                io::Error::new(io::ErrorKind::InvalidData, message)
+            })?;
             segments.all.insert(number, Segment { table, bytes, used_bytes, file });
         }
         Ok(segments)
