@@ -58,6 +58,14 @@ counter!(
 #[serde(transparent)]
 pub struct Timestamp(pub i64);
 
+impl Timestamp {
+    /// Whether this is a real time. The first release stored 0 as the time at which a cluster was created. Such an audit
+    /// record is as old as the next one that has a time.
+    pub fn is_known(self) -> bool {
+        self.0 != 0
+    }
+}
+
 impl fmt::Display for Timestamp {
     /// RFC 3339, in UTC with milliseconds; empty for a time that this form cannot express.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -99,10 +99,11 @@ impl Housekeeping {
     }
 }
 
-/// Whether the oldest entry is from the time `until` or earlier.
+/// Whether the oldest entry is from the time `until` or earlier. An entry without a time is as old as the next.
 fn has_entry(view: &View, until: Timestamp) -> Result<bool, Error> {
-    let oldest = view.archive.audit_entries(view.state.header().audit_pruned(), 1)?;
-    Ok(oldest.first().map(time).transpose()?.is_some_and(|at| at <= until))
+    let oldest = view.archive.audit_entries(view.state.header().audit_pruned(), 2)?;
+    let times: Vec<_> = oldest.iter().map(time).collect::<Result<_, _>>()?;
+    Ok(times.into_iter().find(|at| at.is_known()).is_some_and(|at| at <= until))
 }
 
 /// Verifies the oldest entries, up to the time `until` and the revision `last`, until they fill a command.

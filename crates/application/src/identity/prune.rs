@@ -20,6 +20,8 @@ const EXPIRED_SESSION_RETENTION_MS: i64 = 24 * 60 * 60 * 1000;
 const KEY_USE_RETENTION_MS: i64 = KEY_USE_RETENTION_DAYS * 24 * 60 * 60 * 1000;
 /// Maximum number of records of a kind that are pruned in one transaction.
 const PRUNE_BATCH_MAX: u32 = 5000;
+/// Number of records without a time that the first release wrote.
+const UNDATED_RECORDS_MAX: u32 = 2;
 /// Maximum time spent on pruning one kind of record before moving on to the next kind, in milliseconds.
 const PRUNE_TIME_MAX_MS: i64 = 2000;
 /// The interval at which the audit log is pruned and gets a new anchor, in milliseconds. The anchor is a checkpoint of
@@ -103,7 +105,8 @@ impl Pruner {
     /// Whether the last pruning left records that had expired by then. Pruning must continue at once in that case: its
     /// time limit in each hour would not keep up with a busy cluster. `before` is the end of the expired records.
     async fn is_behind(&self, before: Timestamp) -> Result<bool, Error> {
-        let oldest = self.audit.chain(1, 1).await?.records.pop();
+        let records = self.audit.chain(1, UNDATED_RECORDS_MAX + 1).await?.records;
+        let oldest = records.iter().find(|one| one.record.at.is_known());
         Ok(oldest.is_some_and(|oldest| oldest.record.at.0 < before.0 - ANCHOR_EVERY_MS))
     }
 
@@ -127,11 +130,15 @@ impl Pruner {
                 return Err(Error::Internal(Box::new(AnchorMismatch)));
             }
             let mut cut = page.pruned;
+            let mut verified = page.pruned;
             for record in page.records.iter().take_while(|record| record.record.at < before) {
-                if !follows(cut, record) {
+                if !follows(verified, record) {
                     return Err(Error::Internal(Box::new(AnchorMismatch)));
                 }
-                cut = ChainPosition { number: record.number, head: record.head };
+                verified = ChainPosition { number: record.number, head: record.head };
+                if record.record.at.is_known() {
+                    cut = verified;
+                }
             }
             let ctx = self.replica.system_context();
             self.committer.commit(&ctx, Command::AnchorAudit { cut, end: page.end }).await?;

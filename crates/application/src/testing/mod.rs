@@ -73,8 +73,13 @@ pub fn application() -> TestApplication {
 
 /// An application that uses the given schema engine, and fakes for all other ports.
 pub fn application_with(schemas: Arc<dyn SchemaEngine>) -> TestApplication {
+    application_at(EPOCH_MS, schemas)
+}
+
+/// As [`application_with`], for a cluster that is created at this time.
+pub fn application_at(at_ms: i64, schemas: Arc<dyn SchemaEngine>) -> TestApplication {
     let node = Arc::new(SingleNode::new());
-    let clock = Arc::new(FixedClock::new(EPOCH_MS));
+    let clock = Arc::new(FixedClock::new(at_ms));
     let keys = Arc::new(PlainKeys::default());
     let (admin_secret, key) = bootstrap(&node, &*clock, &*keys);
     let ports = Ports {

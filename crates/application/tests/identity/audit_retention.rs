@@ -177,3 +177,35 @@ async fn pruning_of_the_audit_log_continues_while_it_is_behind() {
     world.commit_as_system(Command::AnchorAudit { cut: ChainPosition::default(), end });
     assert_eq!(world.identity().pruner.prune().await.expect("prunes").records, end.number);
 }
+
+#[tokio::test]
+async fn a_record_without_a_time_is_as_old_as_the_next() {
+    let dated = World::new().await.id.store.audited()[0].record.clone();
+    let mut undated = dated.clone();
+    undated.at = domain::Timestamp(0);
+    let world = World::empty(rules()).await;
+    world.id.ports.audit.append(&[undated.clone(), undated, dated]).await.expect("written");
+    let prune = async || world.identity().pruner.prune().await.expect("pruned").records;
+    assert_eq!(prune().await, 0);
+    let anchored = world.test.node.state().header().revision;
+    assert_eq!(prune().await, 0);
+    assert_eq!(world.test.node.state().header().revision, anchored, "the next anchor is not due yet");
+    world.test.clock.advance(91 * DAY_MS);
+    assert_eq!(prune().await, 3);
+}
+
+#[tokio::test]
+async fn an_entry_without_a_time_is_as_old_as_the_next() {
+    let test =
+        application::testing::application_at(0, std::sync::Arc::new(application::testing::FakeSchemas));
+    let prune = async || test.application.housekeeping.prune_audit().await.expect("pruned");
+    test.clock.advance(1000 * DAY_MS);
+    test.application
+        .projects
+        .create(&test.admin, project("a"), DisplayName::default())
+        .await
+        .expect("a project");
+    assert_eq!(prune().await, 0);
+    test.clock.advance(91 * DAY_MS);
+    assert_eq!(prune().await, 2);
+}

@@ -195,8 +195,8 @@ impl MetricsPage {
             if let Some(node) = node.upgrade() {
                 let until = Timestamp(now.0.saturating_add(EXPIRING_WITHIN_MS));
                 metrics.api_keys_expiring(node.api_keys_expiring(now, until));
-                match node.audit_entries(Revision(0), 1).map(|oldest| oldest.first().and_then(AuditEntry::at))
-                {
+                let oldest = node.audit_entries(Revision(0), 2);
+                match oldest.map(|oldest| oldest.iter().filter_map(AuditEntry::at).find(|at| at.is_known())) {
                     Ok(at) => metrics.audit_chain_age(at.map_or(0, |at| seconds(now.0.saturating_sub(at.0)))),
                     Err(error) => tracing::warn!(%error, "age of the audit chain not measured"),
                 }
