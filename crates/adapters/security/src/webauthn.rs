@@ -4,7 +4,12 @@ use application::ports::identity::{Ceremony, RelyingParty, SecurityKey, User, Ve
 use domain::Digest;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 use webauthn_rs::prelude::{self as library, Url, Uuid, Webauthn, WebauthnBuilder};
+
+/// The offset of the flags in authenticator data, and the flag BE (Web Authentication, section 6.1).
+const FLAGS_OFFSET: usize = 32;
+const BACKUP_ELIGIBLE: u8 = 0x08;
 
 /// The relying party of one host name.
 #[derive(Debug)]
@@ -38,6 +43,27 @@ fn stored(keys: &[SecurityKey]) -> Result<Vec<library::SecurityKey>, String> {
 
 fn verified(key: &library::SecurityKey) -> Result<VerifiedKey, String> {
     Ok(VerifiedKey { id: Digest::of(&[key.cred_id().as_slice()]), credential: write(key)? })
+}
+
+/// The state of a sign-in. A passkey can become eligible for backup after its registration, which the library refuses,
+/// so the state takes that flag from the response. The signature covers it.
+fn state_for(
+    state: &str,
+    response: &library::PublicKeyCredential,
+) -> Result<library::SecurityKeyAuthentication, String> {
+    let mut state: Value = read(state)?;
+    if response
+        .response
+        .authenticator_data
+        .get(FLAGS_OFFSET)
+        .is_some_and(|flags| flags & BACKUP_ELIGIBLE != 0)
+    {
+        let keys = state.pointer_mut("/ast/credentials").and_then(Value::as_array_mut).into_iter().flatten();
+        for flag in keys.filter_map(|key| key.get_mut("backup_eligible")) {
+            *flag = true.into();
+        }
+    }
+    read(&state.to_string())
 }
 
 impl RelyingParty for WebauthnParty {
@@ -79,7 +105,8 @@ impl RelyingParty for WebauthnParty {
         keys: &[SecurityKey],
         response: &str,
     ) -> Result<VerifiedKey, String> {
-        let result = self.0.finish_securitykey_authentication(&read(response)?, &read(state)?);
+        let response = read(response)?;
+        let result = self.0.finish_securitykey_authentication(&response, &state_for(state, &response)?);
         let result = result.map_err(|error| format!("the security key is refused: {error}"))?;
         let found = stored(keys)?.into_iter().find(|key| key.cred_id() == result.cred_id());
         let mut key = found.ok_or("the security key was removed")?;
