@@ -43,7 +43,7 @@ class ConfigMapCheck:
 
     def run(self):
         self.prepare()
-        for check in (self.documented, self.restarts, self.other_managers, self.content, self.credentials,
+        for check in (self.documented, self.restarts, self.argo, self.other_managers, self.content, self.credentials,
                       self.frozen_api_server, self.two_agents, self.rollout, self.empty_prefix_and_outage):
             step(check.__doc__)
             check()
@@ -68,7 +68,7 @@ class ConfigMapCheck:
         self.call("POST", f"{CORE}/serviceaccounts", {"metadata": {"name": "outside"}})
         self.cluster.write(self.work / "token", kubectl("create", "token", "outside"))
         self.grant("", ["configmaps"], ["get", "create", "patch"],
-                   ["restarts", "shared", "content", "frozen", "two", "rollout", "empty"])
+                   ["restarts", "argo", "shared", "content", "frozen", "two", "rollout", "empty"])
 
     def documented(self):
         """the manifests of the documentation work, with no other rights"""
@@ -127,6 +127,31 @@ class ConfigMapCheck:
         log = agent_outside(self.node, target("restarts", 'restart = ["deployment/missing", "Deployment/api"]')).once(1)
         expect(log, '"missing" not found' in log, True)
         expect("the generations", self.generations(), [4, 3, 3])
+
+    def argo(self):
+        """a Rollout of Argo gets the annotation, unless its pod template is that of a Deployment"""
+        schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+        self.call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+            "metadata": {"name": "rollouts.argoproj.io"},
+            "spec": {"group": "argoproj.io", "scope": "Namespaced", "names": {"kind": "Rollout", "plural": "rollouts"},
+                     "versions": [{"name": "v1alpha1", "served": True, "storage": True, "schema": schema}]}})
+        rollouts = f"/apis/argoproj.io/v1alpha1/namespaces/{NAMESPACE}/rollouts"
+        within(EVENTUALLY, "the kind is served", lambda: self.call("GET", rollouts))
+        specs = {"own": {"template": {"spec": {"containers": [{"name": "web", "image": "web"}]}}},
+                 "refers": {"workloadRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "api"}}}
+        self.grant("argoproj.io", ["rollouts"], ["get", "patch"], list(specs))
+        for name, spec in specs.items():
+            self.call("POST", rollouts, {"apiVersion": "argoproj.io/v1alpha1", "kind": "Rollout",
+                                         "metadata": {"name": name}, "spec": spec})
+        self.node.change({"argo/a": "1"})
+        with agent_outside(self.node, target("argo", 'restart = ["rollout/own", "rollout/refers"]')) as agent:
+            agent.reaches("argo", "reload_failed", "rollout/refers has a workloadRef")
+        agent_outside(self.node, target("argo", 'restart = ["rollout/own"]')).once(0)
+        own, refers = (self.call("GET", f"{rollouts}/{name}") for name in specs)
+        expect("the generations", [one["metadata"]["generation"] for one in (own, refers)], [2, 1])
+        annotations = own["spec"]["template"].pop("metadata")["annotations"]
+        expect("the annotations", list(annotations), ["argo.configmap.guardian/digest"])
+        expect("the rest", own["spec"], specs["own"])
 
     def other_managers(self):
         """edits are repaired, the keys of other managers stay, and a conflict needs force"""

@@ -1,6 +1,7 @@
 //! The command line.
 
-use clap::{Arg, Args, CommandFactory as _, Parser, Subcommand};
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{Arg, ArgMatches, Args, CommandFactory as _, Parser, Subcommand};
 use guardian_admin::args::SettingsArgs;
 use guardian_admin::backup::{BackupCommand, RestoreArgs};
 use guardian_admin::dev::DevArgs;
@@ -50,7 +51,7 @@ pub enum ProgramCommand {
     Server(ServerArgs),
     /// Check a settings file.
     ///
-    /// Reports all errors at once and exits with 64 if there are any.
+    /// The file is that of a node or of an agent. Exits with 64 if it has errors; those of a node are reported all at once.
     #[command(after_help = "Example: guardian check-config --config guardian.toml --set log.filter=debug")]
     CheckConfig(SettingsArgs),
     /// Create the files of a new cluster.
@@ -74,7 +75,7 @@ pub enum ProgramCommand {
     /// Files with the root keys of secret values.
     #[command(subcommand)]
     RootKey(RootKeyCommand),
-    /// Check a backup of a cluster.
+    /// Check a backup; `guardian cluster backup` makes one.
     #[command(subcommand)]
     Backup(BackupCommand),
     /// Restore a backup as a new cluster.
@@ -161,8 +162,31 @@ pub fn program() -> clap::Command {
     ))
 }
 
+/// Parses the arguments of the process, or exits with the error.
+pub fn matches() -> ArgMatches {
+    let (mut program, words) = (program(), arguments());
+    program.try_get_matches_from_mut(&words).unwrap_or_else(|mut error| {
+        let mut command = &program;
+        for word in words.iter().skip(1) {
+            command = command.find_subcommand(word).unwrap_or(command);
+        }
+        // In its own usage line, clap shows every argument that was given as if it were required.
+        if error.kind() != ErrorKind::InvalidSubcommand
+            && error.get(ContextKind::Usage).is_some()
+            && command.get_bin_name().is_some()
+        {
+            error.insert(ContextKind::Usage, ContextValue::StyledStr(command.clone().render_usage()));
+        }
+        if error.kind() == ErrorKind::InvalidSubcommand && words.get(1).is_some_and(|word| word == "backup") {
+            let tip = "`guardian cluster backup` makes a backup, and `guardian restore` restores one";
+            error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+        }
+        error.exit()
+    })
+}
+
 /// The arguments of the process. `guardian rollout --name` is another name of `guardian restart-members --name`.
-pub fn arguments() -> Vec<OsString> {
+fn arguments() -> Vec<OsString> {
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let is_name = |word: &OsString| word == "--name" || word.as_encoded_bytes().starts_with(b"--name=");
     if let [_, command, rest @ ..] = &mut words[..]

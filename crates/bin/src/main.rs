@@ -1,10 +1,11 @@
 //! The `guardian` program: parses the command line, runs one command, returns its exit code.
 
 use clap::FromArgMatches as _;
-use guardian::cli::{Cli, ProgramCommand, arguments, program, version};
+use guardian::cli::{Cli, ProgramCommand, matches, program, version};
 use guardian::{EXIT_SETTINGS, server};
 use guardian_admin::backup::{self, BackupCommand};
 use guardian_admin::{check_config, database, dev, init, pki, recover, rollout, root_key, terminal};
+use guardian_agent::{check_agent_file, is_agent_file};
 use guardian_settings::SettingsError;
 use std::process::ExitCode;
 
@@ -14,10 +15,14 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     guardian_cli::complete(program);
-    let arguments = program().get_matches_from(arguments());
-    let done = match Cli::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit()).command {
+    let done = match Cli::from_arg_matches(&matches()).unwrap_or_else(|error| error.exit()).command {
         ProgramCommand::Dev(args) => dev::run(&args),
         ProgramCommand::Server(args) => server::run(&args),
+        ProgramCommand::CheckConfig(args) if is_agent_file(&args.config) => {
+            let checked = check_agent_file(&args.config, &args.overrides);
+            let printed = checked.map(terminal::print).map_err(terminal::print_error);
+            return printed.map_or(ExitCode::from(EXIT_SETTINGS), |()| ExitCode::SUCCESS);
+        }
         ProgramCommand::CheckConfig(args) => check_config::run(&args),
         ProgramCommand::Init(args) => init::run(&args),
         ProgramCommand::AddMember(args) => init::add_member(&args),

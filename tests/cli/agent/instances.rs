@@ -122,7 +122,10 @@ async fn an_instance_without_the_permission_is_told_once_and_goes_on_reading() {
             .await;
     }
     let notices = notices.borrow();
-    assert!(matches!(&notices[..], [one] if one.contains("fleet:instance:report")), "{notices:?}");
+    assert!(
+        matches!(&notices[..], [one] if one.contains("fleet:instance:report") && one.contains("--for-instance")),
+        "{notices:?}"
+    );
 }
 
 #[tokio::test]
@@ -143,6 +146,9 @@ async fn a_revoked_key_takes_the_client_and_the_agent_back_to_stable() {
     next(&mut instance).await.accept();
     operator.sees_current(1).await;
     machine.start();
+    let both =
+        async || (machine.shell.run_line("instance list -o name").ok().lines().count() == 2).then_some(());
+    until("the agent reports too", EVENTUALLY, both).await;
     operator.roll_out(json!({"web": 2})).await;
     assert_eq!(documents(&*next(&mut instance).await), json!({"web": 2}));
     machine.has("web.json", "2\n").await;

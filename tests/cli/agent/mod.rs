@@ -20,5 +20,6 @@ mod pods;
 mod rejections;
 mod restores;
 mod secrets;
+mod settings;
 mod supervised;
 mod vitals;

@@ -8,15 +8,22 @@ use reqwest::header::CONTENT_TYPE;
 use serde_json::json;
 use std::fmt;
 
-const GROUP: &str = "apis/apps/v1";
-const KINDS: [&str; 3] = ["deployment", "statefulset", "daemonset"];
+const APPS: &str = "apis/apps/v1";
+/// The kinds, with their API groups.
+const KINDS: [(&str, &str); 4] = [
+    ("deployment", APPS),
+    ("statefulset", APPS),
+    ("daemonset", APPS),
+    ("rollout", "apis/argoproj.io/v1alpha1"),
+];
 /// Maximum length of the name of an object.
 const NAME_BYTES_MAX: usize = 253;
 
-/// A `Deployment`, `StatefulSet` or `DaemonSet`.
+/// A `Deployment`, `StatefulSet` or `DaemonSet`, or a `Rollout` of Argo.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct KubernetesWorkload {
     kind: &'static str,
+    group: &'static str,
     name: String,
 }
 
@@ -24,11 +31,13 @@ impl KubernetesWorkload {
     /// Reads `KIND/NAME`, with the kind in any letter case.
     pub fn parse(text: &str) -> Result<Self> {
         let known = text.split_once('/').filter(|(_, name)| is_object_name(name)).and_then(|(kind, name)| {
-            let kind = KINDS.into_iter().find(|known| known.eq_ignore_ascii_case(kind))?;
-            Some(Self { kind, name: name.to_owned() })
+            let (kind, group) = KINDS.into_iter().find(|(known, _)| known.eq_ignore_ascii_case(kind))?;
+            Some(Self { kind, group, name: name.to_owned() })
         });
         known.ok_or_else(|| {
-            Error::Failed(format!("{text:?} is not deployment/NAME, statefulset/NAME or daemonset/NAME"))
+            Error::Failed(format!(
+                "{text:?} is not deployment/NAME, statefulset/NAME, daemonset/NAME or rollout/NAME"
+            ))
         })
     }
 }
@@ -42,14 +51,21 @@ impl fmt::Display for KubernetesWorkload {
 impl ServiceAccount {
     /// Gives the pod template of a workload an annotation. Returns whether that was a change. Never creates a workload.
     pub async fn annotate_pods(&self, workload: &KubernetesWorkload, key: &str, value: &str) -> Result<bool> {
-        let KubernetesWorkload { kind, name } = workload;
+        let KubernetesWorkload { kind, group, name } = workload;
         let path = format!("{kind}s/{name}");
-        let found = answer(self.request(Method::GET, GROUP, &path).send().await?, kind, name).await?;
-        if stored_object(found, kind, name)?["spec"]["template"]["metadata"]["annotations"][key] == value {
+        let found = answer(self.request(Method::GET, group, &path).send().await?, kind, name).await?;
+        let spec = &stored_object(found, kind, name)?["spec"];
+        // Argo takes a rollout that has both a reference and a template for invalid.
+        if spec["workloadRef"].is_object() {
+            return Err(Error::Failed(format!(
+                "{workload} has a workloadRef: name that deployment in `restart` instead"
+            )));
+        }
+        if spec["template"]["metadata"]["annotations"][key] == value {
             return Ok(false);
         }
         let body = json!({ "spec": { "template": { "metadata": { "annotations": { key: value } } } } });
-        let request = self.request(Method::PATCH, GROUP, &format!("{path}?fieldManager={FIELD_MANAGER}"));
+        let request = self.request(Method::PATCH, group, &format!("{path}?fieldManager={FIELD_MANAGER}"));
         let request = request.header(CONTENT_TYPE, "application/merge-patch+json").body(body.to_string());
         stored_object(answer(request.send().await?, kind, name).await?, kind, name).map(|_| true)
     }

@@ -265,9 +265,13 @@ fn is_not_understood(error: &Error) -> bool {
 
 /// Why a report was refused.
 fn cause(error: &Error) -> String {
+    let detail = error.problem().map_or_else(|| error.to_string(), |problem| problem.detail.clone());
     match error.code() {
         Some(Code::RouteNotFound) => "the server is of a release without a fleet".to_owned(),
-        _ => error.problem().map_or_else(|| error.to_string(), |problem| problem.detail.clone()),
+        Some(Code::Forbidden) if detail.contains("fleet:instance:report") => {
+            format!("{detail} (`guardian api-key create NAME --for-instance` grants it)")
+        }
+        _ => detail,
     }
 }
 

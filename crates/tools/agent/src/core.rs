@@ -7,7 +7,8 @@ use super::instance::{CandidateJudge, InstancePlan};
 use super::keep::{Keeper, KeptTarget};
 use super::last_known_good::{LastKnownGood, Saver};
 use super::processes::Processes;
-use super::reload::Reloader;
+use super::reload::{Reload, Reloader};
+use super::reload_marks::{self, ReloadMark};
 use super::target::AgentTarget;
 use futures_util::future::{join, join_all};
 use guardian_client::{InstanceReporter, Selection};
@@ -355,17 +356,25 @@ fn groups(targets: &[(usize, Arc<AgentTarget>)]) -> Vec<Vec<(usize, Arc<AgentTar
 
 /// One reloader for each distinct `Reload` in the plan, with the indices of the targets that share it.
 fn reloaders(plan: &AgentPlan, folder: &Arc<StateFolder>) -> Vec<(Arc<Reloader>, Vec<usize>)> {
-    let mut reloaders: Vec<(Arc<Reloader>, Vec<usize>)> = Vec::new();
+    let mut groups: Vec<(&Reload, Vec<usize>)> = Vec::new();
     for (index, target) in plan.targets.iter().enumerate() {
         let Some(reload) = &target.reload else { continue };
-        if let Some((_, targets)) = reloaders.iter_mut().find(|(reloader, _)| reloader.does(reload)) {
-            targets.push(index);
-        } else {
-            let reloader = Reloader::new(reload.clone(), folder.clone());
-            reloaders.push((Arc::new(reloader), vec![index]));
+        match groups.iter_mut().find(|(known, _)| *known == reload) {
+            Some((_, targets)) => targets.push(index),
+            None => groups.push((reload, vec![index])),
         }
     }
-    reloaders
+    let path = |index: &usize| plan.targets[*index].path.as_path();
+    let marks: Vec<_> =
+        groups.iter().map(|(reload, targets)| ReloadMark::new(reload, targets.iter().map(path))).collect();
+    reload_marks::adopt(folder, &marks);
+    groups
+        .into_iter()
+        .zip(marks)
+        .map(|((reload, targets), mark)| {
+            (Arc::new(Reloader::new(reload.clone(), mark.name, folder.clone())), targets)
+        })
+        .collect()
 }
 
 #[cfg(test)]

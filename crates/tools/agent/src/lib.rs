@@ -18,8 +18,10 @@ mod keep;
 mod last_known_good;
 mod processes;
 mod reload;
+mod reload_marks;
 mod replacement;
 mod settings;
+mod settings_check;
 mod signals;
 mod target;
 mod template;
@@ -29,6 +31,7 @@ mod tree;
 mod upstream;
 
 pub use command::AgentCommand;
+pub use settings_check::{check_agent_file, is_agent_file};
 
 use self::core::{AgentPlan, RunningAgent, SecretHandling};
 use accept::AcceptanceFiles;

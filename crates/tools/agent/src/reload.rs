@@ -74,6 +74,11 @@ impl Reload {
         }
     }
 
+    /// The action as the text from which release 0.2.0 derives the name of its marker.
+    pub fn action_text(&self) -> String {
+        format!("{:?}", self.action)
+    }
+
     async fn perform(&self, processes: &dyn Processes) -> Result<(), String> {
         let (signal, file) = match &self.action {
             ReloadAction::Command(command) => return processes.run(command.clone()).await,
@@ -128,8 +133,7 @@ struct ReloadProgress {
 
 impl Reloader {
     /// Creates a reloader. Requests a reload if the previous run left one pending.
-    pub fn new(reload: Reload, folder: Arc<StateFolder>) -> Self {
-        let mark = format!("reload.{:08x}", crc32fast::hash(format!("{:?}", reload.action).as_bytes()));
+    pub fn new(reload: Reload, mark: String, folder: Arc<StateFolder>) -> Self {
         let (changed, mut progress) = (Notify::new(), ReloadProgress::default());
         if folder.is_marked(&mark) {
             // The agent was killed between a change and its reload.

@@ -1,0 +1,37 @@
+//! `guardian check-config` for the settings of an agent. It writes nothing, and contacts no server.
+
+use crate::AgentSetup;
+use clap::Command;
+use guardian_toolkit::context::{Options, with_options};
+use guardian_toolkit::failure::{Failure, Result};
+use std::path::Path;
+use user_files::Syntax;
+
+/// The tables that only the settings of an agent have.
+const TABLES: [&str; 8] =
+    ["context", "api", "instance", "enrolment", "file", "tree", "template", "configmap"];
+
+/// Whether the file is meant for an agent, and not for a node.
+pub fn is_agent_file(path: &Path) -> bool {
+    // A pipe can be read only once.
+    if !path.is_file() {
+        return false;
+    }
+    let text = user_files::read_text(path).unwrap_or_default();
+    let tables: toml::Table = user_files::deserialize(&text, Syntax::Toml).unwrap_or_default();
+    !tables.contains_key("node") && TABLES.iter().any(|name| tables.contains_key(*name))
+}
+
+/// Reads the settings as an agent would at its start, with the variables of this process. Returns a summary.
+pub fn check_agent_file(path: &Path, overrides: &[(String, String)]) -> Result<String> {
+    if !overrides.is_empty() {
+        return Err(Failure::usage("--set is only for the settings of a node"));
+    }
+    let matches = with_options(Command::new("agent")).try_get_matches_from(["agent"]);
+    let options = matches
+        .and_then(|matches| Options::parse(&matches))
+        .map_err(|error| Failure::usage(error.to_string()))?;
+    let AgentSetup { origin, plan, .. } = AgentSetup::read(&options, path)?;
+    origin.client()?;
+    Ok(format!("{}: valid settings for an agent of project {}", path.display(), plan.project))
+}
