@@ -230,6 +230,16 @@ test('a join token enrols a host, which is deregistered, and a trust rule is sav
     'aud=guardian, sub=system:serviceaccount:shop:*',
   );
 
+  await button(page, 'New trust rule').click();
+  await field(page, 'Name').fill('jobs');
+  await field(page, 'Issuer').fill('https://ci.example');
+  await field(page, 'Claims').fill('sub=repo:acme*');
+  await button(page, 'Create trust rule').click();
+  await expect(page.getByRole('dialog')).toContainText('do not name one owner');
+  await page.getByRole('checkbox', { name: /^Create the rule even if/ }).check();
+  await button(page, 'Create trust rule').click();
+  await expect(page.getByRole('row', { name: /^jobs/ })).toContainText('do not name one owner');
+
   await expect(page.getByRole('row', { name: /^web hosts/ })).toContainText(/zone=a.*1 of 2/);
   await button(page, 'Deregister web-1').click();
   await button(page.getByRole('dialog'), 'Deregister').click();

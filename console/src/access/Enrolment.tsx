@@ -156,6 +156,7 @@ function createRule(project: string): void {
           placeholder="sub=system:serviceaccount:shop:*"
           hint="One name=value per line. A value that ends in * is a prefix."
         />
+        <Checkbox name="open" label="Create the rule even if the jobs of other owners can satisfy it" />
         <TextArea
           label="Public keys"
           name="keys"
@@ -174,6 +175,7 @@ function createRule(project: string): void {
         issuer: text('issuer').trim(),
         audience: text('audience').trim(),
         claims: claimsOf(text('claims')),
+        require_owner: !text('open'),
         keys: keys ? (new RawJson(compact(keys)) as never) : undefined,
       };
       await send(request('post', RULES, { path: { project }, body }));
@@ -241,12 +243,13 @@ function TrustRules({ project }: { project: string }): ReactElement {
         }
         columns={{
           Name: ({ name }) => <code>{name}</code>,
-          Trusts: ({ issuer, audience, claims }) => (
+          Trusts: ({ issuer, audience, claims, warning }) => (
             <>
               {issuer}
               <small>
                 <code>{`aud=${audience}, ${labelsText(claims)}`}</code>
               </small>
+              {warning && <Notice tone="warn">Warning: {warning}.</Notice>}
             </>
           ),
           Access: (rule) => <Access {...rule} />,

@@ -79,7 +79,7 @@ constructors! {
     NewProject(name: String; display_name)
     NewSchema(name: String, schema: Document; mode)
     NewSecurityKeyBody(name: String, credential: Document;)
-    NewTrustRuleBody(name: String, issuer: String, audience: String, claims: std::collections::BTreeMap<String, String>, permissions: Vec<String>; keys, environments, key_prefixes, labels, access_ends_at)
+    NewTrustRuleBody(name: String, issuer: String, audience: String, claims: std::collections::BTreeMap<String, String>, permissions: Vec<String>; require_owner, keys, environments, key_prefixes, labels, access_ends_at)
     NewUserBody(email: String, name: String; password, second_factor_required)
     NewWebhookBody(url: String; events, environments, format)
     OrganisationPut(display_name: String; second_factor_required)

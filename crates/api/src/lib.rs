@@ -53,6 +53,7 @@ mod secret_members;
 mod security_key;
 mod transaction;
 mod transfer;
+mod trust_warning;
 mod user;
 mod watch;
 mod watch_state;
@@ -63,7 +64,9 @@ pub use account::{
     SessionBody, UserCallerBody,
 };
 pub use alert::AlertBody;
-pub use api_key::{ApiKeyBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody, PERMISSIONS};
+pub use api_key::{
+    ApiKeyBody, ApiKeyGrantBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody, PERMISSIONS,
+};
 pub use audit::{AuditRecordBody, AuditVerificationBody};
 pub use audit_retention::{AuditRetentionBody, AuditRetentionChange, ChainAnchorBody};
 pub use auth::{
@@ -155,6 +158,7 @@ pub use transfer::{
     BindingLine, ConfigLine, EndLine, ExportLineBody, HeaderLine, ImportCountsBody, ImportReportBody,
     RefusedLine, SchemaLine,
 };
+pub use trust_warning::trust_warning;
 pub use user::{
     CreatedInvitationBody, InvitationBody, InvitationRole, InvitationRoleBody, NewInvitationBody,
     NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,

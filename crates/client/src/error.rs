@@ -64,6 +64,15 @@ pub enum Error {
         /// The reason.
         source: io::Error,
     },
+    /// The CI system gave no token to exchange.
+    #[error("the CI job got no ID token from its system")]
+    #[non_exhaustive]
+    JobToken {
+        /// Whether a later request may get one.
+        is_temporary: bool,
+        /// The last failure.
+        source: Box<dyn StdError + Send + Sync>,
+    },
     /// A setting of the client or a request is invalid.
     #[error("{0}")]
     Invalid(String),
@@ -119,6 +128,7 @@ impl Error {
                     || self.code().is_some_and(|code| code.retry_after().is_some())
             }
             Self::InvalidAnswer { status, .. } => *status >= 500,
+            Self::JobToken { is_temporary, .. } => *is_temporary,
             _ => false,
         }
     }

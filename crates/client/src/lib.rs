@@ -98,6 +98,6 @@ pub use project::ProjectClient;
 pub use proposal::ProposalOptions;
 pub use reqwest::Method;
 pub use session::{SessionFile, Tokens};
-pub use short_lived::{EnrolmentFolder, JoinToken, ShortLivedCredential};
+pub use short_lived::{EnrolmentFolder, GitHubJob, JoinToken, ShortLivedCredential};
 pub use snapshot::{Item, Snapshot, SnapshotState};
 pub use watch::{ConfigDeletion, ConfigOrigin, OfferedCandidates, Selection, Watch, WatchUpdate};

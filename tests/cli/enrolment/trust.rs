@@ -4,6 +4,9 @@ use super::issuer::{JoseIssuer, key, now};
 use super::protocol::check_refused;
 use super::{Site, agent};
 use crate::supervision::supervisor::wrote;
+use crate::terminal::on_terminal;
+use axum::http::{HeaderMap, StatusCode, Uri};
+use axum::{Json, Router};
 use serde_json::{Value, json};
 use testkit::{Answer, EVENTUALLY, ProcessClock, until};
 
@@ -36,7 +39,11 @@ async fn a_job_writes_with_its_own_token_if_every_claim_fits() {
     for (claim, value, reason) in [
         ("iss", json!("https://other.test"), "another issuer"),
         ("aud", json!(["other", "guardians"]), "audience"),
-        ("sub", json!("repo:acme/shopping:ref:main"), "claim sub"),
+        (
+            "sub",
+            json!("repo:acme/shopping:ref:main"),
+            r#"claim sub of the token is "repo:acme/shopping:ref:main""#,
+        ),
         ("sub", Value::Null, "claim sub"),
         ("exp", json!(now() - 120), "has expired"),
         ("exp", Value::Null, "claim exp"),
@@ -130,4 +137,59 @@ async fn a_rule_that_would_admit_too_much_is_refused_and_an_absent_issuer_is_nam
     let problem =
         site.exchange(&issuer.sign("ES256", &issuer.job()).await).await.refused(503, "provider_unavailable");
     assert!(problem["detail"].as_str().is_some_and(|detail| detail.contains("404")), "{problem}");
+}
+
+#[tokio::test]
+async fn a_rule_that_names_no_owner_gets_a_question_and_a_warning() {
+    let site = Site::start(1, None).await;
+    let admin = site.admin();
+    let create = "trust-rule create wide --issuer https://ci.test --claim sub=repo:acme*";
+    let asked = on_terminal(&admin, "n\n", create);
+    assert!(asked.status == 1 && asked.out.contains("anyway? [y/N]"), "{asked:?}");
+    let body = json!({"name": "wide", "issuer": "https://ci.test", "audience": "guardian", "claims": {"sub": "repo:*"},
+        "permissions": ["config:document:read"], "require_owner": true});
+    let refused = site.cluster.client(0).post(&site.project.path("/trust-rules")).json(&body).send().await;
+    assert_eq!(refused.refused(422, "invalid_body")["field"], "claims");
+    for line in [create, "trust-rule list", "trust-rule get wide"] {
+        let output = admin.run_line(line);
+        assert!(output.status == 0 && output.err.contains("do not name one owner"), "{output:?}");
+    }
+    assert!(site.list("/trust-rules").await[0]["warning"].is_string());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_job_of_github_fetches_its_own_tokens() {
+    let Some(issuer) = JoseIssuer::start() else { return };
+    let site = Site::start(1, None).await;
+    site.trust(&issuer.url);
+    issuer.publish("ES256").await;
+    let mut claims = issuer.job();
+    let fresh = issuer.sign("ES256", &claims).await;
+    let github = async move |uri: Uri, headers: HeaderMap| {
+        let is_job = uri == "/?api-version=2.0&audience=guardian" && headers["authorization"] == "Bearer job";
+        is_job.then(|| Json(json!({"value": fresh}))).ok_or(StatusCode::UNAUTHORIZED)
+    };
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let url = format!("http://{}/?api-version=2.0", listener.local_addr().expect("an address"));
+    tokio::spawn(async { axum::serve(listener, Router::new().fallback(github)).await });
+    let job = |bearer| {
+        site.host()
+            .with("GUARDIAN_TRUST_RULE", "deploy")
+            .with("ACTIONS_ID_TOKEN_REQUEST_URL", &url)
+            .with("ACTIONS_ID_TOKEN_REQUEST_TOKEN", bearer)
+    };
+    assert_eq!(job("job").run_line("get web").ok(), "1");
+    let refused = job("other").run_line("get web").fails(6);
+    assert!(refused.contains("no ID token") && refused.contains("401"), "{refused}");
+
+    claims["exp"] = json!(now() - 600);
+    claims["run_id"] = json!("7");
+    let expired = issuer.sign("ES256", &claims).await;
+    let in_run =
+        |id| job("job").with("GUARDIAN_OIDC_TOKEN", &expired).with("GITHUB_RUN_ID", id).run_line("get web");
+    assert_eq!(in_run("7").ok(), "1");
+    assert!(
+        in_run("8").fails(6).contains("give the job a `timeout`"),
+        "the token of another system is not replaced"
+    );
 }

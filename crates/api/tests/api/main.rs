@@ -2,3 +2,4 @@
 
 mod bodies;
 mod codes;
+mod trust_rules;

@@ -7,6 +7,8 @@ use serde_json::Value;
 const ASSERTION_SKEW_SECONDS: u64 = 300;
 /// The tolerance for the clock of an issuer, in seconds.
 const ISSUER_SKEW_SECONDS: i64 = 60;
+/// Maximum length of the value of a claim in a refusal.
+const QUOTED_BYTES_MAX: usize = 500;
 
 /// Checks that an instance has made its assertion just now.
 pub(super) fn check_assertion(claims: &Value, now: Timestamp) -> Result<(), String> {
@@ -43,7 +45,11 @@ pub(super) fn check_foreign(claims: &Value, terms: &TrustTerms, now: Timestamp) 
         let fits =
             |text: &str| pattern.strip_suffix('*').map_or(text == pattern, |start| text.starts_with(start));
         if !value.is_some_and(|value| any_value(value, &fits)) {
-            return Err(format!("the claim {name} of the token does not satisfy the trust rule"));
+            let sent = value.map_or_else(|| "missing".to_owned(), Value::to_string);
+            let sent = &sent[..sent.floor_char_boundary(QUOTED_BYTES_MAX)];
+            return Err(format!(
+                "the claim {name} of the token is {sent}, which does not satisfy the trust rule"
+            ));
         }
     }
     Ok(())

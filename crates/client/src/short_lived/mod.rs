@@ -1,12 +1,14 @@
 //! Short-lived tokens, which the client gets and replaces by itself: for an enrolled host, or under a trust rule.
 
 mod folder;
+mod github;
 mod join_token;
 mod post;
 #[cfg(test)]
 mod tests;
 
 pub use folder::EnrolmentFolder;
+pub use github::GitHubJob;
 pub use join_token::JoinToken;
 
 use crate::error::Error;
@@ -54,6 +56,7 @@ enum Proof {
 enum ForeignToken {
     File(PathBuf),
     Text(Secret),
+    GitHub(GitHubJob),
 }
 
 #[derive(Debug, Default)]
@@ -108,6 +111,15 @@ impl ShortLivedCredential {
             project: project.into(),
             rule: rule.into(),
             token: ForeignToken::File(file.into()),
+        })
+    }
+
+    /// As [`Self::exchanging`], with a new token of the job for each exchange.
+    pub fn exchanging_github(project: impl Into<String>, rule: impl Into<String>, job: GitHubJob) -> Self {
+        Self::new(Proof::Foreign {
+            project: project.into(),
+            rule: rule.into(),
+            token: ForeignToken::GitHub(job),
         })
     }
 
@@ -169,10 +181,10 @@ impl ShortLivedCredential {
 }
 
 impl Proof {
-    /// The foreign token, or a join token that this host has not spent.
+    /// The foreign token that was given, or a join token that this host has not spent.
     fn input(&self) -> Result<Option<Secret>, Error> {
         match self {
-            Self::Key { join: None, .. } => Ok(None),
+            Self::Key { join: None, .. } | Self::Foreign { token: ForeignToken::GitHub(_), .. } => Ok(None),
             Self::Key { folder, join: Some((file, _)) } => {
                 Ok(folder.unspent_token(file)?.map(JoinToken::into_secret))
             }
@@ -184,8 +196,12 @@ impl Proof {
     async fn present(&self, nodes: &Nodes, input: Option<Secret>) -> Result<ShortLivedTokenBody, Error> {
         let (folder, join) = match self {
             Self::Key { folder, join } => (folder, join),
-            Self::Foreign { project, rule, .. } => {
-                let body = TokenExchangeBody::new(project, rule, input.unwrap_or_else(|| "".into()));
+            Self::Foreign { project, rule, token } => {
+                let token = match token {
+                    ForeignToken::GitHub(job) => Box::pin(job.token()).await?,
+                    ForeignToken::File(_) | ForeignToken::Text(_) => input.unwrap_or_else(|| "".into()),
+                };
+                let body = TokenExchangeBody::new(project, rule, token);
                 return post(nodes, "exchange", &body).await;
             }
         };

@@ -32,6 +32,8 @@ pub struct Failure {
     pub code: Option<Code>,
     /// The change request whose rollout locks what the command would change.
     pub locked_by: Option<u64>,
+    /// The refusal by the server.
+    pub problem: Option<Box<ProblemBody>>,
     message: String,
     details: Vec<String>,
     advice: Option<String>,
@@ -45,6 +47,7 @@ impl Failure {
             status,
             code: None,
             locked_by: None,
+            problem: None,
             message: message.into(),
             details: Vec::new(),
             advice: None,
@@ -150,6 +153,7 @@ impl From<Error> for Failure {
             status,
             code: error.code(),
             locked_by: advice::locking_request(&error),
+            problem: error.problem().cloned().map(Box::new),
             message,
             details: error.problem().map(details).unwrap_or_default(),
             advice: advice::of(&error),
@@ -163,12 +167,13 @@ fn status_of(error: &Error) -> u8 {
     let Some(problem) = error.problem() else {
         return match error {
             _ if advice::is_certificate_refused(error) => exit::FAILED,
-            Error::Unavailable { .. } | Error::InvalidAnswer { status: 429 | 502..=504, .. } => {
-                exit::UNAVAILABLE
-            }
+            Error::JobToken { is_temporary: true, .. }
+            | Error::Unavailable { .. }
+            | Error::InvalidAnswer { status: 429 | 502..=504, .. } => exit::UNAVAILABLE,
             Error::OutcomeUnknown { .. } => exit::UNKNOWN,
             Error::SignedOut
             | Error::CredentialFile { .. }
+            | Error::JobToken { .. }
             | Error::InvalidAnswer { status: 401 | 403 | 407, .. } => exit::FORBIDDEN,
             Error::Invalid(_) | Error::InvalidAnswer { status: 413 | 414 | 431, .. } => exit::USAGE,
             _ => exit::FAILED,
@@ -213,7 +218,9 @@ fn details(problem: &ProblemBody) -> Vec<String> {
         lines.push(format!("{} {}: {from}, but {to} in the target", conflict.key, conflict.pointer));
     }
     for refused in problem.refused.iter().flatten() {
-        lines.push(format!("line {}: {}", refused.line, refused.detail));
+        // That is the mode of a layer, which `import --mode` does not set.
+        let detail = refused.detail.trim_end_matches("; choose the mode replace or merge");
+        lines.push(format!("line {}: {detail}", refused.line));
         lines.extend(refused.errors.iter().flatten().map(violation));
     }
     let total = usize::try_from(problem.total.unwrap_or_default()).unwrap_or(usize::MAX).max(lines.len());

@@ -11,7 +11,7 @@ use domain::limits::LABELS_MAX;
 use domain::{ApiKey, LabelName, LabelValue, Labels, Permission, ProjectName, Timestamp, TrustTerms};
 use guardian_api::{
     EnrolledInstanceBody, EntryAccessBody, JoinTokenBody, NewJoinTokenBody, NewTrustRuleBody,
-    ShortLivedTokenBody, TrustRuleBody,
+    ShortLivedTokenBody, TrustRuleBody, trust_warning,
 };
 use std::collections::BTreeMap;
 
@@ -45,6 +45,11 @@ pub(crate) fn trust_rule_request(
         key_prefixes: body.key_prefixes.map(prefixes).transpose()?,
         expires_at: time("access_ends_at", body.access_ends_at.as_deref())?,
     };
+    if body.require_owner
+        && let Some(warning) = trust_warning(&body.issuer, &body.claims)
+    {
+        return Err(invalid("claims", &format!("are too wide: {warning}")));
+    }
     let keys = body.keys.map(|keys| keys.as_str().to_owned());
     let terms = TrustTerms { issuer: body.issuer, audience: body.audience, claims: body.claims, keys };
     Ok((CreateEnrolmentRule { key, labels: labels(&body.labels)? }, terms))
@@ -102,6 +107,7 @@ pub(crate) fn trust_rule_body(detail: &EnrolmentRuleDetail) -> Result<TrustRuleB
         audience: terms.audience.clone(),
         claims: terms.claims.clone(),
         has_keys: terms.keys.is_some(),
+        warning: trust_warning(&terms.issuer, &terms.claims),
         access: access_body(key, &rule.labels),
         created_at: rfc3339(key.created_at),
         created_by: key.created_by.to_string(),

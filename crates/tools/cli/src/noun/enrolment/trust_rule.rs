@@ -5,10 +5,11 @@ use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::noun::{NameArg, whole};
-use crate::output::{ListTable, inert, label_terms};
+use crate::output::{ListTable, inert, label_terms, note};
+use crate::prompt;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
-use guardian_client::api::{Document, NewTrustRuleBody, NoBody, TrustRuleBody};
+use guardian_client::api::{Document, NewTrustRuleBody, NoBody, TrustRuleBody, trust_warning};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -57,6 +58,9 @@ pub struct NewTrustRuleArgs {
     /// Permission to grant. May be repeated
     #[arg(long = "permission", value_name = "PERMISSION", default_values = ["config:document:read", "fleet:instance:report"], add = complete::permissions())]
     permissions: Vec<String>,
+    /// Do not ask before creating a rule that other owners can satisfy
+    #[arg(short, long)]
+    yes: bool,
     #[command(flatten)]
     access: EntryAccessArgs,
     #[command(flatten)]
@@ -68,16 +72,21 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
     match command {
         TrustRuleVerb::Create(args) => create(invocation, *args).await,
         TrustRuleVerb::List => {
-            let rules = whole(project.call(Method::GET, &["trust-rules"])).pages().all().await?;
+            let rules: Vec<TrustRuleBody> =
+                whole(project.call(Method::GET, &["trust-rules"])).pages().all().await?;
             let table = ListTable::new("trust rules", "NAME", |rule: &TrustRuleBody| rule.name.clone())
                 .column("ISSUER", |rule| inert(&rule.issuer))
                 .column("CLAIMS", |rule| inert(&label_terms(&rule.claims).join(" ")))
                 .minor_column("ENVIRONMENTS", |rule| environments(&rule.access))
                 .minor_column("PERMISSIONS", |rule| rule.access.permissions.join(" "));
+            for rule in &rules {
+                warn(&rule.name, &rule.issuer, &rule.claims);
+            }
             invocation.out.list(&rules, &table)
         }
         TrustRuleVerb::Get(NameArg { name }) => {
             let rule: TrustRuleBody = project.call(Method::GET, &["trust-rules", &name]).json().await?;
+            warn(&name, &rule.issuer, &rule.claims);
             invocation.out.details(&rule, &name)
         }
         TrustRuleVerb::Delete { rule: NameArg { name }, change } => {
@@ -89,6 +98,13 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
     }
 }
 
+/// Prints the warning of a rule, which an older node would not send. Returns whether there is one.
+fn warn(name: &str, issuer: &str, claims: &BTreeMap<String, String>) -> bool {
+    let Some(warning) = trust_warning(issuer, claims) else { return false };
+    note(&format!("warning: trust rule {}: {warning}", inert(name)));
+    true
+}
+
 async fn create(invocation: &Invocation, args: NewTrustRuleArgs) -> Result {
     let mut claims = BTreeMap::new();
     for (name, value) in args.claims {
@@ -96,6 +112,10 @@ async fn create(invocation: &Invocation, args: NewTrustRuleArgs) -> Result {
             return Err(Failure::usage(format!("--claim {name} is given twice"))
                 .advise("create one rule for each value"));
         }
+    }
+    // A script cannot answer, so it only gets the warning.
+    if warn(&args.name, &args.issuer, &claims) && prompt::is_terminal() && !args.change.dry_run {
+        prompt::confirm("Create the rule anyway?", args.yes)?;
     }
     let mut body = NewTrustRuleBody::new(args.name, args.issuer, args.audience, claims, args.permissions);
     if let Some(path) = &args.keys {
