@@ -3,7 +3,7 @@
 use crate::documentation::run_at;
 use crate::shell::Shell;
 use std::fs;
-use testkit::guardian;
+use testkit::{Options, TestCluster, guardian};
 
 const FIRST: &str = "a=127.0.0.1:9080=https://a.test:8443";
 const ADD: &str = "add-member --cluster c --member b=127.0.0.1:9081=https://b.test:8443";
@@ -105,4 +105,46 @@ fn certificates_for_clients_are_issued_and_renewed() {
     assert!(before[0] != before[1] && after[0] == before[0] && after[1] != before[1]);
     assert!(shell.run_line("pki list --cluster c").ok().contains("b (HTTPS)"));
     shell.run_line("check-config --config c/b/guardian.toml").ok();
+}
+
+#[test]
+fn a_url_that_no_proxy_can_serve_is_a_warning() {
+    for (member, warning) in [
+        ("127.0.0.1:9080=https://127.0.0.1:8084", "no proxy can listen"),
+        ("a.test:9080=https://a.test:8443 --http-listen 0.0.0.0", "no proxy can listen"),
+        ("a.test:9080=http://a.test:8080", "no proxy can reach"),
+        ("a.test:9080=http://a.test:8080 --http-listen 0.0.0.0", ""),
+    ] {
+        let shell = Shell::empty();
+        shell.run_line(&format!("init --out c --set http.trusted_proxies=1 --member a={member}")).ok();
+        let printed = shell.run_line("check-config --config c/a/guardian.toml").err;
+        assert!(printed.contains(warning) && printed.is_empty() == warning.is_empty(), "{member}: {printed}");
+    }
+    let stored = Shell::empty().run_line("context set a --server https://a.test --ca-file ca.pem");
+    assert!(stored.status == 0 && stored.err.contains("ca.pem does not exist"), "{stored:?}");
+}
+
+#[tokio::test]
+async fn a_missing_database_and_a_missing_route_are_explained_at_once() {
+    let cluster = TestCluster::with(Options { nodes: 1, alone: false, ..Options::default() }).await;
+    let shell = Shell::empty()
+        .with("GUARDIAN_SERVER", cluster.node(0).url())
+        .with("GUARDIAN_TOKEN", cluster.admin_key());
+    for command in ["user list", "audit verify"] {
+        let message = shell.run_line(&format!("{command} --verbose")).fails(7);
+        assert!(message.contains("no identity database is configured"), "{message}");
+        assert_eq!(message.matches("/api/v1/").count(), 1, "{message}");
+    }
+    assert!(shell.run_line("api GET of-a-later-release").fails(3).contains("older release"));
+}
+
+#[test]
+fn the_files_for_a_cluster_behind_a_proxy_cause_no_warning() {
+    let shell = Shell::empty();
+    let path = format!("{}:{}", shell.path("").display(), std::env::var("PATH").unwrap_or_default());
+    std::os::unix::fs::symlink(guardian(), shell.path("guardian")).expect("a link");
+    let shell = shell.with("PATH", &path);
+    run_at("docs/proxies.md", "", &shell);
+    let settings = fs::read_to_string(shell.path("prod/node1/guardian.toml")).expect("the settings");
+    assert!(settings.contains("listen = \"0.0.0.0:8080\""), "the example for nginx connects to this port");
 }

@@ -162,3 +162,20 @@ fn the_response_of_a_proxy_becomes_a_cause_and_a_hint() {
     check("504 Gateway Time-out", read, 7, &["stopped waiting", "proxy_read_timeout"]);
     check("504 Gateway Time-out", change, 9, &["status 504", "stopped waiting", "check the current state"]);
 }
+
+#[tokio::test]
+async fn a_program_starts_with_its_stored_values_if_the_proxy_reaches_no_node() {
+    let shell = Shell::new().await;
+    shell.run_line("set web 80").ok();
+    let run = "--state-dir state --key web -- printenv WEB";
+    assert_eq!(shell.run_line(&format!("run {run}")).ok(), "80");
+    let socket = shell.path("no-node");
+    let Some(nginx) = Nginx::with_location(&format!("proxy_pass http://unix:{};", socket.display())).await
+    else {
+        return;
+    };
+    let output = shell.run_line(&format!("run --server {} --timeout 120 --verbose {run}", nginx.url()));
+    // The pauses between attempts are below 4 s, so waiting for the timeout would take at least 30 attempts.
+    assert!((1..15).contains(&output.err.matches(" 502 ").count()), "{output:?}");
+    assert_eq!(output.ok(), "80");
+}

@@ -61,6 +61,11 @@ impl AttemptFailure {
         }
     }
 
+    /// Whether the node lacks a setting for the request. Another node may have it, but waiting does not help.
+    pub(crate) fn is_unconfigured(&self) -> bool {
+        matches!(self, Self::Refused { problem, .. } if problem.other.get("configured") == Some(&false.into()))
+    }
+
     /// The code of a refusal.
     pub(crate) fn code(&self) -> Option<Code> {
         match self {

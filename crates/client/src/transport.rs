@@ -60,6 +60,7 @@ impl Transport {
         request: &Request,
         read: impl AsyncFn(Response) -> Result<T, reqwest::Error>,
     ) -> Result<T, Error> {
+        request.check_head()?;
         let mut attempts = RetryState::new(self, request);
         loop {
             let token = self.credential.token(&self.nodes).await?;
@@ -90,6 +91,7 @@ impl Transport {
 
     /// Makes a call without retries, because its body can be read only once.
     pub(crate) async fn run_once(&self, request: &Request, body: Body) -> Result<ApiResponse, Error> {
+        request.check_head()?;
         let mut attempts = RetryState::new(self, request);
         let token = self.credential.token(&self.nodes).await?;
         let request_id = attempts.request_id.as_str();
@@ -141,7 +143,11 @@ impl<'a> RetryState<'a> {
             _ => {}
         }
         let now = Instant::now();
-        if matches!(failure, AttemptFailure::Transport { sent: false, .. }) {
+        // The caller of a watch may have stored values to start with. Other calls wait for the proxy to find a node.
+        let is_cut_off = matches!(failure, AttemptFailure::Foreign { status: 502 | 503, .. })
+            && self.request.path().ends_with("/watch")
+            && !change;
+        if is_cut_off || matches!(failure, AttemptFailure::Transport { sent: false, .. }) {
             if now - *self.unreachable_since.get_or_insert(now) > UNREACHABLE_MAX {
                 return Err(self.error(failure));
             }
@@ -157,7 +163,7 @@ impl<'a> RetryState<'a> {
         }
         self.left = 0;
         let pause = self.pauses.next().unwrap_or(PAUSE_MAX) + failure.retry_after().unwrap_or_default();
-        if now + pause >= self.deadline {
+        if now + pause >= self.deadline || failure.is_unconfigured() {
             return Err(self.error(failure));
         }
         sleep(pause).await;

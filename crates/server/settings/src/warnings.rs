@@ -2,9 +2,11 @@
 
 use super::{Fault, ServerSettings};
 use crate::forwarded_for;
+use adapter_raft::NodeMember;
 use adapter_security::SecretRule;
 use adapter_telemetry::log_filter_irregularity;
 use secrecy::ExposeSecret as _;
+use std::net::{IpAddr, SocketAddr};
 
 impl ServerSettings {
     /// The warnings that `check-config` and a starting node print.
@@ -40,6 +42,12 @@ impl ServerSettings {
             }
             _ => {}
         }
+        if self.values.http.trusted_proxies > 0
+            && self.client_tls.is_none()
+            && let Some(message) = own.and_then(|own| dead_url(own, self.values.http.listen))
+        {
+            warn("http.listen", message);
+        }
         if self.values.http.trusted_proxies == 0 && forwarded_for::was_ignored(&self.data_dir) {
             warn("http.trusted_proxies", forwarded_for::IGNORED.to_owned());
         }
@@ -70,4 +78,27 @@ impl ServerSettings {
         let fault = log_filter_irregularity(&self.values.log.filter)?;
         Some(Fault { key: "log.filter".to_owned(), message: format!("has a deprecated form: {fault}") })
     }
+}
+
+/// Why the URL of a member behind a proxy cannot work, if the member serves plain HTTP at `listen`.
+fn dead_url(own: &NodeMember, listen: SocketAddr) -> Option<String> {
+    let url = &own.api_url;
+    let (scheme, rest) = url.split_once("://")?;
+    let host = rest.split('/').next()?.strip_suffix(&format!(":{}", listen.port()))?;
+    let ip: Option<IpAddr> = if host == "localhost" {
+        Some([127, 0, 0, 1].into())
+    } else {
+        host.trim_matches(['[', ']']).parse().ok()
+    };
+    let is_local = ip.is_some_and(|ip| ip.is_loopback());
+    let is_own = is_local || own.peer_addr.rsplit_once(':').is_some_and(|(peer, _)| peer == host);
+    if scheme == "https" && (ip == Some(listen.ip()) || is_own && listen.ip().is_unspecified()) {
+        return Some(format!(
+            "serves plain HTTP at the address of {url}, so no proxy can listen there. Give the member an http:// URL, and \
+             name the proxy in http.public_url"
+        ));
+    }
+    (scheme == "http" && !is_local && listen.ip().is_loopback()).then(|| {
+        format!("is {listen}, so no proxy can reach {url}. Use 0.0.0.0, for example with --http-listen")
+    })
 }

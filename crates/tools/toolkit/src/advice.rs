@@ -18,6 +18,13 @@ pub fn of(error: &Error) -> Option<String> {
         Error::DecodedSlash { .. } => {
             "make the proxy pass paths unchanged. nginx: end proxy_pass with the host, without a path or a slash (docs/proxies.md)"
         }
+        Error::Refused(problem) if problem.detail == "the token has expired" => {
+            "the token of the job must last as long as the job: in GitLab, give the job a `timeout`. For a token that \
+             is replaced, use GUARDIAN_OIDC_TOKEN_FILE"
+        }
+        Error::Refused(problem) if problem.detail.ends_with("trust rule") && problem.status == 401 => {
+            "an administrator can compare the token with the rule: guardian trust-rule list"
+        }
         Error::Refused(problem) if error.code() == Some(Code::Frozen) => {
             let until = problem.other.get("until").and_then(|until| until.as_str()).unwrap_or("TIME");
             return Some(format!(
@@ -25,13 +32,7 @@ pub fn of(error: &Error) -> Option<String> {
                  wait, with --emergency REASON"
             ));
         }
-        Error::Refused(problem)
-            if problem
-                .refused
-                .iter()
-                .flatten()
-                .any(|line| line.code == ProblemCode::Known(Code::InvalidSecret)) =>
-        {
+        Error::Refused(problem) if refuses_line(problem, Code::InvalidSecret) => {
             "ciphertext is valid only where it was sealed; to move secrets, write the file with `guardian export --reveal`"
         }
         Error::Refused(problem)
@@ -40,6 +41,12 @@ pub fn of(error: &Error) -> Option<String> {
             "unseal a whole secret, in the environment that stores it (`guardian blame KEY`), once no schema marks it \
              with x-secret. To only read it: guardian get KEY --reveal"
         }
+        Error::Refused(problem) if refuses_line(problem, Code::LayerModeRequired) => {
+            "the file has whole documents, which would end the inheritance; export the layers with --own or --all"
+        }
+        Error::Refused(problem) if refuses_line(problem, Code::BaseRequired) => {
+            "the file has layers; give the environment its base first, or export whole documents, without --own"
+        }
         Error::Refused(problem) => {
             let code = error.code()?;
             return of_rollout(code, problem).or_else(|| of_code(code).map(str::to_owned));
@@ -47,6 +54,11 @@ pub fn of(error: &Error) -> Option<String> {
         _ => return None,
     };
     Some(text.to_owned())
+}
+
+/// Whether an import has refused a line with this code.
+fn refuses_line(problem: &ProblemBody, code: Code) -> bool {
+    problem.refused.iter().flatten().any(|line| line.code == ProblemCode::Known(code))
 }
 
 /// The advice for the refusals that name a rollout, a plan or a contract.
@@ -168,6 +180,10 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::NoLeader => "check the members: guardian cluster status",
         Code::SecretShownOnce => "get a new secret: guardian api-key rotate ID",
         Code::ReadOnly => "try again after the maintenance; it ends with `guardian cluster read-only off`",
+        Code::RouteNotFound => {
+            "the node may have an older release than this command: see `guardian cluster members`, upgrade all members, \
+             and run `guardian cluster activate`"
+        }
         Code::UpgradeIncomplete => {
             "once `guardian cluster members` shows the new release for all members: guardian cluster activate"
         }

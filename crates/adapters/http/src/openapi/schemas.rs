@@ -125,7 +125,7 @@ fn add_names_of_authors(schemas: &mut Mapping) {
         let member = &mut schema["properties"]["created_by_name"];
         member["type"] = "string".into();
         member["description"] =
-            "The name of the actor, in lists of changes, if the actor and the caller are users.".into();
+            "The name of the actor, in lists of changes, if the caller may see it.".into();
     }
 }
 
@@ -153,6 +153,7 @@ fn add_review_members(schemas: &mut Mapping) {
     }
     let Some(problem) = schemas.get_mut("ProblemBody") else { return };
     for (member, kind, description) in [
+        ("configured", "boolean", "False if the node has no such database (`identity_unavailable`)."),
         ("approvals_needed", "integer", "The number of missing approvals (`approval_required`)."),
         ("change_request", "integer", "The change request whose rollout or candidate is the cause."),
         ("consumer", "string", "The consumer whose contract would break (`contract_violated`)."),

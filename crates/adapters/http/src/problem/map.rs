@@ -143,12 +143,13 @@ impl From<Error> for Problem {
             Error::ProviderUnavailable(cause) => Self::new(Code::ProviderUnavailable, detail).because(cause),
             Error::ProviderInvalid(_) => Self::new(Code::ProviderInvalid, detail),
             Error::ProviderRefused => Self::new(Code::ProviderRefused, detail),
-            Error::IdentityUnavailable(cause) => {
-                let problem = Self::new(Code::IdentityUnavailable, detail);
-                match cause {
-                    Some(cause) => problem.because(cause),
-                    None => problem,
-                }
+            Error::IdentityUnavailable(Some(cause)) => {
+                Self::new(Code::IdentityUnavailable, detail).because(cause)
+            }
+            Error::IdentityUnavailable(None) => {
+                let detail =
+                    "no identity database is configured; an operator must set identity.database_file";
+                Self::new(Code::IdentityUnavailable, detail).with("configured", false)
             }
             Error::Internal(cause) => Self::internal(cause),
         }

@@ -1,6 +1,6 @@
 //! `guardian context`: the named contexts.
 
-use crate::output::{ListTable, Output};
+use crate::output::{ListTable, Output, note};
 use clap::{Args, Subcommand};
 use guardian_toolkit::context::{Context, ContextFile, ExplicitTarget, Options};
 use guardian_toolkit::failure::{Failure, Result};
@@ -136,6 +136,9 @@ fn set(mut file: ContextFile, args: SetArgs, options: &ExplicitTarget, out: &Out
         (&mut context.client_certificate_file, client_certificate_file),
     ] {
         if let Some(path) = new {
+            if !path.exists() {
+                note(&format!("warning: {} does not exist", path.display()));
+            }
             *value = Some(absolute(&path)?);
         }
     }
