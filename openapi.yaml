@@ -12,7 +12,7 @@ info:
     `RateLimit-Policy` and `traceresponse`.
     Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have
     `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`. Changes may have
-    `Guardian-Dry-Run` and `Idempotent-Replayed`.
+    `Guardian-Dry-Run`, `Guardian-Warning` and `Idempotent-Replayed`.
 
     The response `default` stands for every refusal. It lists the codes of the operation by status.
     `/problems/<code>` explains a code. General codes are listed only here:
@@ -824,7 +824,7 @@ paths:
       tags: [users]
       summary: Create or update a group
       operationId: put_group
-      parameters: [{$ref: '#/components/parameters/GroupPath'}]
+      parameters: [{$ref: '#/components/parameters/GroupPath'}, {$ref: '#/components/parameters/GuardianKeepHeader'}]
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/GroupPut'}}}, required: true}
       responses:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/Group'}}}}
@@ -1032,7 +1032,9 @@ paths:
       tags: [users]
       summary: Create or update an organisation
       operationId: put_organisation
-      parameters: [{$ref: '#/components/parameters/OrganisationPath'}]
+      parameters:
+      - $ref: '#/components/parameters/OrganisationPath'
+      - $ref: '#/components/parameters/GuardianKeepHeader'
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/OrganisationPut'}}}
         required: true
@@ -1203,6 +1205,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -1212,7 +1215,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `project_not_empty`, `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `project_not_empty`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
     patch:
       tags: [projects]
       summary: Update a project
@@ -1222,6 +1225,11 @@ paths:
       operationId: update_project
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
+      - name: Guardian-Keep
+        in: header
+        description: The members of `quotas` and `retention` that keep their stored values, separated by commas
+        schema: {type: string}
+        example: documents
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -1229,6 +1237,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -1241,7 +1250,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/activity:
     get:
       tags: [configs]
@@ -1391,6 +1400,27 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `grant_exceeds_own`; 404 `api_key_not_found`
+  /api/v1/projects/{project}/api-keys/{api_key}/permissions:
+    post:
+      tags: [api-keys]
+      summary: Add permissions to an API key
+      description: |-
+        The key keeps its secret, its scope and its other permissions. The caller must have all permissions that the key
+        will have, in the key's whole scope.
+      operationId: add_api_key_permissions
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ApiKeyPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ApiKeyGrant'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: The API key has the permissions}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `grant_exceeds_own`; 404 `api_key_not_found`
   /api/v1/projects/{project}/api-keys/{api_key}/rotate:
     post:
       tags: [api-keys]
@@ -1478,7 +1508,7 @@ paths:
         '201': {$ref: '#/components/responses/ChangeRequestResultCreated'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}:
     get:
       tags: [changes]
@@ -1684,6 +1714,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -1692,7 +1723,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/withdraw:
     post:
       tags: [changes]
@@ -1827,6 +1858,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -1844,7 +1876,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `environment_exists`, `approval_required`, `frozen`, `rollout_in_progress`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `environment_exists`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}:
     get:
       tags: [projects]
@@ -1885,6 +1917,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -1894,7 +1927,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `environment_is_base`, `environment_not_empty`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `environment_is_base`, `environment_not_empty`, `inherited`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
     patch:
       tags: [projects]
       summary: Change an environment
@@ -1919,6 +1952,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -1935,7 +1969,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_cycle`, `base_required`, `change_breaks_documents`, `merge_needs_object`, `schema_check_too_expensive`, `unknown_base`, `contract_violated`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`
   /api/v1/projects/{project}/environments/{environment}/bindings:
     post:
       tags: [configs]
@@ -1958,6 +1992,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -1967,7 +2002,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs:
     get:
       tags: [configs]
@@ -2034,6 +2069,9 @@ paths:
           clocks.
       - $ref: '#/components/parameters/LayerQuery'
         description: '`own`: only the environment''s own layer, without inherited values.'
+      - $ref: '#/components/parameters/ScheduledAtQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+        description: 'With `scheduled_at`: leave out this request, and those that follow it.'
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
@@ -2050,7 +2088,7 @@ paths:
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`, `schedule_conflict`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
     put:
       tags: [configs]
       summary: Write a config
@@ -2081,6 +2119,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -2091,7 +2130,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [configs]
       summary: Delete a config
@@ -2109,6 +2148,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -2118,7 +2158,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     patch:
       tags: [configs]
       summary: Patch a config
@@ -2147,6 +2187,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -2162,7 +2203,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/blame:
     get:
       tags: [configs]
@@ -2204,6 +2245,9 @@ paths:
           clocks.
       - $ref: '#/components/parameters/LayerQuery'
         description: '`own`: only the environment''s own layer, without inherited values.'
+      - $ref: '#/components/parameters/ScheduledAtQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+        description: 'With `scheduled_at`: leave out this request, and those that follow it.'
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       - $ref: '#/components/parameters/WaitQuery'
@@ -2220,7 +2264,7 @@ paths:
         '304': {$ref: '#/components/responses/NotModifiedWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`; 409 `reveal_required`, `secret_lost`, `upgrade_incomplete`, `schedule_conflict`; 410 `history_pruned`; 503 `secret_key_unavailable`, `too_many_watchers`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/contracts/{consumer}:
     get:
       tags: [fleet]
@@ -2401,6 +2445,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -2411,7 +2456,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/contracts:
     get:
       tags: [fleet]
@@ -2597,6 +2642,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -2611,7 +2657,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`; 503 `identity_unavailable`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`; 503 `identity_unavailable`
     delete:
       tags: [changes]
       summary: Delete the policy of an environment
@@ -2632,6 +2678,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -2641,7 +2688,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `policy_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
+          description: 403 `quota_exceeded`; 404 `policy_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
   /api/v1/projects/{project}/environments/{environment}/rollback:
     post:
       tags: [configs]
@@ -2664,6 +2711,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -2675,7 +2723,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/watch:
     get:
       tags: [configs]
@@ -2818,6 +2866,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -2841,7 +2890,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `upgrade_incomplete`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`; 504 `outcome_unknown`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`, `upgrade_incomplete`; 422 `import_refused`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`; 504 `outcome_unknown`
   /api/v1/projects/{project}/join-tokens:
     get:
       tags: [api-keys]
@@ -3062,6 +3111,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -3071,7 +3121,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/purge:
     post:
       tags: [projects]
@@ -3090,6 +3140,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -3102,7 +3153,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/purge-policy:
     get:
       tags: [projects]
@@ -3132,6 +3183,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -3146,7 +3198,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`; 422 `contract_violated`, `plan_too_loose`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 422 `contract_violated`, `plan_too_loose`
   /api/v1/projects/{project}/schemas:
     get:
       tags: [schemas]
@@ -3176,6 +3228,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -3191,7 +3244,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `schema_exists`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 413 `schema_too_large`; 422 `invalid_schema`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `quota_exceeded`; 404 `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `schema_exists`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 413 `schema_too_large`; 422 `invalid_schema`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/schemas/{schema}:
     get:
       tags: [schemas]
@@ -3231,6 +3284,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -3245,7 +3299,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`; 410 `history_pruned`; 412 `schema_version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `secrets_not_configured`, `secret_lost`, `contended`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `schema_version_conflict`; 413 `schema_too_large`; 422 `invalid_schema`, `schema_breaks_documents`, `contract_violated`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [schemas]
       summary: Delete a schema
@@ -3266,6 +3320,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -3275,7 +3330,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `schema_in_use`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `schema_version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
+          description: 403 `quota_exceeded`; 404 `schema_not_found`, `change_not_found`; 409 `schema_in_use`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `schema_version_conflict`; 422 `contract_violated`, `plan_too_loose`, `invalid_body`
   /api/v1/projects/{project}/schemas/{schema}/configs:
     get:
       tags: [schemas]
@@ -3421,6 +3476,7 @@ paths:
       - $ref: '#/components/parameters/NotBeforeQuery'
       - $ref: '#/components/parameters/NotAfterQuery'
       - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
       - $ref: '#/components/parameters/PlanQuery'
       - $ref: '#/components/parameters/WaiveQuery'
       - $ref: '#/components/parameters/EmergencyQuery'
@@ -3430,7 +3486,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/trust-rules:
     get:
       tags: [api-keys]
@@ -3548,7 +3604,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/WebhookResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`; 404 `environment_not_found`, `webhook_not_found`; 422 `address_not_allowed`
+          description: 403 `quota_exceeded`; 404 `environment_not_found`, `webhook_not_found`; 422 `address_not_allowed`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/webhooks/{webhook}:
     get:
       tags: [webhooks]
@@ -3599,7 +3655,7 @@ paths:
         '200': {$ref: '#/components/responses/WebhookResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 404 `environment_not_found`, `webhook_not_found`; 422 `address_not_allowed`
+          description: 404 `environment_not_found`, `webhook_not_found`; 422 `address_not_allowed`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/webhooks/{webhook}/attempts:
     get:
       tags: [webhooks]
@@ -3647,7 +3703,27 @@ paths:
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       responses:
         '200': {$ref: '#/components/responses/WebhookResultResponse', description: The webhook with its secret}
-        default: {$ref: '#/components/responses/Refusal', description: '404 `webhook_not_found`'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 404 `webhook_not_found`; 503 `secret_key_unavailable`
+  /api/v1/projects/{project}/webhooks/{webhook}/skip:
+    post:
+      tags: [webhooks]
+      summary: Skip an event
+      description: |-
+        The webhook stops trying to deliver it, and continues with the next. It can still be redelivered. Needs format
+        version 4.
+      operationId: skip_webhook_event
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/WebhookPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Redelivery'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/WebhookResultResponse'}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `webhook_not_found`, `event_not_found`'}
   /api/v1/projects/{project}/webhooks/{webhook}/test:
     post:
       tags: [webhooks]
@@ -3685,7 +3761,13 @@ paths:
       summary: Create or update a role
       description: The new permissions apply immediately, on every node, to all users and groups with the role.
       operationId: put_role
-      parameters: [{$ref: '#/components/parameters/RolePath'}]
+      parameters:
+      - $ref: '#/components/parameters/RolePath'
+      - name: Guardian-Keep
+        in: header
+        description: The members of the body that keep their stored values, separated by commas
+        schema: {type: string}
+        example: description
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/AccessRolePut'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/AccessRoleResponse'}
@@ -4108,7 +4190,8 @@ components:
           type: string
           description: |-
             `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
-            `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed` or `rollout_paused`.
+            `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused` or
+            `schedule_missed`.
             Later releases may add kinds.
         message: {type: string, description: 'What happened, such as the reason of the last emergency change.'}
         names:
@@ -4218,6 +4301,60 @@ components:
           type: [string, 'null']
           format: date-time
           description: When the presented secret stops working, due to rotation or key expiry; `null` for never.
+    ApiKeyGrant:
+      type: object
+      description: Further permissions for an API key.
+      required: [permissions]
+      properties:
+        permissions:
+          type: array
+          items:
+            type: string
+            enum:
+            - cluster:member:read
+            - cluster:member:write
+            - config:document:delete
+            - config:document:read
+            - config:document:write
+            - config:schema:delete
+            - config:schema:read
+            - config:schema:write
+            - project:environment:delete
+            - project:environment:read
+            - project:environment:write
+            - audit:record:read
+            - platform:group:read
+            - platform:group:write
+            - platform:organisation:read
+            - platform:organisation:write
+            - platform:role:read
+            - platform:role:write
+            - platform:user:read
+            - platform:user:write
+            - project:member:read
+            - project:member:write
+            - platform:quota:write
+            - project:key:read
+            - project:key:write
+            - project:project:create
+            - project:project:delete
+            - project:project:read
+            - project:project:write
+            - change:request:propose
+            - change:request:approve
+            - change:emergency:write
+            - project:policy:write
+            - project:alert:acknowledge
+            - project:webhook:write
+            - fleet:instance:report
+            - config:contract:write
+            - project:enrolment:write
+            - config:flag:evaluate
+            - config:secret:read
+          description: The permissions. The caller must have all of them.
+          minItems: 1
+      additionalProperties: false
+      example: {permissions: ['config:secret:read']}
     ApiKeyList:
       type: object
       description: A page of a list.
@@ -4603,6 +4740,10 @@ components:
             The diffs. While it can be applied, those of the effective documents in every environment that it reaches;
             otherwise those of the layers that it writes. A policy or a setting appears as a document.
         expires_at: {type: string, format: date-time, description: When it expires if it is still open.}
+        follows:
+          type: array
+          items: {type: integer, format: int64, minimum: 0}
+          description: The scheduled requests that must still be applied before this one, in their order.
         guard:
           $ref: '#/components/schemas/Guard'
           description: The guard, once a request whose plan has `guard_seconds` is applied.
@@ -4641,7 +4782,9 @@ components:
           minimum: 0
         stale:
           type: boolean
-          description: Whether the request is open and what it changes has changed since the submission. It can then never be applied.
+          description: |-
+            Whether the request is open and what it changes has changed since the submission, or a request that it follows
+            cannot be applied. It can then never be applied.
         state:
           type: string
           description: '`open`, `rolling`, `applied`, `aborted`, `rejected`, `withdrawn` or `expired`. Later releases may add states.'
@@ -5694,7 +5837,7 @@ components:
         version: {type: integer, format: int64, minimum: 0}
         created_by_name:
           type: string
-          description: The name of the actor, in lists of changes, if the actor and the caller are users.
+          description: The name of the actor, in lists of changes, if the caller may see it.
         review: {$ref: '#/components/schemas/Review'}
         secrets:
           type: array
@@ -5743,6 +5886,10 @@ components:
           items: {$ref: '#/components/schemas/PolicyDemand'}
           description: The policies of these environments.
         readers: {$ref: '#/components/schemas/Readers', description: 'For a change to documents: who reads them.'}
+        warnings:
+          type: array
+          items: {type: string}
+          description: 'In a dry run: the texts of the header `Guardian-Warning`, which name the scheduled requests that the change stops.'
     ImportCounts:
       type: object
       description: The counts of one kind of item.
@@ -6888,6 +7035,7 @@ components:
             - config:secret:read
           description: The permissions. The caller must have all of them.
           minItems: 1
+        require_owner: {type: boolean, description: 'Whether to refuse a rule that would have a `warning`.'}
       additionalProperties: false
       example:
         audience: guardian
@@ -7188,7 +7336,7 @@ components:
         warnings:
           type: array
           items: {type: string}
-          description: The exceptions that match no config. Absent in lists.
+          description: The exceptions that match no config, and a lack of approvers. Absent in lists.
       example:
         approvals: 1
         environment: prod
@@ -7444,6 +7592,7 @@ components:
           type: array
           items: {type: string}
           description: The first 10 schemas that refer to the schema (`schema_in_use`).
+        configured: {type: boolean, description: 'False if the node has no such database (`identity_unavailable`).'}
         approvals_needed: {type: integer, description: 'The number of missing approvals (`approval_required`).'}
         change_request: {type: integer, description: The change request whose rollout or candidate is the cause.}
         consumer: {type: string, description: 'The consumer whose contract would break (`contract_violated`).'}
@@ -7834,7 +7983,7 @@ components:
       example: {recovery_codes: [7hq2-m9xd-4tkw]}
     Redelivery:
       type: object
-      description: An event to deliver again.
+      description: An event to deliver again, or to skip.
       required: [event_id]
       properties: {event_id: {type: string, description: 'The `event_id` of an attempt.', maxLength: 100}}
       additionalProperties: false
@@ -8156,7 +8305,7 @@ components:
         version: {type: integer, format: int64, minimum: 0}
         created_by_name:
           type: string
-          description: The name of the actor, in lists of changes, if the actor and the caller are users.
+          description: The name of the actor, in lists of changes, if the caller may see it.
       example:
         bound_documents: 3
         created_at: 2026-11-20T08:00:00.000Z
@@ -8764,6 +8913,9 @@ components:
           id: {type: string, description: 'Its tokens act as `api-key:<id>`.'}
           issuer: {type: string, description: 'The claim `iss` of the tokens.'}
           name: {type: string, description: The name in URLs and in exchanges.}
+          warning:
+            type: string
+            description: Present if the claims do not name one owner, so that the jobs of others can get access.
       description: A trust rule.
       example:
         access_ends_at: null
@@ -9059,7 +9211,7 @@ components:
           type: string
           description: The signing secret, `whsec_…`. Only in the response to the creation or a rotation.
         state: {type: string, description: '`enabled`, `failing` or `disabled`.'}
-        url: {type: string, description: Where events are posted.}
+        url: {type: string, description: 'Where events are posted; `(sealed)` if the node lacks the key that opens it.'}
       example:
         created_at: 2026-11-21T09:30:00.125Z
         created_by: api-key:0198c0de
@@ -9392,6 +9544,12 @@ components:
         type: string
         pattern: ^"[A-Za-z0-9][A-Za-z0-9._:@-]{0,127}"(;[a-z][a-z0-9._-]{0,62}="([ !#-\[\]-~]|\\["\\]){1,128}"){0,16}$
       example: '"web-1";zone="a"'
+    GuardianKeepHeader:
+      name: Guardian-Keep
+      in: header
+      description: The members of the body that keep their stored values, separated by commas
+      schema: {type: string}
+      example: display_name
     IdempotencyKeyHeader:
       name: Idempotency-Key
       in: header
@@ -9586,6 +9744,20 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
       example: release-manager
+    ScheduleRevisionQuery:
+      name: schedule_revision
+      in: query
+      description: |-
+        With `not_before`: the `Guardian-Revision` of the read with `scheduled_at` that the change was made from. If the
+        config or its schedule has changed since, the response is `version_conflict`.
+      schema: {type: integer, format: int64, minimum: 1}
+    ScheduledAtQuery:
+      name: scheduled_at
+      in: query
+      description: |-
+        The config as a request for this time will find it: after the requests that are scheduled up to then. Not with
+        `version`, `revision`, `at` or `reveal=true`.
+      schema: {type: string, format: date-time}
     SchemaPath:
       name: schema
       in: path
@@ -9689,6 +9861,9 @@ components:
     Guardian-Stale-For-Ms:
       schema: {type: integer}
       description: 'For a stale read: milliseconds since this node last heard from a leader'
+    Guardian-Warning:
+      schema: {type: string}
+      description: A warning, such as of a scheduled request that the change stops. May be repeated
     Idempotent-Replayed:
       schema: {type: string}
       description: '`true`: the response of an earlier request with this idempotency key'

@@ -15,7 +15,7 @@ const FILTERS: &[(&str, &str)] = &[
     (r"127\.0\.0\.1:\d{5}", "127.0.0.1:<port>"),
     (r"dev-[a-z0-9]+", "<cluster>"),
     // The column REVISION of a history.
-    (r"(limits@\d  )\d+ +", "$1<n>  "),
+    (r"(limits@\d  |administrator  )\d+ +", "$1<n>  "),
 ];
 
 /// Runs each command at both widths and compares the output with the committed text.

@@ -48,7 +48,7 @@ codes! {
     ConflictingCredentials = 400 "conflicting_credentials" "More than one credential" "The request has several credentials that differ, for example in `Authorization` and `X-API-Key`. Nothing was done. Send only one credential.",
     InvalidHost = 400 "invalid_host" "Invalid Host header" "An HTTP/1.1 request must have exactly one valid `Host` header. Check the client and the proxies in between.",
     FutureRevision = 400 "future_revision" "Revision or time in the future" "The requested revision or time does not exist yet. `newest_revision` is the newest revision; `now` is the time of the node.",
-    InvalidIdempotencyKey = 400 "invalid_idempotency_key" "Invalid Idempotency-Key" "The `Idempotency-Key` must have 1 to 255 printable ASCII characters without spaces, and the header must appear only once. Imports do not accept this header, because they are safe to repeat. Nothing was done.",
+    InvalidIdempotencyKey = 400 "invalid_idempotency_key" "Invalid Idempotency-Key" "The `Idempotency-Key` must have 1 to 255 printable ASCII characters without spaces, and the header must appear only once. Imports do not accept this header: a repeated import skips what is done, but a repeated proposal opens another change request. Nothing was done.",
     InvalidJson = 400 "invalid_json" "Body is not valid JSON" "The body is not JSON, has a duplicate member, or is incomplete. `line` and `column` say where, if known. Correct the body.",
     InvalidName = 400 "invalid_name" "Invalid name" "A name in the path or the body does not match its pattern or is too long. `field`, `pattern` and `limit_bytes` say which rule it breaks.",
     InvalidPageToken = 400 "invalid_page_token" "Invalid page token" "A `page_token` is valid only for the list and the filter that returned it. Start again without a token.",
@@ -66,7 +66,7 @@ codes! {
     UserLocked = 403 "user_locked" "The account is locked" "The identity database was put back to a time before a change to the user's rights or sessions. An administrator must check the account and confirm it: `guardian user confirm`.",
     SecondFactorRequired = 403 "second_factor_required" "Second factor must be enrolled" "The user needs a second factor and has none. Enrol one, then refresh the session.",
     Forbidden = 403 "forbidden" "Permission denied" "The credential is valid, but its permissions or its scope do not allow the operation. `detail` says what is missing.",
-    GrantExceedsOwn = 403 "grant_exceeds_own" "API key exceeds its creator's permissions" "To create, rotate or revoke an API key, the caller must have all of the key's permissions in the key's whole scope. Request fewer permissions or a smaller scope, or ask an administrator.",
+    GrantExceedsOwn = 403 "grant_exceeds_own" "API key exceeds its creator's permissions" "To create, extend, rotate or revoke an API key, the caller must have all of the key's permissions in the key's whole scope. Request fewer permissions or a smaller scope, or ask an administrator.",
     QuotaExceeded = 403 "quota_exceeded" "Quota or limit exceeded" "A quota of the project, or another limit, is reached. `limit` names it, `max` is its value, and `used` is the usage of a quota. For `history_versions` and `history_bytes`, shorten the retention or purge deleted configs (`guardian project purge`). For `watchers`, spread the clients over more nodes and API keys, or raise `http.watchers_max`. For other quotas, delete what is not needed. Or ask a platform administrator for a higher quota.",
     ApiKeyNotFound = 404 "api_key_not_found" "API key not found" "The project has no API key with this id. It may have been revoked.",
     ConfigNotFound = 404 "config_not_found" "Config not found" "The environment has no config with this key, or the config was deleted, or it did not exist at the requested version, revision or time.",
@@ -177,7 +177,7 @@ codes! {
     ChangeClosed = 409 "change_closed" "Change request has ended"
         "The request was applied, aborted, rejected or withdrawn, or it has expired. `state` says which. Submit a new request.",
     ChangeNotDue = 409 "change_not_due" "Window has not begun"
-        "The request may not be applied before `not_before`. The cluster applies it then, if it is approved.",
+        "The request may not be applied before `not_before`, or before the `change_request` that it follows. The cluster applies it then, if it is approved.",
     ChangeStale = 409 "change_stale" "Change request is stale"
         "Something that the request changes, or a layer or base near it, has changed since the submission. The approvers have not seen the result. Submit the change again with `replaces`. An undo gets this code if a config has changed since the request was applied.",
     DigestMismatch = 409 "digest_mismatch" "Approval of other content"
@@ -224,6 +224,8 @@ codes! {
         "The node lacks the secrets of its cluster, or does not issue client certificates. `detail` names the setting that an operator must change.",
     AddressNotAllowed = 422 "address_not_allowed" "Address not allowed"
         "The URL leads to an address that is not public. An operator can allow it with the setting `egress.allow`.",
+    ScheduleConflict = 409 "schedule_conflict" "Conflict with a scheduled request"
+        "The change cannot be a further step of the requests that are scheduled for its configs. `change_request` names the request in its way, and `detail` says what to do.",
 }
 
 /// The delay before a retry of a request that may succeed later, in seconds.

@@ -127,7 +127,7 @@ pub struct Authored<T> {
     /// The item.
     #[serde(flatten)]
     pub item: T,
-    /// The name of the actor, if the actor and the caller are users.
+    /// The name of the actor, if the caller may see it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub created_by_name: Option<String>,
     /// For a version of a config: the change request or the emergency change that made it.

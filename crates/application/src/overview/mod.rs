@@ -5,6 +5,7 @@ mod actions;
 mod activity;
 mod blame;
 mod follower;
+mod key_names;
 mod key_walk;
 mod matrix;
 mod reach;

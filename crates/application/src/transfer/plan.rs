@@ -7,6 +7,7 @@ use super::{
     ConfigRecord, EnvironmentRecord, IMPORT_PLANNED_BYTES_MAX, IMPORT_SCHEMA_VERSIONS_MAX, ImportMode,
     SchemaRecord,
 };
+use crate::configs::layer_mode;
 use crate::error::Error;
 use crate::ports::{CompiledSchema, SchemaFault, View};
 use crate::projects::{BaseChange, CreateEnvironment, UpdateEnvironment};
@@ -254,6 +255,7 @@ impl Import {
         let write = self.sealed(view, record, resolve_binding.as_ref()).await?;
         let binding = self.check(view, &write, record, resolve_binding).await?;
         let Some(current) = view.state.config(&id) else {
+            self.check_mode(view, &id, record)?;
             return Ok(Some(ImportAction::Config { record: record.clone(), expected: Precondition::Absent }));
         };
         let same_binding =
@@ -271,8 +273,17 @@ impl Import {
                 updated_at: Some(current.updated_at),
             }));
         }
+        self.check_mode(view, &id, record)?;
         let expected = Precondition::Version(current.version);
         Ok(Some(ImportAction::Config { record: record.clone(), expected }))
+    }
+
+    /// Refuses a mode that the write would refuse, unless the file itself may change the bases before that.
+    fn check_mode(&self, view: &View, id: &ConfigId, record: &ConfigRecord) -> Result<(), Error> {
+        if self.known.layered.contains(&id.environment) {
+            return Ok(());
+        }
+        layer_mode(view, id, self.has_modes.then_some(record.mode)).map(drop)
     }
 
     /// The write of a record as a dry run seals it.

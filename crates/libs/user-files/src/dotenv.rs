@@ -1,13 +1,14 @@
-//! `.env` files. They have no standard, so this reads what the common libraries agree on. Nothing is expanded, and a
-//! reference to a variable is refused, because only some readers would replace it.
+//! `.env` files. They have no standard, so this reads what the common libraries agree on.
 
 use crate::error::ReadError;
 use crate::literal::{Property, flat_object};
+use crate::references::{EnvReferences, EnvScope};
 
 const BLANKS: [char; 2] = [' ', '\t'];
 
 /// One object of strings.
-pub(crate) fn to_json(text: &str) -> Result<String, ReadError> {
+pub(crate) fn to_json(text: &str, references: EnvReferences) -> Result<String, ReadError> {
+    let mut scope = EnvScope::new(references);
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let (mut rest, mut line, mut properties) = (text.as_str(), 1, Vec::new());
     while !rest.is_empty() {
@@ -15,7 +16,9 @@ pub(crate) fn to_json(text: &str) -> Result<String, ReadError> {
         let after = if start.is_empty() || start.starts_with(['#', '\n']) {
             first_line(start).1
         } else {
-            let (property, after) = assignment(start, line).map_err(|error| error.on_line(line))?;
+            let (property, after) =
+                assignment(start, line, &mut scope).map_err(|error| error.on_line(line))?;
+            scope.set(&property.name, &property.value);
             properties.push(property);
             after
         };
@@ -30,7 +33,11 @@ fn first_line(text: &str) -> (&str, &str) {
 }
 
 /// The assignment at the beginning of a text, and the text after it.
-fn assignment(text: &str, line: usize) -> Result<(Property, &str), ReadError> {
+fn assignment<'a>(
+    text: &'a str,
+    line: usize,
+    scope: &mut EnvScope,
+) -> Result<(Property, &'a str), ReadError> {
     let left = first_line(text).0.split_once('=').ok_or_else(|| ReadError::new("expected NAME=VALUE"))?.0;
     let name = match left.trim_end_matches(BLANKS).split_once(BLANKS) {
         Some(("set", _)) => return Err(ReadError::new("remove `set`; a line is NAME=VALUE")),
@@ -44,30 +51,34 @@ fn assignment(text: &str, line: usize) -> Result<(Property, &str), ReadError> {
     let start = right.trim_start_matches(BLANKS);
     let (value, after) = match start.chars().next() {
         Some('\'') => ended(single_quoted(&start[1..])?)?,
-        Some('"') => ended(double_quoted(&start[1..])?)?,
+        Some('"') => ended(double_quoted(&start[1..], scope)?)?,
         Some('`') => return Err(ReadError::new("a shell would run this value; put single quotes around it")),
         Some('“' | '„' | '‘') => {
             return Err(ReadError::new("the value begins with a typographic quote; use \" or '"));
         }
-        _ => unquoted(right)?,
+        _ => unquoted(right, scope)?,
     };
     Ok((Property { name: name.to_owned(), value, line }, after))
 }
 
 /// A comment begins at a `#` after a blank.
-fn unquoted(text: &str) -> Result<(String, &str), ReadError> {
+fn unquoted<'a>(text: &'a str, scope: &mut EnvScope) -> Result<(String, &'a str), ReadError> {
     let (line, after) = first_line(text);
     let comment = line.match_indices('#').find(|(at, _)| line[..*at].ends_with(BLANKS));
-    let value = line[..comment.map_or(line.len(), |(at, _)| at)].trim_matches(BLANKS);
-    value.match_indices('$').try_for_each(|(at, _)| check_dollar(&value[at + 1..]))?;
-    Ok((value.to_owned(), after))
+    let mut rest = line[..comment.map_or(line.len(), |(at, _)| at)].trim_matches(BLANKS);
+    let mut value = String::new();
+    while let Some((plain, reference)) = rest.split_once('$') {
+        value.push_str(plain);
+        rest = scope.dollar(reference, &mut value)?;
+    }
+    Ok((value + rest, after))
 }
 
 fn single_quoted(text: &str) -> Result<(String, &str), ReadError> {
     text.split_once('\'').map(|(value, after)| (value.to_owned(), after)).ok_or_else(unclosed)
 }
 
-fn double_quoted(text: &str) -> Result<(String, &str), ReadError> {
+fn double_quoted<'a>(text: &'a str, scope: &mut EnvScope) -> Result<(String, &'a str), ReadError> {
     let (mut value, mut chars) = (String::new(), text.chars());
     loop {
         match chars.next().ok_or_else(unclosed)? {
@@ -79,10 +90,7 @@ fn double_quoted(text: &str) -> Result<(String, &str), ReadError> {
                 plain @ ('\\' | '"' | '$' | '`') => value.push(plain),
                 other => value.extend(['\\', other]),
             },
-            '$' => {
-                check_dollar(chars.as_str())?;
-                value.push('$');
-            }
+            '$' => chars = scope.dollar(chars.as_str(), &mut value)?.chars(),
             other => value.push(other),
         }
     }
@@ -95,15 +103,6 @@ fn ended((value, text): (String, &str)) -> Result<(String, &str), ReadError> {
         return Ok((value, after));
     }
     Err(ReadError::new("text follows the closing quote; put the whole value in one pair of quotes"))
-}
-
-fn check_dollar(after: &str) -> Result<(), ReadError> {
-    if after.starts_with(|c: char| c.is_ascii_alphabetic() || matches!(c, '_' | '{' | '(')) {
-        let cause =
-            "variables are not expanded: write the value, or put single quotes around it to keep the `$`";
-        return Err(ReadError::new(cause));
-    }
-    Ok(())
 }
 
 fn unclosed() -> ReadError {

@@ -11,12 +11,14 @@ pub struct ReadError {
     line: Option<usize>,
     column: Option<usize>,
     cause: String,
+    /// The part of the cause that may be a value of the file.
+    quoted: Option<String>,
 }
 
 impl ReadError {
     /// An error without a place.
     pub fn new(cause: impl Into<String>) -> Self {
-        Self { file: None, syntax: None, line: None, column: None, cause: cause.into() }
+        Self { file: None, syntax: None, line: None, column: None, cause: cause.into(), quoted: None }
     }
 
     /// A violation of the grammar of a syntax.
@@ -33,6 +35,22 @@ impl ReadError {
     #[must_use]
     pub fn with_cause(self, cause: impl Into<String>) -> Self {
         Self { cause: cause.into(), ..self }
+    }
+
+    /// Marks the part of the cause that may be a value of the file.
+    #[must_use]
+    pub fn quoting(self, value: impl fmt::Display) -> Self {
+        Self { quoted: Some(value.to_string()), ..self }
+    }
+
+    /// The cause, without values of the file.
+    pub fn public_cause(&self) -> String {
+        self.quoted.as_ref().map_or_else(|| self.cause.clone(), |value| self.cause.replacen(value, "this", 1))
+    }
+
+    /// The line, from 1.
+    pub fn line(&self) -> Option<usize> {
+        self.line
     }
 
     /// Names the file.

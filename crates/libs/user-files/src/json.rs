@@ -1,7 +1,7 @@
 //! JSON, with or without comments and trailing commas. Strings and numbers keep their text.
 
 use crate::error::ReadError;
-use crate::literal::repeated;
+use crate::literal::{not_finite, repeated};
 use jsonc_parser::ast::Value;
 use jsonc_parser::common::Ranged;
 use jsonc_parser::{CollectOptions, ParseOptions, parse_to_ast};
@@ -31,7 +31,7 @@ fn convert(text: &str, is_lenient: bool) -> Result<String, ReadError> {
     Ok(if is_json { text.trim().to_owned() } else { json })
 }
 
-fn tree(text: &str, is_lenient: bool) -> Result<Option<Value<'_>>, ReadError> {
+pub(crate) fn tree(text: &str, is_lenient: bool) -> Result<Option<Value<'_>>, ReadError> {
     let options = ParseOptions {
         allow_comments: is_lenient,
         allow_trailing_commas: is_lenient,
@@ -46,7 +46,15 @@ fn tree(text: &str, is_lenient: bool) -> Result<Option<Value<'_>>, ReadError> {
     };
     let parsed = parse_to_ast(text, &CollectOptions::default(), &options).map_err(|error| {
         let at = error.range().start;
-        let cause = match text.get(at..).and_then(|rest| rest.chars().next()) {
+        let rest = text.get(at..).unwrap_or_default();
+        let word = rest.trim_start_matches(['-', '+']).split(|c: char| !c.is_alphanumeric()).next();
+        if let Some(word @ ("NaN" | "Infinity")) = word {
+            return ReadError::malformed("JSON", not_finite(word).to_string()).at_byte(text, at);
+        }
+        let cause = match rest.chars().next() {
+            _ if rest.starts_with("```") || rest.starts_with("~~~") => {
+                "this is the fence of a Markdown code block; remove both fences".to_owned()
+            }
             Some(quote @ ('“' | '”' | '„' | '‘' | '’')) => {
                 format!("{quote} is a typographic quote; use \"")
             }

@@ -14,9 +14,13 @@ mod dotenv;
 #[cfg(feature = "syntaxes")]
 pub mod json;
 #[cfg(feature = "syntaxes")]
+mod lines;
+#[cfg(feature = "syntaxes")]
 mod literal;
 #[cfg(feature = "syntaxes")]
 pub mod properties;
+#[cfg(feature = "syntaxes")]
+mod references;
 #[cfg(feature = "syntaxes")]
 mod syntax;
 #[cfg(feature = "syntaxes")]
@@ -26,7 +30,9 @@ pub mod yaml;
 
 #[cfg(feature = "syntaxes")]
 pub use {
+    lines::lines_along,
     literal::Property,
+    references::EnvReferences,
     syntax::{Syntax, check_text, deserialize, parse, read_source},
     yaml::{YamlNode, YamlValue},
 };

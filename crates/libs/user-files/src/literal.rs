@@ -70,4 +70,9 @@ pub(crate) fn not_finite(number: &str) -> ReadError {
     ReadError::new(format!(
         "{number} is not a JSON number of finite size; put quotes around it if it is text"
     ))
+    .quoting(number)
 }
+
+/// The spaces that web pages and word processors put in place of ordinary ones.
+pub(crate) const NO_BREAK_SPACES: [char; 2] = ['\u{a0}', '\u{202f}'];
+pub(crate) const NO_BREAK_CAUSE: &str = "the line has a no-break space; replace it with an ordinary space, or put quotes around text that needs it";

@@ -2,6 +2,7 @@
 
 use crate::encoding::{decode, latin1, read_bytes};
 use crate::error::ReadError;
+use crate::references::EnvReferences;
 use crate::{dotenv, json, properties, toml, yaml};
 use serde::de::DeserializeOwned;
 use std::path::Path;
@@ -20,7 +21,7 @@ pub enum Syntax {
     /// Java's properties: an object of strings.
     Properties,
     /// Lines of `NAME=VALUE`: an object of strings.
-    Env,
+    Env(EnvReferences),
 }
 
 impl Syntax {
@@ -28,7 +29,10 @@ impl Syntax {
     pub fn of(path: &Path) -> Option<Self> {
         let name = path.file_name()?.to_string_lossy().to_ascii_lowercase();
         let (_, extension) = name.rsplit_once('.')?;
-        extension.parse().ok().or_else(|| name.starts_with(".env.").then_some(Self::Env))
+        extension
+            .parse()
+            .ok()
+            .or_else(|| name.starts_with(".env.").then_some(Self::Env(EnvReferences::Refuse)))
     }
 
     /// Whether this is JSON, YAML or TOML under its usual extension. Only these are documents in a folder for `apply`.
@@ -42,7 +46,7 @@ impl Syntax {
         let is_comment = |line: &str| line.is_empty() || line.starts_with('#');
         match self {
             Self::Json | Self::Jsonc => json::is_blank(text),
-            Self::Toml | Self::Env => lines.all(is_comment),
+            Self::Toml | Self::Env(_) => lines.all(is_comment),
             Self::Properties => lines.all(|line| is_comment(line) || line.starts_with('!')),
             Self::Yaml => lines.all(|line| match line.split_once([' ', '\t']).unwrap_or((line, "")) {
                 ("---" | "...", rest) => is_comment(rest.trim_start()),
@@ -63,7 +67,7 @@ impl FromStr for Syntax {
             "yaml" | "yml" => Ok(Self::Yaml),
             "toml" => Ok(Self::Toml),
             "properties" => Ok(Self::Properties),
-            "env" => Ok(Self::Env),
+            "env" => Ok(Self::Env(EnvReferences::Refuse)),
             _ => Err("expected json, yaml, toml, properties or env"),
         }
     }
@@ -93,7 +97,7 @@ pub fn parse(text: &str, syntax: Syntax) -> Result<String, ReadError> {
         Syntax::Yaml => yaml::to_json(text),
         Syntax::Toml => toml::to_json(text),
         Syntax::Properties => properties::to_json(text),
-        Syntax::Env => dotenv::to_json(text),
+        Syntax::Env(references) => dotenv::to_json(text, references),
     }
 }
 

@@ -1,7 +1,7 @@
 //! TOML to JSON. Dates and times become strings.
 
 use crate::error::ReadError;
-use crate::literal::{decimal, finite, integer, not_finite, string};
+use crate::literal::{NO_BREAK_CAUSE, NO_BREAK_SPACES, decimal, finite, integer, not_finite, string};
 use ::toml::Spanned;
 use ::toml::de::{DeTable, DeValue, Error};
 use serde::de::DeserializeOwned;
@@ -28,9 +28,20 @@ fn malformed(error: &Error) -> ReadError {
 
 fn placed(unplaced: ReadError, error: &Error, text: &str) -> ReadError {
     match error.span() {
+        Some(span) if has_stray_space(text, span.start) => {
+            unplaced.with_cause(NO_BREAK_CAUSE).at_byte(text, span.start)
+        }
         Some(span) => unplaced.at_byte(text, span.start),
         None => unplaced,
     }
+}
+
+/// Whether a no-break space is at this byte, or on its line before any string or comment.
+fn has_stray_space(text: &str, at: usize) -> bool {
+    let (before, after) = text.split_at(text.floor_char_boundary(at));
+    let line = &text[before.rfind('\n').map_or(0, |end| end + 1)..];
+    after.starts_with(NO_BREAK_SPACES)
+        || line.split(['\n', '"', '\'', '#']).next().is_some_and(|bare| bare.contains(NO_BREAK_SPACES))
 }
 
 fn object(table: &DeTable<'_>, text: &str) -> Result<String, ReadError> {

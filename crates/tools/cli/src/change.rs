@@ -51,7 +51,7 @@ pub struct ReviewArgs {
     #[arg(long, group = "proposal", help_heading = HEADING)]
     pub propose: bool,
     /// Propose the change for this time, such as 2h or 2027-01-31T02:00:00Z
-    #[arg(long, value_name = "TIME", value_parser = GivenTime::scheduled, group = "proposal", help_heading = HEADING)]
+    #[arg(long, visible_alias = "not-before", value_name = "TIME", value_parser = GivenTime::scheduled, group = "proposal", help_heading = HEADING)]
     pub at: Option<GivenTime>,
     /// Let the request expire at this time. Default: after 7 days
     #[arg(long, value_name = "TIME", value_parser = GivenTime::future, requires = "proposal", help_heading = HEADING)]

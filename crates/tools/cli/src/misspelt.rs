@@ -1,7 +1,7 @@
-//! Suggests a similar name when a command's project or environment does not exist.
+//! Suggests a similar name when a command's project or environment does not exist, and other environments for a config.
 
 use crate::invocation::Invocation;
-use guardian_client::api::{Code, EnvironmentBody, ProjectBody};
+use guardian_client::api::{Code, EnvironmentBody, MatrixBody, ProjectBody};
 use guardian_client::{Call, Method, PAGE_SIZE_MAX};
 use guardian_toolkit::failure::Failure;
 use guardian_toolkit::suggest::similar;
@@ -9,6 +9,9 @@ use serde::de::DeserializeOwned;
 
 /// Adds the most similar name to the failure, if there is one.
 pub async fn suggest(invocation: &Invocation, failure: Failure) -> Failure {
+    if let Some(others) = environments_with(invocation, &failure).await {
+        return failure.detail(format!("it exists in {others}; choose an environment with --env"));
+    }
     let found = match failure.code {
         Some(Code::ProjectNotFound | Code::EnvironmentNotFound) => find(invocation, failure.code).await,
         _ => None,
@@ -17,6 +20,21 @@ pub async fn suggest(invocation: &Invocation, failure: Failure) -> Failure {
         Some(name) => failure.advise(format!("did you mean `{name}`?")),
         None => failure,
     }
+}
+
+/// The other environments in which the caller can read a missing config, if there are any.
+async fn environments_with(invocation: &Invocation, failure: &Failure) -> Option<String> {
+    let key =
+        failure.problem.as_ref()?.key.as_deref().filter(|_| failure.code == Some(Code::ConfigNotFound))?;
+    let call =
+        invocation.project().ok()?.call(Method::GET, &["matrix"]).query("prefix", key).query("page_size", 1);
+    let matrix: MatrixBody = call.json().await.ok()?;
+    let cells = matrix.environments.iter().zip(&matrix.items.iter().find(|row| row.key == key)?.cells);
+    let names: Vec<_> = cells
+        .filter(|(_, cell)| ["own", "differs", "inherited"].contains(&cell.state.as_str()))
+        .map(|(column, _)| column.name.as_str())
+        .collect();
+    (!names.is_empty() && !names.contains(&invocation.target.environment_name())).then(|| names.join(", "))
 }
 
 async fn find(invocation: &Invocation, code: Option<Code>) -> Option<String> {

@@ -168,7 +168,7 @@ impl FromRequest<Api> for Lines {
 
 fn acceptable(headers: &HeaderMap) -> Result<(), Problem> {
     if headers.contains_key(IDEMPOTENCY_KEY) {
-        let detail = "leave out Idempotency-Key: an import is safe to repeat without it";
+        let detail = "leave out Idempotency-Key: a repeated import skips what is done, but a repeated proposal opens another change request";
         return Err(Problem::new(Code::InvalidIdempotencyKey, detail).with("header", "Idempotency-Key"));
     }
     if headers.contains_key(CONTENT_ENCODING) {

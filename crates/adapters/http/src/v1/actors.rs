@@ -46,7 +46,9 @@ pub(super) async fn authored<T: NamesActor>(
     let identity = api.app.identity.as_ref().filter(|_| freshness.consistency == Consistency::Linearizable);
     let names = async { optional(identity?.emails.names_of_authors(ctx, authors)).await };
     let (names, ()) = tokio::join!(names, add_emails(api, ctx, Some(project), freshness, &mut items));
-    let name = |item: &T| names.as_ref()?.get(&item.user()?).cloned();
+    let actors = items.iter().map(NamesActor::actor).collect();
+    let keys = api.app.overview.key_names(ctx, Some(project), freshness, actors).await;
+    let name = |item: &T| keys.get(item.actor()).or_else(|| names.as_ref()?.get(&item.user()?)).cloned();
     items.into_iter().map(|item| Authored { created_by_name: name(&item), review: None, item }).collect()
 }
 

@@ -1,4 +1,4 @@
-//! Fills the member `names` of a response with the names of its users, if the caller may see them.
+//! Fills the member `names` of a response with the names of its users and API keys, if the caller may see them.
 
 use super::optional::optional;
 use crate::state::Api;
@@ -75,6 +75,11 @@ pub(super) async fn add_names(
     freshness: Freshness,
     items: &mut [impl HasNames],
 ) {
+    for item in &mut *items {
+        let actors = item.mentions().0.into_iter().map(String::as_str).collect();
+        let keys = api.app.overview.key_names(ctx, project, freshness, actors).await;
+        item.names().extend(keys);
+    }
     let identity = api.app.identity.as_ref().filter(|_| freshness.consistency == Consistency::Linearizable);
     let users: BTreeSet<UserId> = items.iter().flat_map(HasNames::users).collect();
     let users: BTreeSet<UserId> = users.into_iter().take(USERS_MAX).collect();

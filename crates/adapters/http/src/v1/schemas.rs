@@ -72,6 +72,7 @@ async fn list_schemas(
     let (request, freshness) = list.request(&page, read.freshness(), |text| SchemaName::parse(text).ok())?;
     let page = api.app.schemas.list(&ctx, &path.project, request, freshness).await?;
     let items: Vec<SchemaItem> = page.items.iter().map(schema_item).collect();
+    let items = authored(&api, &ctx, &path.project, freshness, items).await;
     list.answer(
         items,
         page.next.as_ref().map(SchemaName::as_str),

@@ -52,7 +52,7 @@ pub(super) fn write(node: &YamlNode, json: &mut String) -> Result<(), ReadError>
     Ok(())
 }
 
-fn member_name(key: &YamlNode) -> Result<String, ReadError> {
+pub(crate) fn member_name(key: &YamlNode) -> Result<String, ReadError> {
     let refused = |cause: &str| Err(key.place(ReadError::new(cause)));
     match typed(key)? {
         TypedScalar::Text(name) if name.starts_with('\u{a0}') && is_plain(key) => {

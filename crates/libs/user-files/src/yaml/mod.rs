@@ -4,9 +4,11 @@
 mod core_schema;
 mod node;
 mod settings;
+mod spaces;
 mod tree;
 
 use crate::error::ReadError;
+pub(crate) use core_schema::member_name;
 pub use node::{YamlNode, YamlValue};
 pub use tree::documents;
 
@@ -23,6 +25,7 @@ pub(crate) fn only_document(text: &str) -> Result<YamlNode, ReadError> {
         let cause = "several YAML documents in one file: save each in its own file, or use `guardian import --from spring`";
         return Err(ReadError::new(cause).on_line(second.line));
     }
+    full.iter().try_for_each(|document| spaces::check(document, false))?;
     full.into_iter().chain(empty).next().ok_or_else(|| ReadError::new("it has no YAML document"))
 }
 

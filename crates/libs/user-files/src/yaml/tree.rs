@@ -55,8 +55,9 @@ impl TreeBuilder<'_> {
         if depth > DEPTH_MAX {
             return Err(refused("nested too deeply"));
         }
-        let checked =
-            |tag: Option<&Tag>, known: &[&str]| standard_tag(tag, known).map_err(|cause| refused(&cause));
+        let checked = |tag: Option<&Tag>, known: &[&str]| {
+            standard_tag(tag, known).map_err(|error| error.at(line, column))
+        };
         let (anchor, value) = match event {
             Event::Alias { anchor_id, .. } => {
                 let anchored = self.anchors.get(anchor_id).copied();
@@ -112,17 +113,18 @@ impl TreeBuilder<'_> {
 }
 
 /// The name of a tag, which must be among the known ones. The tag `!` makes a scalar a string.
-fn standard_tag(tag: Option<&Tag>, known: &[&str]) -> Result<Option<String>, String> {
+fn standard_tag(tag: Option<&Tag>, known: &[&str]) -> Result<Option<String>, ReadError> {
     let Some(tag) = tag else { return Ok(None) };
     if matches!(tag.parts(), ("", "!") | ("!", "")) {
         return Ok(Some("str".to_owned()));
     }
     match tag.suffix_in_namespace("tag:yaml.org,2002:") {
         Some(name) if known.contains(&name.as_ref()) => Ok(Some(name.into_owned())),
-        _ => Err(format!(
+        _ => Err(ReadError::new(format!(
             "JSON has no tags such as {}; put quotes around the value if it is text",
             tag.original()
-        )),
+        ))
+        .quoting(tag.original())),
     }
 }
 
@@ -171,6 +173,9 @@ fn is_merge_key(key: &YamlNode) -> bool {
 /// The error of the parser, in the words of a user where the mistake is a common one.
 fn explained(error: &ScanError, text: &str) -> ReadError {
     let marker = error.marker();
+    if let Some(explained) = super::spaces::explain(text, marker.line()) {
+        return explained;
+    }
     let line = text.lines().nth(marker.line().saturating_sub(1)).unwrap_or_default();
     let indentation = &line[..line.len() - line.trim_start().len()];
     let cause = match error.kind() {

@@ -2,6 +2,7 @@
 
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use user_files::EnvReferences::Refuse;
 use user_files::Syntax::{self, Env, Json, Properties, Toml, Yaml};
 use user_files::{decode, deserialize, json, parse, properties};
 
@@ -24,8 +25,8 @@ fn extensions_have_any_letter_case() {
         ("a/db.YAML", Some(Yaml)),
         ("db.Yml", Some(Yaml)),
         ("app.Properties", Some(Properties)),
-        (".env", Some(Env)),
-        (".env.production", Some(Env)),
+        (".env", Some(Env(Refuse))),
+        (".env.production", Some(Env(Refuse))),
         (".env.json", Some(Json)),
         ("db.yaml.bak", None),
         ("yaml", None),
@@ -70,7 +71,7 @@ fn a_file_without_a_value_is_refused_in_every_syntax() {
         (Yaml, "--- # a\n# b\n..."),
         (Toml, "# a"),
         (Properties, "! a"),
-        (Env, " # a"),
+        (Env(Refuse), " # a"),
     ] {
         for text in ["", " \r\n\t\n", comments] {
             refuse(syntax, text, "is empty");
@@ -220,19 +221,23 @@ fn sections_of_properties_begin_where_spring_begins_them() {
 #[test]
 fn env_files_are_read_without_expansion() {
     check(
-        Env,
+        Env(Refuse),
         "# a\n\nexport B = x y # c\nA=a#b\nC=\nD= # c\nE=C:\\new",
         r#"{"B":"x y","A":"a#b","C":"","D":"","E":"C:\\new"}"#,
     );
-    check(Env, "A='$x\\n\ny' # c\nB=\"\\$x\\n\\\"\\\\\\d 5$\"", r#"{"A":"$x\\n\ny","B":"$x\n\"\\\\d 5$"}"#);
-    refuse(Env, "A='x\ny'\nB=${A}", "line 3: variables are not expanded");
-    refuse(Env, "A=\"$HOME\"", "variables are not expanded");
-    refuse(Env, "A=1\nB", "line 2: expected NAME=VALUE");
-    refuse(Env, "A=\"x\nB=1", "line 1: the quote is not closed");
-    refuse(Env, "A='it''s'", "text follows the closing quote");
-    refuse(Env, "set A=1", "remove `set`");
-    refuse(Env, "A B=1", "a name has only");
-    refuse(Env, "A=1\nA=2", "duplicate key");
+    check(
+        Env(Refuse),
+        "A='$x\\n\ny' # c\nB=\"\\$x\\n\\\"\\\\\\d 5$\"",
+        r#"{"A":"$x\\n\ny","B":"$x\n\"\\\\d 5$"}"#,
+    );
+    refuse(Env(Refuse), "A='x\ny'\nB=${A}", "line 3: variables are not expanded");
+    refuse(Env(Refuse), "A=\"$HOME\"", "variables are not expanded");
+    refuse(Env(Refuse), "A=1\nB", "line 2: expected NAME=VALUE");
+    refuse(Env(Refuse), "A=\"x\nB=1", "line 1: the quote is not closed");
+    refuse(Env(Refuse), "A='it''s'", "text follows the closing quote");
+    refuse(Env(Refuse), "set A=1", "remove `set`");
+    refuse(Env(Refuse), "A B=1", "a name has only");
+    refuse(Env(Refuse), "A=1\nA=2", "duplicate key");
 }
 
 #[test]

@@ -42,7 +42,7 @@ enum CommandTree {
     /// Print a document
     ///
     /// Pretty-prints to a terminal, and writes the exact bytes to a pipe. `-o json` prints the whole config with its
-    /// version and author.
+    /// version and author. A string keeps its quotes, also with `-o raw`; --string prints the bare text.
     #[command(after_help = "Example: guardian get checkout.limits --pointer /max_items")]
     Get(config::GetArgs),
     /// Create or change a config
@@ -71,7 +71,7 @@ enum CommandTree {
     #[command(after_help = "Example: guardian matrix checkout. --differences")]
     Matrix(config::MatrixArgs),
     /// List the changes of an environment and its bases, or of the project
-    #[command(after_help = "Example: guardian log --all-envs --limit 20")]
+    #[command(after_help = "Example: guardian log --all-envs --since 1h --diff")]
     Log(config::LogArgs),
     /// Show who set each value of a document, when and why
     #[command(after_help = "Example: guardian blame checkout.limits --pointer /max_items")]
@@ -116,7 +116,7 @@ enum CommandTree {
     #[command(after_help = "Example: guardian run --key web --restart -- ./server")]
     Run(process::RunArgs),
     /// Show how a folder differs from the server
-    #[command(after_help = "Example: guardian plan -f config")]
+    #[command(after_help = "Examples:\n  guardian plan -f config\n  guardian plan -o markdown > comment.md")]
     Plan(folder::PlanArgs),
     /// Change the server to match a folder
     ///
@@ -362,7 +362,7 @@ impl FromArgMatches for ClientCommand {
     fn from_arg_matches(matches: &ArgMatches) -> std::result::Result<Self, clap::Error> {
         // The options are global, so they may also follow the name of the command.
         let options = match matches.subcommand() {
-            Some((_, own)) => Options::parse(own)?,
+            Some((name, own)) => Options::parse(own)?.for_command(name)?,
             None => Options::default(),
         };
         Ok(Self { options, command: Box::new(CommandTree::from_arg_matches(matches)?) })

@@ -23,7 +23,7 @@ pub struct GetArgs {
     #[arg(long, value_name = "N", conflicts_with = "at")]
     version: Option<u64>,
     /// The state at a time, such as 2026-11-21T08:00:00Z, 2h or '10 minutes ago'
-    #[arg(long, value_name = "TIME", value_parser = GivenTime::past)]
+    #[arg(long, visible_alias = "as-of", value_name = "TIME", value_parser = GivenTime::past)]
     at: Option<GivenTime>,
     /// Only the environment's own layer, without inherited values
     #[arg(long, conflicts_with = "version")]
@@ -31,7 +31,7 @@ pub struct GetArgs {
     /// Only a part of the document, by its JSON Pointer, such as /limits/0
     #[arg(long, value_name = "POINTER")]
     pointer: Option<String>,
-    /// Print a string without quotes
+    /// Print a string without quotes. `-o raw` prints JSON, which has them
     #[arg(long)]
     string: bool,
     /// Print secrets in plaintext. Needs the permission config:secret:read
@@ -70,13 +70,29 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
         return Err(failure.advise("add --reveal, which needs the permission config:secret:read"));
     }
     let part = match &pointer {
-        Some(pointer) => document::at(&content, pointer)
-            .ok_or_else(|| Failure::new(exit::NOT_FOUND, format!("{key} has nothing at `{pointer}`")))?,
+        Some(pointer) => {
+            document::at(&content, pointer).ok_or_else(|| nothing_at(&key, &content, pointer))?
+        }
         None => content.clone(),
     };
     if string { out.text(&text(&part)?) } else { out.document(&part) }?;
+    if !string && out.format() == Some(Format::Raw) && out.is_terminal() && part.as_str().starts_with('"') {
+        note("\nnote: -o raw prints the exact JSON; --string prints the text without quotes");
+    }
     note_ciphertext(content.secrets(), selected);
     Ok(())
+}
+
+/// The failure for a pointer without a value, with the pointer that may be meant.
+fn nothing_at(key: &str, content: &Document, pointer: &str) -> Failure {
+    let failure = Failure::new(exit::NOT_FOUND, format!("{key} has nothing at `{pointer}`"));
+    let name = pointer.trim_start_matches(['$', '.', '/']);
+    let guesses = [format!("/{name}"), format!("/{}", name.replace(['.', '['], "/").replace(']', ""))];
+    match guesses.iter().find(|guess| document::at(content, guess).is_some()) {
+        Some(meant) => failure.advise(format!("did you mean `{meant}`?")),
+        None if pointer.starts_with('/') => failure,
+        None => failure.advise("a pointer begins with /, and has a / between names, as in /db/pool"),
+    }
 }
 
 fn note_ciphertext(secrets: &[String], selected: &str) {

@@ -1,7 +1,7 @@
 //! `guardian history`: the versions of a config.
 
 use super::base_changes::{explain, is_from_base, mention, origin};
-use super::history_text::{actor, circumstances, kind, name_approvers, review};
+use super::history_text::{author, circumstances, kind, name_approvers, review};
 use super::list::schema;
 use super::suggest;
 use crate::complete;
@@ -72,7 +72,7 @@ fn table(effective: bool, reviewed: bool) -> ListTable<Authored<HistoryItem>> {
         if effective { table.column("ENVIRONMENT", |one| origin(&one.item).to_owned()) } else { table };
     let table = table
         .column("WHEN", |one| ago(&one.item.created_at))
-        .column("BY", |one| actor(&one.item))
+        .column("BY", |one| author(&one.item, one.created_by_name.as_ref()))
         .minor_column("SCHEMA", |one| schema(one.item.schema.as_ref()))
         .minor_column("REVISION", |one| one.item.revision.to_string())
         .column("MESSAGE", |one| one.item.message.clone());

@@ -22,9 +22,9 @@ pub fn actor(item: &HistoryItem) -> String {
     item.created_by_email.clone().unwrap_or_else(|| item.created_by.clone())
 }
 
-/// Like [`actor`], but the name of a user takes the place of the id.
+/// Like [`actor`], but the name of a user or an API key takes the place of the id.
 pub fn author(item: &HistoryItem, name: Option<&String>) -> String {
-    item.created_by_email.as_ref().or(name).unwrap_or(&item.created_by).clone()
+    inert(item.created_by_email.as_ref().or(name).unwrap_or(&item.created_by))
 }
 
 /// When, by whom and why the change was made.

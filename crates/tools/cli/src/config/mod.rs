@@ -96,13 +96,17 @@ pub fn binding(text: &str) -> std::result::Result<BindingField, String> {
 
 /// Improves the error of a config command: suggests a similar key if the config is missing, or names an invalid key.
 pub async fn suggest<T>(environment: &EnvironmentClient, key: &str, result: Result<T>) -> Result<T> {
-    let failure = match result {
+    let mut failure = match result {
         Err(failure) if failure.code == Some(Code::ConfigNotFound) => failure,
         Err(failure) if failure.code == Some(Code::InvalidName) => {
             return Err(failure.during(format_args!("`{key}`")));
         }
         other => return other,
     };
+    // With the key, `misspelt` can look for it in other environments.
+    if let Some(problem) = &mut failure.problem {
+        problem.key = Some(key.to_owned());
+    }
     let keys = keys(environment).await.unwrap_or_default();
     Err(match similar(key, keys.iter().map(String::as_str)) {
         Some(similar) if similar != key => failure.advise(format!("did you mean `{similar}`?")),

@@ -12,6 +12,7 @@ use guardian_client::api::{BindingField, ConfigPut, Document, LayerModeBody};
 use guardian_client::{CallPrecondition, Method};
 use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::failure::{Failure, Result};
+use user_files::EnvReferences;
 
 /// `guardian set`.
 #[derive(Args, Debug)]
@@ -29,6 +30,9 @@ pub struct SetArgs {
     /// Syntax of the value: json, yaml, toml, properties or env
     #[arg(long, conflicts_with = "string")]
     syntax: Option<Syntax>,
+    /// In a .env file: expand or keep ${NAME}. An expanded copy of a secret is not sealed with it
+    #[arg(long, value_name = "HOW", requires = "value", conflicts_with = "string")]
+    variables: Option<EnvReferences>,
     /// Change only the members that are in the value, and keep all others
     #[arg(long, conflicts_with_all = ["create", "schema", "no_schema"])]
     merge: bool,
@@ -79,7 +83,7 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
     let environment = invocation.environment()?;
     let content = match (&args.value, args.marks.secret.first()) {
         (Some(value), _) if args.string => Some(document::text_argument(value)?),
-        (Some(value), _) => Some(args.marks.argument(value, args.syntax)?),
+        (Some(value), _) => Some(args.marks.argument(value, args.syntax_of(value)?)?),
         (None, Some(pointer)) => {
             let part = (!pointer.is_empty()).then(|| PartPointer::parse(pointer));
             args.pointer = part.transpose().map_err(Failure::usage)?;
@@ -89,7 +93,8 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
         (None, None) => None,
     };
     args.marks.secret.append(&mut args.seal);
-    args.change.seals = !args.marks.secret.is_empty();
+    // A schema may mark secrets.
+    args.change.seals = !args.marks.secret.is_empty() || args.schema.schema.is_some();
     let SetArgs { key, marks, change, .. } = &args;
     let ExpectedArgs { if_version, create } = args.expected;
     marks.warn_ahead(invocation, &environment, key, change).await;
@@ -115,6 +120,15 @@ pub async fn run(invocation: &Invocation, mut args: SetArgs) -> Result {
 }
 
 impl SetArgs {
+    /// The syntax that the options choose for the value.
+    fn syntax_of(&self, value: &str) -> Result<Option<Syntax>> {
+        let Some(references) = self.variables else { return Ok(self.syntax) };
+        match self.syntax.or_else(|| Syntax::of(value.strip_prefix('@')?.as_ref())) {
+            Some(Syntax::Env(_)) => Ok(Some(Syntax::Env(references))),
+            _ => Err(Failure::usage("--variables needs a .env file, or --syntax env")),
+        }
+    }
+
     /// Whether the argument is a bare value that `--secret` cannot seal.
     fn has_misplaced_secret(&self) -> bool {
         let Some(value) = &self.value else { return false };

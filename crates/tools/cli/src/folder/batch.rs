@@ -1,7 +1,7 @@
 //! Transactions of many changes.
 
 use super::change::PlannedChange;
-use guardian_client::api::{Code, ImpactBody, TransactionBody};
+use guardian_client::api::{Code, DocumentFailureBody, ImpactBody, ProblemBody, TransactionBody};
 use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient, ProposalOptions};
 use guardian_toolkit::failure::{Failure, Result};
 
@@ -88,11 +88,38 @@ pub fn body(batch: &[PlannedChange], message: Option<&str>) -> TransactionBody {
 }
 
 /// The failure of a batch, with the file of the operation that was refused.
-pub fn failure(error: Error, batch: &[PlannedChange]) -> Failure {
+pub fn failure(mut error: Error, batch: &[PlannedChange]) -> Failure {
+    if let Error::Refused(problem) = &mut error {
+        name_configs(problem, batch);
+    }
     let at = error.problem().and_then(|problem| problem.operation).and_then(|at| usize::try_from(at).ok());
     let failure = Failure::from(error);
     match at.and_then(|at| batch.get(at)) {
         Some(config) => failure.during(config.place()),
         None => failure,
+    }
+}
+
+/// Puts the names of configs in a refusal that only has the numbers of operations.
+fn name_configs(problem: &mut ProblemBody, batch: &[PlannedChange]) {
+    let config = |operation: Option<u64>| batch.get(usize::try_from(operation?).ok()?);
+    let errors = problem.errors.as_deref().unwrap_or_default();
+    let failures = errors.chunk_by(|a, b| a.operation == b.operation).map(|errors| {
+        let PlannedChange { environment, key, .. } = config(errors.first()?.operation)?;
+        Some(DocumentFailureBody {
+            environment: environment.clone(),
+            key: key.clone(),
+            version: 0,
+            layers: None,
+            errors: errors.to_vec(),
+        })
+    });
+    if let Some(failures) = failures.collect::<Option<Vec<_>>>().filter(|failures| failures.len() > 1) {
+        problem.failures = Some(failures);
+        problem.errors = None;
+        problem.operation = None;
+    } else if let Some(config) = config(problem.operation) {
+        problem.environment.get_or_insert_with(|| config.environment.clone());
+        problem.key.get_or_insert_with(|| config.key.clone());
     }
 }

@@ -1,4 +1,4 @@
-//! `guardian plan`: prints the changes that `guardian apply` would make.
+//! The changes that `guardian apply` would make, and their text.
 
 use super::batch::{BatchLimits, batches};
 use super::change::{Action, PlannedChange};
@@ -6,33 +6,19 @@ use super::environments::EnvironmentDifference;
 use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::prune::{PruneArgs, require_evidence};
+use super::report::{CommentedChange, PlanComment};
+use super::rotated::RotatedSecretArgs;
 use super::schemas::{self, SchemaDifference};
-use super::secrets::{FOLDER_ADVICE, PlanTrial};
+use super::secrets::PlanTrial;
 use super::server::{self, KeyTrace};
 use crate::invocation::Invocation;
 use crate::output::{Format, ListTable, coloured, counted, note};
-use clap::Args;
 use guardian_client::api::{BaseField, BindingField, LayerModeBody};
 use guardian_client::{Method, ProjectClient};
-use guardian_toolkit::exit;
-use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::failure::Result;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-use std::path::PathBuf;
-
-/// `guardian plan`.
-#[derive(Args, Debug)]
-pub struct PlanArgs {
-    /// Folder with guardian.yaml
-    #[arg(short, long, value_name = "DIR", default_value = ".")]
-    folder: PathBuf,
-    #[command(flatten)]
-    prune: PruneArgs,
-    /// Exit with 8 if there are differences
-    #[arg(long)]
-    exit_code: bool,
-}
 
 /// The differences between the folder and the server.
 #[derive(Debug)]
@@ -51,23 +37,8 @@ pub struct Plan {
     pub(super) traces: BTreeMap<String, KeyTrace>,
     /// The dry runs of [`Self::find_secrets`], if they have checked the whole plan.
     pub(super) trial: Option<PlanTrial>,
-}
-
-/// Runs the command.
-pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
-    let manifest = Manifest::require(&args.folder)?;
-    let project = manifest.project(&invocation.target)?;
-    let layout = FolderLayout::scan(&args.folder, &manifest)?;
-    layout.note_skipped();
-    let mut plan = Plan::make(&project, &layout, &manifest, args.prune).await?;
-    plan.find_secrets(&project, true).await;
-    plan.print(invocation)?;
-    plan.report_secrets(invocation, &project, FOLDER_ADVICE);
-    plan.check(&project).await?;
-    if args.exit_code && !plan.is_empty() {
-        return Err(Failure::silent(exit::DIFFERENT));
-    }
-    Ok(())
+    /// The warning about instances that may not read the secrets.
+    pub(super) unpermitted: Option<String>,
 }
 
 impl Plan {
@@ -81,6 +52,7 @@ impl Plan {
             limits: BatchLimits::SMALL,
             traces: BTreeMap::new(),
             trial: None,
+            unpermitted: None,
         }
     }
 
@@ -90,6 +62,7 @@ impl Plan {
         layout: &FolderLayout,
         manifest: &Manifest,
         options: PruneArgs,
+        secrets: RotatedSecretArgs,
     ) -> Result<Self> {
         let keys: Vec<_> =
             layout.environments.values().flatten().flat_map(|folder| folder.documents.keys()).collect();
@@ -101,7 +74,7 @@ impl Plan {
         let schemas = schemas::compare(project, &layout.schemas).await?;
         let mut plan = Self::new(schemas);
         for environment in manifest.bases_first() {
-            plan.add(project, layout, manifest, environment, options.prune).await?;
+            plan.add(project, layout, manifest, environment, options.prune, secrets).await?;
         }
         if !options.allow_missing {
             require_evidence(&plan.configs, layout, manifest)?;
@@ -123,8 +96,9 @@ impl Plan {
         manifest: &Manifest,
         environment: &str,
         prune: bool,
+        secrets: RotatedSecretArgs,
     ) -> Result {
-        let files = layout.read_layers(environment)?;
+        let mut files = layout.read_layers(environment)?;
         let settings = manifest.environments.get(environment).cloned().unwrap_or_default();
         let is_based = matches!(settings.base, BaseField::Named(_));
         let found = server::configs(project, environment, is_based).await?;
@@ -143,6 +117,7 @@ impl Plan {
         }
         let configs = found.unwrap_or_default();
         self.trace(&configs);
+        secrets.keep_present(&project.environment(environment), &mut files, &configs).await?;
         let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).collect();
         for key in keys {
             let (before, file) = (configs.own.get(key), files.get(key));
@@ -190,11 +165,20 @@ impl Plan {
         }
     }
 
+    /// Puts the differences into a comment. Deletions come first, because the end of a long list is left out.
+    pub(super) fn describe(&self, project: &str, comment: &mut PlanComment) {
+        let mut lines = self.lines();
+        lines.sort_by_key(|line| line.action != "delete");
+        comment.summary = format!("Project {project:.100}: {}", self.summary());
+        comment.changes =
+            lines.into_iter().map(|line| CommentedChange { title: line.title(), diff: line.diff }).collect();
+    }
+
     fn text(&self) -> String {
         let mut out = String::new();
         for line in self.lines() {
             // Writing to a `String` does not fail.
-            let _ = writeln!(out, "{} {} {}{}", line.action, line.kind, line.name, line.note());
+            let _ = writeln!(out, "{}", line.title());
             out.push_str(&coloured(&line.diff));
         }
         out + &self.summary()
@@ -270,6 +254,10 @@ struct Line {
 impl Line {
     fn new(action: &'static str, kind: &'static str, name: String) -> Self {
         Self { action, kind, name, binding: None, settings: None, diff: String::new() }
+    }
+
+    fn title(&self) -> String {
+        format!("{} {} {}{}", self.action, self.kind, self.name, self.note())
     }
 
     fn note(&self) -> String {

@@ -18,7 +18,7 @@ pub fn read(folder: &Path, prefix: &str, options: &MigrationOptions) -> Result<F
     for file in &files {
         let shown = file.path.display();
         match Syntax::of(&file.path) {
-            Some(Syntax::Env) if !options.dotenv => {
+            Some(Syntax::Env(_)) if !options.dotenv => {
                 findings.skip(shown, ".env files often hold secrets; add --dotenv to import them");
             }
             Some(_) if !file.stem().starts_with(prefix) => {
@@ -29,7 +29,7 @@ pub fn read(folder: &Path, prefix: &str, options: &MigrationOptions) -> Result<F
                     let both = format!("{} and {shown} are the same document", other.display());
                     return Err(Failure::usage(both).advise("remove one of them"));
                 }
-                findings.add(file.stem().to_owned(), content(&file.path, syntax)?);
+                findings.add(file.stem().to_owned(), content(&file.path, syntax, options)?);
             }
             None if options.text => add_text(file, options, &mut findings)?,
             None => findings.skip(shown, "its type is unknown; add --text to import it as a string"),
@@ -39,7 +39,10 @@ pub fn read(folder: &Path, prefix: &str, options: &MigrationOptions) -> Result<F
 }
 
 /// The document in a file. Properties are sorted, so that a file with another order changes no config.
-fn content(path: &Path, syntax: Syntax) -> Result<Document> {
+fn content(path: &Path, syntax: Syntax, options: &MigrationOptions) -> Result<Document> {
+    if let (Syntax::Env(_), Some(references)) = (syntax, options.variables) {
+        return document::parse(&document::read(path)?, Syntax::Env(references), &path.display().to_string());
+    }
     let content = document::file(path)?;
     if syntax != Syntax::Properties {
         return Ok(content);

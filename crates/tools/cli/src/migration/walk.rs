@@ -81,7 +81,7 @@ impl FolderWalk<'_> {
         if !(self.is_wanted)(&name) {
             return Ok(());
         }
-        let is_dotenv = path.is_file() && Syntax::of(&path) == Some(Syntax::Env);
+        let is_dotenv = path.is_file() && matches!(Syntax::of(&path), Some(Syntax::Env(_)));
         let is_hidden = own.as_encoded_bytes().starts_with(b".");
         let reason = match (own.to_str(), path.canonicalize()) {
             (None, _) => "its name is not UTF-8",

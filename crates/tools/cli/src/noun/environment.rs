@@ -6,10 +6,10 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{
-    BaseField, EnvironmentBody, EnvironmentChange, EnvironmentDetail, NewEnvironment, NoBody,
+    BaseField, Code, EnvironmentBody, EnvironmentChange, EnvironmentDetail, NewEnvironment, NoBody,
 };
 use guardian_client::{CallPrecondition, Method};
-use guardian_toolkit::failure::Result;
+use guardian_toolkit::failure::{Failure, Result};
 
 /// `guardian env`.
 #[derive(Debug, Subcommand)]
@@ -118,9 +118,12 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             let base = base.map_or(removed, BaseField::Named);
             let body = EnvironmentChange { base, is_abstract, description: None };
             let call = project.call(Method::PATCH, &["environments", &name]).body(&body);
-            let done =
-                |_: &EnvironmentBody| Confirmation::new(&name, format!("Changed the environment {name}."));
-            invocation.change(call.precondition(CallPrecondition::Exists), &change, done).await
+            let effect = if no_base { " It has no base, and so only its own configs." } else { "" };
+            let done = |_: &EnvironmentBody| {
+                Confirmation::new(&name, format!("Changed the environment {name}.{effect}"))
+            };
+            let changed = invocation.change(call.precondition(CallPrecondition::Exists), &change, done).await;
+            changed.map_err(|failure| explain_needed_base(failure, &name))
         }
         EnvironmentCommand::Delete(DeleteArgs { inherited, environment }) => {
             let EnvironmentArgs { name, change } = environment;
@@ -130,4 +133,16 @@ pub async fn run(invocation: &Invocation, command: EnvironmentCommand) -> Result
             invocation.change(call, &change, done).await
         }
     }
+}
+
+/// The server describes the state after the removal of a base, as if it were gone already.
+fn explain_needed_base(failure: Failure, name: &str) -> Failure {
+    if failure.code != Some(Code::BaseRequired) {
+        return failure;
+    }
+    let key = failure.problem.as_ref().and_then(|problem| problem.key.as_deref()).unwrap_or("a layer");
+    let text = format!("the base of {name} cannot be removed: {key} merges with or hides one of its configs");
+    Failure::new(failure.status, text).advise(format!(
+"store each such document whole with `guardian set KEY @FILE --replace --env {name}`, or remove its layer \
+         with `guardian delete KEY --env {name}`"))
 }

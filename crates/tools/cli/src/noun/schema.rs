@@ -8,12 +8,12 @@ use crate::complete;
 use crate::config::binding;
 use crate::inference::{self, InferArgs};
 use crate::invocation::{Confirmation, Invocation};
-use crate::output::{Format, ListTable, ago, counted};
+use crate::output::{Format, ListTable, ago, counted, inert};
 use crate::readers::ChangedConfigs;
 use crate::schema_warnings;
 use clap::{Args, Subcommand, ValueEnum};
 use guardian_client::api::{
-    BindingField, BindingsBody, BoundConfigBody, Code, Document, DocumentFailureBody, DryRunBody,
+    Authored, BindingField, BindingsBody, BoundConfigBody, Code, Document, DocumentFailureBody, DryRunBody,
     ImpactAnswer, NewSchema, NoBody, SchemaAnswer, SchemaChange, SchemaItem, SchemaModeBody,
     SchemaVersionBody,
 };
@@ -146,13 +146,11 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
         SchemaCommand::Infer(args) => inference::run(invocation, args).await,
         SchemaCommand::List => {
             let schemas = whole(project()?.call(Method::GET, &["schemas"])).pages().all().await?;
-            invocation
-                .out
-                .list(&schemas, &versions("schemas", "NAME", |schema: &SchemaItem| schema.name.clone()))
+            invocation.out.list(&schemas, &versions("schemas", "NAME", |schema| schema.item.name.clone()))
         }
         SchemaCommand::Versions(schema) => {
             let call = whole(project()?.call(Method::GET, &["schemas", schema.parts().0, "versions"]));
-            let table = versions("versions", "VERSION", |schema: &SchemaItem| schema.version.to_string());
+            let table = versions("versions", "VERSION", |schema| schema.item.version.to_string());
             invocation.out.list(&call.pages().all().await?, &table)
         }
         SchemaCommand::Get(schema) => get(invocation, &project()?, &schema).await,
@@ -190,13 +188,15 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
 fn versions(
     what: &'static str,
     heading: &'static str,
-    name: fn(&SchemaItem) -> String,
-) -> ListTable<SchemaItem> {
+    name: fn(&Authored<SchemaItem>) -> String,
+) -> ListTable<Authored<SchemaItem>> {
     ListTable::new(what, heading, name)
-        .column("VERSION", |schema| schema.version.to_string())
-        .column("CONFIGS", |schema| schema.bound_documents.to_string())
-        .column("CREATED", |schema| ago(&schema.created_at))
-        .column("BY", |schema| schema.created_by_email.clone().unwrap_or_else(|| schema.created_by.clone()))
+        .column("VERSION", |schema| schema.item.version.to_string())
+        .column("CONFIGS", |schema| schema.item.bound_documents.to_string())
+        .column("CREATED", |schema| ago(&schema.item.created_at))
+        .column("BY", |Authored { item, created_by_name, .. }| {
+            inert(item.created_by_email.as_ref().or(created_by_name.as_ref()).unwrap_or(&item.created_by))
+        })
 }
 
 async fn get(invocation: &Invocation, project: &ProjectClient, schema: &SchemaNameArg) -> Result {

@@ -19,8 +19,11 @@ pub fn unified_with(before: Option<&Document>, after: Option<&Document>, mask: &
     let (mut before, mut after) = (before.as_deref().and_then(parse), after.as_deref().and_then(parse));
     mask.apply(before.as_mut(), after.as_mut());
     let side = |document| DiffSide { title: String::new(), document };
-    let (text, _) = exact_json::unified(&side(before.as_ref()), &side(after.as_ref()));
-    text.split_inclusive('\n').skip(2).collect()
+    let (text, is_cut) = exact_json::unified(&side(before.as_ref()), &side(after.as_ref()));
+    text.split_inclusive('\n')
+        .skip(2)
+        .chain(is_cut.then_some("(the diff is too long, and is cut off here)\n"))
+        .collect()
 }
 
 /// A unified diff with colours, if standard output supports colours.

@@ -100,7 +100,7 @@ impl Output {
     /// Prints a value in the requested machine-readable format. By default, prints the result of `text`.
     pub fn value<T: Serialize>(&self, value: &T, name: &str, text: impl FnOnce() -> String) -> Result {
         match self.format.unwrap_or(Format::Table) {
-            Format::Table => self.text(&text()),
+            Format::Table | Format::Markdown => self.text(&text()),
             Format::Name => self.text(name),
             Format::Json => self.text(&pretty_json(value)?),
             Format::Yaml => self.text(&yaml::from_json(&json_text(value)?)?),
@@ -121,7 +121,7 @@ impl Output {
                 note(&format!("No {}.", table.what()));
                 Ok(())
             }
-            Format::Table => self.long_text(&table.render(items, self.width())),
+            Format::Table | Format::Markdown => self.long_text(&table.render(items, self.width())),
             Format::Name => self.lines(items.iter().map(|item| table.name(item))),
             Format::Raw => {
                 let lines: Vec<String> = items.iter().map(json_text).collect::<Result<_>>()?;

@@ -60,7 +60,7 @@ impl WatchedChange {
     /// Formats a change as one line: human-readable text, the key alone, or a JSON object.
     pub fn line(&self, format: Option<Format>) -> Result<String> {
         match format {
-            None | Some(Format::Table) => {
+            None | Some(Format::Table | Format::Markdown) => {
                 let version = self.version.map(|version| format!(" version {version}")).unwrap_or_default();
                 let content = self.content.as_ref().map(|content| format!(" {}", compact(content.as_str())));
                 Ok(format!("{} {}{version}{}", self.event, self.key, content.unwrap_or_default()))

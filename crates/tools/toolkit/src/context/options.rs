@@ -2,6 +2,7 @@
 
 use super::complete;
 use crate::output::Format;
+use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, FromArgMatches as _};
 
@@ -28,7 +29,7 @@ pub struct Options {
         hide_env = true
     )]
     pub server: Vec<String>,
-    /// json, yaml, name or raw. Default: text
+    /// json, yaml, name, or raw: only the exact JSON, or a new secret. Default: text
     #[arg(short, long, global = true, value_name = "FORMAT", hide_possible_values = true)]
     pub output: Option<Format>,
     /// Seconds to wait for the cluster
@@ -60,6 +61,17 @@ impl Options {
             servers: if is_explicit("server") { options.server.clone() } else { Vec::new() },
         };
         Ok(Self { explicit, ..options })
+    }
+
+    /// Refuses an output format that this command does not have.
+    pub fn for_command(self, name: &str) -> Result<Self, clap::Error> {
+        if self.output == Some(Format::Markdown) && name != "plan" {
+            return Err(clap::Error::raw(
+                ErrorKind::InvalidValue,
+                "only `guardian plan` has the format markdown\n",
+            ));
+        }
+        Ok(self)
     }
 }
 

@@ -4,6 +4,7 @@ mod untrusted;
 mod when;
 
 use clap::ValueEnum;
+use std::cell::RefCell;
 use std::io::{self, Write as _};
 
 pub use untrusted::inert;
@@ -22,10 +23,22 @@ pub enum Format {
     Name,
     /// Only the value, such as the exact bytes of a document or a secret. Lists have one JSON object per line.
     Raw,
+    /// A comment for a pull request. Only `plan` has it.
+    Markdown,
+}
+
+tokio::task_local! {
+    static RECORDED_NOTES: RefCell<Vec<String>>;
+}
+
+/// Runs `work`, and also returns the remarks that it has printed with [`note`].
+pub async fn with_notes<T>(work: impl Future<Output = T>) -> (T, Vec<String>) {
+    RECORDED_NOTES.scope(RefCell::default(), async { (work.await, RECORDED_NOTES.with(RefCell::take)) }).await
 }
 
 /// Prints a remark for users on standard error.
 pub fn note(text: &str) {
+    let _ = RECORDED_NOTES.try_with(|notes| notes.borrow_mut().push(text.to_owned()));
     // Write the text and its line break in one call, so that processes that share a log do not mix their lines. A
     // closed standard error is ignored.
     let _ = io::stderr().write_all(format!("{text}\n").as_bytes());

@@ -1,0 +1,72 @@
+//! `guardian plan`: prints the changes that `guardian apply` would make.
+
+use super::layout::FolderLayout;
+use super::manifest::Manifest;
+use super::plan::Plan;
+use super::prune::PruneArgs;
+use super::report::{AnnotationArgs, FileFault, PlanComment};
+use super::rotated::RotatedSecretArgs;
+use super::secrets::FOLDER_ADVICE;
+use crate::invocation::Invocation;
+use crate::output::Format;
+use clap::Args;
+use guardian_client::ProjectClient;
+use guardian_toolkit::exit;
+use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::output::with_notes;
+use std::path::PathBuf;
+
+/// `guardian plan`.
+#[derive(Args, Debug)]
+pub struct PlanArgs {
+    /// Folder with guardian.yaml
+    #[arg(short, long, value_name = "DIR", default_value = ".")]
+    folder: PathBuf,
+    #[command(flatten)]
+    prune: PruneArgs,
+    #[command(flatten)]
+    secrets: RotatedSecretArgs,
+    /// Exit with 8 if there are differences
+    #[arg(long)]
+    exit_code: bool,
+    #[command(flatten)]
+    annotations: AnnotationArgs,
+}
+
+/// Runs the command. A plan that fails still has its comment and its reports.
+pub async fn plan(invocation: &Invocation, args: PlanArgs) -> Result {
+    let is_markdown = invocation.out.format() == Some(Format::Markdown);
+    let (compared, notes) = with_notes(Box::pin(compare(invocation, &args))).await;
+    let mut comment = PlanComment { notes, ..PlanComment::default() };
+    let checked = async {
+        let (project, plan) = compared?;
+        if is_markdown {
+            plan.describe(project.name(), &mut comment);
+        } else {
+            plan.print(invocation)?;
+        }
+        let ((), warnings) =
+            with_notes(async { plan.report_secrets(invocation, &project, FOLDER_ADVICE) }).await;
+        let (checked, demands) = with_notes(Box::pin(plan.check(&project))).await;
+        comment.notes.splice(..0, demands.into_iter().chain(warnings));
+        checked?;
+        if args.exit_code && !plan.is_empty() { Err(Failure::silent(exit::DIFFERENT)) } else { Ok(()) }
+    }
+    .await;
+    let failure = checked.as_ref().err().filter(|failure| !failure.is_silent());
+    let reported = failure.filter(|_| is_markdown || args.annotations.is_wanted());
+    let faults = reported.map(|failure| FileFault::behind(failure, &args.folder)).unwrap_or_default();
+    let written = args.annotations.write(&faults);
+    let printed = if is_markdown { invocation.out.text(&comment.markdown(&faults)) } else { Ok(()) };
+    if failure.is_some() { checked } else { written.and(checked).and(printed) }
+}
+
+async fn compare(invocation: &Invocation, args: &PlanArgs) -> Result<(ProjectClient, Plan)> {
+    let manifest = Manifest::require(&args.folder)?;
+    let project = manifest.project(&invocation.target)?;
+    let layout = FolderLayout::scan(&args.folder, &manifest)?;
+    layout.note_skipped();
+    let mut plan = Plan::make(&project, &layout, &manifest, args.prune, args.secrets).await?;
+    plan.find_secrets(&project, true).await;
+    Ok((project, plan))
+}
