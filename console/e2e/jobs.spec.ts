@@ -193,6 +193,11 @@ test('create and rotate an API key', async ({ page, demo, clicks }) => {
   expect([await statusWith(first), await statusWith(second)]).toEqual([401, 200]);
   expect(await page.content()).not.toContain(second);
   expect(await clicks()).toBe(8);
+
+  await button(page, 'Grant to cart').click();
+  await page.getByRole('checkbox', { name: 'config:secret:read' }).check();
+  await button(page, 'Add permissions').click();
+  await expect(page.getByRole('row').filter({ hasText: 'cart' })).toContainText('config:secret:read');
 });
 
 test('watch the leader die, and another take over', async ({ own, page, clicks }) => {

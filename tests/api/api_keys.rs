@@ -181,3 +181,21 @@ async fn a_request_that_began_before_a_rotation_cannot_create_a_key() {
     }
     assert_eq!(project.all(&project.path("/api-keys")).await.len(), 1);
 }
+
+#[tokio::test]
+async fn holders_add_permissions_and_concurrent_additions_lose_nothing() {
+    let project = project().await;
+    let (made, own) = project.create_key(&json!({ "name": "k", "permissions": ["project:key:write"] })).await;
+    let path = project.path(&format!("/api-keys/{}", made["id"].as_str().expect("an id")));
+    let grant = |by: &testkit::TestClient, permission: &str, query: &str| {
+        by.post(&format!("{path}/permissions{query}")).json(&json!({ "permissions": [permission] })).send()
+    };
+    grant(&own, "config:secret:read", "").await.refused(403, "grant_exceeds_own");
+    grant(&project.client, "config:secret:read", "?dry_run=true").await.is(200);
+    let wanted = ["config:document:read", "config:schema:read", "project:key:read", "project:key:write"];
+    let [a, b, c, d] = wanted.map(|one| grant(&project.client, one, ""));
+    for answer in <[_; 4]>::from(tokio::join!(a, b, c, d)) {
+        answer.is(204);
+    }
+    assert_eq!(own.get(&path).send().await.is(200).json()["permissions"], json!(wanted));
+}

@@ -104,6 +104,19 @@ function rotate(project: string, { id, name }: Schemas['ApiKey']): void {
   });
 }
 
+function grant(project: string, { id, name, permissions }: Schemas['ApiKey']): void {
+  const held: string[] = permissions;
+  ask({
+    title: `Add permissions to ${name}`,
+    submit: 'Add permissions',
+    content: <PermissionFields all={KEY_PERMISSIONS.filter((one) => !held.includes(one))} chosen={[]} />,
+    action: async (values) => {
+      const body = { permissions: permissionsOf(values) };
+      await send(request('post', `${KEYS}/{api_key}/permissions`, { path: { project, api_key: id }, body }));
+    },
+  });
+}
+
 function Expiry({ expires_at, previous_secret_expires_at: previous }: Schemas['ApiKey']): ReactElement {
   const isOver = (at: string): boolean => new Date(at) < new Date();
   return (
@@ -157,6 +170,9 @@ export function ApiKeys({ project }: { project: string }): ReactElement {
           Expires: (key) => <Expiry {...key} />,
           Actions: (key) => (
             <>
+              <Button aria-label={`Grant to ${key.name}`} refusal={refusal} onClick={() => grant(project, key)}>
+                Grant
+              </Button>
               <Button aria-label={`Rotate ${key.name}`} refusal={refusal} onClick={() => rotate(project, key)}>
                 Rotate
               </Button>

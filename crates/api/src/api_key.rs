@@ -131,6 +131,24 @@ pub struct ApiKeyBody {
     pub revision: u64,
 }
 
+/// Further permissions for an API key.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"permissions": ["config:secret:read"]})))]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ApiKeyGrantBody {
+    /// The permissions to add.
+    #[cfg_attr(feature = "openapi", schema(schema_with = permission_list))]
+    pub permissions: Vec<String>,
+}
+
+impl ApiKeyGrantBody {
+    /// The body that adds these permissions.
+    pub fn new(permissions: Vec<String>) -> Self {
+        Self { permissions }
+    }
+}
+
 /// A new API key with its secret.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]

@@ -9,8 +9,8 @@ use crate::request::{AtRevision, Page, PageRequest, RequestContext};
 use domain::access::Denial;
 use domain::limits::API_KEY_SCOPES_MAX;
 use domain::{
-    Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyLabel, KeyRef, KeyRotation, NewApiKey,
-    Permission, ProjectName, Receipt, Resource, ResourceKind, Timestamp,
+    Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyExtension, KeyLabel, KeyRef, KeyRotation,
+    NewApiKey, Permission, ProjectName, Receipt, Resource, ResourceKind, Timestamp,
 };
 use std::collections::BTreeSet;
 use std::fmt;
@@ -135,6 +135,15 @@ impl Access {
         let command = Command::RotateApiKey(KeyRotation { key, hash, prefix, overlap_ms });
         with_secret(self.commit(ctx, command).await?, minted.secret)?
             .map(|rotated| Ok(CreatedApiKey { is_readable, ..rotated }))
+    }
+
+    /// Adds permissions to an API key. Its secret and its scope stay as they are.
+    pub async fn extend(
+        &self,
+        ctx: &RequestContext,
+        extension: KeyExtension,
+    ) -> Result<ChangeResult<()>, Error> {
+        Ok(self.commit(ctx, Command::ExtendApiKey(extension)).await?.done())
     }
 
     /// Permanently revokes an API key.

@@ -59,6 +59,8 @@ pub struct StateWatch {
     /// The last complete state that the reader has.
     mark: StateMark,
     is_full_due: bool,
+    /// The permission for secrets, while the reader lacks it. An API key can gain it.
+    lacking: Option<Permission>,
     transfer: Option<StateTransfer>,
     is_urgent: bool,
     is_leaderless: bool,
@@ -105,13 +107,17 @@ impl Watches {
         if let Some(known) = known {
             let local = self.replica.view(Freshness::STALE).await?;
             // A revision of another cluster cannot be compared, but no state is newer than a linearizable one.
-            request.after =
-                (known.scope == scope_digest(ctx, &local, &request, now)).then_some(known.revision);
+            request.after = (known.scope
+                == scope_digest(ctx, &local, &request.environment, &request.filter, now))
+            .then_some(known.revision);
             request.consistency = Consistency::Linearizable;
         }
         // The permission for secrets is checked for each key.
         let view = self.first_view(&RequestContext { reveal: None, ..ctx.clone() }, &request).await?;
-        let scope = scope_digest(ctx, &view, &request, now);
+        let scope = scope_digest(ctx, &view, &request.environment, &request.filter, now);
+        let lacks_permission = ctx
+            .require_keys(&request.filter, &view, Permission::SecretRead, &request.environment, now)
+            .is_err();
         let OpenWatch { environment, filter, after, .. } = request;
         let after = after.filter(|after| {
             history::belongs(&view, &environment, after.next())
@@ -134,6 +140,7 @@ impl Watches {
                 lacks_root_key: known.is_some_and(|known| known.lacks_root_key),
             },
             is_full_due: after.is_none(),
+            lacking: lacks_permission.then_some(Permission::SecretRead),
             transfer: None,
             is_urgent: false,
             is_leaderless: false,
@@ -226,6 +233,15 @@ impl StateWatch {
                 .state
                 .guards_of(&environment.project)
                 .any(|one| one.environments.contains(&environment.name));
+        let now = watches.replica.now();
+        if self
+            .lacking
+            .take_if(|one| ctx.require_keys(filter, view, *one, environment, now).is_ok())
+            .is_some()
+        {
+            self.mark.scope = scope_digest(ctx, view, environment, filter, now);
+            self.is_full_due = true;
+        }
         let is_full = std::mem::take(&mut self.is_full_due) || has_key_again;
         let cursor = if is_full {
             self.mark.lacks_root_key = false;

@@ -1,11 +1,11 @@
 //! The name of the state that a reader has. Any node can continue from it. It grants nothing: a wrong mark only makes
 //! its sender miss documents.
 
-use super::OpenWatch;
 use crate::candidates::StagedConfigs;
+use crate::key_filter::KeyFilter;
 use crate::ports::View;
 use crate::request::RequestContext;
-use domain::{Digest, Permission, Revision, Timestamp};
+use domain::{Digest, EnvironmentId, Permission, Revision, Timestamp};
 use std::fmt;
 
 /// As text: the revision, a hyphen and 33 hexadecimal digits.
@@ -41,8 +41,13 @@ impl fmt::Display for StateMark {
 }
 
 /// Covers what decides the stable configs of a reader, apart from the revision.
-pub(super) fn scope_digest(ctx: &RequestContext, view: &View, request: &OpenWatch, now: Timestamp) -> u64 {
-    let OpenWatch { environment, filter, .. } = request;
+pub(super) fn scope_digest(
+    ctx: &RequestContext,
+    view: &View,
+    environment: &EnvironmentId,
+    filter: &KeyFilter,
+    now: Timestamp,
+) -> u64 {
     let header = view.state.header();
     let created = view.state.environment(environment).map(|found| found.revision);
     // A user may have the permission for only some of the keys.

@@ -107,6 +107,7 @@ impl ChangeAction {
             A::LayersHold | A::LayersRelease => resource.split('/').next(),
             // The resource of a platform API key contains no slash.
             A::ApiKeyCreate
+            | A::ApiKeyGrant
             | A::ApiKeyNarrow
             | A::ApiKeyRevoke
             | A::ApiKeyRotate
@@ -154,6 +155,8 @@ impl ChangeAction {
             | A::WebhookDelete
             | A::WebhookDisable
             | A::WebhookRotate
+            | A::WebhookSeal
+            | A::WebhookSkip
             | A::WebhookUpdate
             | A::SchemaDelete
             | A::SchemaHold

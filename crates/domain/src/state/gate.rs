@@ -101,6 +101,7 @@ impl State {
             }
             Event::Alert(_)
             | Event::ApiKeyCreated { .. }
+            | Event::ApiKeyExtended { .. }
             | Event::ApiKeyNarrowed { .. }
             | Event::ApiKeyRevoked { .. }
             | Event::ApiKeyRotated(_)

@@ -1,7 +1,9 @@
 //! API keys of a project.
 
 use super::optional::optional;
-use crate::convert::api_key::{api_key_body, create_api_key_request, created_api_key_body, used};
+use crate::convert::api_key::{
+    api_key_body, create_api_key_request, created_api_key_body, permissions, used,
+};
 use crate::deprecated::reduced_api_key;
 use crate::extract::{
     ApiKeyPath, Caller, ChangeContext, CreatedByQuery, JsonBody, OverlapQuery, PageQuery, ProjectPath, Query,
@@ -14,8 +16,8 @@ use crate::reply::Reply;
 use crate::state::Api;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
-use domain::{ApiKey, ApiKeyId, Timestamp};
-use guardian_api::{ApiKeyBody, CreatedApiKeyBody, List, NewApiKeyBody};
+use domain::{ApiKey, ApiKeyId, KeyExtension, KeyRef, Timestamp};
+use guardian_api::{ApiKeyBody, ApiKeyGrantBody, CreatedApiKeyBody, List, NewApiKeyBody};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -25,6 +27,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(list_api_keys, create_api_key))
         .routes(routes!(get_api_key, revoke_api_key))
         .routes(routes!(rotate_api_key))
+        .routes(routes!(add_api_key_permissions))
 }
 
 refusals! {
@@ -34,6 +37,8 @@ refusals! {
     ReadRefusals: COMMON, READ, IN_PROJECT, &[Code::ApiKeyNotFound];
     RotateRefusals: COMMON, CHANGE, IN_PROJECT,
         &[Code::ApiKeyNotFound, Code::GrantExceedsOwn, Code::SecretShownOnce];
+    GrantRefusals: COMMON, CHANGE, BODY, IN_PROJECT,
+        &[Code::ApiKeyNotFound, Code::GrantExceedsOwn, Code::UpgradeIncomplete];
     RevokeRefusals: COMMON, CHANGE, IN_PROJECT, &[Code::ApiKeyNotFound, Code::GrantExceedsOwn];
 }
 
@@ -139,6 +144,25 @@ async fn rotate_api_key(
         return Ok(Reply::changed(StatusCode::OK, &reduced_api_key(key), &changed)?.done());
     }
     Ok(Reply::changed(StatusCode::OK, &key, &changed)?.done())
+}
+
+/// Add permissions to an API key
+///
+/// The key keeps its secret, its scope and its other permissions. The caller must have all permissions that the key
+/// will have, in the key's whole scope.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys/{api_key}/permissions", tag = "api-keys",
+    params(ApiKeyPath), request_body = ApiKeyGrantBody,
+    responses((status = 204, description = "The API key has the permissions"), GrantRefusals))]
+async fn add_api_key_permissions(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ApiKeyPath,
+    bytes: JsonBody,
+) -> Result<Response, Problem> {
+    let body: ApiKeyGrantBody = bytes.parse().await?;
+    let key = KeyRef { project: Some(path.project), id: path.api_key };
+    let extension = KeyExtension { key, permissions: permissions(&body.permissions)? };
+    Ok(Reply::gone(&api.app.access.extend(&change.with(&bytes), extension).await?)?.done())
 }
 
 /// Revoke an API key

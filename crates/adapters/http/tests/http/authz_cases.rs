@@ -126,6 +126,7 @@ pub fn case(operation: &str) -> Option<Case> {
         "list_projects" | "get_project" | "delete_project" | "list_environments" | "get_environment" => PLAIN,
         "delete_environment" | "export_environment" | "export_project" | "list_api_keys" => PLAIN,
         "get_api_key" | "revoke_api_key" | "rotate_api_key" => PLAIN,
+        "add_api_key_permissions" => body(r#"{"permissions":["config:document:read"]}"#),
         "create_project" => body(r#"{"name":"fresh"}"#),
         "get_purge_policy" => PLAIN,
         "purge_deleted" | "put_purge_policy" => body("{}"),
@@ -196,7 +197,7 @@ fn review_case(operation: &str) -> Option<Case> {
         "approve_change" => body(r#"{"digest":"DIGEST"}"#),
         "comment_change" => body(r#"{"text":"t"}"#),
         "create_webhook" | "update_webhook" => body(r#"{"url":"https://hooks.example.com/new"}"#),
-        "redeliver_webhook_event" => body(r#"{"event_id":"msg_1_0_00000000"}"#),
+        "redeliver_webhook_event" | "skip_webhook_event" => body(r#"{"event_id":"msg_1_0_00000000"}"#),
         _ => return fleet_case(operation),
     })
 }

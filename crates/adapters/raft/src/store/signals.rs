@@ -77,6 +77,7 @@ impl AffectedEnvironments {
                     self.projects.insert(name.clone());
                 }
                 Event::ApiKeyRevoked { key }
+                | Event::ApiKeyExtended { key: domain::ApiKey { key, .. } }
                 | Event::ApiKeyRotated(NewKeySecret { key, .. })
                 | Event::ApiKeyNarrowed { key, .. } => match &key.project {
                     Some(project) => {

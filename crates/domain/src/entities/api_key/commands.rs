@@ -3,10 +3,11 @@
 use crate::access::{holds, may_grant};
 use crate::entities::ApiKeyCommands;
 use crate::entities::rules::{Decision, EntityCommand};
-use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT};
+use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT, COHORT_FORMAT_VERSION};
 use crate::{
-    Actor, ApiKey, CommandProperties, CommandWeight, EnrolmentRefusal, Event, KeyRef, KeyRotation, Limit,
-    NewApiKey, NewKeySecret, Permission, ProjectName, Rejection, Resource, Timestamp, UserId,
+    Actor, ApiKey, CommandProperties, CommandWeight, EnrolmentRefusal, Event, KeyExtension, KeyRef,
+    KeyRotation, Limit, NewApiKey, NewKeySecret, Permission, ProjectName, Rejection, Resource, Timestamp,
+    UserId,
 };
 
 /// Maximum number of keys that the search for the origin of a new key follows. Only keys of format version 1 need more
@@ -23,6 +24,11 @@ impl<'a> EntityCommand<'a> for ApiKeyCommands<'a> {
             ),
             Self::RevokeApiKey { key } => (&key.project, CommandWeight::Upkeep, 1),
             Self::RotateApiKey(rotation) => (&rotation.key.project, CommandWeight::Steady, 1),
+            Self::ExtendApiKey(KeyExtension { key, permissions }) => (
+                &key.project,
+                CommandWeight::Steady,
+                Permission::format_version_of(permissions).max(COHORT_FORMAT_VERSION),
+            ),
         };
         CommandProperties::new(project.as_ref(), weight, version)
     }
@@ -32,6 +38,7 @@ impl<'a> EntityCommand<'a> for ApiKeyCommands<'a> {
             Self::CreateApiKey { project, key } => decision.create_api_key(project.as_ref(), key),
             Self::RevokeApiKey { key } => decision.revoke_api_key(key),
             Self::RotateApiKey(rotation) => decision.rotate_api_key(rotation),
+            Self::ExtendApiKey(extension) => decision.extend_api_key(extension),
         }
     }
 }
@@ -106,6 +113,20 @@ impl Decision<'_> {
         let previous_until = overlap.map(|overlap| Timestamp(self.proposal.at.0.saturating_add(overlap)));
         let (key, prefix) = (key.clone(), prefix.clone());
         Ok(vec![Event::ApiKeyRotated(NewKeySecret { key, hash, prefix, previous_until })])
+    }
+
+    /// The principal must be allowed to create the key as it will be. The key of an enrolment rule does not change.
+    fn extend_api_key(&self, extension: &KeyExtension) -> Result<Vec<Event>, Rejection> {
+        let KeyExtension { key, permissions } = extension;
+        self.require(Permission::KeyWrite, owner(key.project.as_ref()))?;
+        if let Some(name) = &key.project {
+            self.existing_project(name)?;
+        }
+        let present = self.state.api_key(key).filter(|_| self.state.enrolment_rule(key).is_none());
+        let mut key = present.ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?.clone();
+        key.permissions.extend(permissions);
+        self.within_own_rights(&key)?;
+        Ok(vec![Event::ApiKeyExtended { key }])
     }
 
     pub(crate) fn within_own_rights(&self, key: &ApiKey) -> Result<(), Rejection> {

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
     fn evolve(&self, state: &mut State, committed: &Commit) {
         match *self {
-            Self::ApiKeyCreated { key } => state.insert_api_key(key.clone()),
+            Self::ApiKeyCreated { key } | Self::ApiKeyExtended { key } => state.insert_api_key(key.clone()),
             Self::ApiKeyRevoked { key } => {
                 state.remove_api_key(key);
                 state.remove_enrolment_rule(key);
@@ -30,6 +30,10 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
                 grant: Some(GrantContent::of(key)),
                 ..AuditChange::new(ChangeAction::ApiKeyCreate, &key.key)
             },
+            Self::ApiKeyExtended { key } => AuditChange {
+                grant: Some(GrantContent::of(key)),
+                ..AuditChange::new(ChangeAction::ApiKeyGrant, &key.key)
+            },
             Self::ApiKeyRevoked { key } => AuditChange::new(ChangeAction::ApiKeyRevoke, key),
             Self::ApiKeyRotated(NewKeySecret { key, hash, .. }) => {
                 AuditChange { digest: Some(*hash), ..AuditChange::new(ChangeAction::ApiKeyRotate, key) }
@@ -44,6 +48,7 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
     fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
         let (action, key) = match *self {
             Self::ApiKeyCreated { key } => (EffectAction::Create, &key.key),
+            Self::ApiKeyExtended { key } => (EffectAction::Update, &key.key),
             Self::ApiKeyRevoked { key } => (EffectAction::Delete, key),
             Self::ApiKeyRotated(NewKeySecret { key, .. }) | Self::ApiKeyNarrowed { key, .. } => {
                 (EffectAction::Update, key)
@@ -57,7 +62,7 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
         match *self {
             Self::ApiKeyCreated { key } => Some(Receipt::ApiKey(key.clone())),
             Self::ApiKeyRotated(secret) => after.api_key(&secret.key).cloned().map(Receipt::ApiKey),
-            Self::ApiKeyRevoked { .. } | Self::ApiKeyNarrowed { .. } => None,
+            Self::ApiKeyRevoked { .. } | Self::ApiKeyExtended { .. } | Self::ApiKeyNarrowed { .. } => None,
         }
     }
 }

@@ -127,3 +127,10 @@ pub struct NewKeySecret {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous_until: Option<Timestamp>,
 }
+
+/// Further permissions for an API key.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct KeyExtension {
+    pub key: KeyRef,
+    pub permissions: BTreeSet<Permission>,
+}

@@ -1,12 +1,12 @@
 //! `guardian api-key`.
 
-use super::whole;
+use super::{scope, whole};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago};
 use clap::{Args, Subcommand};
-use guardian_client::api::{ApiKeyBody, CreatedApiKeyBody, NewApiKeyBody, NoBody};
+use guardian_client::api::{ApiKeyBody, ApiKeyGrantBody, CreatedApiKeyBody, NewApiKeyBody, NoBody};
 use guardian_client::{Call, Method};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::given_time::{GivenTime, seconds};
@@ -28,6 +28,11 @@ pub enum ApiKeyCommand {
         after_help = "Examples:\n  guardian api-key create 'checkout in prod' --only-env prod\n  guardian api-key create 'agents in prod' --only-env prod --for-instance\n  guardian api-key create 'release pipeline' --permission config:document:read --permission config:contract:write"
     )]
     Create(CreateArgs),
+    /// Add permissions to an API key. Its secret stays valid
+    #[command(
+        after_help = "Example: guardian api-key grant 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f config:secret:read"
+    )]
+    Grant(KeyGrantArgs),
     /// Replace the secret of an API key. The old secret stays valid for a while
     #[command(
         after_help = "Example: guardian api-key rotate 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f --overlap 3600"
@@ -65,6 +70,18 @@ pub struct CreateArgs {
     /// Expiry time, such as 2027-01-31T00:00:00Z, 90d or 'in 2 hours'. Default: never
     #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
     expires_at: Option<GivenTime>,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
+/// `guardian api-key grant`.
+#[derive(Args, Debug)]
+pub struct KeyGrantArgs {
+    /// Id of the API key, as `guardian api-key list` shows it
+    id: String,
+    /// Permissions to add. You must have them yourself
+    #[arg(value_name = "PERMISSION", required = true, add = complete::permissions())]
+    permissions: Vec<String>,
     #[command(flatten)]
     change: DirectChangeArgs,
 }
@@ -107,6 +124,7 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
             invocation.out.details(&key, &id)
         }
         ApiKeyCommand::Create(mut args) => {
+            scope::warn_of_unknown(&project, &args.environments).await;
             for needed in INSTANCE_PERMISSIONS.iter().filter(|_| args.for_instance) {
                 if !args.permissions.iter().any(|given| given == needed) {
                     args.permissions.push((*needed).to_owned());
@@ -122,6 +140,12 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
             };
             issue(invocation, project.call(Method::POST, &["api-keys"]).body(&body), &args.change.into())
                 .await
+        }
+        ApiKeyCommand::Grant(KeyGrantArgs { id, permissions, change }) => {
+            let text = format!("Granted {} to the API key {id}.", permissions.join(", "));
+            let call = project.call(Method::POST, &["api-keys", &id, "permissions"]);
+            let done = |_: &NoBody| Confirmation::new(&id, text);
+            invocation.change(call.body(&ApiKeyGrantBody::new(permissions)), &change.into(), done).await
         }
         ApiKeyCommand::Rotate(RotateArgs { id, overlap, change }) => {
             let call = project.call(Method::POST, &["api-keys", &id, "rotate"]);

@@ -92,6 +92,9 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
 
 async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
     let GrantArgs { subject: SubjectArgs { subject, scope }, role, environments, key_prefixes } = args;
+    if scope.org.is_none() && !scope.platform {
+        super::scope::warn_of_unknown(&invocation.project()?, &environments).await;
+    }
     let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
     let body = MemberPut { role, environments: some(environments), key_prefixes: some(key_prefixes) };
     let id = super::user::id(invocation, &subject).await?;

@@ -147,6 +147,7 @@ impl CommandRecipe {
                     display_name: Some(display_name),
                     quotas: None,
                     retention: None,
+                    kept: crate::KeptFields::NONE,
                 })
             }
             PURGE if self.detail == 0 => Command::SetPurgePolicy { project: name, after_ms: Some(5) },
@@ -174,6 +175,10 @@ impl CommandRecipe {
             28 | 29 => {
                 Command::CreateApiKey { project: (self.detail > 1).then_some(name), key: self.new_key() }
             }
+            35 if self.detail == 7 => Command::ExtendApiKey(crate::KeyExtension {
+                key: KeyRef { project: Some(name), id: self.key_id() },
+                permissions: [crate::Permission::SecretRead].into(),
+            }),
             35 => Command::RotateApiKey(KeyRotation {
                 key: KeyRef { project: (self.detail > 1).then_some(name), id: self.key_id() },
                 hash: hash(self.secret),
@@ -335,7 +340,13 @@ impl CommandRecipe {
         let quotas = (self.name > 0).then(|| Quotas { documents, ..Quotas::default() });
         let retention = Retention { versions: Some(u64::from(self.detail)), age_ms: None };
         let retention = (self.name < 2).then_some(retention);
-        Command::ChangeProject(ProjectUpdate { name, display_name: None, quotas, retention })
+        Command::ChangeProject(ProjectUpdate {
+            name,
+            display_name: None,
+            quotas,
+            retention,
+            kept: crate::KeptFields::NONE,
+        })
     }
 
     /// A transaction with the step's put, a check before it, and sometimes a delete after it.

@@ -1,0 +1,19 @@
+//! Checks the environments of `--only-env`. The server accepts any name, because a pipeline may create it later.
+
+use crate::output::{inert, note};
+use guardian_client::api::Code;
+use guardian_client::{Method, ProjectClient};
+
+/// Warns of each environment that does not exist. A caller who may not read environments gets no warning.
+pub async fn warn_of_unknown(project: &ProjectClient, environments: &[String]) {
+    for name in environments {
+        let answer = project.call(Method::GET, &["environments", name]).send().await;
+        if answer.is_err_and(|error| error.code() == Some(Code::EnvironmentNotFound)) {
+            note(&format!(
+                "warning: the project {} has no environment {}, so this gives no access to it until it is created",
+                project.name(),
+                inert(name)
+            ));
+        }
+    }
+}
