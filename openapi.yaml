@@ -824,7 +824,13 @@ paths:
       tags: [users]
       summary: Create or update a group
       operationId: put_group
-      parameters: [{$ref: '#/components/parameters/GroupPath'}, {$ref: '#/components/parameters/GuardianKeepHeader'}]
+      parameters:
+      - $ref: '#/components/parameters/GroupPath'
+      - name: Guardian-Keep
+        in: header
+        description: The members of the body that keep their stored values, separated by commas
+        schema: {type: string, pattern: '^((display_name|parent)(, ?|$))*$'}
+        example: display_name
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/GroupPut'}}}, required: true}
       responses:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/Group'}}}}
@@ -1034,7 +1040,11 @@ paths:
       operationId: put_organisation
       parameters:
       - $ref: '#/components/parameters/OrganisationPath'
-      - $ref: '#/components/parameters/GuardianKeepHeader'
+      - name: Guardian-Keep
+        in: header
+        description: The members of the body that keep their stored values, separated by commas
+        schema: {type: string, pattern: '^((display_name|second_factor_required)(, ?|$))*$'}
+        example: display_name
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/OrganisationPut'}}}
         required: true
@@ -1228,7 +1238,9 @@ paths:
       - name: Guardian-Keep
         in: header
         description: The members of `quotas` and `retention` that keep their stored values, separated by commas
-        schema: {type: string}
+        schema:
+          type: string
+          pattern: ^(((effective_)?documents|(history_|schema_)?(bytes|versions)|api_keys|watchers|age_days)(, ?|$))*$
         example: documents
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
@@ -3766,7 +3778,7 @@ paths:
       - name: Guardian-Keep
         in: header
         description: The members of the body that keep their stored values, separated by commas
-        schema: {type: string}
+        schema: {type: string, pattern: '^((description)(, ?|$))*$'}
         example: description
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/AccessRolePut'}}}, required: true}
       responses:
@@ -9544,12 +9556,6 @@ components:
         type: string
         pattern: ^"[A-Za-z0-9][A-Za-z0-9._:@-]{0,127}"(;[a-z][a-z0-9._-]{0,62}="([ !#-\[\]-~]|\\["\\]){1,128}"){0,16}$
       example: '"web-1";zone="a"'
-    GuardianKeepHeader:
-      name: Guardian-Keep
-      in: header
-      description: The members of the body that keep their stored values, separated by commas
-      schema: {type: string}
-      example: display_name
     IdempotencyKeyHeader:
       name: Idempotency-Key
       in: header

@@ -24,7 +24,7 @@ const HARMLESS: &[(&str, &str)] = &[
          put_organisation_member put_platform_member put_project_member put_role remove_group_member \
          remove_group_person remove_organisation_member remove_organisation_project remove_platform_member \
          remove_project_member remove_user_second_factor reset_user_password revoke_api_key revoke_invitation \
-         revoke_session revoke_sessions rotate_api_key update_user",
+         revoke_session revoke_sessions rotate_api_key update_user add_api_key_permissions",
     ),
     (
         "they run the cluster, and touch no project; the audit chain is not the history of configs",
@@ -55,7 +55,8 @@ const HARMLESS: &[(&str, &str)] = &[
     ),
     (
         "webhooks only report changes",
-        "create_webhook delete_webhook redeliver_webhook_event rotate_webhook test_webhook update_webhook",
+        "create_webhook delete_webhook redeliver_webhook_event rotate_webhook skip_webhook_event \
+         test_webhook update_webhook",
     ),
 ];
 

@@ -79,8 +79,8 @@ function unseal(target: Target): void {
     submit: 'Review',
     content: (
       <Notice tone="warn">
-        The review shows the value. Once you save or propose the change, everyone who may read this config can see it,
-        and it stays in the history and in backups as plaintext.
+        The review may show the value. Once the change is saved, or its request is applied, everyone who may read this
+        config can see it, and it stays in the history and in backups as plaintext.
       </Notice>
     ),
     action: async () =>

@@ -25,6 +25,7 @@ mod gaps;
 mod idempotency;
 mod ids;
 mod incarnation;
+mod kept_fields;
 mod large_transaction;
 mod layer;
 pub mod limits;
@@ -53,8 +54,9 @@ pub use digest::Digest;
 pub use document::{Content, ContentError};
 pub use email::EmailError;
 pub use entities::alert::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
-pub use entities::api_key::{ApiKey, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret};
+pub use entities::api_key::{ApiKey, KeyExtension, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret};
 pub use entities::change::refusal::ReviewRefusal;
+pub use entities::change::steps::{EarlierStep, ScheduledVersion};
 pub use entities::change::target::{ChangeSubject, ChangeTarget};
 pub use entities::change::{
     Approval, ChangeBody, ChangeCommand, ChangeComment, ChangeEnd, ChangeEvent, ChangeLabel, ChangeRequest,
@@ -62,8 +64,8 @@ pub use entities::change::{
 };
 pub use entities::cluster::ClusterBootstrap;
 pub use entities::config::write::{
-    BindingChange, ConfigTombstone, ConfigWrite, DeletionRequest, NewConfigVersion, Operation, Precondition,
-    SealTerms,
+    BindingChange, ConfigTombstone, ConfigWrite, DeferredUnseal, DeletionRequest, NewConfigVersion,
+    Operation, Precondition, SealTerms,
 };
 pub use entities::config::{Binding, Config, DeletedConfig, LayerForm, SecretMarks};
 pub use entities::contract::commands::{ContractCommand, ContractRegistration};
@@ -102,8 +104,8 @@ pub use entities::schema::{
 };
 pub use entities::seed::{ProjectSeed, SeedChange, SeedCommand, SeedEvent, WrappedSeed};
 pub use entities::webhook::{
-    Webhook, WebhookCommand, WebhookEvent, WebhookFormat, WebhookPause, WebhookProgress, WebhookSecret,
-    WebhookSettings, WebhookState,
+    Webhook, WebhookCommand, WebhookEvent, WebhookFormat, WebhookPatch, WebhookPause, WebhookProgress,
+    WebhookSealing, WebhookSecret, WebhookSettings, WebhookState,
 };
 pub use entities::{ChangeAction, Command, Event, ResourceKind};
 pub use format_version::supported::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
@@ -113,6 +115,7 @@ pub use ids::{
     AlertId, ChangeBodyId, ChangeRequestId, ConfigId, EnvironmentId, KeyRef, LastNumbers, SchemaId, WebhookId,
 };
 pub use incarnation::{Incarnation, IncarnationId};
+pub use kept_fields::{KeptField, KeptFields};
 pub use large_transaction::LARGE_TRANSACTIONS_VERSION;
 pub use layer::{LayerMode, LayerTag, LayersHold};
 pub use log_position::LogPosition;

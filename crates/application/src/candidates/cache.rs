@@ -27,6 +27,8 @@ pub(crate) struct Candidate {
     pub(crate) differing: Arc<AffectedKeys>,
     /// Its versions may later belong to other documents, so it shares no cache.
     pub(crate) merged: Arc<MergeCache>,
+    /// The keys whose secrets the request [exposes](domain::SealTerms::exposes_plaintext).
+    pub(super) exposed: Vec<ConfigKey>,
     after: Arc<State>,
     layers: Arc<PlannedConfigs>,
 }
@@ -49,6 +51,7 @@ impl Candidate {
             keys,
             differing: Arc::new(differing),
             merged: Arc::default(),
+            exposed: Vec::new(),
             after,
             layers: planned_configs(commit),
         }

@@ -60,9 +60,15 @@ impl Candidates {
                 || domain::is_cohort_ignored()
         };
         let requests: Vec<_> = view.state.rollouts_in(environment).filter(is_in_cohort).collect();
+        let may_reveal = |key: &ConfigKey| {
+            let id = environment.config(key);
+            ctx.require(view, Permission::SecretRead, Resource::Config(&id), self.clock.now()).is_ok()
+        };
         for request in requests {
             let candidate = self.candidate(ctx, view, request).await?;
-            if candidate.differing.get(&environment.name).is_some_and(|keys| keys.iter().any(&covers)) {
+            if candidate.differing.get(&environment.name).is_some_and(|keys| keys.iter().any(&covers))
+                && candidate.exposed.iter().filter(|key| covers(key)).all(may_reveal)
+            {
                 staged.push(candidate);
             }
         }
@@ -102,10 +108,13 @@ impl Candidates {
 
 fn derived(view: &View, request: &ChangeRequest, start: domain::Revision) -> Result<Candidate, Error> {
     let body = view.archive.change_body(&request.id.body())?;
-    let command = body.ok_or_else(|| Error::Internal("a rollout has no stored command".into()))?.command;
+    let mut command = body.ok_or_else(|| Error::Internal("a rollout has no stored command".into()))?.command;
     let (after, commit) =
         view.state.with_candidate(request, &command).map_err(|error| Error::Internal(error.into()))?;
-    Ok(Candidate::new(request, start, view, after, &commit))
+    let mut candidate = Candidate::new(request, start, view, after, &commit);
+    let exposing = command.writes_mut().into_iter().filter(|write| write.sealing.exposes_plaintext());
+    candidate.exposed = exposing.map(|write| write.id.key.clone()).collect();
+    Ok(candidate)
 }
 
 impl Candidate {

@@ -2,6 +2,7 @@
 
 use super::change_result::ChangeResult;
 use super::preview::ChangePreview;
+use super::stopped::WatchedSchedule;
 use crate::debug::debug_by_name;
 use crate::error::{DocumentFault, Error};
 use crate::ports::{Consensus, Consistency, Freshness};
@@ -71,17 +72,32 @@ impl Committer {
     pub(crate) async fn append(
         &self,
         ctx: &RequestContext,
-        proposal: Proposal<Command>,
+        mut proposal: Proposal<Command>,
         bytes: usize,
     ) -> Result<ChangeResult<Receipt>, Error> {
+        // The log would keep the plaintext of a refused unseal.
+        let unseals = proposal.command.writes_mut().iter().any(|write| !write.sealing.unsealed.is_empty());
         let proposal = Arc::new(proposal);
-        if bytes + proposal.command.properties().operations_bytes() >= LARGE_COMMAND_BYTES
+        if (unseals || bytes + proposal.command.properties().operations_bytes() >= LARGE_COMMAND_BYTES)
             && let Some(rejection) = self.refused(ctx, &proposal).await?
         {
             return Err(self.replica.refusal(ctx, rejection).await);
         }
+        let watched = self
+            .replica
+            .view(Freshness::STALE)
+            .await
+            .ok()
+            .map(|view| WatchedSchedule::before(ctx, &view.state, &proposal.command));
         let outcome = self.consensus.propose(Arc::unwrap_or_clone(proposal)).await?;
-        ChangeResult::of(&self.replica, ctx, outcome).await
+        let mut changed = ChangeResult::of(&self.replica, ctx, outcome).await?;
+        // The change is made, so a node that lags must not fail it.
+        if let Some(watched) = watched.filter(|watched| !watched.is_empty())
+            && let Ok(after) = Box::pin(changed.state_after(&self.replica)).await
+        {
+            changed.warnings = watched.warnings(ctx, &after, self.replica.now());
+        }
+        Ok(changed)
     }
 
     /// Why the current state would reject a command; `None` if it would accept the command. This check keeps rejected

@@ -2,7 +2,7 @@
 
 use super::ChangeRequests;
 use crate::checks::CheckedChange;
-use crate::commit::ChangeResult;
+use crate::commit::{ChangeResult, ScheduledView};
 use crate::error::{Error, SecretError};
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext, yield_now};
@@ -82,7 +82,10 @@ impl ChangeRequests {
         if let Err(rejection) = self.admissible(ctx, &view, id) {
             return Err(self.replica.refusal(ctx, rejection).await);
         }
-        self.check_again(ctx, view.clone(), id, stored_command(&view, id)?).await
+        let command = stored_command(&view, id)?;
+        let view = ScheduledView::of(ctx, view, &command.layers(), self.replica.now()).await?.view;
+        let command = Box::pin(self.unseal_if_due(ctx, &view, id, command)).await?;
+        self.check_again(ctx, view, id, command).await
     }
 
     /// Repeats the checks of the command of a request in this view.
@@ -160,6 +163,10 @@ impl ChangeRequests {
         id: &ChangeRequestId,
         write: &mut ConfigWrite,
     ) -> Result<(), Error> {
+        if write.sealing.exposes_plaintext() && ctx.actor != domain::Actor::System {
+            // Effects and violations would quote it.
+            self.writer.checks.secrets.reveal_stored(ctx, view, &write.id)?;
+        }
         let sealer = self.writer.sealer(ctx, view);
         // The schemas of a rollout are locked, and new contracts have met its candidates.
         if !Box::pin(sealer.restamp(write)).await?

@@ -3,6 +3,7 @@
 use super::ChangeRequests;
 use super::apply::{is_about_change, stored_command};
 use super::retry::require_retryable;
+use super::unsealing::label_effects;
 use crate::commit::{CommitMode, Effect, add_differences};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
@@ -67,12 +68,19 @@ impl ChangeRequests {
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
         let mut summary = self.with_progress(ctx, &view, request).await?;
-        let command = stored_command(&view, id)?;
-        let is_live = summary.ending.is_none() && !summary.is_stale;
+        let mut command = stored_command(&view, id)?;
+        let is_hidden = self.hide_plaintext(ctx, &view, &mut command)?;
+        // The dry run would quote the documents of the earlier steps.
+        let is_unreadable = |number| {
+            view.state
+                .visible_change(ctx.principal(), &ChangeRequestId { number, ..id.clone() }, now)
+                .is_err()
+        };
+        let is_live = summary.ending.is_none() && !summary.is_stale && !request.awaited().any(is_unreadable);
         let mut effects = None;
         let mut validation = None;
         // A dry run needs a leader, which a stale read does not wait for.
-        if is_live && view.stale_for_ms.is_none() && !view.state.header().read_only {
+        if is_live && !is_hidden && view.stale_for_ms.is_none() && !view.state.header().read_only {
             let review =
                 RequestContext { dry_run: true, route: ChangeRoute::Review(id.clone()), ..ctx.clone() };
             validation = Some(match self.check_and_commit(&review, id).await {
@@ -86,6 +94,7 @@ impl ChangeRequests {
             });
         }
         let mut effects = effects.map_or_else(|| written(ctx, &view, request, &command, now), Ok)?;
+        label_effects(&mut effects, &mut command).await?;
         effects.retain(|one| {
             matches!(one.kind, ResourceKind::Config | ResourceKind::Schema) || one.unreadable > 0
         });
@@ -167,7 +176,10 @@ fn written(
     let mut effects = Vec::new();
     let mut bytes = 0;
     for (number, target) in request.targets.iter().enumerate().filter(|(_, target)| !target.is_check()) {
-        let is_shown = bytes < EARLIER_BYTES_MAX && may_read(ctx, view, target, now);
+        // The version that an earlier step did not make may be that of another change.
+        let is_shown = bytes < EARLIER_BYTES_MAX
+            && request.awaited().next().is_none()
+            && may_read(ctx, view, target, now);
         let (kind, name, before) = match &target.subject {
             ChangeSubject::Config(id) => {
                 let found =

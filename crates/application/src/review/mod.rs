@@ -8,6 +8,7 @@ mod policies;
 mod retry;
 mod schedule;
 mod undo;
+mod unsealing;
 
 pub use alerts::Alerts;
 pub(crate) use apply::is_about_change;

@@ -1,6 +1,7 @@
 //! Secret values. A write is sealed before it is proposed, so everything stored, cached or compared is ciphertext. Only
 //! two things open a document: a schema check, and a read that reveals.
 
+mod deferred;
 mod keys;
 mod keys_job;
 mod opener;
@@ -12,6 +13,7 @@ mod seal;
 mod service;
 mod values;
 
+pub(crate) use deferred::{hide_unsealed, label_unsealed};
 pub use keys::{KeyStatus, MemberKeys, RootKeyRotation, SecretKeys};
 pub(crate) use opener::{Opener, redacted};
 pub(crate) use readers::readers_without_permission;

@@ -49,6 +49,18 @@ impl SecretValues {
         ids.into_iter().try_for_each(require)
     }
 
+    /// Checks and audits a read of plaintext that a change request has stored.
+    pub(crate) fn reveal_stored(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        id: &ConfigId,
+    ) -> Result<(), Error> {
+        self.require_secrets(ctx, view, [id])?;
+        self.reveals.note(ctx, id, self.clock.now());
+        Ok(())
+    }
+
     /// The document with the plaintext of all its secrets, if the caller may read them. Audits the read.
     pub(crate) async fn revealed(
         &self,

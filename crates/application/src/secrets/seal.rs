@@ -9,7 +9,7 @@ use crate::layers::{present, read_error};
 use crate::ports::{SchemaEngine, View};
 use crate::replica::LocalReplica;
 use crate::request::{RequestContext, yield_now};
-use domain::limits::SECRETS_FORMAT_VERSION;
+use domain::limits::{COHORT_FORMAT_VERSION, SECRETS_FORMAT_VERSION};
 use domain::{
     Binding, CIPHERTEXT_PREFIX, ChangeKind, ConfigWrite, Content, LayerMode, ProjectName, SecretForm, Version,
 };
@@ -107,6 +107,13 @@ impl WriteSealer<'_> {
             return Ok(SealOutcome::NeedsSeed);
         }
         if !write.sealing.unsealed.is_empty() {
+            if ctx.route.is_proposal() {
+                replica.require_version(COHORT_FORMAT_VERSION).await?;
+                let (content, deferred) = ctx.work(bytes, move || values.deferred(pointers)).await??;
+                write.content = content;
+                write.sealing.deferred = Some(Box::new(deferred));
+                return Ok(SealOutcome::Sealed);
+            }
             // The response has the plaintext, also that of a dry run.
             secrets.reveals.note(ctx, id, replica.now());
         }

@@ -1,5 +1,6 @@
 //! The work on the text of a write: opening the ciphertext that it carries, and sealing its secrets.
 
+use super::deferred::UNSEAL_MASKS;
 use super::opener::{Opener, ciphertext_at};
 use crate::documents::MASKS;
 use crate::error::{DocumentFault, Error, SecretError};
@@ -36,11 +37,11 @@ pub(super) struct WrittenValues {
     pub(super) carried: BTreeMap<String, (String, domain::EnvironmentName)>,
 }
 
-fn tree(content: &Content) -> Result<JsonNode<'_>, Error> {
+pub(super) fn tree(content: &Content) -> Result<JsonNode<'_>, Error> {
     parse(content.as_str()).ok_or_else(|| Error::Internal("a document is not JSON".into()))
 }
 
-fn text_of(document: &JsonNode<'_>) -> Result<Content, DocumentFault> {
+pub(super) fn text_of(document: &JsonNode<'_>) -> Result<Content, DocumentFault> {
     Content::from_compact(&document.text()).map_err(|error| DocumentFault::TooLarge {
         field: "content with its secrets sealed",
         bytes: error.bytes,
@@ -198,7 +199,7 @@ impl WrittenValues {
         for pointer in &pointers {
             let json =
                 document.place(pointer).map_err(|_| Error::Internal("a secret has no value".into()))?.text();
-            if MASKS.contains(&json.as_str()) {
+            if MASKS.iter().chain(&UNSEAL_MASKS).any(|mask| *mask == json) {
                 return Err(SecretError::invalid(
                     pointer,
                     "has the mask from a diff; write its ciphertext, or a new value",
@@ -206,6 +207,7 @@ impl WrittenValues {
                 .into());
             }
             let earlier = before.as_ref().filter(|_| may_compare && self.owner_before(pointer) == Some(own));
+            let earlier = earlier.filter(|_| !self.unsealed.contains(pointer));
             let ciphertext =
                 match (self.carried.get(pointer), earlier.and_then(|all| ciphertext_at(all, pointer))) {
                     (Some((ciphertext, owner)), _) if owner == own => ciphertext.clone(),

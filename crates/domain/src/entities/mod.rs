@@ -62,6 +62,8 @@ entity_enum! {
         RevokeApiKey { key: KeyRef },
         /// Replaces the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds.
         RotateApiKey(payload: KeyRotation),
+        /// Adds permissions to an API key.
+        ExtendApiKey(payload: crate::KeyExtension),
     }
     AuditCommands {
         /// Sets the audit anchor: the start and the end of the audit log in the database. System actor only.
@@ -132,7 +134,12 @@ entity_enum! {
         /// Permanently removes a member; its id is never accepted again.
         RetireMember { id: MemberId },
         /// Permits a member to change its addresses.
-        UpdateMember { member: NewMember },
+        UpdateMember {
+            member: NewMember,
+            /// Only on the way to the leader, which knows the addresses and fills them in.
+            #[serde(default, skip_serializing_if = "crate::KeptFields::is_empty")]
+            kept: crate::KeptFields,
+        },
     }
     ProjectCommands {
         /// Creates a project with its environment `default`.
@@ -186,6 +193,8 @@ entity_enum! {
         /// An environment was deleted, so it was removed from the scope of an API key. This keeps the key from accessing a
         /// later environment of the same name.
         ApiKeyNarrowed { key: KeyRef, environment: EnvironmentName },
+        /// An API key got more permissions.
+        ApiKeyExtended { key: ApiKey },
     }
     AuditEvents {
         /// The audit anchor was set.
@@ -279,6 +288,7 @@ change_actions! {
     AlertOpen = "alert.open",
     AlertResolve = "alert.resolve",
     ApiKeyCreate = "api_key.create",
+    ApiKeyGrant = "api_key.grant",
     ApiKeyNarrow = "api_key.narrow",
     ApiKeyRevoke = "api_key.revoke",
     ApiKeyRotate = "api_key.rotate",
@@ -350,6 +360,8 @@ change_actions! {
     WebhookDelete = "webhook.delete",
     WebhookDisable = "webhook.disable",
     WebhookRotate = "webhook.rotate",
+    WebhookSeal = "webhook.seal",
+    WebhookSkip = "webhook.skip",
     WebhookUpdate = "webhook.update",
 }
 resource_kinds! {

@@ -17,7 +17,7 @@ const PROBLEM: &str = "application/problem+json";
 /// The component that every `default` response refers to.
 const REFUSAL: &str = "Refusal";
 /// Headers not listed per operation. `components` defines them; the introduction says when they are sent.
-const EVERYWHERE: [&str; 9] = [
+const EVERYWHERE: [&str; 11] = [
     "X-Request-ID",
     "traceresponse",
     "RateLimit",
@@ -25,7 +25,9 @@ const EVERYWHERE: [&str; 9] = [
     "Guardian-Cluster-Id",
     "Guardian-Consistency",
     "Guardian-Stale-For-Ms",
+    "Guardian-Change-Requests",
     "Guardian-Dry-Run",
+    "Guardian-Warning",
     "Idempotent-Replayed",
 ];
 
@@ -136,8 +138,9 @@ fn describe(description: &mut String) {
         "\n\nEvery response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit`,\n\
          `RateLimit-Policy` and `traceresponse`.\n\
          Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have\n\
-         `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`. Changes may have\n\
-         `Guardian-Dry-Run` and `Idempotent-Replayed`.\n\nThe response `default` stands for every refusal. It lists \
+         `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`, and reads with candidates add\n\
+         `Guardian-Change-Requests`. Changes may have\n\
+         `Guardian-Dry-Run`, `Guardian-Warning` and `Idempotent-Replayed`.\n\nThe response `default` stands for every refusal. It lists \
          the codes of the operation by status.\n`/problems/<code>` explains a code. General codes are listed only \
          here:\n",
     );

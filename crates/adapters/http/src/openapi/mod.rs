@@ -149,11 +149,16 @@ pub(crate) fn complete(document: &mut Document) {
                     add("Idempotent-Replayed", text, Type::String);
                     let text = "`true`: nothing was changed; the body has `dry_run` and `effects`";
                     add("Guardian-Dry-Run", text, Type::String);
+                    let text =
+                        "A warning, such as of a scheduled request that the change stops. May be repeated";
+                    add("Guardian-Warning", text, Type::String);
                 }
                 if success && reads {
                     add("Guardian-Consistency", "`linearizable` or `stale`", Type::String);
                     let text = "For a stale read: milliseconds since this node last heard from a leader";
                     add("Guardian-Stale-For-Ms", text, Type::Integer);
+                    let text = "For an instance: the change requests whose candidates the response has";
+                    add("Guardian-Change-Requests", text, Type::String);
                 }
                 if status == "415" && patched {
                     add("Accept-Patch", "The supported patch formats", Type::String);

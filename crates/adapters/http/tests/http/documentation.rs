@@ -45,7 +45,7 @@ fn every_body_has_a_valid_example() {
 }
 
 /// Headers that the introduction of the compact document describes for all operations.
-const GENERAL_HEADERS: [&str; 9] = [
+const GENERAL_HEADERS: [&str; 10] = [
     "X-Request-ID",
     "traceresponse",
     "RateLimit",
@@ -54,6 +54,7 @@ const GENERAL_HEADERS: [&str; 9] = [
     "Guardian-Consistency",
     "Guardian-Stale-For-Ms",
     "Guardian-Dry-Run",
+    "Guardian-Warning",
     "Idempotent-Replayed",
 ];
 
@@ -209,7 +210,7 @@ async fn every_documented_operation_is_served() {
     let document = document(&server).await;
     assert_eq!(document["openapi"], "3.1.0");
     let operations = operations(&document);
-    assert_eq!(operations.len(), 208, "the number of operations changed");
+    assert_eq!(operations.len(), 210, "the number of operations changed");
     for (method, path, _) in operations {
         let filled = path.replace("{version}", "1").replace(['{', '}'], "").to_lowercase();
         let answer = server.raw(&method, &filled, &[], Body::empty()).await;
@@ -273,7 +274,9 @@ async fn parameters_are_documented_as_they_are_sent() {
             assert!(parameter["schema"]["type"].is_string(), "{place}: {}", parameter["schema"]);
             if parameter["in"] == "header" && method != "GET" {
                 assert!(parameter["schema"]["pattern"].is_string(), "{place}");
-                preconditions += usize::from(parameter["name"] != "Idempotency-Key");
+                preconditions += usize::from(
+                    parameter["name"] != "Idempotency-Key" && parameter["name"] != "Guardian-Keep",
+                );
             }
         }
     }

@@ -7,6 +7,7 @@ use std::io;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]
+#[expect(clippy::large_enum_variant, reason = "it is converted at once")]
 enum FirstReleaseCommand {
     PutConfig {
         #[serde(flatten)]
@@ -27,7 +28,13 @@ pub(super) fn decode(bytes: &[u8]) -> io::Result<Proposal<Command>> {
         FirstReleaseCommand::PutConfig { write, message } => Command::PutConfig { write, message },
         FirstReleaseCommand::UpdateProject { name, display_name } => {
             let display_name = Some(display_name);
-            Command::ChangeProject(ProjectUpdate { name, display_name, quotas: None, retention: None })
+            Command::ChangeProject(ProjectUpdate {
+                name,
+                display_name,
+                quotas: None,
+                retention: None,
+                kept: domain::KeptFields::NONE,
+            })
         }
     };
     Ok(Proposal { command, actor, request_id, at, idempotency, user_rights, provenance })

@@ -8,7 +8,8 @@ use crate::{Command, Content, Digest, Revision};
 pub(super) fn digest(command: &Command, request: &ChangeRequest) -> Digest {
     let mut intent = command.unlayered().clone();
     for write in intent.writes_mut() {
-        write.digest = Some(write.digest.unwrap_or_else(|| write.content.digest()));
+        let known = write.sealing.deferred.as_ref().map(|deferred| deferred.digest).or(write.digest);
+        write.digest = Some(known.unwrap_or_else(|| write.content.digest()));
         (write.content, write.checked, write.sealing.stamp) = (Content::empty(), None, 0);
     }
     if let Command::UpdateSchema(update) = &mut intent {

@@ -71,6 +71,9 @@ fn transaction_properties(operations: &[Operation]) -> CommandProperties<'_> {
 
 /// The features for environments with a base need format version 2.
 fn write_version(write: &ConfigWrite) -> u32 {
+    if write.sealing.deferred.is_some() {
+        return crate::limits::COHORT_FORMAT_VERSION;
+    }
     if write.content.has_secrets() || !write.sealing.is_empty() {
         return crate::limits::SECRETS_FORMAT_VERSION;
     }
@@ -296,7 +299,7 @@ impl Decision<'_> {
     ) -> Result<Option<&Config>, Rejection> {
         let current = self.state.config(id);
         let holds = match expected {
-            _ if environment.base().is_some() => self.met_by_layers(id, expected),
+            _ if environment.base().is_some() => self.state.meets(id, expected),
             Precondition::Tag(_) => false,
             Precondition::Absent => current.is_none(),
             Precondition::Present => current.is_some(),

@@ -104,6 +104,8 @@ impl ConfigWrite {
         const PLACE_BYTES: usize = 96;
         let pointers =
             self.content.secrets().iter().map(|place| &place.pointer).chain(&self.sealing.unsealed);
+        let pointers = pointers
+            .chain(self.sealing.deferred.iter().flat_map(|one| one.secrets.iter().chain(&one.rewritten)));
         self.content.as_str().len() + pointers.map(|pointer| pointer.len() + PLACE_BYTES).sum::<usize>()
     }
 }
@@ -116,11 +118,30 @@ pub struct SealTerms {
     /// The pointers that stop being secret.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unsealed: Vec<String>,
+    /// In a change request, these pointers keep ciphertext until the request is applied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deferred: Option<Box<DeferredUnseal>>,
+}
+
+/// What the proposer needs to unseal the values of a change request when it is applied.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct DeferredUnseal {
+    /// The digest of the document with ciphertext. It stands for the document in the digest of the request.
+    pub digest: Digest,
+    /// The secret pointers of the applied document.
+    pub secrets: Vec<String>,
+    /// The unsealed pointers for which the author has written another value than the stored ciphertext.
+    pub rewritten: Vec<String>,
 }
 
 impl SealTerms {
+    /// Whether a change request with this write has the plaintext of secrets, as in format version 3.
+    pub fn exposes_plaintext(&self) -> bool {
+        !self.unsealed.is_empty() && self.deferred.is_none()
+    }
+
     pub fn is_empty(&self) -> bool {
-        self.stamp == 0 && self.unsealed.is_empty()
+        self.stamp == 0 && self.unsealed.is_empty() && self.deferred.is_none()
     }
 }
 

@@ -4,7 +4,9 @@
 mod exceptions;
 mod guard;
 mod plans;
+mod schedules;
 mod steering;
+mod unsealing;
 
 use crate::support::{Answer, PROJECT, Server};
 use application::jobs::{Job, JobBoard, JobTime};
