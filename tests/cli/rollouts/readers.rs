@@ -129,4 +129,11 @@ async fn a_seal_names_the_readers_that_may_not_read_secrets() {
     let text = "lack config:secret:read, and will not get the config: default/web-1";
     assert!(fleet.shell.run_line("set web --seal /pin --dry-run").ok().contains(text));
     assert!(fleet.shell.run_line("set web --seal /pin").fails(0).contains(text));
+    fleet.shell.write("d/web.json", r#"{"password":"hunter1"}"#);
+    fleet.shell.run_line("export file --all").ok();
+    fleet.shell.run_line("pull -f c").ok();
+    fleet.shell.write("c/default/web.json", r#"{"pin":"5678"}"#);
+    for line in ["import --from dir d --seal --yes", "import file", "apply -f c --yes"] {
+        assert!(fleet.shell.run_line(line).fails(0).contains(text), "{line}");
+    }
 }

@@ -58,3 +58,15 @@ async fn only_a_revealed_export_moves_to_another_project() {
     assert_eq!(revealed(&other, "db"), r#"{"host":"a","pin":"hunter1"}"#);
     assert_eq!(revealed(&other, "web --version 1"), r#"{"n":1.10,"password":"hunter2"}"#);
 }
+
+#[tokio::test]
+async fn keys_and_tokens_are_sealed_and_encrypted_values_are_pointed_out() {
+    let shell = Shell::new().await;
+    shell.write("d/web.env", "APP_KEY=base64:hunter\nVAULT_ENC_KEY=hunter\nANON=eyJhIjoxfQ.e30.hunter\n");
+    shell.write("d/db.env", "PIN=ENC[AES256_GCM,data:AA==,type:str]\n");
+    let import = "import --from dir d --dotenv --seal --yes";
+    check(&shell, import, 0, &["/PIN is encrypted by a tool such as SOPS", "set db --secret /PIN"]);
+    assert_eq!(revealed(&shell, "web").matches("hunter").count(), 3);
+    shell.run_with("hunter", &["set", "db", "--secret", "/PIN"]).ok();
+    check(&shell, import, 0, &["keeps its stored secret for /PIN"]);
+}

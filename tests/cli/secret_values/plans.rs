@@ -17,7 +17,12 @@ async fn a_folder_with_ciphertext_converges_without_the_permission() {
     check(&pipeline, "plan -f c --exit-code", 0, &["No changes."]);
     assert_eq!(revealed(&shell, "db"), r#"{"host":"b","pin":"hunter1"}"#);
     shell.run_with("hunter2", &["set", "db", "--secret", "/pin"]).ok();
-    check(&pipeline, "plan -f c", 0, &["(secret changed)", "brings back an earlier secret for /pin"]);
+    check(
+        &pipeline,
+        "plan -f c --restore-secrets",
+        0,
+        &["(secret changed)", "brings back an earlier secret for /pin"],
+    );
     pipeline.write("c/default/copy.yaml", file);
     check(&pipeline, "apply -f c --yes", 2, &["copy.yaml", "only where it was sealed"]);
 }
@@ -70,4 +75,20 @@ async fn what_a_schema_marks_and_what_looks_like_a_password_is_not_printed() {
     check(&shell, "plan -f c", 0, &["(secret)", "1 to create."]);
     shell.write("c/default/db2.json", r#"{"pin":["hunter3"]}"#);
     check(&shell, "plan -f c", 5, &["(no diff"]);
+}
+
+#[tokio::test]
+async fn a_folder_does_not_bring_a_rotated_secret_back() {
+    let shell = Shell::new().await;
+    shell.run_line(r#"set db {"host":"old.example","a":"hunter1","b":"hunter1"} --secret /a"#).ok();
+    let pipeline = editor(&shell).await;
+    pipeline.run_line("pull -f c").ok();
+    shell.run_line(r#"set db {"a":"hunter2","b":"hunter2"} --merge --secret /b"#).ok();
+    check(&pipeline, "apply -f c --yes", 0, &["No changes.", "is outdated at /a, /b"]);
+    let file = fs::read_to_string(pipeline.path("c/default/db.json")).expect("the file");
+    pipeline.write("c/default/db.json", file.replace("old.example", "new"));
+    check(&pipeline, "apply -f c --yes", 0, &["1 updated"]);
+    assert_eq!(revealed(&shell, "db"), r#"{"host":"new","a":"hunter2","b":"hunter2"}"#);
+    check(&pipeline, "apply -f c --yes --restore-secrets", 0, &["1 updated"]);
+    assert_eq!(revealed(&shell, "db"), r#"{"host":"new","a":"hunter1","b":"hunter1"}"#);
 }

@@ -28,7 +28,8 @@ async fn standard_input_is_one_string() {
     let enter = |input: &str, line: &str, status| {
         discreet(shell.run_with(input, &line.split(' ').collect::<Vec<_>>()), status)
     };
-    for (input, value) in [("123\n", "123"), (" hunter \r\n", " hunter "), ("hunter\nb\n\n", r"hunter\nb\n")]
+    for (input, value) in
+        [("123\n", "123"), (" hunter \r\n", " hunter "), ("hunter\nb\n\n", r"hunter\nb\n\n")]
     {
         enter(input, "set db --secret /pin", 0);
         assert_eq!(revealed(&shell, "db"), format!(r#"{{"pin":"{value}"}}"#));

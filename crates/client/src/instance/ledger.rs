@@ -199,7 +199,7 @@ impl OfferLedger {
             && configs.differing_keys(&self.offer.configs).is_empty();
         if !is_same {
             for state in [&self.accepted.0, &self.newest, &configs] {
-                state.iter().for_each(|(key, item)| self.mask.learn(key, &item.content));
+                self.mask.learn_all(state.iter().map(|(key, item)| (key, &item.content)));
             }
             let (number, stable) = (self.offer.number + 1, self.newest.clone());
             self.offer = ConfigOffer { number, configs, stable, candidates };

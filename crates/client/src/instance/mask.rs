@@ -13,20 +13,52 @@ use std::fmt::Write as _;
 const FRAGMENT_BYTES: usize = 6;
 /// The number of documents that are remembered for each key.
 const DOCUMENTS_MAX: usize = 16;
+/// Deleted configs without secrets are forgotten, except for at least this many recent ones.
+const DELETED_KEYS_MIN: usize = 1024;
 const MASK: &str = "***";
 
 /// The secret values that an application has got.
 #[derive(Clone, Debug, Default)]
-pub struct SecretMask(BTreeMap<String, VecDeque<Document>>);
+pub struct SecretMask {
+    secret: BTreeMap<String, VecDeque<Document>>,
+    /// The documents without secrets, with the number of the call that last passed their key.
+    public: BTreeMap<String, (u64, VecDeque<Document>)>,
+    calls: u64,
+    /// The most configs that one call has passed.
+    configs_max: usize,
+}
 
 impl SecretMask {
     /// Remembers a document, if it has secret values. The 16 that were passed last are kept for each key.
     pub fn learn(&mut self, key: &str, document: &Document) {
         if !document.secrets().is_empty() {
-            let known = self.0.entry(key.to_owned()).or_default();
-            known.retain(|other| other != document);
-            known.push_front(document.clone());
-            known.truncate(DOCUMENTS_MAX);
+            remember(self.secret.entry(key.to_owned()).or_default(), document);
+        }
+    }
+
+    /// Remembers all configs that an application gets. Once there is a secret, the text of the others is remembered too:
+    /// it is not masked as a part of a secret, which would confirm a writer's guess.
+    pub fn learn_all<'a>(&mut self, configs: impl IntoIterator<Item = (&'a str, &'a Document)>) {
+        let (plain, sealed): (Vec<_>, Vec<_>) =
+            configs.into_iter().partition(|(_, document)| document.secrets().is_empty());
+        for (key, document) in sealed {
+            self.learn(key, document);
+        }
+        if self.secret.is_empty() {
+            return;
+        }
+        self.calls += 1;
+        self.configs_max = self.configs_max.max(plain.len());
+        for (key, document) in plain {
+            let (call, known) = self.public.entry(key.to_owned()).or_default();
+            *call = self.calls;
+            remember(known, document);
+        }
+        let kept = self.configs_max + DELETED_KEYS_MIN;
+        if self.public.len() > 2 * kept {
+            let mut calls: Vec<u64> = self.public.values().map(|(call, _)| *call).collect();
+            calls.sort_unstable();
+            self.public.retain(|_, (call, _)| *call >= calls[calls.len() - kept]);
         }
     }
 
@@ -38,8 +70,10 @@ impl SecretMask {
         for (at, fragment) in lower.as_bytes().windows(FRAGMENT_BYTES).enumerate() {
             fragments.entry(fragment).or_default().push(at);
         }
-        // A writer could otherwise put guesses beside a secret, and learn it byte by byte from what is masked.
-        for public in self.0.values().flatten().filter_map(public_text) {
+        // A writer could otherwise put guesses into a config, and learn a secret byte by byte from what is masked.
+        let plain = self.public.values().flat_map(|(_, known)| known).map(whole_text);
+        let keys = self.public.keys().chain(self.secret.keys()).map(|key| key.to_ascii_lowercase());
+        for public in self.secret.values().flatten().filter_map(public_text).chain(plain).chain(keys) {
             for part in public.as_bytes().windows(FRAGMENT_BYTES) {
                 if let Some(places) = fragments.get_mut(part) {
                     places.clear();
@@ -69,7 +103,7 @@ impl SecretMask {
 
     fn values(&self) -> BTreeSet<String> {
         let mut values = BTreeSet::new();
-        for document in self.0.values().flatten() {
+        for document in self.secret.values().flatten() {
             let Ok(root) = document.parse::<Value>() else {
                 // It is too deep or has too large a number, so all its parts count as secret.
                 values.extend(document.as_str().split(['"', ':', ',', '[', ']', '}']).map(str::to_owned));
@@ -81,6 +115,29 @@ impl SecretMask {
         }
         values
     }
+}
+
+fn remember(known: &mut VecDeque<Document>, document: &Document) {
+    known.retain(|other| other != document);
+    known.push_front(document.clone());
+    known.truncate(DOCUMENTS_MAX);
+}
+
+/// A document as it is written, and its strings without escapes, in lower case. It may be too deep for a parser.
+fn whole_text(document: &Document) -> String {
+    let mut text = document.as_str().to_owned();
+    let mut rest = document.as_str();
+    while let Some(start) = rest.find('"') {
+        let mut strings = serde_json::Deserializer::from_str(&rest[start..]).into_iter::<String>();
+        let length = if let Some(Ok(string)) = strings.next() {
+            text.extend(["\0", &string]);
+            strings.byte_offset()
+        } else {
+            1
+        };
+        rest = &rest[start + length..];
+    }
+    text.to_ascii_lowercase()
 }
 
 /// The texts of a document that are not secret, in lower case.
@@ -169,6 +226,29 @@ mod tests {
         check(json!({"pin": [4711]}), "pin is 4711", "*** is ***");
         check("", "nothing", "nothing");
         check("republican", "user public, key republican", "user public, key ***");
+    }
+
+    #[test]
+    fn a_guess_in_another_config_is_not_confirmed() {
+        let secret = Document::new(r#""swordfish42""#).expect("JSON").with_secrets(vec![String::new()]);
+        for json in [r#""swordf swordg""#, r#"{"n":1e999,"sw\u006frdf swordg":1}"#] {
+            let guesses = Document::new(json).expect("JSON");
+            let mut mask = SecretMask::default();
+            mask.learn_all([("a", &guesses), ("db", &secret)]);
+            mask.learn_all([("a", &Document::new("1").expect("JSON"))]);
+            assert_eq!(mask.apply("swordf swordg, swordfish42, fish42"), "swordf swordg, ***, ***");
+        }
+    }
+
+    #[test]
+    fn deleted_configs_are_forgotten() {
+        let plain = Document::new("1").expect("JSON");
+        let mut mask = SecretMask::default();
+        mask.learn("db", &plain.clone().with_secrets(vec![String::new()]));
+        for number in 0..3 * DELETED_KEYS_MIN {
+            mask.learn_all([("stays", &plain), (&number.to_string(), &plain)]);
+        }
+        assert!(mask.public.contains_key("stays") && !mask.public.contains_key("0"));
     }
 
     #[test]

@@ -151,9 +151,7 @@ impl Processes for RealProcesses {
     }
 
     fn conceal(&self, configs: &ConfigsByKey) {
-        for (key, config) in configs {
-            self.filter.mask().learn(key, &config.content);
-        }
+        self.filter.mask().learn_all(configs.iter().map(|(key, config)| (key.as_str(), &config.content)));
         if configs.values().any(|config| has_secrets(config)) && !self.folder.is_marked(SECRETS_MARK) {
             // After a failure, the next update tries again.
             let _ = self.folder.mark(SECRETS_MARK);

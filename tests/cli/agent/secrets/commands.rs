@@ -32,6 +32,8 @@ async fn run_stores_secrets_only_on_request() {
     operator.environment.put("names", &names, CallPrecondition::Any).secret("").await.expect("a change");
     let refused = shell.run_line("run --key names -- true").fails(125);
     assert!(refused.contains("details_withheld") && !refused.to_lowercase().contains(MARK), "{refused}");
+    operator.set("web", json!({"a-b": 1, "a_b": 2})).await;
+    assert!(shell.run_line("run --key db --key web -- true").fails(125).contains("the variable WEB_A_B"));
 
     link.set(Network::Closed);
     assert!(run("bare --timeout 1").fails(125).contains("secrets_not_stored"));

@@ -3,6 +3,7 @@
 mod commands;
 mod drop_in;
 mod files;
+mod keys;
 mod library;
 mod reasons;
 mod rollouts;

@@ -7,6 +7,7 @@ use super::layout::FolderLayout;
 use super::manifest::Manifest;
 use super::plan::Plan;
 use super::prune::PruneArgs;
+use super::rotated::RotatedSecretArgs;
 use super::secrets::FOLDER_ADVICE;
 use super::submission::PlanSubmission;
 use crate::change::{ReviewArgs, WithRollout};
@@ -31,6 +32,8 @@ pub struct ApplyArgs {
     folder: PathBuf,
     #[command(flatten)]
     prune: PruneArgs,
+    #[command(flatten)]
+    secrets: RotatedSecretArgs,
     /// Do not ask for confirmation
     #[arg(short, long)]
     yes: bool,
@@ -50,9 +53,10 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
     if invocation.target.project_name().ok() != Some(project.name()) {
         invocation.hints.name_project(project.name());
     }
+    crate::proposal::warn_of_earlier_steps(&project, &args.review).await;
     // After a lock, the folder is compared again: the rollout may have made some of its changes.
     let attempt = async || {
-        let mut plan = Plan::make(&project, &layout, &manifest, args.prune).await?;
+        let mut plan = Plan::make(&project, &layout, &manifest, args.prune, args.secrets).await?;
         let yes = args.yes || args.review.only_proposes();
         plan.find_secrets(&project, !yes).await;
         if plan.is_empty() {
@@ -64,6 +68,7 @@ pub async fn apply(invocation: &Invocation, args: ApplyArgs) -> Result {
             note(&text);
         }
         plan.report_secrets(invocation, &project, FOLDER_ADVICE);
+        plan.report_unpermitted();
         plan.require_stageable(&project, &args.review).await?;
         plan.check_unless_atomic(&project).await?;
         confirm(&format!("Apply this to the project {}?", project.name()), yes)?;

@@ -4,7 +4,7 @@ use super::files::DocumentFile;
 use super::server::{KeyTrace, SchemaPin, ServerConfig};
 use crate::output::{compact, note, unified_with};
 use crate::secret::mask::{DiffMask, is_ciphertext};
-use crate::secret::suspect::{self, Suspect, Suspicion};
+use crate::secret::suspect::{self, Suspect};
 use crate::secret::{SuspectReport, exposure, is_within, places};
 use guardian_client::api::{
     BindingField, Document, ExpectedVersion, LayerModeBody, TransactionOperationBody,
@@ -216,7 +216,7 @@ impl PlannedChange {
     fn suspects(&self) -> Vec<Suspect> {
         let is_sealed = |one: &Suspect| self.secrets.iter().any(|secret| is_within(&one.pointer, secret));
         let found = self.after.iter().flat_map(|after| suspect::find(&self.key, after));
-        found.filter(|one| one.reason == Suspicion::Cipher || !is_sealed(one)).collect()
+        found.filter(|one| one.reason.is_encrypted() || !is_sealed(one)).collect()
     }
 
     /// Whether the config is in an environment with a base.

@@ -9,6 +9,7 @@ use super::plan::Plan;
 use super::server::{self, KeyTrace, ServerConfigs};
 use crate::batches::add_impact;
 use crate::invocation::Invocation;
+use crate::output::{note, unpermitted_line};
 use crate::secret::{SuspectReport, mask};
 use guardian_client::api::{BindingField, DryRunAnswer, ImpactBody, TransactionAnswer, TransactionBody};
 use guardian_client::{Method, ProjectClient};
@@ -69,6 +70,8 @@ impl Plan {
             self.trace(&server::configs(project, &base, false).await.ok().flatten().unwrap_or_default());
         }
         let trial = self.try_configs(project).await;
+        self.unpermitted =
+            trial.impact.as_ref().and_then(|impact| unpermitted_line(impact.readers.as_ref()?));
         for config in &mut self.configs {
             config.add_secrets(trial.sealed.get(&config.name()).map_or(&[], Vec::as_slice));
             self.traces.entry(config.key.clone()).or_default().add(config.trace());
@@ -119,6 +122,13 @@ impl Plan {
             }
         }
         trial
+    }
+
+    /// Names the instances that would lose a config, before a plan is applied.
+    pub fn report_unpermitted(&self) {
+        if let Some(warning) = &self.unpermitted {
+            note(warning);
+        }
     }
 
     /// Prints the warnings about secrets and suspects on standard error.

@@ -1,11 +1,11 @@
-//! Keeps the secrets that were entered in place of Spring's `{cipher}` values, when an import is repeated.
+//! Keeps the secrets that were entered in place of values that another tool has encrypted, when an import is repeated.
 
 use crate::config::PartPointer;
 use crate::config::update::{put_body, tree};
 use crate::folder::DocumentFile;
 use crate::folder::server::ServerConfigs;
 use crate::output::{compact, note};
-use crate::secret::suspect::{self, Suspicion};
+use crate::secret::suspect;
 use crate::secret::{is_within, place};
 use guardian_client::api::Document;
 use guardian_toolkit::document::at;
@@ -22,14 +22,14 @@ pub fn keep_entered(
         let Some(stored) = present.own.get(key).map(|config| &config.content) else { continue };
         let suspects = suspect::find(key, &file.content);
         for secret in stored.secrets() {
-            if suspects.iter().any(|one| one.reason == Suspicion::Cipher && is_within(&one.pointer, secret))
+            if suspects.iter().any(|one| one.reason.is_encrypted() && is_within(&one.pointer, secret))
                 && let Some(ciphertext) = at(stored, secret)
             {
                 let mut named = file.content.secrets().to_vec();
                 named.retain(|pointer| !is_within(pointer, secret));
                 file.content = replaced(&file.content, secret, ciphertext)?.with_secrets(named);
                 note(&format!(
-                    "note: {environment}/{key} keeps its stored secret for {}, where the source has a {{cipher}} value",
+                    "note: {environment}/{key} keeps its stored secret for {}, where the source has an encrypted value",
                     place(secret)
                 ));
             }
@@ -38,7 +38,8 @@ pub fn keep_entered(
     Ok(())
 }
 
-fn replaced(document: &Document, pointer: &str, value: Document) -> Result<Document> {
+/// The document with another value at a pointer.
+pub fn replaced(document: &Document, pointer: &str, value: Document) -> Result<Document> {
     if pointer.is_empty() {
         return Ok(value);
     }

@@ -1,11 +1,17 @@
 //! The values in an export file that look like passwords.
 
-use crate::output::json_text;
+use crate::change::ReviewArgs;
+use crate::output::{json_text, note, unpermitted_line};
 use crate::secret::SuspectReport;
-use crate::secret::suspect::{self, Suspicion};
-use guardian_client::api::ExportLineBody;
+use crate::secret::suspect;
+use guardian_client::api::{ExportLineBody, LayerModeBody};
+use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::failure::Result;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
+
+/// The number of operations that every server accepts in a transaction.
+const TRIED_MAX: usize = 100;
 
 /// What an import writes as secrets.
 #[derive(Debug, Default)]
@@ -14,6 +20,8 @@ pub struct ImportedSecrets {
     pub environments: BTreeSet<String>,
     /// Whether `--seal` has chosen any value.
     pub has_new: bool,
+    /// The writes of the configs with secrets.
+    operations: Vec<Value>,
 }
 
 impl ImportedSecrets {
@@ -34,6 +42,21 @@ impl ImportedSecrets {
         Ok(found)
     }
 
+    /// Names the instances that would lose a config. Only the dry run of a transaction knows them.
+    pub async fn report_unpermitted(&self, project: &ProjectClient, review: &ReviewArgs) {
+        let by_environment = self.operations.chunk_by(|a, b| a["environment"] == b["environment"]);
+        for operations in by_environment.flat_map(|all| all.chunks(TRIED_MAX)) {
+            let call =
+                project.call(Method::POST, &["transactions"]).body(&json!({ "operations": operations }));
+            if let Ok(tried) = review.attach(call).query("dry_run", true).send().await
+                && let Ok(Some(impact)) = tried.impact()
+                && let Some(warning) = impact.readers.as_ref().and_then(unpermitted_line)
+            {
+                note(&warning);
+            }
+        }
+    }
+
     /// Returns the new line, if it changes.
     fn inspect_line(
         &mut self,
@@ -44,12 +67,16 @@ impl ImportedSecrets {
         let Ok(ExportLineBody::Config(mut config)) = serde_json::from_str(line) else { return Ok(None) };
         let mut suspects = suspect::find(&config.key, &config.content);
         let chosen = if seal { suspect::sealable(&suspects) } else { Vec::new() };
-        suspects.retain(|suspect| !seal || suspect.reason == Suspicion::Cipher);
+        suspects.retain(|suspect| !seal || suspect.reason.is_encrypted());
         SuspectReport::sealing(&config.environment, &config.key, &chosen);
         report.add(&config.environment, &config.key, &suspects);
         let secrets = [config.content.secrets(), &chosen].concat();
         if !secrets.is_empty() {
             self.environments.insert(config.environment.clone());
+            self.operations.extend(config.content.parse::<Value>().ok().map(|content| json!({
+                    "op": "put", "environment": config.environment, "key": config.key, "expected_version": "any",
+                    "content": content, "secrets": secrets, "mode": config.mode.unwrap_or(LayerModeBody::Replace),
+                })));
         }
         if chosen.is_empty() {
             return Ok(None);

@@ -29,6 +29,7 @@ mod purge;
 pub mod role;
 pub mod rollout;
 pub mod schema;
+mod scope;
 mod secret_key;
 pub mod session;
 mod state_advice;
@@ -59,4 +60,11 @@ fn whole(call: Call) -> Call {
 async fn first<T: DeserializeOwned + Send + 'static>(call: Call, limit: usize) -> Result<Vec<T>> {
     let pages = call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into())).pages();
     Ok(pages.take(limit).try_collect().await?)
+}
+
+/// Asks the server to keep the stored value of each field that is marked `true`, so that a concurrent change to it is not
+/// lost. An earlier release ignores this, so the body must have the values that were read.
+fn keeping<'a>(call: Call, fields: impl IntoIterator<Item = (&'a str, bool)>) -> Call {
+    let names: Vec<_> = fields.into_iter().filter_map(|(name, is_kept)| is_kept.then_some(name)).collect();
+    if names.is_empty() { call } else { call.header("Guardian-Keep", names.join(",")) }
 }

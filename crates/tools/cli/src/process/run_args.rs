@@ -109,13 +109,14 @@ impl RunArgs {
         if let Some(key) = first_withheld(&state.configs) {
             return Err(Failure::new(exit::UNAVAILABLE, not_stored(key)));
         }
-        // The names of members in a sealed object are secret too, and a clash names those of another config.
-        let is_secret = state.configs.values().any(|config| has_secrets(config));
+        // The names of members in a sealed object are secret too. Such configs come last, so that no clash names them.
+        let mut configs: Vec<_> = state.configs.iter().collect();
+        configs.sort_by_key(|(_, config)| has_secrets(config));
         let mut variables = Variables::default();
-        for (key, config) in &state.configs {
+        for (key, config) in configs {
             variables
                 .add(key, &config.content, !self.no_key)
-                .map_err(|failure| if is_secret { unusable(key) } else { failure })?;
+                .map_err(|failure| if has_secrets(config) { unusable(key) } else { failure })?;
         }
         variables.check_total()?;
         Ok(variables)

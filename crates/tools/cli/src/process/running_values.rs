@@ -240,9 +240,9 @@ impl<'a> RunningValues<'a> {
         let Some(participant) = &mut self.participant else { return };
         if restarts {
             let states = self.chosen.state.iter().chain([&self.stable.0]);
-            for (key, config) in states.flat_map(|state| &state.configs) {
-                Arc::make_mut(&mut self.mask).learn(key, &config.content);
-            }
+            let configs = states.flat_map(|state| &state.configs);
+            Arc::make_mut(&mut self.mask)
+                .learn_all(configs.map(|(key, config)| (key.as_str(), &config.content)));
             let limit = self
                 .slowest_start
                 .map(|took| RESTART_LIMIT_MIN + took.min(FIRST_START_LIMIT) * RESTART_LIMIT_FACTOR);

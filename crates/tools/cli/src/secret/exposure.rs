@@ -8,7 +8,7 @@ use guardian_client::{EnvironmentClient, Method};
 use guardian_toolkit::document::{self, leaves};
 
 /// Maximum number of earlier versions that are read.
-const VERSIONS_MAX: usize = 20;
+pub const VERSIONS_MAX: usize = 20;
 
 /// Checks the pointers that this version has sealed.
 pub async fn check_written(environment: &EnvironmentClient, key: &str, version: u64) {
@@ -59,7 +59,7 @@ async fn check(environment: &EnvironmentClient, key: &str, newest: u64, mut poin
 }
 
 /// The own layer of a version; `None` if it cannot be read.
-pub(super) async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> Option<Document> {
+pub async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> Option<Document> {
     let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
     call.json::<HistoryVersion>().await.ok()?.content
 }

@@ -42,7 +42,9 @@ pub fn read(key: &str, pointer: &str, is_string: bool) -> Result<Document> {
     } else {
         document::standard_input()?
     };
-    let value = text.strip_suffix("\r\n").or_else(|| text.strip_suffix('\n')).unwrap_or(&text);
+    let line = text.strip_suffix("\r\n").or_else(|| text.strip_suffix('\n')).unwrap_or(&text);
+    // A file of several lines, such as a private key, needs its last line break.
+    let value = if line.contains('\n') { &text } else { line };
     if value.is_empty() {
         let failure = Failure::usage("the secret is empty, so nothing was changed");
         return Err(

@@ -1,8 +1,9 @@
 //! The options that seal and unseal values in a write.
 
-use super::{exposure, withheld};
+use super::{exposure, places, withheld};
 use crate::change::ChangeArgs;
 use crate::invocation::Invocation;
+use crate::output::note;
 use clap::Args;
 use guardian_client::api::Document;
 use guardian_client::{Call, EnvironmentClient};
@@ -56,6 +57,12 @@ impl SecretArgs {
         key: &str,
         change: &ChangeArgs,
     ) {
+        if !self.unseal.is_empty() && change.review.proposes() {
+            note(&format!(
+                "note: once the request is applied, every reader of {key} sees {}",
+                places(&self.unseal)
+            ));
+        }
         if !self.secret.is_empty() && (change.dry_run || change.review.proposes()) {
             exposure::check_planned(environment, key, self.secret.clone()).await;
             if let Ok(project) = invocation.project() {

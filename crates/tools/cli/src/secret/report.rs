@@ -1,6 +1,6 @@
 //! Points out the suspects of an import or a plan, with the commands that seal them. It never gets their values.
 
-use super::suspect::{Suspect, Suspicion, sealable};
+use super::suspect::{Suspect, sealable};
 use super::{place, places};
 use crate::invocation::Invocation;
 use crate::output::{counted, inert, note};
@@ -49,8 +49,7 @@ impl<'a> SuspectReport<'a> {
         let warn = |Suspect { pointer, reason, .. }: &Suspect| {
             note(&inert(&format!("warning: {environment}/{key}: {} {}", place(pointer), reason.text())));
         };
-        let (ciphers, plain): (Vec<_>, Vec<_>) =
-            suspects.iter().partition(|one| one.reason == Suspicion::Cipher);
+        let (ciphers, plain): (Vec<_>, Vec<_>) = suspects.iter().partition(|one| one.reason.is_encrypted());
         plain.into_iter().for_each(warn);
         if !pointers.is_empty() {
             let options: Vec<&str> = pointers.iter().flat_map(|pointer| ["--seal", pointer]).collect();

@@ -24,6 +24,14 @@ const ENDINGS: &[&str] = &[
     "signingkey",
     "encryptionkey",
     "masterkey",
+    "enckey",
+    "appkey",
+    "authkey",
+    "cryptokey",
+    "hmackey",
+    "jwtkey",
+    "licensekey",
+    "servicerolekey",
 ];
 /// Names with such an ending whose value only refers to a secret.
 const REFERENCES: &[&str] = &["existingsecret", "pullsecret", "tlssecret", "pagetoken"];
@@ -74,6 +82,8 @@ const TOKEN_PREFIXES: &[&str] = &[
 ];
 /// Minimum length of such a token after its prefix.
 const TOKEN_BYTES_MIN: usize = 16;
+/// How the values of SOPS and eyaml, Ansible Vault and dotenvx begin. Jasypt's `ENC(…)` is decrypted by the application.
+const ENCRYPTED_PREFIXES: &[&str] = &["ENC[", "$ANSIBLE_VAULT;", "encrypted:B"];
 
 /// A value that should probably be secret.
 #[derive(Clone, Debug)]
@@ -93,9 +103,16 @@ pub enum Suspicion {
     Token,
     /// Spring's config server has encrypted the value. Sealing it would not give applications the password.
     Cipher,
+    /// As `Cipher`, by another tool.
+    Encrypted,
 }
 
 impl Suspicion {
+    /// Whether another tool has encrypted the value.
+    pub fn is_encrypted(self) -> bool {
+        matches!(self, Self::Cipher | Self::Encrypted)
+    }
+
     /// The rest of a sentence about the value.
     pub fn text(self) -> &'static str {
         match self {
@@ -104,11 +121,12 @@ impl Suspicion {
             Self::PrivateKey => "is a private key",
             Self::Token => "looks like an access token",
             Self::Cipher => "is a {cipher} value, which Guardian cannot decrypt",
+            Self::Encrypted => "is encrypted by a tool such as SOPS, and Guardian cannot decrypt it",
         }
     }
 }
 
-/// The suspects of a config. Inside the secrets that the document names, only `{cipher}` values count.
+/// The suspects of a config. Inside the secrets that the document names, only encrypted values count.
 pub fn find(key: &str, document: &Document) -> Vec<Suspect> {
     let (leaves, mut found) = (leaves(document, true), Vec::new());
     for (at, leaf) in leaves.iter().enumerate().filter(|(_, leaf)| !is_ciphertext(&leaf.json)) {
@@ -117,18 +135,16 @@ pub fn find(key: &str, document: &Document) -> Vec<Suspect> {
         let Some(reason) = suspicion(name, &leaf.plain()) else { continue };
         let members = leaf.path.iter().take_while(|step| matches!(step, PathStep::Member(_)));
         let sealable = Leaf { path: members.cloned().collect(), json: String::new() }.pointer();
-        if reason == Suspicion::Cipher
-            || !document.secrets().iter().any(|secret| is_within(&sealable, secret))
-        {
+        if reason.is_encrypted() || !document.secrets().iter().any(|secret| is_within(&sealable, secret)) {
             found.push(Suspect { pointer: leaf.pointer(), sealable, reason });
         }
     }
     found
 }
 
-/// The pointers that seal the suspects, other than `{cipher}` values.
+/// The pointers that seal the suspects, other than encrypted values.
 pub fn sealable(suspects: &[Suspect]) -> Vec<String> {
-    let plain = suspects.iter().filter(|suspect| suspect.reason != Suspicion::Cipher);
+    let plain = suspects.iter().filter(|suspect| !suspect.reason.is_encrypted());
     let mut pointers: Vec<String> = plain.map(|suspect| suspect.sealable.clone()).collect();
     pointers.dedup();
     pointers
@@ -144,6 +160,8 @@ fn pair_name(previous: Option<&Leaf>, leaf: &Leaf) -> Option<String> {
 fn suspicion(name: &str, value: &str) -> Option<Suspicion> {
     if value.starts_with("{cipher}") {
         Some(Suspicion::Cipher)
+    } else if ENCRYPTED_PREFIXES.iter().any(|prefix| value.starts_with(prefix)) {
+        Some(Suspicion::Encrypted)
     } else if value.contains("-----END ")
         && (value.contains("PRIVATE KEY-----") || value.contains("PRIVATE KEY BLOCK-----"))
     {
@@ -159,7 +177,15 @@ fn suspicion(name: &str, value: &str) -> Option<Suspicion> {
 
 fn is_token(value: &str) -> bool {
     let mut rests = TOKEN_PREFIXES.iter().filter_map(|prefix| value.strip_prefix(prefix));
-    rests.any(|rest| rest.len() >= TOKEN_BYTES_MIN && !rest.contains(' ') && !is_placeholder(rest))
+    is_jwt(value)
+        || rests.any(|rest| rest.len() >= TOKEN_BYTES_MIN && !rest.contains(' ') && !is_placeholder(rest))
+}
+
+/// Whether the value is a signed or encrypted JSON Web Token in its compact form (RFC 7519).
+fn is_jwt(value: &str) -> bool {
+    value.starts_with("eyJ")
+        && matches!(value.split('.').count(), 3 | 5)
+        && value.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_.=".contains(letter))
 }
 
 /// Whether the value has `://user:password@`, or a parameter such as `;Password=…`.
@@ -249,6 +275,12 @@ mod tests {
             ("password", "{cipher}AQ", Some(Suspicion::Cipher)),
             ("password", "${REDIS_PW:hunter2}", Some(Suspicion::Name)),
             ("password", "${A:${B:-hunter2}}", Some(Suspicion::Name)),
+            ("APP_KEY", "base64:c2VjcmV0", Some(Suspicion::Name)),
+            ("VAULT_ENC_KEY", "your-encryption-key-32-chars-min", Some(Suspicion::Name)),
+            ("ANON_KEY", "eyJhbGciOiJIUzI1NiJ9.e30.c2ln", Some(Suspicion::Token)),
+            ("host", "ENC[AES256_GCM,data:AA==,type:str]", Some(Suspicion::Encrypted)),
+            ("layout", "eyJhIjoxfQ==", None),
+            ("sort_key", "name", None),
             ("password", "${A:${B}}", None),
             ("password", "${env:PW}", None),
             ("password", "", None),
