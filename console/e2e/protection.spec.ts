@@ -10,6 +10,8 @@ import type { Cluster } from './kit/cluster';
 import { button, confirm, expect, expectAccessible, field, link, openAs, test as base } from './kit/test';
 
 interface Receiver {
+  /** Makes it refuse every further message. */
+  refuse: () => void;
   url: string;
   messages: { headers: IncomingHttpHeaders; body: string }[];
 }
@@ -17,12 +19,17 @@ interface Receiver {
 const test = base.extend<{ receiver: Receiver }>({
   receiver: async ({}, use) => {
     const messages: Receiver['messages'] = [];
+    let status = 204;
     const server = createServer(async (request, response) => {
       messages.push({ headers: request.headers, body: await text(request) });
-      response.writeHead(204).end();
+      response.writeHead(status).end();
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    await use({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`, messages });
+    await use({
+      url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`,
+      messages,
+      refuse: () => (status = 422),
+    });
     server.close().closeAllConnections();
   },
 });
@@ -156,6 +163,14 @@ test('a webhook is tested, redelivers, and is changed, paused, rotated and delet
     .poll(() => receiver.messages.map(({ body }) => JSON.parse(body).type))
     .toEqual(expect.arrayContaining(['config.put', 'webhook.test']));
   await expectAccessible(page);
+
+  receiver.refuse();
+  await demo.api('PUT', `${config('default')}?overwrite=true`, { content: 1 });
+  await button(page, /^Skip msg_/)
+    .first()
+    .click();
+  await button(page, 'Skip the event').click();
+  await expect(page.getByText('The event is skipped.')).toBeVisible();
 
   await button(page, 'Change').click();
   await field(page, 'alert.*').check();

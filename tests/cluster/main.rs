@@ -7,6 +7,7 @@ mod canary;
 mod certificates;
 mod changes;
 mod chaos;
+mod concurrent_patches;
 mod contention;
 mod crash;
 mod disk_full;

@@ -41,11 +41,16 @@ function change(project: string, quotas: Schemas['Quotas'], quota: Quota): void 
         hint="Empty for the default."
       />
     ),
-    // The server replaces all quotas at once.
+    // The server replaces all quotas that it is not told to keep.
     action: ({ text }) =>
       send(
         request('patch', '/projects/{project}', {
           path: { project },
+          headers: {
+            'Guardian-Keep': Object.keys(quotas)
+              .filter((name) => name !== quota)
+              .join(),
+          },
           body: { quotas: { ...quotas, [quota]: text('limit') ? Number(text('limit')) : undefined } },
         }),
       ),

@@ -12,7 +12,7 @@ import { announce, ask } from '../ui/dialogs';
 import { sentence } from '../ui/format';
 import { Facts, PageHead, PagedTable, Section } from '../ui/layout';
 import { Empty, Failure, Loaded, Notice } from '../ui/states';
-import { WEBHOOK, WEBHOOKS, changeWebhook, createWebhook, rotateSecret, type Webhook } from './edit';
+import { WEBHOOK, WEBHOOKS, changeWebhook, createWebhook, rotateSecret, skipEvent, type Webhook } from './edit';
 
 type Attempt = Schemas['WebhookAttempt'];
 
@@ -82,16 +82,28 @@ function Attempts({ project, webhook, refusal }: Props): ReactElement {
           When: ({ created_at }) => <When at={created_at} />,
           Duration: ({ duration_ms }) => `${duration_ms.toLocaleString('en')} ms`,
           // Tests and gaps are not in the audit chain, from which an event is sent again.
-          Actions: ({ event_id, event_type }) =>
-            !event_type.startsWith('webhook.') && (
-              <Button
-                aria-label={`Redeliver ${event_id}`}
-                refusal={refusal}
-                onClick={() => deliver(request('post', `${WEBHOOK}/redeliver`, { path, body: { event_id } }))}
-              >
-                Redeliver
-              </Button>
-            ),
+          Actions: ({ event_id, event_type, cause, delivered }) => (
+            <>
+              {!event_type.startsWith('webhook.') && (
+                <Button
+                  aria-label={`Redeliver ${event_id}`}
+                  refusal={refusal}
+                  onClick={() => deliver(request('post', `${WEBHOOK}/redeliver`, { path, body: { event_id } }))}
+                >
+                  Redeliver
+                </Button>
+              )}{' '}
+              {cause === 'event' && !delivered && (
+                <Button
+                  aria-label={`Skip ${event_id}`}
+                  refusal={refusal}
+                  onClick={() => skipEvent(project, webhook, event_id)}
+                >
+                  Skip
+                </Button>
+              )}
+            </>
+          ),
         }}
       />
     </Section>

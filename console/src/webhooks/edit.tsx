@@ -128,8 +128,16 @@ export function changeWebhook(project: string, webhook: Webhook): void {
     submit: 'Save the webhook',
     done: 'The webhook is saved.',
     content: <Fields project={project} webhook={webhook} />,
-    action: (values) =>
-      send(request('patch', WEBHOOK, { path: { project, webhook: webhook.id }, body: bodyOf(values) })),
+    action: (values) => {
+      // Only what was edited is sent, so that a concurrent change to another field stays.
+      const form = (value: unknown): string => JSON.stringify([value].flat().sort());
+      const edited = Object.entries(bodyOf(values)).filter(
+        ([name, value]) => form(value) !== form(webhook[name as keyof Webhook]),
+      );
+      return send(
+        request('patch', WEBHOOK, { path: { project, webhook: webhook.id }, body: Object.fromEntries(edited) }),
+      );
+    },
   });
 }
 
@@ -152,5 +160,16 @@ export function rotateSecret(project: string, { id }: Webhook): void {
       const query = { overlap_seconds: Number(text('overlap')) };
       showSecret((await send(request('post', `${WEBHOOK}/rotate`, { path: { project, webhook: id }, query }))).body);
     },
+  });
+}
+
+export function skipEvent(project: string, { id }: Webhook, event_id: string): void {
+  ask({
+    title: `Skip ${event_id}?`,
+    submit: 'Skip the event',
+    tone: 'danger',
+    done: 'The event is skipped.',
+    content: <p>The endpoint does not get this event, and later events no longer wait for it.</p>,
+    action: () => send(request('post', `${WEBHOOK}/skip`, { path: { project, webhook: id }, body: { event_id } })),
   });
 }

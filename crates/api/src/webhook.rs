@@ -74,7 +74,7 @@ pub struct WebhookChangeBody {
 pub struct WebhookBody {
     /// The number within the project.
     pub id: u64,
-    /// Where events are posted.
+    /// Where events are posted; `(sealed)` if the node lacks the key that opens it.
     pub url: String,
     /// The event types; empty for all.
     pub events: Vec<String>,
@@ -134,7 +134,7 @@ pub struct WebhookAttemptBody {
     pub error: Option<String>,
 }
 
-/// An event to deliver again.
+/// An event to deliver again, or to skip.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"event_id": "msg_1042_0_9c56cc51"})))]
 #[non_exhaustive]

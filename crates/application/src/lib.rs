@@ -119,5 +119,5 @@ pub use transfer::{
 pub use watch::{
     ActiveWatch, OpenWatch, StateEntries, StateEntry, StateMark, StatePart, StateWatch, WatchPart, Watches,
 };
-pub use webhooks::{ChangedWebhook, UpdateWebhook, WebhookPorts, Webhooks};
+pub use webhooks::{ChangedWebhook, WebhookPorts, Webhooks};
 pub use write::{ChangeSummary, WriteOutcome};

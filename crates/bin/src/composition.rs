@@ -226,6 +226,7 @@ fn jobs(node: &Arc<RaftNode>, app: &Application, values: &Settings) -> Vec<Box<d
     let mut jobs = app.housekeeping.jobs(Housekeeping::INTERVAL);
     jobs.extend(app.jobs());
     jobs.extend(app.webhooks.as_ref().map(|webhooks| webhooks.job(node.clone())));
+    jobs.extend(app.webhooks.as_ref().map(application::Webhooks::sealing_job));
     jobs.extend(app.secret_keys.job());
     jobs.extend(values.upgrade.soak().map(|soak| app.cluster.activation_job(soak)));
     let minutes = values.cluster.auto_replace_after_minutes;

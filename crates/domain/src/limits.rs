@@ -151,6 +151,10 @@ pub const COMMAND_CONTENT_BYTES_MAX: usize = 8 * 1024 * 1024;
 pub const REVIEW_FORMAT_VERSION: u32 = 3;
 /// The format version of cohorts with named members, of guards, and of exceptions in policies.
 pub const COHORT_FORMAT_VERSION: u32 = 4;
+/// The format version of changes to webhooks, projects and members that are merged when they are decided.
+pub const MERGE_FORMAT_VERSION: u32 = 4;
+/// The format version of sealed webhooks, and of skipped events.
+pub const SEALED_WEBHOOK_FORMAT_VERSION: u32 = 4;
 /// Maximum number of approvals that a policy demands.
 pub const APPROVALS_MAX: usize = 10;
 /// Maximum number of approvers that a policy lists, and of approvals of one change request.
@@ -181,6 +185,8 @@ pub const WEBHOOKS_PER_PROJECT_MAX: usize = 20;
 pub const LABELS_MAX: usize = 16;
 /// Maximum number of stages in a rollout plan, with the last one for everyone.
 pub const STAGES_PER_PLAN_MAX: usize = 11;
+/// Maximum number of targets of all the steps that a scheduled request awaits.
+pub const EARLIER_TARGETS_MAX: usize = 4000;
 /// Maximum number of environments that one stage names.
 pub const ENVIRONMENTS_PER_STAGE_MAX: usize = 100;
 /// Maximum number of events that a stage may wait for.

@@ -4,6 +4,7 @@ mod backups;
 mod files;
 mod transit;
 mod vault;
+mod webhooks;
 
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -17,7 +18,7 @@ async fn one_node() -> TestCluster {
 }
 
 /// Runs the program as a client of the first node. Returns all that it printed; as an error if it failed.
-fn run(cluster: &TestCluster, arguments: &str) -> Result<String, String> {
+pub(crate) fn run(cluster: &TestCluster, arguments: &str) -> Result<String, String> {
     std::fs::write(cluster.home().join("contexts.toml"), "").expect("written");
     let mut command = Command::new(guardian());
     command.args(arguments.split(' ')).current_dir(cluster.home()).env("GUARDIAN_CONFIG", "contexts.toml");

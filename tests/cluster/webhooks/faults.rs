@@ -155,7 +155,11 @@ async fn a_restored_cluster_sends_nothing_until_its_webhooks_are_enabled() {
     old.kill(0);
     hook.endpoint.listen();
 
-    let new = TestCluster::with(Options { restore: vec!["--from".to_owned(), file], ..options(1) }).await;
+    let keys = old.node(0).folder().join("secrets").display().to_string();
+    let restore = vec![format!("--from={file}"), format!("--set=secrets.key_dir={keys}")];
+    let mut options = Options { restore, ..options(1) };
+    options.settings.push(("secrets.key_dir".to_owned(), keys));
+    let new = TestCluster::with(options).await;
     let hook = Hook { project: project.through(new.client(0)), ..hook };
     let disabled = hook.becomes("disabled").await;
     assert_eq!(open_alerts(&hook.project).await[0]["webhook"], disabled["id"]);

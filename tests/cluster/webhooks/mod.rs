@@ -1,5 +1,6 @@
 //! Real nodes deliver events to endpoints of the test on loopback.
 
+mod changes;
 mod endpoint;
 mod faults;
 mod verifiers;

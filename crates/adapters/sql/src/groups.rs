@@ -10,7 +10,7 @@ use application::identity::{GROUP_DEPTH_MAX, GROUPS_MAX};
 use application::ports::identity::{Group, GroupChanges, GroupStore, IdentityError, Subject};
 use application::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
-use domain::{GroupName, KeyLabel, UserId};
+use domain::{GroupName, KeptFields, KeyLabel, UserId};
 
 fn group(row: &SqlRow) -> Result<Group, SqlError> {
     Ok(Group {
@@ -82,15 +82,16 @@ async fn exists(transaction: &mut PooledConnection, name: &GroupName) -> Result<
 
 #[async_trait]
 impl GroupStore for Database {
-    async fn put(&self, new: &Group) -> Result<(), IdentityError> {
+    async fn put(&self, new: &Group, kept: &KeptFields) -> Result<Group, IdentityError> {
         let mut transaction = self.begin_directory().await?;
+        let find = "SELECT name, label, parent, created_at FROM user_groups WHERE name = $1";
+        let before = transaction.row(find, &values![new.name.as_str()]).await?;
+        let before = before.as_ref().map(group).transpose()?;
+        let new = new.over(before.as_ref(), kept);
         if let Some(parent) = &new.parent {
             fits(&mut transaction, &new.name, parent).await?;
         }
         let guard = AdministratorCheck::before(&mut transaction).await?;
-        let find = "SELECT name, label, parent, created_at FROM user_groups WHERE name = $1";
-        let before = transaction.row(find, &values![new.name.as_str()]).await?;
-        let before = before.as_ref().map(group).transpose()?;
         let put = "INSERT INTO user_groups (name, label, parent, created_at) VALUES ($1, $2, $3, $4)
                    ON CONFLICT (name) DO UPDATE SET label = excluded.label, parent = excluded.parent";
         let parent = new.parent.as_ref().map(GroupName::as_str);
@@ -110,7 +111,7 @@ impl GroupStore for Database {
             Some(_) => {}
         }
         transaction.commit().await?;
-        Ok(())
+        Ok(new)
     }
 
     async fn delete(&self, name: &GroupName) -> Result<bool, IdentityError> {

@@ -12,7 +12,7 @@ use application::ports::identity::{
 };
 use application::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
-use domain::{KeyLabel, OrganisationName, ProjectName};
+use domain::{KeptFields, KeyLabel, OrganisationName, ProjectName};
 
 fn organisation(row: &SqlRow) -> Result<Organisation, SqlError> {
     Ok(Organisation {
@@ -31,9 +31,14 @@ async fn requires(transaction: &mut PooledConnection, name: &OrganisationName) -
 
 #[async_trait]
 impl OrganisationStore for Database {
-    async fn put(&self, new: &Organisation) -> Result<(), IdentityError> {
+    async fn put(&self, new: &Organisation, kept: &KeptFields) -> Result<Organisation, IdentityError> {
         let mut transaction = self.begin_directory().await?;
-        let required = requires(&mut transaction, &new.name).await?;
+        let find =
+            "SELECT name, label, second_factor_required, created_at FROM organisations WHERE name = $1";
+        let before = transaction.row(find, &values![new.name.as_str()]).await?;
+        let before = before.as_ref().map(organisation).transpose()?;
+        let new = new.over(before.as_ref(), kept);
+        let required = before.is_some_and(|before| before.second_factor_required);
         let put = "INSERT INTO organisations (name, label, second_factor_required, created_at)
                    VALUES ($1, $2, $3, $4)
                    ON CONFLICT (name) DO UPDATE SET label = excluded.label,
@@ -49,7 +54,7 @@ impl OrganisationStore for Database {
             raise_organisation(&mut transaction, &new.name).await?;
         }
         transaction.commit().await?;
-        Ok(())
+        Ok(new)
     }
 
     async fn delete(&self, name: &OrganisationName) -> Result<bool, IdentityError> {

@@ -15,7 +15,7 @@ use application::ports::identity::{
 };
 use application::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
-use domain::{EnvironmentId, EnvironmentName, Grant, Permission, RoleName, UserId};
+use domain::{EnvironmentId, EnvironmentName, Grant, KeptField, KeptFields, Permission, RoleName, UserId};
 use std::collections::BTreeSet;
 
 /// A list of texts in its stored form.
@@ -215,8 +215,13 @@ impl RoleStore for Database {
         Ok(roles.collect::<Result<_, _>>()?)
     }
 
-    async fn put_custom(&self, role: &CustomRole) -> Result<(), IdentityError> {
+    async fn put_custom(&self, role: &CustomRole, kept: &KeptFields) -> Result<CustomRole, IdentityError> {
         let mut transaction = self.begin_directory().await?;
+        let find = "SELECT description FROM custom_roles WHERE name = $1";
+        let mut role = role.clone();
+        if let Some(before) = transaction.row(find, &values![role.name.as_str()]).await? {
+            kept.keep(KeptField::Description, &mut role.description, &before.get("description")?);
+        }
         let put = "INSERT INTO custom_roles (name, description, permissions, updated_at)
                    VALUES ($1, $2, $3, $4)
                    ON CONFLICT (name) DO UPDATE SET description = excluded.description,
@@ -229,7 +234,7 @@ impl RoleStore for Database {
         }
         raise_role(&mut transaction, &role.name).await?;
         transaction.commit().await?;
-        Ok(())
+        Ok(role)
     }
 
     async fn delete_custom(&self, name: &RoleName) -> Result<bool, IdentityError> {

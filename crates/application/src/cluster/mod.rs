@@ -11,9 +11,10 @@ use crate::ports::{
 };
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, RequestContext};
+use domain::limits::MERGE_FORMAT_VERSION;
 use domain::{
-    AdmissionRequest, ClusterId, Command, FORMAT_VERSION_MAX, MemberAddress, MemberId, MemberName, NewMember,
-    Permission, Resource, ResourceKind, Revision,
+    AdmissionRequest, ClusterId, Command, FORMAT_VERSION_MAX, KeptField, KeptFields, MemberAddress, MemberId,
+    MemberName, NewMember, Permission, Resource, ResourceKind, Revision,
 };
 use std::sync::Arc;
 
@@ -101,6 +102,11 @@ impl Cluster {
         change: UpdateMember,
     ) -> Result<AtRevision<ClusterMember>, Error> {
         self.may_write(ctx).await?;
+        let mut kept = KeptFields::NONE;
+        if self.replica.view(Freshness::STALE).await?.state.header().active_version >= MERGE_FORMAT_VERSION {
+            kept.0.extend(change.peer_addr.is_none().then_some(KeptField::PeerAddr));
+            kept.0.extend(change.api_url.is_none().then_some(KeptField::ApiUrl));
+        }
         let id = change.id;
         let missing = || Error::not_found(ResourceKind::Member, id);
         let found = |status: ClusterStatus| status.members.into_iter().find(|one| one.id == id);
@@ -112,7 +118,7 @@ impl Cluster {
             peer_addr: change.peer_addr.map_or_else(|| address(&now.peer_addr), Ok)?,
             api_url: change.api_url.map_or_else(|| address(&now.api_url), Ok)?,
         };
-        let command = Command::UpdateMember { member: member.clone() };
+        let command = Command::UpdateMember { member: member.clone(), kept };
         let done = self.membership.change(self.committer.proposal(ctx, command).await?).await?;
         let seen = found(self.members.status().await).unwrap_or_else(|| unseen(&member, now.voter));
         Ok(AtRevision { item: seen, revision: done.revision, stale_for_ms: None })

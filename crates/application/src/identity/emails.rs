@@ -48,7 +48,12 @@ impl Emails {
         if authors.is_empty() || !matches!(ctx.actor, Actor::User(_)) {
             return BTreeMap::new();
         }
-        let names = self.emails.names(&authors).await.unwrap_or_else(|error| {
+        self.names(&authors).await
+    }
+
+    /// As [`Self::names_of_authors`], without a caller.
+    pub(crate) async fn names(&self, authors: &BTreeSet<UserId>) -> BTreeMap<UserId, String> {
+        let names = self.emails.names(authors).await.unwrap_or_else(|error| {
             tracing::debug!(%error, "names of authors not available: left out of the response");
             BTreeMap::new()
         });

@@ -25,6 +25,14 @@ pub struct OutgoingMessage {
     pub timeout: Duration,
 }
 
+/// What an endpoint responded to a message.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub struct PostReply {
+    pub status: u16,
+    /// The pause that the endpoint asks for.
+    pub retry_after: Option<Duration>,
+}
+
 /// Why an endpoint gave no status. The texts are shown to users, and never quote a response or the path of the URL.
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum EgressError {
@@ -52,8 +60,8 @@ pub trait Egress: Send + Sync {
     /// seconds passes, because [`Self::post`] checks again.
     async fn check(&self, url: &str) -> Result<(), EgressError>;
 
-    /// Posts the message once, and returns the status of the response. Follows no redirect and reads no body.
-    async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<u16, EgressError>;
+    /// Posts the message once. Follows no redirect and reads no body.
+    async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<PostReply, EgressError>;
 
     /// Runs the task beside its caller, so that a slow endpoint delays nothing else.
     fn detach(&self, task: DetachedTask);

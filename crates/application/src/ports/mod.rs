@@ -32,7 +32,7 @@ pub use cluster::{
 pub use consensus::{Consensus, ConsensusError};
 pub use egress::{
     ATTEMPT_LIFETIME_MS, ATTEMPTS_RETAINED_MAX, AttemptCause, AttemptLog, DeliveryAttempt, DetachedTask,
-    Egress, EgressError, OutgoingMessage,
+    Egress, EgressError, OutgoingMessage, PostReply,
 };
 pub use ids::IdGenerator;
 pub use key_mint::{KeyMint, MintedKey};

@@ -11,6 +11,7 @@ use crate::ports::Freshness;
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, Page, PageRequest, RequestContext};
 use crate::write::{WriteOutcome, Writer};
+use domain::limits::MERGE_FORMAT_VERSION;
 use domain::{
     Actor, Command, DisplayName, KeyRef, Permission, Project, ProjectName, ProjectUpdate, Quotas, Receipt,
     Resource, ResourceKind, Retention, Usage,
@@ -80,7 +81,18 @@ impl Projects {
         let ChangeProject { name, display_name, quotas, retention } = request;
         let is_readable =
             self.replica.permits(ctx, Permission::ProjectRead, Resource::Project(&name)).await?;
-        let command = Command::ChangeProject(ProjectUpdate { name, display_name, quotas, retention });
+        let mut update = ProjectUpdate { name, display_name, quotas, retention, kept: ctx.kept.clone() };
+        if !update.kept.is_empty() {
+            // A change request shows these values, and an older format version stores them.
+            let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
+            if let Some(stored) = state.project(&update.name) {
+                update = update.over(stored);
+            }
+            if state.header().active_version < MERGE_FORMAT_VERSION {
+                update.kept.0.clear();
+            }
+        }
+        let command = Command::ChangeProject(update);
         self.writer.commit(ctx, command).await?.map(|receipt| match receipt {
             Receipt::Project(project) => Ok(ChangedProject { project, is_readable }),
             _ => Err(Error::unexpected_receipt()),

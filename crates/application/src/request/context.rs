@@ -8,8 +8,8 @@ use crate::key_filter::KeyFilter;
 use crate::ports::View;
 use domain::access::{Denial, Principal, authorize, identify};
 use domain::{
-    Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, Labels, Message, Permission,
-    Provenance, RequestId, Resource, SessionId, Timestamp, TraceId, UserRights,
+    Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, KeptFields, Labels, Message,
+    Permission, Provenance, RequestId, Resource, SessionId, Timestamp, TraceId, UserRights,
 };
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -64,6 +64,8 @@ pub struct RequestContext {
     pub enrolled: Option<Arc<EnrolledCaller>>,
     /// The form of secrets that a read asks for: plaintext, or ciphertext.
     pub reveal: Option<bool>,
+    /// The fields that a replacement leaves as they are stored.
+    pub kept: KeptFields,
 }
 
 impl RequestContext {
@@ -84,6 +86,7 @@ impl RequestContext {
             instance: None,
             enrolled: None,
             reveal: None,
+            kept: KeptFields::NONE,
         }
     }
 

@@ -23,7 +23,7 @@ fn place(id: &ConfigId, owner: &EnvironmentName, pointer: &str) -> String {
 }
 
 /// The ciphertext at a sealed place of a stored document. It has no escapes.
-pub(super) fn ciphertext_at<'a>(document: &JsonNode<'a>, pointer: &str) -> Option<&'a str> {
+pub(crate) fn ciphertext_at<'a>(document: &JsonNode<'a>, pointer: &str) -> Option<&'a str> {
     if let Ok(JsonNode::Scalar(text)) = document.place(pointer) { Some(text.trim_matches('"')) } else { None }
 }
 
@@ -42,7 +42,7 @@ impl Opener {
         Self { cipher, state }
     }
 
-    pub(super) fn cipher(&self) -> Result<&dyn ValueCipher, SecretError> {
+    pub(crate) fn cipher(&self) -> Result<&dyn ValueCipher, SecretError> {
         self.cipher.as_deref().map_err(|fault| SecretError::of_key(fault.clone(), &self.state))
     }
 

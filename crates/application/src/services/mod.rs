@@ -187,6 +187,8 @@ impl Application {
                 Box::new(Enrolments { replica: replica.clone(), committer: committer.clone(), ports })
             }),
             webhooks: webhooks.map(|ports| Webhooks {
+                secrets: secrets.clone(),
+                users: identity.as_ref().map(|identity| Arc::new(identity.emails.clone())),
                 replica: replica.clone(),
                 committer: committer.clone(),
                 ports,

@@ -2,12 +2,15 @@
 
 use crate::debug::debug_by_name;
 use crate::ports::identity::IdentityError;
-use crate::ports::{AttemptLog, DeliveryAttempt, DetachedTask, Egress, EgressError, OutgoingMessage};
+use crate::ports::{
+    AttemptLog, DeliveryAttempt, DetachedTask, Egress, EgressError, OutgoingMessage, PostReply,
+};
 use crate::webhooks::WebhookPorts;
 use async_trait::async_trait;
 use domain::{Revision, WebhookSecret};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 /// Endpoints that respond with 204, unless a test sets another status. URLs with `private` are not allowed.
 #[derive(Default)]
@@ -21,6 +24,7 @@ struct EndpointTables {
     tasks: Vec<DetachedTask>,
     attempts: Vec<(Revision, DeliveryAttempt)>,
     secrets: u32,
+    retry_after: Option<Duration>,
 }
 
 impl FakeEndpoints {
@@ -31,6 +35,11 @@ impl FakeEndpoints {
 
     pub fn respond(&self, url: &str, status: u16) {
         self.tables().statuses.insert(url.to_owned(), status);
+    }
+
+    /// Makes every response ask for this pause.
+    pub fn ask_for_pause(&self, pause: Duration) {
+        self.tables().retry_after = Some(pause);
     }
 
     /// The messages that were posted to a URL, in order.
@@ -67,10 +76,13 @@ impl Egress for FakeEndpoints {
         }
     }
 
-    async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<u16, EgressError> {
+    async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<PostReply, EgressError> {
         let mut tables = self.tables();
         tables.posts.push((url.to_owned(), message.clone()));
-        Ok(tables.statuses.get(url).copied().unwrap_or(204))
+        Ok(PostReply {
+            status: tables.statuses.get(url).copied().unwrap_or(204),
+            retry_after: tables.retry_after,
+        })
     }
 
     fn detach(&self, task: DetachedTask) {

@@ -282,7 +282,7 @@ impl Membership for SingleNode {
                     other => other.is_none(),
                 }
             }
-            Command::UpdateMember { member } => {
+            Command::UpdateMember { member, .. } => {
                 if !self.inner().others.iter().any(|other| other.id == member.id) {
                     return Err(refusal(MemberFault::NotFound));
                 }
@@ -311,7 +311,7 @@ impl Membership for SingleNode {
                             inner.others.push(member);
                         }
                     }
-                    Command::UpdateMember { member } => {
+                    Command::UpdateMember { member, .. } => {
                         inner.others.retain(|other| other.id != member.id);
                         inner.others.push(member);
                     }

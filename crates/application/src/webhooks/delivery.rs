@@ -1,18 +1,23 @@
 //! The deliveries to one endpoint: one message at a time, in order, until one fails.
 
 use super::Webhooks;
+use super::chat::combined;
 use super::events::{WebhookMessage, messages};
 use crate::error::Error;
 use crate::jobs::Leadership;
 use crate::ports::{AttemptCause, DeliveryAttempt, Freshness, View};
 use crate::request::yield_now;
-use domain::{Revision, Timestamp, Webhook};
+use domain::{Revision, Timestamp, Webhook, WebhookFormat};
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 /// The deadline of one attempt.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(15);
+/// The shortest time between two messages to a chat. A chat service may block a sender that is faster.
+const CHAT_PAUSE: Duration = Duration::from_secs(1);
+/// The longest pause that an endpoint can ask for.
+const ASKED_PAUSE_MAX: Duration = Duration::from_hours(1);
 /// Number of audit entries that are read before yielding to other tasks.
 pub(super) const ENTRIES_PER_READ: usize = 64;
 /// Maximum number of attempts of one endpoint that wait to be logged. A slow database must not slow deliveries.
@@ -32,6 +37,8 @@ pub(super) struct DeliveryProgress {
     pub(super) failing_since: Option<Timestamp>,
     /// The uptime at which the job noticed the last failure.
     pub(super) paused_at: Option<Duration>,
+    /// The steady time before which the endpoint gets no event.
+    pub(super) not_before: Duration,
     pub(super) is_gone: bool,
     /// Whether something was delivered since the cursor was committed.
     pub(super) has_delivered: bool,
@@ -105,7 +112,8 @@ impl DeliveryRound {
             for entry in &entries {
                 let due = messages(entry, &self.webhook, &state)?;
                 let sent = self.endpoint.state().sent;
-                for (index, message) in due.iter().filter(|(index, _)| *index >= sent) {
+                let due = combined(due.into_iter().filter(|(index, _)| *index >= sent), &self.webhook);
+                for (index, message) in &due {
                     if !self.deliver(message).await? {
                         return Ok(());
                     }
@@ -132,14 +140,24 @@ impl DeliveryRound {
         Ok(goes_on.then_some(view))
     }
 
-    /// Returns whether the endpoint accepted the message.
+    /// Returns whether the next message may follow: the endpoint accepted this one, or a user skipped it.
     async fn deliver(&self, message: &WebhookMessage) -> Result<bool, Error> {
-        if self.view().await?.is_none() {
+        if self.webhook.skipped.contains(&message.id) {
+            self.endpoint.state().has_delivered = true;
+            return Ok(true);
+        }
+        let clock = &self.own.replica.env.clock;
+        let is_early = clock.steady() < self.endpoint.state().not_before;
+        if is_early || self.view().await?.is_none() {
             return Ok(false);
         }
-        let attempt = self.own.send(&self.webhook, message, AttemptCause::Event, ATTEMPT_TIMEOUT).await;
+        let (attempt, asked) =
+            self.own.send(&self.webhook, message, AttemptCause::Event, ATTEMPT_TIMEOUT).await;
         let mut state = self.endpoint.state();
         let is_delivered = attempt.is_delivered();
+        let asked = asked.filter(|_| !is_delivered).map(|pause| pause.min(ASKED_PAUSE_MAX));
+        let pace = (self.webhook.settings.format == WebhookFormat::Chat).then_some(CHAT_PAUSE);
+        state.not_before = asked.max(pace).map_or(Duration::ZERO, |pause| clock.steady() + pause);
         if is_delivered {
             state.failures = 0;
             state.failing_since = None;

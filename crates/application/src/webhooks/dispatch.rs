@@ -87,11 +87,13 @@ impl DispatchJob {
         }
         if state.seen != webhook.revision {
             let position = state.position.max(webhook.cursor);
+            let sent = if position == state.position { state.sent } else { 0 };
             let has_delivered = state.has_delivered;
             let seen = webhook.revision;
             let failing_since = webhook.failing_since;
             *state = DeliveryProgress {
                 position,
+                sent,
                 seen,
                 failing_since,
                 has_delivered,
@@ -109,6 +111,9 @@ impl DispatchJob {
             if !time.left(*state.paused_at.get_or_insert(time.uptime), pause.min(RETRY_PAUSE_MAX)).is_zero() {
                 return;
             }
+        }
+        if self.own.replica.env.clock.steady() < state.not_before {
+            return;
         }
         state.is_busy = true;
         state.paused_at = None;

@@ -4,7 +4,7 @@
 use crate::error::Error;
 use domain::{
     Actor, AuditEntry, ChangeAction as A, EnvironmentId, EnvironmentName, ProjectName, RecordedChange,
-    RecordedCommand, RecordedSubject, RequestId, Revision, State, Timestamp, Webhook, WebhookFormat,
+    RecordedCommand, RecordedSubject, RequestId, Revision, State, Timestamp, Webhook,
 };
 use serde::Serialize;
 use serde_json::json;
@@ -55,42 +55,44 @@ pub(super) struct WebhookMessage {
     at: Timestamp,
     /// The page of the console, below the project.
     page: String,
-    data: MessageData,
+    pub(super) data: MessageData,
+    /// In a message for a chat: the further events of the same revision.
+    pub(super) others: Vec<Self>,
 }
 
 /// The member `data` of a message, without the link.
 #[derive(Clone, Debug, Default, Serialize)]
-struct MessageData {
-    project: String,
+pub(super) struct MessageData {
+    pub(super) project: String,
     revision: u64,
-    actor: String,
+    pub(super) actor: String,
     #[serde(skip_serializing_if = "Option::is_none")]
-    environment: Option<EnvironmentName>,
+    pub(super) environment: Option<EnvironmentName>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    environments: Vec<EnvironmentName>,
+    pub(super) environments: Vec<EnvironmentName>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    key: Option<String>,
+    pub(super) key: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    schema: Option<String>,
+    pub(super) schema: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    change_request: Option<u64>,
+    pub(super) change_request: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    alert: Option<u64>,
+    pub(super) alert: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    stage: Option<u64>,
+    pub(super) stage: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     cohort: Option<domain::WaveCounts>,
     /// The state of a guard.
     #[serde(skip_serializing_if = "Option::is_none")]
-    guard: Option<String>,
+    pub(super) guard: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    consumer: Option<String>,
+    pub(super) consumer: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<String>,
+    pub(super) message: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<String>,
+    pub(super) reason: Option<String>,
 }
 
 /// The action of a change, if it is an event.
@@ -111,6 +113,12 @@ pub(super) fn matches(pattern: &str, kind: &str) -> bool {
 /// The revision in the id of an event.
 pub(super) fn revision_of(id: &str) -> Option<Revision> {
     id.strip_prefix("msg_")?.split('_').next()?.parse().ok().map(Revision)
+}
+
+/// Whether this is the id of a notice about the events that were pruned up to the anchor.
+pub(super) fn is_gap(id: &str, webhook: &Webhook, anchor: domain::ChainAnchor) -> bool {
+    let after = id.split('_').nth(1).and_then(|after| after.parse().ok());
+    after.is_some_and(|after| WebhookMessage::gap(webhook, Revision(after), anchor).id == id)
 }
 
 /// The projects that have events in an entry.
@@ -164,7 +172,10 @@ pub(super) fn messages(
         });
         data.narrow(webhook)?;
         let id = format!("msg_{}_{index}_{:.8}", entry.revision, entry.head.to_string());
-        Some((index, WebhookMessage { id, kind: kind.to_owned(), at: record.at, page, data }))
+        Some((
+            index,
+            WebhookMessage { id, kind: kind.to_owned(), at: record.at, page, data, others: Vec::new() },
+        ))
     };
     Ok(record.changes.iter().enumerate().filter_map(message).collect())
 }
@@ -245,6 +256,7 @@ impl WebhookMessage {
             at,
             page: "webhooks".to_owned(),
             data,
+            others: Vec::new(),
         }
     }
 
@@ -257,87 +269,24 @@ impl WebhookMessage {
             ..MessageData::new(webhook, &Actor::System, through.revision)
         };
         let id = format!("gap_{after}_{}_{:.8}", through.revision, through.head.to_string());
-        Self { id, kind: "webhook.gap".to_owned(), at: through.at, page: "activity".to_owned(), data }
-    }
-
-    pub(super) fn body(&self, format: WebhookFormat, origin: &str) -> String {
-        let link =
-            format!("{}/ui/projects/{}/{}", origin.trim_end_matches('/'), self.data.project, self.page);
-        match format {
-            WebhookFormat::Standard => {
-                let mut data = json!(self.data);
-                data["link"] = link.into();
-                json!({"type": self.kind, "timestamp": self.at.to_string(), "data": data})
-            }
-            WebhookFormat::Chat => {
-                json!({"text": format!("{} <{}|Open>", escaped(&self.sentence()), escaped(&link))})
-            }
+        Self {
+            id,
+            kind: "webhook.gap".to_owned(),
+            at: through.at,
+            page: "activity".to_owned(),
+            data,
+            others: Vec::new(),
         }
-        .to_string()
     }
 
-    fn sentence(&self) -> String {
-        let data = &self.data;
-        let (area, verb) = self.kind.split_once('.').unwrap_or_default();
-        let number = |number: Option<u64>| number.unwrap_or_default();
-        let what = match (area, verb) {
-            ("webhook", "test") => "a test message".to_owned(),
-            ("webhook", _) => "a notice of lost events".to_owned(),
-            ("change", "emergency") => "an emergency change".to_owned(),
-            ("change", _) => format!("change request {}", number(data.change_request)),
-            ("rollout", "stage") => {
-                format!("stage {} of change request {}", number(data.stage), number(data.change_request))
-            }
-            ("rollout", _) => format!("the rollout of change request {}", number(data.change_request)),
-            ("contract", _) => format!(
-                "the contract of {} for {}",
-                data.consumer.as_deref().unwrap_or_default(),
-                data.key.as_deref().unwrap_or_default()
-            ),
-            ("alert", _) => format!("alert {}", number(data.alert)),
-            _ => data
-                .key
-                .as_ref()
-                .or(data.schema.as_ref())
-                .map_or_else(|| format!("the {area}"), |name| format!("{area} {name}")),
-        };
-        let did = match verb {
-            "put" | "update" | "register" | "set" => "changed".to_owned(),
-            "test" | "gap" => "sent".to_owned(),
-            "emergency" => "made".to_owned(),
-            "apply" => "applied".to_owned(),
-            "stage" => "began".to_owned(),
-            "undo" => "undid".to_owned(),
-            "guard" => match data.guard.as_deref() {
-                Some("watching") => "began to guard",
-                Some("failed") => "failed to undo",
-                _ => "ended the guard of",
-            }
-            .to_owned(),
-            "withdraw" => "withdrew".to_owned(),
-            "unapprove" => "withdrew an approval of".to_owned(),
-            "comment" => "commented on".to_owned(),
-            regular => format!("{}ed", regular.trim_end_matches('e')),
-        };
-        let places =
-            if data.environments.is_empty() { data.environment.as_slice() } else { &data.environments };
-        let places: Vec<&str> = places.iter().map(EnvironmentName::as_str).collect();
-        let place = if places.is_empty() {
-            data.project.clone()
-        } else {
-            format!("{} ({})", data.project, places.join(", "))
-        };
-        let texts: Vec<&str> = data.message.iter().chain(&data.reason).map(String::as_str).collect();
-        let quoted = if texts.is_empty() {
-            ".".to_owned()
-        } else {
-            format!(": {}", texts.join(" / ").replace('\n', " "))
-        };
-        format!("{} {did} {what} in {place}{quoted}", data.actor)
+    pub(super) fn link(&self, origin: &str) -> String {
+        format!("{}/ui/projects/{}/{}", origin.trim_end_matches('/'), self.data.project, self.page)
     }
-}
 
-/// Escapes the characters with which a chat message makes links and mentions.
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    /// The body in the standard format.
+    pub(super) fn body(&self, origin: &str) -> String {
+        let mut data = json!(self.data);
+        data["link"] = self.link(origin).into();
+        json!({"type": self.kind, "timestamp": self.at.to_string(), "data": data}).to_string()
+    }
 }

@@ -1,33 +1,33 @@
 //! Use cases for webhooks. The audit chain is their outbox: [`events`] makes messages from its entries, and the
 //! leader's job in [`dispatch`] starts a [`delivery`] to each endpoint.
 
+mod attempt;
+mod chat;
 mod delivery;
 mod dispatch;
 mod events;
+mod sealing;
 
 use crate::commit::{ChangeResult, CommitMode, Committer};
 use crate::debug::debug_by_name;
 use crate::error::Error;
-use crate::ports::{
-    AttemptCause, AttemptLog, DeliveryAttempt, Egress, EgressError, Freshness, OutgoingMessage, View,
-};
+use crate::identity::Emails;
+use crate::ports::{AttemptCause, AttemptLog, DeliveryAttempt, Egress, EgressError, Freshness, View};
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, RequestContext};
+use crate::secrets::SecretValues;
+use domain::limits::MERGE_FORMAT_VERSION;
 use domain::{
-    Command, EnvironmentName, Permission, ProjectName, Receipt, Resource, ResourceKind, Revision, Webhook,
-    WebhookCommand, WebhookFormat, WebhookId, WebhookSecret, WebhookSettings,
+    Command, Permission, ProjectName, Receipt, Resource, ResourceKind, Revision, Webhook, WebhookCommand,
+    WebhookId, WebhookPatch, WebhookSecret, WebhookSettings,
 };
 use events::WebhookMessage;
-use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
 
 /// Maximum length of a URL, in bytes.
 const URL_BYTES_MAX: usize = 2000;
 /// Maximum number of event types, and of environments, that a webhook names.
 const FILTERS_MAX: usize = 64;
-/// The deadline of a test or a redelivery. Its caller waits.
-const MANUAL_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// What webhooks need of a node.
 #[derive(Clone)]
@@ -47,18 +47,11 @@ pub struct Webhooks {
     pub(crate) replica: LocalReplica,
     pub(crate) committer: Committer,
     pub(crate) ports: WebhookPorts,
+    pub(crate) secrets: Arc<SecretValues>,
+    /// `None` on a node without an identity database.
+    pub(crate) users: Option<Arc<Emails>>,
 }
 debug_by_name!(Webhooks);
-
-/// A change to a webhook; `None` leaves a value unchanged.
-#[derive(Clone, Debug, Default)]
-pub struct UpdateWebhook {
-    pub url: Option<String>,
-    pub events: Option<BTreeSet<String>>,
-    pub environments: Option<BTreeSet<EnvironmentName>>,
-    pub format: Option<WebhookFormat>,
-    pub enabled: Option<bool>,
-}
 
 /// A webhook after a change.
 #[derive(Clone, Debug)]
@@ -79,7 +72,10 @@ impl Webhooks {
         view.state.may_receive(ctx.principal(), &project, &settings, self.replica.now())?;
         check_filters(&settings)?;
         self.check_url(&settings.url).await?;
-        let command = WebhookCommand::Create { project, settings, secret: self.ports.egress.secret() };
+        let cipher = self.sealing_cipher(ctx, &project).await?;
+        let settings = WebhookSettings { url: cipher.seal(&settings.url)?, ..settings };
+        let secret = cipher.seal_secret(&self.ports.egress.secret())?;
+        let command = WebhookCommand::Create { project, settings, secret };
         let changed = self.committer.commit(ctx, Command::Webhook(command)).await?;
         let Receipt::Webhook(id) = changed.item.clone() else { return Err(Error::unexpected_receipt()) };
         self.changed(&id, changed, true).await
@@ -89,22 +85,20 @@ impl Webhooks {
         &self,
         ctx: &RequestContext,
         id: &WebhookId,
-        update: UpdateWebhook,
+        mut patch: WebhookPatch,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
-        let old = self.usable(ctx, id).await?.1.settings;
-        let UpdateWebhook { url, events, environments, format, enabled } = update;
-        if let Some(url) = &url {
+        let (view, old) = self.usable(ctx, id).await?;
+        check_filters(&patch.over(&old.settings))?;
+        if let Some(url) = &mut patch.url {
             self.check_url(url).await?;
+            *url = self.sealing_cipher(ctx, &id.project).await?.seal(url)?;
         }
-        let new = WebhookSettings {
-            url: url.unwrap_or_else(|| old.url.clone()),
-            events: events.unwrap_or_else(|| old.events.clone()),
-            environments: environments.unwrap_or_else(|| old.environments.clone()),
-            format: format.unwrap_or(old.format),
+        let command = if view.state.header().active_version >= MERGE_FORMAT_VERSION {
+            WebhookCommand::Patch { id: id.clone(), patch }
+        } else {
+            let settings = Some(patch.over(&old.settings)).filter(|new| *new != old.settings);
+            WebhookCommand::Update { id: id.clone(), settings, enabled: patch.enabled }
         };
-        check_filters(&new)?;
-        let command =
-            WebhookCommand::Update { id: id.clone(), settings: (new != old).then_some(new), enabled };
         self.changed(id, self.committer.commit(ctx, Command::Webhook(command)).await?, false).await
     }
 
@@ -115,9 +109,25 @@ impl Webhooks {
         id: &WebhookId,
         overlap_ms: u64,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
-        let command =
-            WebhookCommand::Rotate { id: id.clone(), secret: self.ports.egress.secret(), overlap_ms };
+        self.usable(ctx, id).await?;
+        let secret = self.sealing_cipher(ctx, &id.project).await?.seal_secret(&self.ports.egress.secret())?;
+        let command = WebhookCommand::Rotate { id: id.clone(), secret, overlap_ms };
         self.changed(id, self.committer.commit(ctx, Command::Webhook(command)).await?, true).await
+    }
+
+    /// Gives up the delivery of one event, so that the later ones no longer wait for it.
+    pub async fn skip(
+        &self,
+        ctx: &RequestContext,
+        id: &WebhookId,
+        event: &str,
+    ) -> Result<ChangeResult<ChangedWebhook>, Error> {
+        let (view, webhook) = self.usable(ctx, id).await?;
+        if !view.state.header().chain_anchor.is_some_and(|anchor| events::is_gap(event, &webhook, anchor)) {
+            find_message(&view, &webhook, event)?;
+        }
+        let command = WebhookCommand::Skip { id: id.clone(), event: event.to_owned() };
+        self.changed(id, self.committer.commit(ctx, Command::Webhook(command)).await?, false).await
     }
 
     pub async fn delete(&self, ctx: &RequestContext, id: WebhookId) -> Result<ChangeResult<()>, Error> {
@@ -133,7 +143,7 @@ impl Webhooks {
         let view = self.managing(ctx, &id.project, freshness).await?;
         let found =
             view.state.webhook(id).ok_or_else(|| Error::not_found(ResourceKind::Webhook, id.number))?;
-        Ok(AtRevision::new(found.clone(), &view))
+        Ok(AtRevision::new(self.cipher(&view.state, &id.project).await.shown(found), &view))
     }
 
     pub async fn list(
@@ -143,7 +153,8 @@ impl Webhooks {
         freshness: Freshness,
     ) -> Result<AtRevision<Vec<Webhook>>, Error> {
         let view = self.managing(ctx, project, freshness).await?;
-        Ok(AtRevision::new(view.state.webhooks(project).cloned().collect(), &view))
+        let cipher = self.cipher(&view.state, project).await;
+        Ok(AtRevision::new(view.state.webhooks(project).map(|one| cipher.shown(one)).collect(), &view))
     }
 
     /// At most `limit` attempts with their positions, the newest first.
@@ -180,63 +191,8 @@ impl Webhooks {
         event: &str,
     ) -> Result<AtRevision<DeliveryAttempt>, Error> {
         let (view, webhook) = self.usable(ctx, id).await?;
-        let missing =
-            || Error::not_found(ResourceKind::WebhookEvent, event.chars().take(100).collect::<String>());
-        // Earlier events may be those of an earlier project of this name.
-        let revision =
-            events::revision_of(event).filter(|at| *at > webhook.created_revision).ok_or_else(missing)?;
-        let entry = view.archive.audit_entries(Revision(revision.0 - 1), 1)?.pop().ok_or_else(missing)?;
-        let found = events::messages(&entry, &webhook, &view.state)?
-            .into_iter()
-            .map(|(_, one)| one)
-            .find(|one| one.id == event);
-        Ok(AtRevision::new(
-            self.send_now(&webhook, &found.ok_or_else(missing)?, AttemptCause::Redelivery).await,
-            &view,
-        ))
-    }
-
-    async fn send_now(
-        &self,
-        webhook: &Webhook,
-        message: &WebhookMessage,
-        cause: AttemptCause,
-    ) -> DeliveryAttempt {
-        let attempt = self.send(webhook, message, cause, MANUAL_TIMEOUT).await;
-        self.record(webhook.created_revision, &attempt).await;
-        attempt
-    }
-
-    async fn send(
-        &self,
-        webhook: &Webhook,
-        message: &WebhookMessage,
-        cause: AttemptCause,
-        timeout: Duration,
-    ) -> DeliveryAttempt {
-        let at = self.replica.now();
-        let body = message.body(webhook.settings.format, &self.ports.origin);
-        let outgoing =
-            OutgoingMessage { id: message.id.clone(), at, body, secrets: webhook.secrets(at), timeout };
-        let result = self.ports.egress.post(&webhook.settings.url, &outgoing).await;
-        let attempt = DeliveryAttempt {
-            event_id: outgoing.id,
-            event_type: message.kind.clone(),
-            cause,
-            at,
-            duration_ms: self.replica.now().0.saturating_sub(at.0).try_into().unwrap_or(0),
-            result: result.map_err(|error| error.to_string()),
-        };
-        (self.ports.observe)(&attempt);
-        attempt
-    }
-
-    async fn record(&self, webhook: Revision, attempt: &DeliveryAttempt) {
-        if let Some(log) = &self.ports.attempts
-            && let Err(error) = log.record(webhook, attempt).await
-        {
-            tracing::warn!(%error, event = attempt.event_id, "webhook attempt not logged: deliveries continue");
-        }
+        let message = find_message(&view, &webhook, event)?;
+        Ok(AtRevision::new(self.send_now(&webhook, &message, AttemptCause::Redelivery).await, &view))
     }
 
     /// A view in which the project exists, and the caller may manage its webhooks.
@@ -280,12 +236,27 @@ impl Webhooks {
         has_secret: bool,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
         let state = changed.state_after(&self.replica).await?;
-        let webhook =
-            state.webhook(id).cloned().ok_or_else(|| Error::not_found(ResourceKind::Webhook, id.number))?;
+        let webhook = state.webhook(id).ok_or_else(|| Error::not_found(ResourceKind::Webhook, id.number))?;
         let is_own = webhook.revision == changed.revision && !matches!(changed.mode, CommitMode::DryRun(_));
-        let secret = (has_secret && is_own).then(|| webhook.secret.clone());
-        changed.map(|_| Ok(ChangedWebhook { webhook, secret }))
+        let cipher = self.cipher(&state, &id.project).await;
+        let secret = if has_secret && is_own { cipher.open(webhook.secret.expose())? } else { None };
+        changed.map(|_| {
+            Ok(ChangedWebhook { webhook: cipher.shown(webhook), secret: secret.map(WebhookSecret::new) })
+        })
     }
+}
+
+fn find_message(view: &View, webhook: &Webhook, event: &str) -> Result<WebhookMessage, Error> {
+    let missing =
+        || Error::not_found(ResourceKind::WebhookEvent, event.chars().take(100).collect::<String>());
+    // Earlier events may be those of an earlier project of this name.
+    let revision =
+        events::revision_of(event).filter(|at| *at > webhook.created_revision).ok_or_else(missing)?;
+    let entry = view.archive.audit_entries(Revision(revision.0 - 1), 1)?.pop().ok_or_else(missing)?;
+    let from_event =
+        events::messages(&entry, webhook, &view.state)?.into_iter().skip_while(|(_, one)| one.id != event);
+    let (_, message) = chat::combined(from_event, webhook).into_iter().next().ok_or_else(missing)?;
+    Ok(message)
 }
 
 fn check_filters(settings: &WebhookSettings) -> Result<(), Error> {

@@ -18,6 +18,7 @@ fn change(world: &World, count: usize) {
             display_name: Some(DisplayName::parse(&format!("number {n}")).expect("a name")),
             quotas: None,
             retention: None,
+            kept: domain::KeptFields::NONE,
         });
         commit(world, command);
     }

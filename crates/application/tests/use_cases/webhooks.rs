@@ -3,9 +3,9 @@
 use crate::world::{World, project};
 use application::jobs::{Job, JobBoard, JobTime, Leadership};
 use application::ports::Clock;
-use application::testing::FakeEndpoints;
-use application::{OptionalPorts, UpdateWebhook, Webhooks};
-use domain::{AlertState, Webhook, WebhookFormat, WebhookId, WebhookPause, WebhookSettings};
+use application::testing::{FakeEndpoints, FakeKeyring};
+use application::{OptionalPorts, Webhooks};
+use domain::{AlertState, Webhook, WebhookFormat, WebhookId, WebhookPatch, WebhookPause, WebhookSettings};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -88,8 +88,17 @@ impl Office {
     }
 
     async fn enable(&self, enabled: bool) {
-        let update = UpdateWebhook { enabled: Some(enabled), ..UpdateWebhook::default() };
+        let update = WebhookPatch { enabled: Some(enabled), ..WebhookPatch::default() };
         self.webhooks.update(&self.world.test.admin, &first_id(), update).await.expect("changed");
+    }
+
+    async fn patch(&self, patch: WebhookPatch) -> Webhook {
+        self.webhooks.update(&self.world.test.admin, &first_id(), patch).await.expect("changed").item.webhook
+    }
+
+    async fn skip_last(&self) {
+        let event = self.endpoints.posts(URL).pop().expect("an attempt").id;
+        self.webhooks.skip(&self.world.test.admin, &first_id(), &event).await.expect("skipped");
     }
 
     async fn prune(&self) -> u64 {
@@ -189,4 +198,88 @@ async fn pruning_waits_for_an_enabled_webhook_and_a_disabled_one_learns_of_the_g
     office.enable(true).await;
     office.pass(2, 1).await;
     assert_eq!(office.received(URL), ["webhook.gap", "b"]);
+}
+
+#[tokio::test]
+async fn a_retry_waits_as_long_as_the_endpoint_asks_up_to_an_hour() {
+    for (asked, waited) in [(10, 10), (u64::MAX, 3600)] {
+        let mut office = Office::new(&[URL]).await;
+        office.endpoints.respond(URL, 429);
+        office.endpoints.ask_for_pause(Duration::from_secs(asked));
+        office.world.put("a", "1").await;
+        office.pass(10, waited / 10).await;
+        assert_eq!(office.received(URL), ["a"]);
+        office.pass(1, waited / 10).await;
+        assert_eq!(office.received(URL), ["a", "a"]);
+    }
+}
+
+#[tokio::test]
+async fn a_chat_gets_one_message_a_second() {
+    let mut office = Office::new(&[URL]).await;
+    office.patch(WebhookPatch { format: Some(WebhookFormat::Chat), ..WebhookPatch::default() }).await;
+    for key in ["a", "b", "c"] {
+        office.world.put(key, "1").await;
+    }
+    for count in 1..=3 {
+        office.pass(1, 1).await;
+        office.pass(3, 0).await;
+        assert_eq!(office.endpoints.posts(URL).len(), count);
+    }
+}
+
+#[tokio::test]
+async fn a_skipped_event_or_gap_holds_nothing_back_even_under_a_new_leader() {
+    let mut office = Office::new(&[URL]).await;
+    office.world.put("pruned", "1").await;
+    office.world.test.clock.advance(100 * DAY.cast_signed() * 1000);
+    office.enable(false).await;
+    office.prune().await;
+    office.enable(true).await;
+    office.endpoints.respond(URL, 422);
+    for key in ["a", "b"] {
+        office.world.put(key, "1").await;
+        office.pass(1, 1).await;
+        office.skip_last().await;
+    }
+    office.endpoints.respond(URL, 200);
+    office.job = office.webhooks.job(Arc::new(AlwaysLeading));
+    office.pass(2, 1).await;
+    assert_eq!(office.received(URL), ["webhook.gap", "a", "b"]);
+    office
+        .webhooks
+        .skip(&office.world.test.admin, &first_id(), "gap_1_2_00")
+        .await
+        .expect_err("no such event");
+}
+
+#[tokio::test]
+async fn a_stored_webhook_is_sealed_once_there_is_a_root_key_and_signs_as_before() {
+    let mut office = Office::new(&[URL]).await;
+    office.webhooks.rotate(&office.world.test.admin, &first_id(), 60_000).await.expect("rotated");
+    let now = office.world.test.clock.now();
+    let secrets = office.first().secrets(now);
+    let time = JobTime { now, uptime: Duration::ZERO, rested: Duration::ZERO, term: Some(1) };
+    assert_eq!(office.webhooks.sealing_job().due(time).await, None);
+
+    let ports = OptionalPorts {
+        webhooks: Some(office.endpoints.ports()),
+        keyring: Some(Arc::new(FakeKeyring::default())),
+        ..OptionalPorts::default()
+    };
+    let keyed = application::Application::new(&office.world.test.ports, ports).webhooks.expect("added");
+    office.job = keyed.sealing_job();
+    assert_eq!(office.job.due(time).await, Some(Duration::ZERO));
+    office.pass(1, 1).await;
+    assert_eq!(office.job.due(time).await, None);
+    let stored = serde_json::to_string(&office.first()).expect("JSON");
+    assert!(!stored.contains("whsec_") && !stored.contains(URL), "{stored}");
+    office.job = keyed.job(Arc::new(AlwaysLeading));
+    office.world.put("a", "1").await;
+    office.pass(1, 1).await;
+    assert_eq!(office.endpoints.posts(URL)[0].secrets, secrets);
+
+    // A node that lacks the key stores no plaintext.
+    office.webhooks.rotate(&office.world.test.admin, &first_id(), 0).await.expect_err("no key");
+    assert_eq!(office.patch(WebhookPatch::default()).await.settings.url, "(sealed)");
 }

@@ -2,9 +2,9 @@
 
 use super::api_key::environments;
 use crate::problem::Problem;
+use application::ChangedWebhook;
 use application::ports::DeliveryAttempt;
-use application::{ChangedWebhook, UpdateWebhook};
-use domain::{Webhook, WebhookFormat, WebhookSettings, WebhookState};
+use domain::{Webhook, WebhookFormat, WebhookPatch, WebhookSettings, WebhookState};
 use guardian_api::{NewWebhookBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody, WebhookFormatBody};
 
 fn format(body: WebhookFormatBody) -> WebhookFormat {
@@ -20,8 +20,8 @@ pub(crate) fn webhook_settings(body: NewWebhookBody) -> Result<WebhookSettings, 
     })
 }
 
-pub(crate) fn webhook_update(body: WebhookChangeBody) -> Result<UpdateWebhook, Problem> {
-    Ok(UpdateWebhook {
+pub(crate) fn webhook_update(body: WebhookChangeBody) -> Result<WebhookPatch, Problem> {
+    Ok(WebhookPatch {
         environments: body.environments.as_deref().map(environments).transpose()?,
         format: body.format.map(format),
         enabled: body.enabled,

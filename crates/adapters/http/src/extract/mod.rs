@@ -15,6 +15,7 @@ mod history;
 mod identity_path;
 mod instance_header;
 mod instances;
+mod keep_header;
 mod lines;
 mod overview;
 mod patch;
@@ -47,6 +48,7 @@ pub(crate) use identity_path::{
 };
 pub(crate) use instance_header::ReadingCaller;
 pub(crate) use instances::{InstanceListQuery, InstancePath, ReportBytes};
+pub(crate) use keep_header::KeepHeader;
 pub(crate) use lines::Lines;
 pub(crate) use overview::{ActionsQuery, ActivityQuery, BlameQuery, EventsQuery, MatrixQuery, SearchQuery};
 pub(crate) use patch::PatchBody;

@@ -285,7 +285,7 @@ fn tags(list: &str) -> Vec<&str> {
     list.split(ends).map(str::trim).filter(|tag| !tag.is_empty()).collect()
 }
 
-fn invalid(header: &'static str, rule: &str) -> Problem {
+pub(super) fn invalid(header: &'static str, rule: &str) -> Problem {
     Problem::new(Code::InvalidPrecondition, format!("{header} {rule}")).with("header", header)
 }
 

@@ -21,6 +21,10 @@ const PATTERNS: &[(&str, &str)] = &[
     ("name", ProjectName::PATTERN),
     ("one-time code", "^[0-9]{6}$"),
     ("pointer", "^(/([^/~]|~[01])*)*$"),
+    (
+        "project bounds",
+        "^(((effective_)?documents|(history_|schema_)?(bytes|versions)|api_keys|watchers|age_days)(, ?|$))*$",
+    ),
     ("schema name", SchemaName::PATTERN),
     ("text", "^[^\\x00-\\x08\\x0b-\\x1f\\x7f-\\x9f]*$"),
     ("url", "^https?://[!-~]+$"),

@@ -3,7 +3,7 @@
 use super::outcome::{gone, respond};
 use crate::convert::project::{change_project_request, project_body, project_detail_body};
 use crate::deprecated::reduced_project;
-use crate::extract::{Caller, ChangeContext, JsonBody, PageQuery, ProjectPath, Query, ReadQuery};
+use crate::extract::{Caller, ChangeContext, JsonBody, KeepHeader, PageQuery, ProjectPath, Query, ReadQuery};
 use crate::openapi::{BODY, CHANGE, COMMON, IN_PROJECT, LIST, READ, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
@@ -16,6 +16,21 @@ use guardian_api::{List, NewProject, ProjectBody, ProjectChange};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
+
+/// The members of the quotas and of the retention.
+const BOUNDS: &[&str] = &[
+    "documents",
+    "bytes",
+    "api_keys",
+    "watchers",
+    "history_bytes",
+    "history_versions",
+    "schema_versions",
+    "schema_bytes",
+    "effective_documents",
+    "versions",
+    "age_days",
+];
 
 pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::new().routes(routes!(list_projects, create_project)).routes(routes!(
@@ -97,18 +112,23 @@ async fn get_project(
 ///
 /// Its display name, its quotas and the retention of its history. Without the permission to read the project, the
 /// response is reduced: see `withheld`.
-#[utoipa::path(patch, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath),
+#[utoipa::path(patch, path = "/api/v1/projects/{project}", tag = "projects", params(ProjectPath,
+        ("Guardian-Keep" = Option<String>, Header, nullable = false, example = "documents",
+            pattern = "project bounds",
+            description = "The members of `quotas` and `retention` that keep their stored values, separated by commas")),
     request_body = ProjectChange,
     responses((status = 200, description = "The project", body = ProjectBody), UpdateRefusals))]
 async fn update_project(
     State(api): State<Api>,
     change: ChangeContext,
     path: ProjectPath,
+    keep: KeepHeader,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let ctx = keep.add_to(change.with(&bytes), BOUNDS)?;
     let body: ProjectChange = bytes.parse().await?;
     let request = change_project_request(body.clone(), path.project)?;
-    respond(api.app.projects.change(&change.with(&bytes), request).await?, |changed| {
+    respond(api.app.projects.change(&ctx, request).await?, |changed| {
         let project = project_body(&changed.item.project, &api.watchers);
         if !changed.item.is_readable {
             return Ok(Reply::changed(StatusCode::OK, &reduced_project(project, &body), changed)?.done());

@@ -29,19 +29,23 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(rotate_webhook))
         .routes(routes!(list_webhook_attempts))
         .routes(routes!(test_webhook))
+        .routes(routes!(skip_webhook_event))
         .routes(routes!(redeliver_webhook_event))
 }
 
 /// Refusals of all operations on webhooks.
 const ANY: &[Code] = &[Code::UpgradeIncomplete, Code::Unavailable, Code::Behind];
+const SEALING: &[Code] = &[Code::SecretKeyUnavailable];
 const ONE: &[Code] = &[Code::InvalidName, Code::ProjectNotFound, Code::WebhookNotFound];
 
 refusals! {
     ListRefusals: COMMON, ANY, READ, IN_PROJECT;
-    CreateRefusals: COMMON, ANY, CHANGE, BODY, IN_ENVIRONMENT, ONE, &[Code::AddressNotAllowed, Code::QuotaExceeded];
+    CreateRefusals: COMMON, ANY, CHANGE, BODY, IN_ENVIRONMENT, ONE, SEALING, &[Code::AddressNotAllowed, Code::QuotaExceeded];
     ReadRefusals: COMMON, ANY, READ, ONE;
-    UpdateRefusals: COMMON, ANY, CHANGE, BODY, IN_ENVIRONMENT, ONE, &[Code::AddressNotAllowed];
+    UpdateRefusals: COMMON, ANY, CHANGE, BODY, IN_ENVIRONMENT, ONE, SEALING, &[Code::AddressNotAllowed];
     PlainRefusals: COMMON, ANY, CHANGE, ONE;
+    RotateRefusals: COMMON, ANY, CHANGE, ONE, SEALING;
+    SkipRefusals: COMMON, ANY, CHANGE, BODY, ONE, &[Code::EventNotFound];
     AttemptsRefusals: COMMON, ANY, READ, LIST, ONE, &[Code::IdentityUnavailable];
     TestRefusals: COMMON, ANY, ONE, &[Code::OutcomeUnknown];
     RedeliverRefusals: COMMON, ANY, BODY, ONE, &[Code::EventNotFound, Code::OutcomeUnknown];
@@ -143,7 +147,7 @@ async fn delete_webhook(
 /// For `overlap_seconds`, messages are signed with both secrets. Only this response contains the new `secret`.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/webhooks/{webhook}/rotate", tag = "webhooks",
     params(WebhookPath, OverlapQuery),
-    responses((status = 200, description = "The webhook with its secret", body = WebhookBody), PlainRefusals))]
+    responses((status = 200, description = "The webhook with its secret", body = WebhookBody), RotateRefusals))]
 async fn rotate_webhook(
     State(api): State<Api>,
     change: ChangeContext,
@@ -206,4 +210,22 @@ async fn redeliver_webhook_event(
     let body: RedeliveryBody = bytes.parse().await?;
     let sent = webhooks(&api)?.redeliver(&ctx, &path.id(), &body.event_id).await?;
     Ok(Reply::json(StatusCode::OK, &attempt_body(&sent.item))?.revision(sent.revision).done())
+}
+
+/// Skip an event
+///
+/// The webhook stops trying to deliver it, and continues with the next. It can still be redelivered. Needs format
+/// version 4.
+#[utoipa::path(post, path = "/api/v1/projects/{project}/webhooks/{webhook}/skip", tag = "webhooks",
+    params(WebhookPath), request_body = RedeliveryBody,
+    responses((status = 200, description = "The webhook", body = WebhookBody), SkipRefusals))]
+async fn skip_webhook_event(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: WebhookPath,
+    bytes: JsonBody,
+) -> Result<Response, Problem> {
+    let body: RedeliveryBody = bytes.parse().await?;
+    let changed = webhooks(&api)?.skip(&change.with(&bytes), &path.id(), &body.event_id).await?;
+    Ok(Reply::changed(StatusCode::OK, &changed_webhook_body(&changed.item), &changed)?.done())
 }

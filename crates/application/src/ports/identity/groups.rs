@@ -2,7 +2,7 @@
 
 use super::IdentityError;
 use async_trait::async_trait;
-use domain::{GroupName, KeyLabel, Timestamp, UserId};
+use domain::{GroupName, KeptField, KeptFields, KeyLabel, Timestamp, UserId};
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Group {
@@ -12,6 +12,19 @@ pub struct Group {
     /// The group that contains this one. Members of this group also have the roles of the parent.
     pub parent: Option<GroupName>,
     pub created_at: Timestamp,
+}
+
+impl Group {
+    /// This value with the stored values of the kept fields.
+    #[must_use]
+    pub fn over(&self, stored: Option<&Self>, kept: &KeptFields) -> Self {
+        let mut new = self.clone();
+        if let Some(stored) = stored {
+            kept.keep(KeptField::DisplayName, &mut new.label, &stored.label);
+            kept.keep(KeptField::Parent, &mut new.parent, &stored.parent);
+        }
+        new
+    }
 }
 
 /// How a synchronisation with an identity provider changed a user's groups.
@@ -29,7 +42,8 @@ pub struct GroupChanges {
 pub trait GroupStore: Send + Sync {
     /// Creates or changes a group. Fails with `Missing(Group)` if the parent does not exist, and with `Nesting` if
     /// groups would form a cycle or be nested too deeply. Fails with `Full` beyond [`crate::identity::GROUPS_MAX`].
-    async fn put(&self, group: &Group) -> Result<(), IdentityError>;
+    /// Returns what it has stored.
+    async fn put(&self, group: &Group, kept: &KeptFields) -> Result<Group, IdentityError>;
 
     /// Deletes a group and its role bindings; its subgroups lose their parent. False if the group did not exist.
     async fn delete(&self, name: &GroupName) -> Result<bool, IdentityError>;

@@ -3,7 +3,8 @@
 use super::IdentityError;
 use async_trait::async_trait;
 use domain::{
-    ChangeAction, EnvironmentId, EnvironmentName, KeyLabel, OrganisationName, ProjectName, Timestamp,
+    ChangeAction, EnvironmentId, EnvironmentName, KeptField, KeptFields, KeyLabel, OrganisationName,
+    ProjectName, Timestamp,
 };
 
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -14,6 +15,23 @@ pub struct Organisation {
     /// Whether every user with a role in the organisation must use a second factor.
     pub second_factor_required: bool,
     pub created_at: Timestamp,
+}
+
+impl Organisation {
+    /// This value with the stored values of the kept fields.
+    #[must_use]
+    pub fn over(&self, stored: Option<&Self>, kept: &KeptFields) -> Self {
+        let mut new = self.clone();
+        if let Some(stored) = stored {
+            kept.keep(KeptField::DisplayName, &mut new.label, &stored.label);
+            kept.keep(
+                KeptField::SecondFactorRequired,
+                &mut new.second_factor_required,
+                &stored.second_factor_required,
+            );
+        }
+        new
+    }
 }
 
 /// A deleted project or environment.
@@ -60,7 +78,12 @@ pub enum OwnerChange {
 #[async_trait]
 pub trait OrganisationStore: Send + Sync {
     /// Creates or changes an organisation. Fails with `Full` beyond [`crate::identity::ORGANISATIONS_MAX`].
-    async fn put(&self, organisation: &Organisation) -> Result<(), IdentityError>;
+    /// Returns what it has stored.
+    async fn put(
+        &self,
+        organisation: &Organisation,
+        kept: &KeptFields,
+    ) -> Result<Organisation, IdentityError>;
 
     /// Deletes an organisation and the roles in it; its projects have no owner afterwards. False if the organisation
     /// did not exist.

@@ -7,7 +7,7 @@ use crate::ports::identity::{
     Organisation, OrganisationStore, OwnerChange, RoleBinding, RoleMember, RoleScope, RoleStore, Subject,
 };
 use async_trait::async_trait;
-use domain::{Grant, GroupName, OrganisationName, ProjectName, ResourceKind, RoleName, UserId};
+use domain::{Grant, GroupName, KeptFields, OrganisationName, ProjectName, ResourceKind, RoleName, UserId};
 use std::collections::BTreeSet;
 
 #[async_trait]
@@ -55,14 +55,18 @@ impl RoleStore for MemoryIdentityStore {
         self.read(|tables| tables.custom.values().cloned().collect())
     }
 
-    async fn put_custom(&self, role: &CustomRole) -> Result<(), IdentityError> {
+    async fn put_custom(&self, role: &CustomRole, kept: &KeptFields) -> Result<CustomRole, IdentityError> {
         self.change(|tables| {
+            let mut role = role.clone();
+            if let Some(before) = tables.custom.get(&role.name) {
+                kept.keep(domain::KeptField::Description, &mut role.description, &before.description);
+            }
             if !tables.custom.contains_key(&role.name) && tables.custom.len() as u64 >= ROLES_MAX {
                 return Err(IdentityError::Full(IdentityLimit::CustomRoles, ROLES_MAX));
             }
             tables.custom.insert(role.name.clone(), role.clone());
             tables.raise(tables.users_by(|binding| binding.role == role.name));
-            Ok(())
+            Ok(role)
         })
     }
 
@@ -78,8 +82,9 @@ impl RoleStore for MemoryIdentityStore {
 
 #[async_trait]
 impl GroupStore for MemoryIdentityStore {
-    async fn put(&self, group: &Group) -> Result<(), IdentityError> {
+    async fn put(&self, group: &Group, kept: &KeptFields) -> Result<Group, IdentityError> {
         self.change(|tables| {
+            let group = group.over(tables.groups.get(&group.name), kept);
             let nesting = IdentityError::Nesting(GROUP_DEPTH_MAX);
             match &group.parent {
                 Some(parent) if *parent == group.name => return Err(nesting),
@@ -100,7 +105,7 @@ impl GroupStore for MemoryIdentityStore {
             if before.is_some_and(|before| before.parent != group.parent) {
                 tables.raise(tables.users_of(&Subject::Group(group.name.clone())));
             }
-            Ok(())
+            Ok(group)
         })
     }
 
@@ -191,8 +196,13 @@ impl GroupStore for MemoryIdentityStore {
 
 #[async_trait]
 impl OrganisationStore for MemoryIdentityStore {
-    async fn put(&self, organisation: &Organisation) -> Result<(), IdentityError> {
+    async fn put(
+        &self,
+        organisation: &Organisation,
+        kept: &KeptFields,
+    ) -> Result<Organisation, IdentityError> {
         self.change(|tables| {
+            let organisation = organisation.over(tables.organisations.get(&organisation.name), kept);
             let before = tables.organisations.get(&organisation.name).cloned();
             if before.is_none() && tables.organisations.len() as u64 >= ORGANISATIONS_MAX {
                 return Err(IdentityError::Full(IdentityLimit::Organisations, ORGANISATIONS_MAX));
@@ -209,7 +219,7 @@ impl OrganisationStore for MemoryIdentityStore {
                     RoleScope::Project(project) => tables.owners.get(project) == Some(&name),
                 }));
             }
-            Ok(())
+            Ok(organisation)
         })
     }
 

@@ -2,7 +2,7 @@
 
 use super::{Stores, at, binding, group_name, in_project, roles::custom, user_id};
 use crate::ports::identity::{GrantHorizon, RoleScope, Subject, UserChange, UserStatus};
-use domain::{BuiltInRole, EnvironmentName, Permission, UserId};
+use domain::{BuiltInRole, EnvironmentName, KeptFields, Permission, UserId};
 use std::collections::BTreeSet;
 
 /// Runs all checks of grants.
@@ -27,7 +27,11 @@ async fn check_grants_contain_their_scope(stores: &Stores) {
     narrow.environments = Some(BTreeSet::from([EnvironmentName::parse("dev").expect("a constant")]));
     narrow.key_prefixes = Some(BTreeSet::from(["app.".to_owned()]));
     stores.roles.bind(&narrow).await.expect("granted");
-    stores.roles.put_custom(&custom("watcher", &[Permission::ClusterRead])).await.expect("a role");
+    stores
+        .roles
+        .put_custom(&custom("watcher", &[Permission::ClusterRead]), &KeptFields::NONE)
+        .await
+        .expect("a role");
     stores.bind(Subject::User(ada.clone()), "watcher", RoleScope::Platform).await;
     let grants = stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants");
     assert_eq!(grants.len(), 2);

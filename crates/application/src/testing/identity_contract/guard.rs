@@ -2,7 +2,7 @@
 
 use super::{Stores, at, binding, group, in_project, refusal, roles::custom, together};
 use crate::ports::identity::{GrantHorizon, RoleBinding, RoleScope, Subject, UserChange, UserStatus};
-use domain::{EnvironmentName, GroupName, Permission, UserId};
+use domain::{EnvironmentName, GroupName, KeptFields, Permission, UserId};
 use std::collections::BTreeSet;
 
 const LAST: &str = "last administrator";
@@ -45,7 +45,11 @@ async fn check_unbinding(stores: &Stores) {
 
 async fn check_replacing_the_role(stores: &Stores) {
     let root = Subject::User(stores.administrator("root").await);
-    stores.roles.put_custom(&custom("watcher", &[Permission::ClusterRead])).await.expect("a role");
+    stores
+        .roles
+        .put_custom(&custom("watcher", &[Permission::ClusterRead]), &KeptFields::NONE)
+        .await
+        .expect("a role");
     let less = binding(root.clone(), "watcher", RoleScope::Platform);
     assert_eq!(refusal(stores.roles.bind(&less).await), LAST);
     stores.bind(root.clone(), "platform-admin", RoleScope::Platform).await;
@@ -96,7 +100,7 @@ async fn check_through_groups(stores: &Stores) {
     assert_eq!(refusal(stores.groups.delete(&inner).await), LAST);
     assert_eq!(refusal(stores.groups.remove(&inner, &root).await), LAST);
     assert_eq!(
-        refusal(stores.groups.put(&group("inner", None)).await),
+        refusal(stores.groups.put(&group("inner", None), &KeptFields::NONE).await),
         LAST,
         "the inner group would leave the outer one"
     );

@@ -29,8 +29,8 @@ use crate::ports::identity::{
     SessionStore, Subject, ThrottleStore, UserStore,
 };
 use domain::{
-    Actor, Digest, Email, GroupName, KeyLabel, OrganisationName, ProjectName, RoleName, SessionId, Timestamp,
-    UserId,
+    Actor, Digest, Email, GroupName, KeptFields, KeyLabel, OrganisationName, ProjectName, RoleName,
+    SessionId, Timestamp, UserId,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -100,14 +100,14 @@ impl Stores {
 
     /// Creates a group.
     pub(crate) async fn group(&self, name: &str, parent: Option<&str>) -> GroupName {
-        self.groups.put(&group(name, parent)).await.expect("a group");
+        self.groups.put(&group(name, parent), &KeptFields::NONE).await.expect("a group");
         group_name(name)
     }
 
     /// Creates an organisation that owns projects.
     pub(crate) async fn organisation(&self, name: &str, projects: &[&str]) -> OrganisationName {
         let made = organisation(name, false);
-        self.organisations.put(&made).await.expect("an organisation");
+        self.organisations.put(&made, &KeptFields::NONE).await.expect("an organisation");
         for one in projects {
             let owned = self.organisations.own(&project(one), None, Some(&made.name)).await;
             assert_eq!(owned.expect("the organisation owns a project"), OwnerChange::Moved);

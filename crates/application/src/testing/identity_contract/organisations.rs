@@ -4,7 +4,7 @@ use super::{Stores, admissions, at, group_name, in_project, organisation, projec
 use crate::ports::identity::{
     DeletedResource, GrantHorizon, Organisation, OwnerChange, RoleBinding, RoleScope, Subject, UserChange,
 };
-use domain::{EnvironmentId, EnvironmentName, OrganisationName, UserId};
+use domain::{EnvironmentId, EnvironmentName, KeptFields, OrganisationName, UserId};
 use std::collections::BTreeSet;
 
 /// Runs all checks of this port.
@@ -23,7 +23,7 @@ async fn check_put_and_list(stores: &Stores) {
         stores.organisation(name, &[]).await;
     }
     let changed = Organisation { label: super::label("Bees"), ..organisation("b", true) };
-    stores.organisations.put(&changed).await.expect("a change");
+    stores.organisations.put(&changed, &KeptFields::NONE).await.expect("a change");
     let first = stores.organisations.list(None, 2).await.expect("a page");
     assert_eq!(first, [organisation("a-b", false), organisation("ab", false)]);
     assert_eq!(stores.organisations.list(Some(&first[1].name), 2).await.expect("a page"), [changed]);
@@ -75,7 +75,7 @@ async fn check_second_factor(stores: &Stores) {
         stores.new_user("dan").await,
     ];
     let strict = organisation("strict", true);
-    stores.organisations.put(&strict).await.expect("an organisation");
+    stores.organisations.put(&strict, &KeptFields::NONE).await.expect("an organisation");
     stores.organisations.own(&project("vault"), None, Some(&strict.name)).await.expect("owned");
     let lax = stores.organisation("lax", &[]).await;
     stores.group("crew", None).await;
@@ -118,7 +118,7 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
     stores.bind(Subject::User(dan.clone()), "viewer", in_project("shop")).await;
     stores.drain().await;
     let put = async |required: bool| {
-        stores.organisations.put(&organisation("acme", required)).await.expect("a change");
+        stores.organisations.put(&organisation("acme", required), &KeptFields::NONE).await.expect("a change");
     };
     put(false).await;
     stores.expect_raised("no change", &[]).await;

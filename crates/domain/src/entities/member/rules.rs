@@ -3,7 +3,7 @@
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
 use crate::entities::{MemberCommands, MemberEvents};
-use crate::limits::RETIRED_MEMBERS_MAX;
+use crate::limits::{MERGE_FORMAT_VERSION, RETIRED_MEMBERS_MAX};
 use crate::{
     Admission, AdmissionRequest, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, Event,
     EventEffect, Header, MemberChanges, MemberId, NewMember, Permission, Receipt, Rejection, Resource,
@@ -14,6 +14,7 @@ impl<'a> EntityCommand<'a> for MemberCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
         let version = match *self {
             Self::AdmitMember(request) if request.learner || request.replaces.is_some() => 2,
+            Self::UpdateMember { kept, .. } if !kept.is_empty() => MERGE_FORMAT_VERSION,
             Self::AdmitMember(_) | Self::RetireMember { .. } | Self::UpdateMember { .. } => 1,
         };
         CommandProperties::new(None, CommandWeight::Upkeep, version)
@@ -23,7 +24,7 @@ impl<'a> EntityCommand<'a> for MemberCommands<'a> {
         match *self {
             Self::AdmitMember(request) => decision.admit_member(request),
             Self::RetireMember { id } => decision.retire_member(*id),
-            Self::UpdateMember { member } => decision.update_member(member),
+            Self::UpdateMember { member, .. } => decision.update_member(member),
         }
     }
 }

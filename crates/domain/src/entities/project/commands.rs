@@ -2,7 +2,9 @@
 
 use crate::entities::ProjectCommands;
 use crate::entities::rules::{Decision, EntityCommand, within};
-use crate::limits::{PROJECTS_MAX, QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX};
+use crate::limits::{
+    MERGE_FORMAT_VERSION, PROJECTS_MAX, QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX,
+};
 use crate::{
     AlertEvent, CommandProperties, CommandWeight, DisplayName, EnvironmentId, EnvironmentName, Event, Limit,
     NamedEffects, Permission, ProjectBounds, ProjectName, ProjectUpdate, Quotas, Rejection, Resource,
@@ -17,6 +19,9 @@ impl<'a> EntityCommand<'a> for ProjectCommands<'a> {
         match *self {
             Self::CreateProject { name, .. } => {
                 CommandProperties::new(Some(name), CommandWeight::Grows { content_bytes: 0 }, 1)
+            }
+            Self::ChangeProject(ProjectUpdate { name, kept, .. }) if !kept.is_empty() => {
+                CommandProperties::new(Some(name), CommandWeight::Steady, MERGE_FORMAT_VERSION)
             }
             Self::ChangeProject(ProjectUpdate { name, quotas, .. }) => {
                 let version =
@@ -55,7 +60,7 @@ impl Decision<'_> {
     }
 
     pub(crate) fn change_project(&self, change: &ProjectUpdate) -> Result<Vec<Event>, Rejection> {
-        let ProjectUpdate { name, display_name, quotas, retention } = change;
+        let ProjectUpdate { name, display_name, quotas, retention, .. } = change;
         if display_name.is_some() || retention.is_some() || quotas.is_none() {
             self.require(Permission::ProjectWrite, Resource::Project(name))?;
         }
@@ -69,6 +74,7 @@ impl Decision<'_> {
             events.push(Event::ProjectUpdated { name: name.clone(), display_name: display_name.clone() });
         }
         if quotas.is_some() || retention.is_some() {
+            let ProjectUpdate { quotas, retention, .. } = change.clone().over(present);
             let quotas = quotas.unwrap_or(present.quotas);
             let retention = retention.unwrap_or(present.retention);
             check_bounds(&quotas, &retention)?;

@@ -5,7 +5,10 @@ mod events;
 mod quotas;
 pub(crate) mod usage;
 
-use crate::{ConfigKey, DisplayName, LayersHold, ProjectName, Quotas, Retention, Revision, Timestamp};
+use crate::{
+    ConfigKey, DisplayName, KeptField, KeptFields, LayersHold, ProjectName, Quotas, Retention, Revision,
+    Timestamp,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -45,6 +48,34 @@ pub struct ProjectUpdate {
     pub display_name: Option<DisplayName>,
     pub quotas: Option<Quotas>,
     pub retention: Option<Retention>,
+    /// The parts of `quotas` and `retention` that stay as they are.
+    #[serde(default, skip_serializing_if = "KeptFields::is_empty")]
+    pub kept: KeptFields,
+}
+
+impl ProjectUpdate {
+    /// The change with the stored values of its kept fields.
+    #[must_use]
+    pub fn over(mut self, stored: &Project) -> Self {
+        let kept = &self.kept;
+        if let Some(new) = &mut self.quotas {
+            let old = &stored.quotas;
+            kept.keep(KeptField::Documents, &mut new.documents, &old.documents);
+            kept.keep(KeptField::Bytes, &mut new.bytes, &old.bytes);
+            kept.keep(KeptField::ApiKeys, &mut new.api_keys, &old.api_keys);
+            kept.keep(KeptField::Watchers, &mut new.watchers, &old.watchers);
+            kept.keep(KeptField::HistoryBytes, &mut new.history_bytes, &old.history_bytes);
+            kept.keep(KeptField::HistoryVersions, &mut new.history_versions, &old.history_versions);
+            kept.keep(KeptField::SchemaVersions, &mut new.schema_versions, &old.schema_versions);
+            kept.keep(KeptField::SchemaBytes, &mut new.schema_bytes, &old.schema_bytes);
+            kept.keep(KeptField::EffectiveDocuments, &mut new.effective_documents, &old.effective_documents);
+        }
+        if let Some(new) = &mut self.retention {
+            kept.keep(KeptField::Versions, &mut new.versions, &stored.retention.versions);
+            kept.keep(KeptField::AgeDays, &mut new.age_ms, &stored.retention.age_ms);
+        }
+        self
+    }
 }
 
 /// The quotas and the retention of a project after a change.

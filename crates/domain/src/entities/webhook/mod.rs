@@ -1,12 +1,14 @@
 //! Webhooks: endpoints that receive the entries of the audit chain that concern a project. The state has their
 //! settings and their cursors; the leader delivers.
 
+mod changes;
 mod rules;
 mod table;
 
+pub use changes::{WebhookPatch, WebhookSealing};
 pub use rules::{WebhookCommand, WebhookEvent, WebhookProgress};
 
-use crate::{Actor, EnvironmentName, Revision, Timestamp, WebhookId};
+use crate::{Actor, CIPHERTEXT_PREFIX, EnvironmentName, Revision, Timestamp, WebhookId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -30,11 +32,15 @@ pub struct Webhook {
     pub created_revision: Revision,
     /// The revision of the last change by a user or an API key.
     pub revision: Revision,
+    /// The ids of the last events that users have skipped, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub skipped: Vec<String>,
 }
 
 /// What is sent where. `Debug` leaves out the URL, which may contain a credential.
 #[derive(Clone, Deserialize, Eq, PartialEq, Serialize)]
 pub struct WebhookSettings {
+    /// In a cluster with a root key, the state has its ciphertext.
     pub url: String,
     /// Event types and patterns such as `change.*`; empty for all.
     pub events: BTreeSet<String>,
@@ -68,7 +74,7 @@ pub enum WebhookState {
     Disabled,
 }
 
-/// The key that signs messages. Members need it, so the state has it in the clear. `Debug` hides it.
+/// The key that signs messages. In a cluster with a root key, the state has its ciphertext. `Debug` hides it.
 #[derive(Clone, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(transparent)]
 pub struct WebhookSecret(String);
@@ -107,6 +113,14 @@ impl WebhookPause {
 }
 
 impl Webhook {
+    /// Whether the URL and all secrets are ciphertext.
+    pub fn is_sealed(&self) -> bool {
+        let previous = self.previous.iter().map(|(secret, _)| secret.expose());
+        previous
+            .chain([self.secret.expose(), &self.settings.url])
+            .all(|text| text.starts_with(CIPHERTEXT_PREFIX))
+    }
+
     pub fn state(&self) -> WebhookState {
         match (self.disabled, self.failing_since) {
             (Some(_), _) => WebhookState::Disabled,

@@ -1,17 +1,23 @@
 //! The commands and events of webhooks.
 
-use super::{Webhook, WebhookPause, WebhookSecret, WebhookSettings};
+use super::{Webhook, WebhookPatch, WebhookPause, WebhookSealing, WebhookSecret, WebhookSettings};
 use crate::access::{Denial, Principal, authorize};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent, within};
-use crate::limits::{API_KEY_OVERLAP_MS_MAX, REVIEW_FORMAT_VERSION, WEBHOOKS_PER_PROJECT_MAX};
+use crate::limits::{
+    API_KEY_OVERLAP_MS_MAX, MERGE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, SEALED_WEBHOOK_FORMAT_VERSION,
+    WEBHOOKS_PER_PROJECT_MAX,
+};
 use crate::{
-    Actor, AlertCause, AlertKind, ChangeAction, CommandProperties, CommandWeight, Commit, Digest,
-    EffectAction, EnvironmentId, Event, EventEffect, Limit, Permission, ProjectName, Receipt, Rejection,
-    Resource, ResourceKind, ReviewRefusal, Revision, State, Timestamp, WebhookId,
+    Actor, AlertCause, AlertKind, CIPHERTEXT_PREFIX, ChangeAction, CommandProperties, CommandWeight, Commit,
+    Digest, EffectAction, EnvironmentId, Event, EventEffect, Limit, Permission, ProjectName, Receipt,
+    Rejection, Resource, ResourceKind, ReviewRefusal, Revision, State, Timestamp, WebhookId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The number of skipped events that a webhook remembers.
+const SKIPPED_MAX: usize = 100;
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -21,7 +27,7 @@ pub enum WebhookCommand {
         settings: WebhookSettings,
         secret: WebhookSecret,
     },
-    /// `None` leaves a value unchanged.
+    /// The form of `Patch` in format version 3. `None` leaves a value unchanged.
     Update {
         id: WebhookId,
         settings: Option<WebhookSettings>,
@@ -39,6 +45,17 @@ pub enum WebhookCommand {
     Advance {
         progress: Vec<WebhookProgress>,
     },
+    Patch {
+        id: WebhookId,
+        patch: WebhookPatch,
+    },
+    /// Gives up the delivery of one event.
+    Skip {
+        id: WebhookId,
+        event: String,
+    },
+    /// System actor only.
+    Seal(WebhookSealing),
 }
 
 /// What the leader knows about the deliveries of one webhook.
@@ -62,6 +79,8 @@ pub enum WebhookEvent {
     Disabled(Box<Webhook>),
     Advanced(Box<Webhook>),
     Deleted(WebhookId),
+    Skipped(Box<Webhook>),
+    Sealed(Box<Webhook>),
 }
 
 impl<'a> EntityCommand<'a> for &'a WebhookCommand {
@@ -70,13 +89,29 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
             WebhookCommand::Create { project, .. } => {
                 (Some(project), CommandWeight::Grows { content_bytes: 0 })
             }
-            WebhookCommand::Update { id, .. } | WebhookCommand::Rotate { id, .. } => {
-                (Some(&id.project), CommandWeight::Steady)
-            }
+            WebhookCommand::Update { id, .. }
+            | WebhookCommand::Rotate { id, .. }
+            | WebhookCommand::Patch { id, .. }
+            | WebhookCommand::Skip { id, .. }
+            | WebhookCommand::Seal(WebhookSealing { id, .. }) => (Some(&id.project), CommandWeight::Steady),
             WebhookCommand::Delete { id } => (Some(&id.project), CommandWeight::Upkeep),
             WebhookCommand::Advance { .. } => (None, CommandWeight::Upkeep),
         };
-        CommandProperties::new(project, weight, REVIEW_FORMAT_VERSION)
+        let version = match *self {
+            WebhookCommand::Create { secret, .. } | WebhookCommand::Rotate { secret, .. }
+                if secret.expose().starts_with(CIPHERTEXT_PREFIX) =>
+            {
+                SEALED_WEBHOOK_FORMAT_VERSION
+            }
+            WebhookCommand::Skip { .. } | WebhookCommand::Seal(_) => SEALED_WEBHOOK_FORMAT_VERSION,
+            WebhookCommand::Patch { .. } => MERGE_FORMAT_VERSION,
+            WebhookCommand::Create { .. }
+            | WebhookCommand::Update { .. }
+            | WebhookCommand::Rotate { .. }
+            | WebhookCommand::Delete { .. }
+            | WebhookCommand::Advance { .. } => REVIEW_FORMAT_VERSION,
+        };
+        CommandProperties::new(project, weight, version)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
@@ -84,7 +119,7 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
         let revision = state.revision().next();
         match *self {
             WebhookCommand::Create { project, settings, secret } => {
-                decision.may_set_up(project, settings)?;
+                decision.may_set_up(project, settings, &BTreeSet::new())?;
                 within(Limit::Webhooks, state.webhooks(project).count(), WEBHOOKS_PER_PROJECT_MAX)?;
                 Ok(vec![Event::Webhook(WebhookEvent::Created(Box::new(Webhook {
                     id: WebhookId {
@@ -101,23 +136,32 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
                     created_by: decision.proposal.actor.clone(),
                     created_revision: revision,
                     revision,
+                    skipped: Vec::new(),
                 })))])
             }
             WebhookCommand::Update { id, settings, enabled } => {
-                let mut webhook =
-                    Webhook { revision, failing_since: None, ..state.usable_webhook(who, id, at)?.clone() };
+                let old = state.usable_webhook(who, id, at)?;
                 if let Some(settings) = settings {
-                    decision.may_set_up(&id.project, settings)?;
-                    webhook.settings = settings.clone();
+                    decision.may_set_up(&id.project, settings, &BTreeSet::new())?;
                 }
-                webhook.disabled = match enabled {
-                    Some(true) => None,
-                    Some(false) => webhook.disabled.or(Some(WebhookPause::ByUser)),
-                    None => webhook.disabled,
-                };
-                let resolved =
-                    if webhook.disabled.is_none() { state.resolve_alerts_of(id) } else { Vec::new() };
-                Ok([vec![Event::Webhook(WebhookEvent::Updated(Box::new(webhook)))], resolved].concat())
+                Ok(state.update_webhook(old, settings.as_ref().unwrap_or(&old.settings).clone(), *enabled))
+            }
+            WebhookCommand::Patch { id, patch } => {
+                let old = state.usable_webhook(who, id, at)?;
+                let settings = patch.over(&old.settings);
+                decision.may_set_up(&id.project, &settings, &old.settings.environments)?;
+                Ok(state.update_webhook(old, settings, patch.enabled))
+            }
+            WebhookCommand::Skip { id, event } => {
+                Ok(vec![state.skip_event(state.usable_webhook(who, id, at)?, event)])
+            }
+            WebhookCommand::Seal(sealing) => {
+                decision.require_system()?;
+                let sealed = state.webhook(&sealing.id).and_then(|old| sealing.over(old));
+                Ok(sealed
+                    .map(|new| Event::Webhook(WebhookEvent::Sealed(Box::new(new))))
+                    .into_iter()
+                    .collect())
             }
             WebhookCommand::Rotate { id, secret, overlap_ms } => {
                 let old = state.usable_webhook(who, id, at)?;
@@ -145,13 +189,22 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
 }
 
 impl Decision<'_> {
-    fn may_set_up(&self, project: &ProjectName, settings: &WebhookSettings) -> Result<(), Rejection> {
+    /// `named` are the environments that the webhook has already. They may have been deleted.
+    fn may_set_up(
+        &self,
+        project: &ProjectName,
+        settings: &WebhookSettings,
+        named: &BTreeSet<crate::EnvironmentName>,
+    ) -> Result<(), Rejection> {
         let (who, at) = (self.proposal.principal(), self.proposal.at);
         self.state.may_receive(who, project, settings, at).map_err(Rejection::Denied)?;
         self.existing_project(project)?;
         let id =
             |name: &crate::EnvironmentName| EnvironmentId { project: project.clone(), name: name.clone() };
-        settings.environments.iter().try_for_each(|name| self.existing_environment(&id(name)).map(drop))
+        settings
+            .environments
+            .difference(named)
+            .try_for_each(|name| self.existing_environment(&id(name)).map(drop))
     }
 }
 
@@ -202,6 +255,26 @@ impl State {
         Ok(webhook)
     }
 
+    fn update_webhook(&self, old: &Webhook, settings: WebhookSettings, enabled: Option<bool>) -> Vec<Event> {
+        let disabled = match enabled {
+            Some(true) => None,
+            Some(false) => old.disabled.or(Some(WebhookPause::ByUser)),
+            None => old.disabled,
+        };
+        let revision = self.revision().next();
+        let new = Webhook { settings, disabled, revision, failing_since: None, ..old.clone() };
+        let resolved = if disabled.is_none() { self.resolve_alerts_of(&old.id) } else { Vec::new() };
+        [vec![Event::Webhook(WebhookEvent::Updated(Box::new(new)))], resolved].concat()
+    }
+
+    fn skip_event(&self, old: &Webhook, event: &str) -> Event {
+        let mut new = Webhook { revision: self.revision().next(), failing_since: None, ..old.clone() };
+        new.skipped.retain(|other| other != event);
+        new.skipped.push(event.to_owned());
+        new.skipped.drain(..new.skipped.len().saturating_sub(SKIPPED_MAX));
+        Event::Webhook(WebhookEvent::Skipped(Box::new(new)))
+    }
+
     /// Never moves a cursor back, because an earlier leader's progress may arrive late.
     fn advances(&self, progress: &[WebhookProgress]) -> Vec<Event> {
         let advanced = progress.iter().filter_map(|one| {
@@ -250,7 +323,13 @@ impl<'a> EntityEvent<'a> for &'a WebhookEvent {
     fn evolve(&self, state: &mut State, _: &Commit) {
         use WebhookEvent as E;
         match *self {
-            E::Created(new) | E::Updated(new) | E::Rotated(new) | E::Disabled(new) | E::Advanced(new) => {
+            E::Created(new)
+            | E::Updated(new)
+            | E::Rotated(new)
+            | E::Disabled(new)
+            | E::Advanced(new)
+            | E::Skipped(new)
+            | E::Sealed(new) => {
                 state.use_number(&new.id.project, new.id.number, |last| &mut last.webhook);
                 state.webhooks.insert(new.id.clone(), Webhook::clone(new));
             }
@@ -268,6 +347,14 @@ impl<'a> EntityEvent<'a> for &'a WebhookEvent {
             WebhookEvent::Deleted(id) => {
                 return Some(AuditChange::new(ChangeAction::WebhookDelete, &id.path()));
             }
+            WebhookEvent::Sealed(webhook) => (ChangeAction::WebhookSeal, webhook),
+            WebhookEvent::Skipped(webhook) => {
+                let change = AuditChange::new(ChangeAction::WebhookSkip, &webhook.id.path());
+                return Some(AuditChange {
+                    description: webhook.skipped.last().map(String::as_str),
+                    ..change
+                });
+            }
             WebhookEvent::Advanced(_) => return None,
         };
         Some(AuditChange {
@@ -281,11 +368,11 @@ impl<'a> EntityEvent<'a> for &'a WebhookEvent {
     fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
         let (action, id) = match *self {
             WebhookEvent::Created(webhook) => (EffectAction::Create, &webhook.id),
-            WebhookEvent::Updated(webhook) | WebhookEvent::Rotated(webhook) => {
-                (EffectAction::Update, &webhook.id)
-            }
+            WebhookEvent::Updated(webhook)
+            | WebhookEvent::Rotated(webhook)
+            | WebhookEvent::Skipped(webhook) => (EffectAction::Update, &webhook.id),
             WebhookEvent::Deleted(id) => (EffectAction::Delete, id),
-            WebhookEvent::Disabled(_) | WebhookEvent::Advanced(_) => return None,
+            WebhookEvent::Disabled(_) | WebhookEvent::Sealed(_) | WebhookEvent::Advanced(_) => return None,
         };
         let needs = Some((Permission::WebhookWrite, Resource::Project(&id.project)));
         Some(EventEffect::new(action, ResourceKind::Webhook, &id.path(), needs))

@@ -37,6 +37,7 @@ fn bound(quotas: Quotas) -> Command {
         display_name: None,
         quotas: Some(quotas),
         retention: None,
+        kept: crate::KeptFields::NONE,
     })
 }
 
@@ -157,6 +158,7 @@ fn quotas_and_retention_have_limits() {
             display_name: None,
             quotas,
             retention,
+            kept: crate::KeptFields::NONE,
         });
         matches!(reject(state, command), Rejection::LimitReached { .. })
     };

@@ -30,7 +30,13 @@ fn bootstrapped(at: i64) -> State {
 }
 
 fn bound(name: &str, quotas: Option<Quotas>, retention: Option<Retention>) -> Command {
-    Command::ChangeProject(ProjectUpdate { name: project(name), display_name: None, quotas, retention })
+    Command::ChangeProject(ProjectUpdate {
+        name: project(name),
+        display_name: None,
+        quotas,
+        retention,
+        kept: crate::KeptFields::NONE,
+    })
 }
 
 #[test]

@@ -256,6 +256,7 @@ fn a_quota_limits_inherited_documents() {
         display_name: None,
         quotas: Some(quotas),
         retention: None,
+        kept: crate::KeptFields::NONE,
     });
     accept(&mut state, command);
     // One layer in the base counts for three environments.

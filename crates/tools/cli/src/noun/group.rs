@@ -1,6 +1,6 @@
 //! `guardian group`.
 
-use super::{NameArg, whole};
+use super::{NameArg, keeping, whole};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
@@ -73,11 +73,12 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
             let groups: Vec<GroupBody> = whole(call(Method::GET, &[])).pages().all().await?;
             let present = groups.into_iter().find(|group| group.name == name);
             let (old_name, old_parent) = present.map(|group| (group.display_name, group.parent)).unzip();
+            let kept = [("display_name", display_name.is_none()), ("parent", parent.is_none() && !no_parent)];
             let body = GroupPut {
                 display_name: display_name.or(old_name).unwrap_or_else(|| name.clone()),
                 parent: parent.or(old_parent.flatten()).filter(|_| !no_parent),
             };
-            let group: GroupBody = call(Method::PUT, &[&name]).body(&body).json().await?;
+            let group: GroupBody = keeping(call(Method::PUT, &[&name]), kept).body(&body).json().await?;
             out.value(&group, &name, || format!("The group {name} is stored."))
         }
         GroupCommand::Delete(NameArg { name }) => {

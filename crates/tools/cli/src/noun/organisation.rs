@@ -1,6 +1,6 @@
 //! `guardian org`.
 
-use super::{NameArg, whole};
+use super::{NameArg, keeping, whole};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
@@ -71,11 +71,16 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
             let present = present.into_iter().find(|organisation| organisation.name == name);
             let is_required = present.as_ref().is_some_and(|present| present.second_factor_required);
             let old_name = present.map(|present| present.display_name);
+            let kept = [
+                ("display_name", display_name.is_none()),
+                ("second_factor_required", second_factor.is_none()),
+            ];
             let body = OrganisationPut {
                 display_name: display_name.or(old_name).unwrap_or_else(|| name.clone()),
                 second_factor_required: second_factor.unwrap_or(is_required),
             };
-            let organisation: OrganisationBody = call(Method::PUT, &[&name]).body(&body).json().await?;
+            let organisation: OrganisationBody =
+                keeping(call(Method::PUT, &[&name]), kept).body(&body).json().await?;
             out.value(&organisation, &name, || format!("The organisation {name} is stored."))
         }
         OrganisationCommand::Delete(NameArg { name }) => {

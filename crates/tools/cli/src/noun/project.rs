@@ -1,6 +1,6 @@
 //! `guardian project`.
 
-use super::{NameArg, purge, whole};
+use super::{NameArg, keeping, purge, whole};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
@@ -142,8 +142,16 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
 async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
     let UpdateArgs { name, display_name, keep_versions, keep_days, quotas, change } = args;
     let mut body = ProjectChange { display_name, quotas: None, retention: None };
+    let mut call = invocation.call(Method::PATCH, &["projects", &name])?;
     if keep_versions.is_some() || keep_days.is_some() || !quotas.is_empty() {
         let project: ProjectBody = invocation.call(Method::GET, &["projects", &name])?.json().await?;
+        let present = json!(project.quotas);
+        let names = present.as_object().into_iter().flat_map(serde_json::Map::keys);
+        let kept = names.map(|name| (name.as_str(), quotas.iter().all(|(named, _)| named != name)));
+        call = keeping(
+            call,
+            kept.chain([("versions", keep_versions.is_none()), ("age_days", keep_days.is_none())]),
+        );
         if !quotas.is_empty() {
             body.quotas = Some(quotas_of(own_quotas(invocation, &name, &project.quotas).await?, quotas)?);
         }
@@ -154,7 +162,7 @@ async fn update(invocation: &Invocation, args: UpdateArgs) -> Result {
         };
         body.retention = Some(retention).filter(|_| keep_versions.is_some() || keep_days.is_some());
     }
-    let call = invocation.call(Method::PATCH, &["projects", &name])?.body(&body);
+    let call = call.body(&body);
     let done = |_: &ProjectBody| Confirmation::new(&name, format!("Changed the project {name}."));
     invocation.change(call, &change, done).await
 }

@@ -1,6 +1,7 @@
 //! `guardian role`.
 
 use super::NameArg;
+use super::keeping;
 use crate::complete;
 use crate::invocation::Invocation;
 use crate::output::ListTable;
@@ -56,6 +57,10 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
             invocation.out.details(&role, &name)
         }
         RoleCommand::Set(SetArgs { name, description, permissions }) => {
+            let call = keeping(
+                client.call(Method::PUT, &["roles", &name]),
+                [("description", description.is_none())],
+            );
             let description = match description {
                 Some(description) => description,
                 None => match client.call(Method::GET, &["roles", &name]).json::<AccessRoleBody>().await {
@@ -64,7 +69,7 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
                 },
             };
             let body = AccessRolePut { description, permissions };
-            let role: AccessRoleBody = client.call(Method::PUT, &["roles", &name]).body(&body).json().await?;
+            let role: AccessRoleBody = call.body(&body).json().await?;
             invocation.out.value(&role, &name, || {
                 format!("The role {name} has {} permissions.", role.permissions.len())
             })

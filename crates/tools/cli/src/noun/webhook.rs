@@ -47,6 +47,9 @@ pub enum WebhookVerb {
     /// Send an event again. Exits with 1 if the endpoint does not accept it
     #[command(after_help = "Example: guardian webhook redeliver 1 msg_1042_0_9c56cc51")]
     Redeliver(RedeliverArgs),
+    /// Give up an event that the endpoint refuses, so that the later ones are delivered
+    #[command(after_help = "Example: guardian webhook skip 1 msg_1042_0_9c56cc51")]
+    Skip(SkipArgs),
 }
 
 /// The id of a webhook.
@@ -167,6 +170,15 @@ pub struct RedeliverArgs {
     event: String,
 }
 
+/// `guardian webhook skip`.
+#[derive(Args, Debug)]
+pub struct SkipArgs {
+    #[command(flatten)]
+    event: RedeliverArgs,
+    #[command(flatten)]
+    change: DirectChangeArgs,
+}
+
 pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
     let (project, out) = (invocation.project()?, &invocation.out);
     let call = |method, webhook: IdArg, rest: &[&str]| {
@@ -208,6 +220,11 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
         WebhookVerb::Rotate(RotateArgs { webhook, overlap, change }) => {
             let call = call(Method::POST, webhook, &["rotate"]).query_if("overlap_seconds", overlap);
             issue(invocation, call, change).await
+        }
+        WebhookVerb::Skip(SkipArgs { event: RedeliverArgs { webhook, event }, change }) => {
+            let call = call(Method::POST, webhook, &["skip"]).body(&RedeliveryBody::new(event.clone()));
+            let done = |_: &WebhookBody| Confirmation::new(&event, format!("Skipped the event {event}."));
+            invocation.change(call, &change.into(), done).await
         }
         WebhookVerb::Test(webhook) => deliver(invocation, call(Method::POST, webhook, &["test"])).await,
         WebhookVerb::Attempts(AttemptsArgs { webhook, limit }) => {

@@ -2,7 +2,7 @@
 
 use crate::convert::group::{group_body, put_group_request};
 use crate::deprecated::{GROUP_PEOPLE, GROUP_PERSON};
-use crate::extract::{Caller, GroupPath, GroupUserPath, JsonBody, PageQuery, Query};
+use crate::extract::{Caller, GroupPath, GroupUserPath, JsonBody, KeepHeader, PageQuery, Query};
 use crate::openapi::{BODY, COMMON, IDENTITY, LIST, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
@@ -55,15 +55,20 @@ async fn list_groups(
 }
 
 /// Create or update a group
-#[utoipa::path(put, path = "/api/v1/groups/{group}", tag = "users", params(GroupPath),
+#[utoipa::path(put, path = "/api/v1/groups/{group}", tag = "users", params(GroupPath,
+        ("Guardian-Keep" = Option<String>, Header, nullable = false, example = "display_name",
+            pattern = "^((display_name|parent)(, ?|$))*$",
+            description = "The members of the body that keep their stored values, separated by commas")),
     request_body = GroupPut,
     responses((status = 200, description = "The group", body = GroupBody), PutRefusals))]
 async fn put_group(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: GroupPath,
+    keep: KeepHeader,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let ctx = keep.add_to(ctx, &["display_name", "parent"])?;
     let request = put_group_request(&bytes.parse().await?, path.group)?;
     let group = api.app.identity()?.groups.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &group_body(&group))?.done())

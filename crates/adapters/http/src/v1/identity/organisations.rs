@@ -1,7 +1,9 @@
 //! Organisations and their projects.
 
 use crate::convert::group::{organisation_body, put_organisation_request};
-use crate::extract::{Caller, JsonBody, OrganisationPath, OrganisationProjectPath, PageQuery, Query};
+use crate::extract::{
+    Caller, JsonBody, KeepHeader, OrganisationPath, OrganisationProjectPath, PageQuery, Query,
+};
 use crate::openapi::{BODY, COMMON, IDENTITY, LIST, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
@@ -50,15 +52,20 @@ async fn list_organisations(
 }
 
 /// Create or update an organisation
-#[utoipa::path(put, path = "/api/v1/organisations/{organisation}", tag = "users", params(OrganisationPath),
+#[utoipa::path(put, path = "/api/v1/organisations/{organisation}", tag = "users", params(OrganisationPath,
+        ("Guardian-Keep" = Option<String>, Header, nullable = false, example = "display_name",
+            pattern = "^((display_name|second_factor_required)(, ?|$))*$",
+            description = "The members of the body that keep their stored values, separated by commas")),
     request_body = OrganisationPut,
     responses((status = 200, description = "The organisation", body = OrganisationBody), PutRefusals))]
 async fn put_organisation(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: OrganisationPath,
+    keep: KeepHeader,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let ctx = keep.add_to(ctx, &["display_name", "second_factor_required"])?;
     let request = put_organisation_request(&bytes.parse().await?, path.organisation)?;
     let organisation = api.app.identity()?.organisations.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &organisation_body(&organisation))?.done())

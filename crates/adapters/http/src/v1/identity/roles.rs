@@ -1,7 +1,7 @@
 //! Built-in and custom roles.
 
 use crate::convert::role::{built_in_role_body, custom_role_body, put_role_request};
-use crate::extract::{Caller, JsonBody, RolePath};
+use crate::extract::{Caller, JsonBody, KeepHeader, RolePath};
 use crate::openapi::{BODY, COMMON, IDENTITY, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -49,15 +49,20 @@ async fn get_role(State(api): State<Api>, Caller(ctx): Caller, path: RolePath) -
 /// Create or update a role
 ///
 /// The new permissions apply immediately, on every node, to all users and groups with the role.
-#[utoipa::path(put, path = "/api/v1/roles/{role}", tag = "users", params(RolePath),
+#[utoipa::path(put, path = "/api/v1/roles/{role}", tag = "users", params(RolePath,
+        ("Guardian-Keep" = Option<String>, Header, nullable = false, example = "description",
+            pattern = "^((description)(, ?|$))*$",
+            description = "The members of the body that keep their stored values, separated by commas")),
     request_body = AccessRolePut,
     responses((status = 200, description = "The role", body = AccessRoleBody), PutRefusals))]
 async fn put_role(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: RolePath,
+    keep: KeepHeader,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    let ctx = keep.add_to(ctx, &["description"])?;
     let request = put_role_request(bytes.parse().await?, path.role)?;
     let role = api.app.identity()?.roles.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &custom_role_body(&role))?.done())

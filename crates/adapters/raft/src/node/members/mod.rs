@@ -6,6 +6,7 @@
 
 mod admit;
 mod finish;
+mod update;
 
 pub(super) use finish::finish_interrupted_changes;
 
@@ -24,7 +25,7 @@ use futures::future::join_all;
 use openraft::ChangeMembers;
 use openraft::async_runtime::WatchReceiver as _;
 use openraft::errors::{ClientWriteError, RaftError};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
@@ -121,7 +122,7 @@ impl MembershipChange<'_> {
                 self.admit(&Admission { member, learner }, replaces).await
             }
             Command::RetireMember { id } => self.retire(id).await,
-            Command::UpdateMember { member } => self.update(&member).await,
+            Command::UpdateMember { .. } => self.merge_addresses(proposal).await,
             _ => Err(refused(MemberFault::NotFound, "the command is not a membership change")),
         }
     }
@@ -156,38 +157,6 @@ impl MembershipChange<'_> {
     async fn membership(&self) -> Result<StoredMembership, ChangeError> {
         let asked = self.shared.raft.with_raft_state(|raft| (**raft.membership_state.effective()).clone());
         asked.await.map_err(|error| ChangeError::NotDone(error.to_string()))
-    }
-
-    /// Changes a member's addresses; the member must respond at the new address. Members read addresses from the log.
-    async fn update(&self, new: &NewMember) -> Result<MembershipReceipt, ChangeError> {
-        let (shared, id, info) = (self.shared, new.id.get(), peer_info(new));
-        let stored = self.membership().await?;
-        let known = stored.membership().get_node(&id).cloned().ok_or_else(|| not_found(id))?;
-        let others = stored.membership().nodes().filter(|(other, _)| **other != id);
-        for (other, taken) in others {
-            let same = [
-                ("peer_addr", taken.peer_addr == info.peer_addr),
-                ("api_url", taken.api_url == info.api_url),
-            ];
-            if let Some((field, _)) = same.into_iter().find(|(_, same)| *same) {
-                return Err(refused(MemberFault::Exists, format!("member {other} has the same {field}")));
-            }
-        }
-        let index = stored.log_id().as_ref().map_or(0, |log_id| log_id.index);
-        if known == info {
-            let revision = shared.store.published().state.revision().0;
-            return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
-        }
-        let moves = id != shared.node_id && known.peer_addr != info.peer_addr;
-        if moves && !self.status_at(id, &info).await?.takes_part {
-            let detail = format!("member {id} responds at {}, but has lost its data", info.peer_addr);
-            return Err(refused(MemberFault::NotJoining, detail));
-        }
-        let revision = self.decide().await?;
-        let index = self.alter(ChangeMembers::SetNodes(BTreeMap::from([(id, info)]))).await?;
-        let NewMember { name, peer_addr, api_url, .. } = new;
-        tracing::info!(member = %name, %peer_addr, %api_url, "member addresses changed");
-        Ok(MembershipReceipt { revision, changed: true, index, leader: 0 })
     }
 
     /// The status of the node at these addresses.

@@ -1,0 +1,130 @@
+//! The readable messages for a chat: one for each revision, with a line for each thing that happened in it.
+
+use super::events::WebhookMessage;
+use domain::{EnvironmentName, Webhook, WebhookFormat};
+use serde_json::json;
+use std::collections::BTreeSet;
+
+/// Maximum number of config keys in a line.
+const KEYS_MAX: usize = 5;
+/// Maximum number of lines about events in a message.
+const LINES_MAX: usize = 10;
+
+/// The messages of one revision as the webhook gets them. For a chat they are one, with the id of the first.
+pub(super) fn combined(
+    mut messages: impl Iterator<Item = (usize, WebhookMessage)>,
+    webhook: &Webhook,
+) -> Vec<(usize, WebhookMessage)> {
+    if webhook.settings.format != WebhookFormat::Chat {
+        return messages.collect();
+    }
+    let Some((index, mut first)) = messages.next() else { return Vec::new() };
+    first.others = messages.map(|(_, one)| one).collect();
+    vec![(index, first)]
+}
+
+impl WebhookMessage {
+    pub(super) fn chat_body(&self, actor: &str, origin: &str) -> String {
+        let mut groups: Vec<Vec<&Self>> = Vec::new();
+        for one in [self].into_iter().chain(&self.others) {
+            let is_config = one.kind.starts_with("config.");
+            match groups.iter_mut().find(|group| is_config && group[0].kind == one.kind) {
+                Some(group) => group.push(one),
+                None => groups.push(vec![one]),
+            }
+        }
+        if groups.len() > LINES_MAX {
+            // A new alert is the last thing to leave out.
+            groups.sort_by_key(|group| group[0].kind != domain::ChangeAction::AlertOpen.as_str());
+        }
+        let line = |group: &Vec<&Self>| {
+            format!(
+                "{} <{}|Open>",
+                escaped(&group[0].sentence(actor, group)),
+                escaped(&group[0].link(origin))
+            )
+        };
+        let mut lines: Vec<String> = groups.iter().take(LINES_MAX).map(line).collect();
+        let more: usize = groups.iter().skip(LINES_MAX).map(Vec::len).sum();
+        lines.extend((more > 0).then(|| format!("And {more} more.")));
+        json!({ "text": lines.join("\n") }).to_string()
+    }
+
+    fn places(&self) -> &[EnvironmentName] {
+        let data = &self.data;
+        if data.environments.is_empty() { data.environment.as_slice() } else { &data.environments }
+    }
+
+    /// `same` are all events that the sentence is about, beginning with this one.
+    fn sentence(&self, actor: &str, same: &[&Self]) -> String {
+        let data = &self.data;
+        let (area, verb) = self.kind.split_once('.').unwrap_or_default();
+        let number = |number: Option<u64>| number.unwrap_or_default();
+        let what = match (area, verb) {
+            ("config", _) if same.len() > 1 => configs(same),
+            ("webhook", "test") => "a test message".to_owned(),
+            ("webhook", _) => "a notice of lost events".to_owned(),
+            ("change", "emergency") => "an emergency change".to_owned(),
+            ("change", _) => format!("change request {}", number(data.change_request)),
+            ("rollout", "stage") => {
+                format!("stage {} of change request {}", number(data.stage), number(data.change_request))
+            }
+            ("rollout", _) => format!("the rollout of change request {}", number(data.change_request)),
+            ("contract", _) => format!(
+                "the contract of {} for {}",
+                data.consumer.as_deref().unwrap_or_default(),
+                data.key.as_deref().unwrap_or_default()
+            ),
+            ("alert", _) => format!("alert {}", number(data.alert)),
+            _ => data
+                .key
+                .as_ref()
+                .or(data.schema.as_ref())
+                .map_or_else(|| format!("the {area}"), |name| format!("{area} {name}")),
+        };
+        let did = match verb {
+            "put" | "update" | "register" | "set" => "changed".to_owned(),
+            "test" | "gap" => "sent".to_owned(),
+            "emergency" => "made".to_owned(),
+            "apply" => "applied".to_owned(),
+            "stage" => "began".to_owned(),
+            "undo" => "undid".to_owned(),
+            "guard" => match data.guard.as_deref() {
+                Some("watching") => "began to guard",
+                Some("failed") => "failed to undo",
+                _ => "ended the guard of",
+            }
+            .to_owned(),
+            "withdraw" => "withdrew".to_owned(),
+            "unapprove" => "withdrew an approval of".to_owned(),
+            "comment" => "commented on".to_owned(),
+            regular => format!("{}ed", regular.trim_end_matches('e')),
+        };
+        let places: BTreeSet<_> = same.iter().flat_map(|one| one.places()).collect();
+        let places: Vec<&str> = places.into_iter().map(EnvironmentName::as_str).collect();
+        let place = if places.is_empty() {
+            data.project.clone()
+        } else {
+            format!("{} ({})", data.project, places.join(", "))
+        };
+        let texts: Vec<&str> = data.message.iter().chain(&data.reason).map(String::as_str).collect();
+        let quoted = if texts.is_empty() {
+            ".".to_owned()
+        } else {
+            format!(": {}", texts.join(" / ").replace('\n', " "))
+        };
+        format!("{actor} {did} {what} in {place}{quoted}")
+    }
+}
+
+fn configs(events: &[&WebhookMessage]) -> String {
+    let keys: BTreeSet<&str> = events.iter().filter_map(|one| one.data.key.as_deref()).collect();
+    let more = (keys.len() > KEYS_MAX).then_some("…");
+    let shown: Vec<&str> = keys.into_iter().take(KEYS_MAX).chain(more).collect();
+    format!("{} configs ({})", events.len(), shown.join(", "))
+}
+
+/// Escapes the characters with which a chat message makes links and mentions.
+fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+}
