@@ -1,4 +1,4 @@
-//! A real Prometheus that scrapes the counters of the test's applications.
+//! A real Prometheus that scrapes the counters of the test's applications. It demands TLS and a password.
 
 use super::instances::{Applications, KEY};
 use axum::extract::State;
@@ -6,6 +6,7 @@ use axum::{Router, routing};
 use serde_json::json;
 use std::fmt::Write as _;
 use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
 use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
 use testkit::{free_ports, skip_without};
@@ -15,12 +16,15 @@ use tokio::net::{TcpListener, TcpSocket};
 pub const ERROR_RATE: &str = r#"sum(irate(errors_total{id=~"${instances}"}[1m]))
     / sum(irate(requests_total{id=~"${instances}"}[1m]))"#;
 
+const PASSWORD: &str = "swordfish";
+const PASSWORD_HASH: &str = "$2b$04$.gJKOpZ.h5yOCUxKlsmqoe.vuLay7bfZFMwgUiCvOGYDkeNzSL7hS";
+
 pub struct Prometheus {
     process: Child,
     port: u16,
     /// A port that refuses connections.
     closed: TcpSocket,
-    _folder: TempDir,
+    folder: TempDir,
 }
 
 impl Prometheus {
@@ -42,7 +46,23 @@ impl Prometheus {
         });
         let (folder, port) = (tempfile::tempdir().expect("a folder"), free_ports(1)[0]);
         fs::write(folder.path().join("prometheus.yml"), settings.to_string()).expect("written");
+        let tls = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
+        let web = json!({
+            "tls_server_config": { "cert_file": "tls.pem", "key_file": "tls.key" },
+            "basic_auth_users": { "guardian": PASSWORD_HASH },
+        });
+        for (name, text) in [
+            ("web.yml", web.to_string()),
+            ("tls.pem", tls.cert.pem()),
+            ("tls.key", tls.signing_key.serialize_pem()),
+            ("password", PASSWORD.to_owned()),
+        ] {
+            let file = folder.path().join(name);
+            fs::write(&file, text).expect("written");
+            fs::set_permissions(file, fs::Permissions::from_mode(0o600)).expect("the file is private");
+        }
         let mut command = Command::new("prometheus");
+        command.arg("--web.config.file=web.yml");
         // Distributions change the defaults of both paths.
         command.current_dir(folder.path()).args(["--config.file=prometheus.yml", "--storage.tsdb.path=data"]);
         command.arg(format!("--web.listen-address=127.0.0.1:{port}"));
@@ -50,7 +70,7 @@ impl Prometheus {
             skip_without("the metric checks of rollouts", "prometheus");
             return None;
         };
-        Some(Self { process, port, closed, _folder: folder })
+        Some(Self { process, port, closed, folder })
     }
 
     /// The settings of a node: this server is `main` for all projects, and `private` for another project. The server
@@ -58,9 +78,17 @@ impl Prometheus {
     pub fn settings(&self) -> Vec<(String, String)> {
         let away = self.closed.local_addr().expect("an address").port();
         let servers = [("main", self.port, "*"), ("private", self.port, "other"), ("away", away, "*")];
+        let file = |name| self.folder.path().join(name).display().to_string();
         let entries = servers.into_iter().enumerate().flat_map(|(at, (name, port, projects))| {
-            [("name", name), ("url", &format!("http://127.0.0.1:{port}")), ("projects", projects)]
-                .map(|(key, value)| (format!("egress.prometheus[{at}].{key}"), value.to_owned()))
+            [
+                ("name", name),
+                ("url", &format!("https://127.0.0.1:{port}")),
+                ("projects", projects),
+                ("basic_user", "guardian"),
+                ("basic_password_file", &file("password")),
+                ("ca_file", &file("tls.pem")),
+            ]
+            .map(|(key, value)| (format!("egress.prometheus[{at}].{key}"), value.to_owned()))
         });
         entries.collect()
     }

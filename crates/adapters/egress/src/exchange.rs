@@ -4,9 +4,10 @@ use crate::dialer::DialedStream;
 use crate::endpoint::ParsedEndpoint;
 use crate::signature;
 use application::ports::{EgressError, OutgoingMessage};
+use domain::Timestamp;
 use hyper::body::{Body as _, Incoming};
 use hyper::client::conn::http1;
-use hyper::header::{CONNECTION, CONTENT_TYPE, HOST, USER_AGENT};
+use hyper::header::{CONNECTION, CONTENT_TYPE, DATE, HOST, HeaderMap, RETRY_AFTER, USER_AGENT};
 use hyper::http::request::Builder;
 use hyper::{Method, Request};
 use hyper_util::rt::TokioIo;
@@ -17,6 +18,9 @@ use std::future::poll_fn;
 use std::io;
 use std::pin::{Pin, pin};
 use std::sync::Arc;
+use std::time::Duration;
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc2822;
 use tokio_rustls::TlsConnector;
 use url::Host;
 
@@ -29,6 +33,18 @@ pub(crate) struct EndpointReply {
     pub(crate) status: u16,
     /// Empty if it was not read.
     pub(crate) body: Vec<u8>,
+    pub(crate) headers: HeaderMap,
+}
+
+impl EndpointReply {
+    /// The pause in `Retry-After`: seconds, or a date (RFC 9110, section 10.2.3). A date is compared with the endpoint's
+    /// own clock if the response has it, and otherwise with `now`.
+    pub(crate) fn retry_after(&self, now: Timestamp) -> Option<Duration> {
+        let text = |name| self.headers.get(name)?.to_str().ok();
+        let date = |name| Some(OffsetDateTime::parse(text(name)?, &Rfc2822).ok()?.unix_timestamp());
+        let until_date = || (date(RETRY_AFTER)? - date(DATE).unwrap_or(now.0 / 1000)).try_into().ok();
+        text(RETRY_AFTER)?.parse().ok().or_else(until_date).map(Duration::from_secs)
+    }
 }
 
 /// A request with the headers that all have.
@@ -120,13 +136,13 @@ pub(crate) async fn send(
     let (mut sender, connection) = handshake.await.map_err(unanswered)?;
     let response = sender.send_request(request);
     let mut reply = pin!(async move {
-        let response = response.await.map_err(unanswered)?;
-        let status = response.status().as_u16();
+        let (head, body) = response.await.map_err(unanswered)?.into_parts();
+        let status = head.status.as_u16();
         let body = match bytes_max {
-            Some(bytes_max) if status == 200 => read_body(response.into_body(), bytes_max).await?,
+            Some(bytes_max) if status == 200 => read_body(body, bytes_max).await?,
             _ => Vec::new(),
         };
-        Ok(EndpointReply { status, body })
+        Ok(EndpointReply { status, body, headers: head.headers })
     });
     tokio::select! {
         biased;

@@ -5,7 +5,7 @@ use crate::endpoint::ParsedEndpoint;
 use crate::exchange::EndpointReply;
 use crate::guard::AddressGuard;
 use crate::{IpRange, exchange, signature};
-use application::ports::{DetachedTask, Egress, EgressError, OutgoingMessage};
+use application::ports::{DetachedTask, Egress, EgressError, OutgoingMessage, PostReply};
 use async_trait::async_trait;
 use domain::WebhookSecret;
 use hyper::header::ACCEPT;
@@ -49,6 +49,11 @@ impl GuardedEgress {
         Self { guard: AddressGuard { allowed }, dialer, tls: OnceCell::new_with(tls) }
     }
 
+    /// The same, with other CAs.
+    pub(crate) fn trusting(&self, tls: TlsConnector) -> Self {
+        Self::on(self.dialer.clone(), self.guard.allowed.clone(), Some(tls))
+    }
+
     /// The admitted addresses of an endpoint, at least one.
     async fn addresses(&self, endpoint: &ParsedEndpoint) -> Result<Vec<SocketAddr>, EgressError> {
         let host = &endpoint.host;
@@ -84,10 +89,12 @@ impl GuardedEgress {
     /// Reads a JSON document of at most `bytes_max` bytes. Any status but 200 is an error, also a redirect.
     pub async fn get(&self, url: &str, bytes_max: usize, limit: Duration) -> Result<Vec<u8>, EgressError> {
         let endpoint = ParsedEndpoint::parse(url)?;
-        let request = exchange::head(Method::GET, &endpoint).header(ACCEPT, "application/json");
+        // Kubernetes serves its key set only with the second type.
+        let request = exchange::head(Method::GET, &endpoint)
+            .header(ACCEPT, "application/json, application/jwk-set+json");
         let request = request.body(String::new()).map_err(exchange::malformed_header)?;
         match self.send(&endpoint, request, Some(bytes_max), limit).await? {
-            EndpointReply { status: 200, body } => Ok(body),
+            EndpointReply { status: 200, body, .. } => Ok(body),
             EndpointReply { status, .. } => Err(EgressError::Unreachable(format!(
                 "{} responded with status {status}",
                 endpoint.authority
@@ -145,10 +152,11 @@ impl Egress for GuardedEgress {
         }
     }
 
-    async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<u16, EgressError> {
+    async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<PostReply, EgressError> {
         let endpoint = ParsedEndpoint::parse(url)?;
         let request = exchange::request(&endpoint, message)?;
-        Ok(self.send(&endpoint, request, None, message.timeout).await?.status)
+        let reply = self.send(&endpoint, request, None, message.timeout).await?;
+        Ok(PostReply { status: reply.status, retry_after: reply.retry_after(message.at) })
     }
 
     fn detach(&self, task: DetachedTask) {

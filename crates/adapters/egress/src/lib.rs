@@ -9,7 +9,9 @@ mod exchange;
 mod guard;
 mod guarded_egress;
 mod ip_range;
+mod operator_files;
 mod prometheus;
+mod prometheus_access;
 mod signature;
 #[cfg(test)]
 mod tests;
@@ -18,4 +20,5 @@ mod transit;
 pub use guarded_egress::GuardedEgress;
 pub use ip_range::IpRange;
 pub use prometheus::{PrometheusServer, PrometheusSource};
+pub use prometheus_access::{PrometheusAccess, PrometheusCredential};
 pub use transit::{TransitEngine, TransitKey};

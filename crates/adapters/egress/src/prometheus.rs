@@ -5,13 +5,12 @@
 use crate::dialer::{Dialer, SystemDialer};
 use crate::endpoint::ParsedEndpoint;
 use crate::exchange::{self, EndpointReply};
-use crate::{GuardedEgress, IpRange};
+use crate::{GuardedEgress, IpRange, PrometheusAccess};
 use application::ports::{DetachedTask, EgressError, MetricSource};
 use async_trait::async_trait;
 use domain::ProjectName;
 use hyper::Method;
-use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
-use secrecy::{ExposeSecret as _, SecretString};
+use hyper::header::{ACCEPT, CONTENT_TYPE};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
@@ -22,6 +21,8 @@ use url::form_urlencoded;
 
 /// Maximum size of a response, in bytes: a few thousand series.
 const RESPONSE_BYTES_MAX: usize = 1024 * 1024;
+/// The longest query that `VictoriaMetrics` accepts by default, in bytes.
+const LONG_QUERY_BYTES: usize = 16 * 1024;
 const NOT_A_RESULT: &str = "the response is not the result of a Prometheus query";
 
 /// A server with the query API of Prometheus.
@@ -33,7 +34,7 @@ pub struct PrometheusServer {
     pub url: String,
     /// The projects that may query it; `None` for all.
     pub projects: Option<BTreeSet<ProjectName>>,
-    pub bearer_token: Option<SecretString>,
+    pub access: PrometheusAccess,
 }
 
 /// Queries the Prometheus servers of a node's settings. Follows no redirect.
@@ -67,8 +68,14 @@ impl PrometheusSource {
         let mut request = exchange::head(Method::POST, &endpoint)
             .header(ACCEPT, "application/json")
             .header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-        if let Some(token) = &server.bearer_token {
-            request = request.header(AUTHORIZATION, format!("Bearer {}", token.expose_secret()));
+        let access = server.access.clone();
+        let files = tokio::task::spawn_blocking(move || Ok((access.headers()?, access.tls()?)));
+        let Ok(Ok(files)) = tokio::time::timeout(timeout, files).await else {
+            return Err(EgressError::Unreachable("the credential was not read in time".to_owned()));
+        };
+        let (headers, tls) = files.map_err(EgressError::Unreachable)?;
+        for (name, value) in &headers {
+            request = request.header(name, value);
         }
         // With `timeout`, the server stops working on a query whose result nobody awaits.
         let form = form_urlencoded::Serializer::new(String::new())
@@ -77,9 +84,16 @@ impl PrometheusSource {
             // By default, Thanos and VictoriaMetrics answer with the remaining data while a store is away.
             .append_pair("partial_response", "false")
             .append_pair("deny_partial_response", "1")
+            // By default, VictoriaMetrics hides the last 30 s, which is half of the default bake.
+            .append_pair("latency_offset", "5s")
             .finish();
         let request = request.body(form).map_err(exchange::malformed_header)?;
-        self.egress.send(&endpoint, request, Some(RESPONSE_BYTES_MAX), timeout).await
+        let with_ca = tls.map(|tls| self.egress.trusting(tls));
+        with_ca
+            .as_ref()
+            .unwrap_or(&self.egress)
+            .send(&endpoint, request, Some(RESPONSE_BYTES_MAX), timeout)
+            .await
     }
 }
 
@@ -98,6 +112,10 @@ impl MetricSource for PrometheusSource {
         let why = match reply.status {
             200 => return samples(&reply.body).map_err(str::to_owned),
             300..=399 => "the server redirects, and redirects are not followed",
+            400 | 413 | 422 if query.len() > LONG_QUERY_BYTES => &format!(
+                "the query has {} bytes, which may be too long: in VictoriaMetrics, raise -search.maxQueryLen",
+                query.len()
+            ),
             400 => "the query is not valid PromQL",
             401 | 403 => "the server refuses the node's credential",
             404 | 405 => "the server has no query API at its URL",

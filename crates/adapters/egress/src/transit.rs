@@ -5,14 +5,13 @@
 
 use crate::dialer::{Dialer, SystemDialer};
 use crate::endpoint::ParsedEndpoint;
+use crate::exchange::EndpointReply;
+use crate::operator_files::{token, trusting};
 use crate::{GuardedEgress, IpRange, exchange};
 use application::ports::{KeyService, RootKeyFault};
 use async_trait::async_trait;
 use hyper::Method;
 use hyper::header::CONTENT_TYPE;
-use rustls::pki_types::CertificateDer;
-use rustls::pki_types::pem::PemObject as _;
-use rustls::{ClientConfig, RootCertStore};
 use secrecy::zeroize::Zeroizing;
 use secrecy::{ExposeSecret as _, SecretString};
 use serde_json::{Value, json};
@@ -50,36 +49,16 @@ impl TransitKey {
 
     fn read_files(&self) -> Result<(SecretString, Option<TlsConnector>), String> {
         let unusable = |path: &Path, why: &dyn Display| format!("{} cannot be used: {why}", path.display());
-        let text = std::fs::read_to_string(&self.token_file).map(Zeroizing::new);
-        let text = text.map_err(|error| unusable(&self.token_file, &error))?;
-        let token = text.trim();
-        if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
-            return Err(unusable(&self.token_file, &"it must contain one token of ASCII characters"));
-        }
+        let token = token(&self.token_file).map_err(|error| unusable(&self.token_file, &error))?;
         let tls = self.ca_file.as_deref().map(|path| trusting(path).map_err(|error| unusable(path, &error)));
-        Ok((token.into(), tls.transpose()?))
+        Ok((token, tls.transpose()?))
     }
-}
-
-/// The TLS client that trusts only the CAs in a file.
-fn trusting(file: &Path) -> Result<TlsConnector, Box<dyn std::error::Error>> {
-    let mut roots = RootCertStore::empty();
-    for certificate in CertificateDer::pem_slice_iter(&std::fs::read(file)?) {
-        roots.add(certificate?)?;
-    }
-    if roots.is_empty() {
-        return Err("it has no certificate in PEM".into());
-    }
-    let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
-    Ok(Arc::new(builder.with_root_certificates(roots).with_no_client_auth()).into())
 }
 
 /// Calls a transit engine. Follows no redirect.
 pub struct TransitEngine {
     key: Arc<TransitKey>,
     name: String,
-    dialer: Arc<dyn Dialer>,
     /// Trusts the CAs of the system.
     egress: GuardedEgress,
 }
@@ -97,12 +76,11 @@ impl TransitEngine {
 
     /// As [`Self::new`], on another network.
     pub(crate) fn on(dialer: Arc<dyn Dialer>, key: TransitKey) -> Self {
-        let egress = GuardedEgress::on(dialer.clone(), IpRange::ALL.into(), None);
-        Self { name: format!("transit:{}", key.key), key: Arc::new(key), dialer, egress }
+        let egress = GuardedEgress::on(dialer, IpRange::ALL.into(), None);
+        Self { name: format!("transit:{}", key.key), key: Arc::new(key), egress }
     }
 
-    /// Runs an operation, and returns one field of its result.
-    async fn call(&self, operation: &str, body: Value, field: &str) -> Result<String, RootKeyFault> {
+    async fn send(&self, operation: &str, body: Value) -> Result<EndpointReply, RootKeyFault> {
         let (key, own) = (&self.key, self.key.clone());
         let files = timeout(key.timeout, tokio::task::spawn_blocking(move || own.read_files())).await;
         let Ok(Ok(files)) = files else { return Err(outage("the token was not read in time")) };
@@ -117,10 +95,20 @@ impl TransitEngine {
             request = request.header("x-vault-namespace", namespace);
         }
         let request = request.body(body.to_string()).map_err(exchange::malformed_header).map_err(outage)?;
-        let with_ca = tls.map(|tls| GuardedEgress::on(self.dialer.clone(), IpRange::ALL.into(), Some(tls)));
+        let with_ca = tls.map(|tls| self.egress.trusting(tls));
         let egress = with_ca.as_ref().unwrap_or(&self.egress);
-        let reply =
-            egress.send(&endpoint, request, Some(RESPONSE_BYTES_MAX), key.timeout).await.map_err(outage)?;
+        egress.send(&endpoint, request, Some(RESPONSE_BYTES_MAX), key.timeout).await.map_err(outage)
+    }
+
+    /// Whether the engine itself answers. A port with TLS, or a proxy, may respond with 400 to everything. The engine refuses
+    /// to encrypt with a deleted key, with 403.
+    async fn is_reached(&self) -> Result<bool, RootKeyFault> {
+        Ok(matches!(self.send("encrypt", json!({ "plaintext": "AA==" })).await?.status, 200 | 403))
+    }
+
+    /// Runs an operation, and returns one field of its result.
+    async fn call(&self, operation: &str, body: Value, field: &str) -> Result<String, RootKeyFault> {
+        let reply = self.send(operation, body).await?;
         let why = match reply.status {
             200 => {
                 let mut body: Value = serde_json::from_slice(&Zeroizing::new(reply.body)).unwrap_or_default();
@@ -129,7 +117,7 @@ impl TransitEngine {
                     _ => Err(outage(NOT_A_RESULT)),
                 };
             }
-            400 if operation == "decrypt" => {
+            400 if operation == "decrypt" && self.is_reached().await? => {
                 let why = "it is missing, is another key, or no longer has this version (status 400)";
                 return Err(RootKeyFault::Mismatch(format!(
                     "the root key {} does not decrypt: {why}",

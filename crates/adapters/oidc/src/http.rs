@@ -84,7 +84,9 @@ impl RestrictedClient {
 
     /// Sends a GET request, with the access token `bearer` if there is one.
     pub(crate) async fn get(&self, url: &Url, bearer: Option<&str>) -> Result<ProviderResponse, HttpFault> {
-        let mut request = self.client.get(url.clone());
+        // Some providers serve their key set only with the second type.
+        let mut request =
+            self.client.get(url.clone()).header(ACCEPT, "application/json, application/jwk-set+json");
         if let Some(token) = bearer {
             request = request.bearer_auth(token);
         }
@@ -99,7 +101,7 @@ impl RestrictedClient {
         basic: Option<(&str, &str)>,
     ) -> Result<ProviderResponse, HttpFault> {
         let body = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
-        let mut request = self.client.post(url.clone()).body(body);
+        let mut request = self.client.post(url.clone()).header(ACCEPT, "application/json").body(body);
         request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
         if let Some((user, password)) = basic {
             request = request.basic_auth(user, Some(password));
@@ -112,7 +114,6 @@ impl RestrictedClient {
         if !known || !is_secure(url, self.loopback_http) {
             return Err(HttpFault::Address);
         }
-        let request = request.header(ACCEPT, "application/json");
         let mut response = request.send().await.map_err(HttpFault::Failed)?;
         let status = response.status();
         let media_type = response.headers().get(CONTENT_TYPE).and_then(|value| value.to_str().ok());

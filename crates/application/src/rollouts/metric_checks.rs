@@ -8,13 +8,15 @@ use crate::fleet::{Micros, SECOND};
 use crate::ports::MetricSource;
 use domain::limits::CHECK_QUERY_BYTES_MAX;
 use domain::{ChangeRequest, MetricCheck, MetricResult, MetricValue, MetricVerdict, TimedValue, Timestamp};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum length of the cause of missing data, in bytes.
 const CAUSE_BYTES_MAX: usize = 300;
+/// A longer list of names is shortened. Some servers accept only 16 KiB, and a query may have the list eight times.
+const PLAIN_LIST_BYTES_MAX: usize = 1500;
 
 /// What this leader has measured for one check in the present stage.
 #[derive(Clone, Debug)]
@@ -146,9 +148,8 @@ fn verdict(check: &MetricCheck, samples: &[f64]) -> (MetricVerdict, Option<Metri
     (verdict, worst.and_then(MetricValue::new))
 }
 
-/// The query with its variables replaced. Of the characters in names, only the dot means something in an expression.
+/// The query with its variables replaced.
 fn resolved(query: &str, request: &ChangeRequest, survey: &FleetSurvey) -> String {
-    let any = |names: BTreeSet<&str>| names.into_iter().collect::<Vec<_>>().join("|").replace('.', "[.]");
     let members = survey
         .groups
         .iter()
@@ -162,4 +163,34 @@ fn resolved(query: &str, request: &ChangeRequest, survey: &FleetSurvey) -> Strin
             &any(request.environments.iter().map(domain::EnvironmentName::as_str).collect()),
         )
         .replace("${instances}", &any(cohort.map(|one| one.report().identity.name.as_str()).collect()))
+}
+
+/// The expression that matches these names. In a long list, names that differ only after their last hyphen share their
+/// beginning. Of the characters in names, only the dot means something in an expression.
+fn any(names: BTreeSet<&str>) -> String {
+    let is_long = names.iter().map(|name| name.len() + 1).sum::<usize>() > PLAIN_LIST_BYTES_MAX;
+    let mut endings = BTreeMap::<&str, Vec<&str>>::new();
+    for name in names {
+        let (start, end) = name.split_at(name.rfind('-').filter(|_| is_long).map_or(name.len(), |at| at + 1));
+        endings.entry(start).or_default().push(end);
+    }
+    let parts = endings.iter().map(|(start, ends)| match ends.as_slice() {
+        [end] => format!("{start}{end}"),
+        _ => format!("{start}(?:{})", ends.join("|")),
+    });
+    parts.collect::<Vec<_>>().join("|").replace('.', "[.]")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::any;
+
+    #[test]
+    fn two_thousand_replicas_fit_into_a_query() {
+        assert_eq!(any(["web-1", "web-2", "a.b"].into()), "a[.]b|web-1|web-2");
+        let names: Vec<_> = (0..2000).map(|number| format!("checkout-api-7d9c6b5f48-{number:05}")).collect();
+        let list = any(names.iter().map(String::as_str).chain(["a.b", "web-1"]).collect());
+        assert!(list.starts_with("a[.]b|checkout-api-7d9c6b5f48-(?:00000|00001|"), "{list}");
+        assert!(list.ends_with("|01999)|web-1") && list.len() < 13_000, "{list}");
+    }
 }

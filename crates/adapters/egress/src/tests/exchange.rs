@@ -11,13 +11,20 @@ const PUBLIC: &[&[&str]] = &[&["11.0.0.1"]];
 /// The result of one delivery, with an error as text.
 async fn post(dialer: MemoryDialer) -> Result<u16, String> {
     let (egress, _) = dialer.egress(&[]);
-    egress.post("http://hooks.test/s3cret", &message()).await.map_err(|error| error.to_string())
+    egress
+        .post("http://hooks.test/s3cret", &message())
+        .await
+        .map(|reply| reply.status)
+        .map_err(|error| error.to_string())
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_request_has_one_signature_for_each_secret() {
     let (egress, dialer) = MemoryDialer::new(PUBLIC, NO_CONTENT).egress(&[]);
-    assert_eq!(egress.post("http://Hooks.test:81/a/ü?b=c#d", &message()).await, Ok(204));
+    assert_eq!(
+        egress.post("http://Hooks.test:81/a/ü?b=c#d", &message()).await.map(|reply| reply.status),
+        Ok(204)
+    );
     // The Python package `standardwebhooks` 1.4.2 made these signatures.
     let expected = [
         "POST /a/%C3%BC?b=c HTTP/1.1",
@@ -49,7 +56,7 @@ fn secrets_are_32_random_bytes() {
 async fn a_redirect_is_a_status_and_a_body_is_not_awaited() {
     let redirect = "HTTP/1.1 307 Elsewhere\r\nlocation: http://11.0.0.2/\r\ncontent-length: 0\r\n\r\n";
     let (egress, dialer) = MemoryDialer::new(PUBLIC, redirect).egress(&[]);
-    assert_eq!(egress.post("http://hooks.test", &message()).await, Ok(307));
+    assert_eq!(egress.post("http://hooks.test", &message()).await.map(|reply| reply.status), Ok(307));
     assert_eq!(dialer.dialled(), ["11.0.0.1:80"]);
     let endless = "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\ncontent-length: 999999999999\r\n\r\nab";
     assert_eq!(post(MemoryDialer::new(PUBLIC, endless)).await, Ok(200));
@@ -82,7 +89,7 @@ async fn an_error_names_the_step_and_quotes_nothing() {
 async fn dead_addresses_of_a_name_are_passed_over() {
     let (egress, dialer) =
         MemoryDialer::new(&[&[SILENT, CLOSED, "11.0.0.1", "11.0.0.2"]], NO_CONTENT).egress(&[]);
-    assert_eq!(egress.post("http://hooks.test", &message()).await, Ok(204));
+    assert_eq!(egress.post("http://hooks.test", &message()).await.map(|reply| reply.status), Ok(204));
     assert_eq!(dialer.dialled(), ["11.0.0.98:80", "11.0.0.99:80", "11.0.0.1:80"]);
 }
 
@@ -100,8 +107,10 @@ async fn post_with_tls(url: &str, is_trusted: bool) -> (Result<u16, String>, usi
     let client = Arc::new(client.expect("versions").with_root_certificates(roots).with_no_client_auth());
     let tls = Some(Arc::new(server.expect("a matching key")).into());
     let dialer = Arc::new(MemoryDialer { tls, ..MemoryDialer::new(PUBLIC, NO_CONTENT) });
-    let result =
-        GuardedEgress::on(dialer.clone(), Vec::new(), Some(client.into())).post(url, &message()).await;
+    let result = GuardedEgress::on(dialer.clone(), Vec::new(), Some(client.into()))
+        .post(url, &message())
+        .await
+        .map(|reply| reply.status);
     assert_eq!(dialer.dialled(), ["11.0.0.1:443"]);
     (result.map_err(|error| error.to_string()), dialer.requests.lock().expect("no panic").len())
 }
@@ -129,6 +138,23 @@ async fn the_system_dialer_reaches_a_listener_of_this_test() {
         stream.write_all(NO_CONTENT.as_bytes()).await
     });
     let egress = GuardedEgress::new(IpRange::parse("127.0.0.1").into_iter().collect());
-    assert_eq!(egress.post(&url, &message()).await, Ok(204));
+    assert_eq!(egress.post(&url, &message()).await.map(|reply| reply.status), Ok(204));
     endpoint.await.expect("no panic").expect("a request");
+}
+
+#[tokio::test(start_paused = true)]
+async fn retry_after_is_seconds_or_a_date() {
+    for (value, seconds) in [
+        ("10", Some(10)),
+        ("Thu, 28 May 2026 20:27:00 GMT", Some(20)),
+        ("Sun, 06 Nov 1994 08:49:37 GMT\r\ndate: Sun, 06 Nov 1994 08:49:07 GMT", Some(30)),
+        ("Sun, 06 Nov 1994 08:49:37 GMT", None),
+        ("-1", None),
+        ("soon", None),
+    ] {
+        let response = format!("HTTP/1.1 429 X\r\nretry-after: {value}\r\n\r\n");
+        let (egress, _) = MemoryDialer::new(&[&["11.0.0.1"]], &response).egress(&[]);
+        let reply = egress.post("http://hooks.test", &message()).await.expect("a response");
+        assert_eq!(reply.retry_after, seconds.map(Duration::from_secs), "{value}");
+    }
 }

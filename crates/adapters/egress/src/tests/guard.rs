@@ -6,7 +6,8 @@ use super::*;
 async fn check(host: &str, allowed: &[&str], dialled: Option<&str>) {
     let (egress, dialer) = MemoryDialer::new(&[], NO_CONTENT).egress(allowed);
     let url = format!("http://{host}/s3cret");
-    let (checked, posted) = (egress.check(&url).await, egress.post(&url, &message()).await);
+    let (checked, posted) =
+        (egress.check(&url).await, egress.post(&url, &message()).await.map(|reply| reply.status));
     assert_eq!(dialer.dialled(), Vec::from_iter(dialled), "{host}");
     if dialled.is_some() {
         assert_eq!((checked, posted), (Ok(()), Ok(204)), "{host}");
@@ -71,8 +72,11 @@ async fn a_name_is_judged_by_the_addresses_of_each_delivery() {
     let url = "http://hooks.test:81/";
     assert_eq!(egress.check(url).await, Ok(()));
     let refusal = "hooks.test has no public address: an operator can allow it with the setting egress.allow";
-    assert_eq!(egress.post(url, &message()).await, Err(EgressError::NotAllowed(refusal.to_owned())));
-    assert_eq!(egress.post(url, &message()).await, Ok(204));
+    assert_eq!(
+        egress.post(url, &message()).await.map(|reply| reply.status),
+        Err(EgressError::NotAllowed(refusal.to_owned()))
+    );
+    assert_eq!(egress.post(url, &message()).await.map(|reply| reply.status), Ok(204));
     assert_eq!(dialer.dialled(), ["11.0.0.2:81"]);
     assert_eq!(
         egress.check(url).await,

@@ -1,7 +1,7 @@
 //! Requests whose response is read: documents, and Prometheus queries. `tests/cluster` has a real Prometheus.
 
 use super::*;
-use crate::{PrometheusServer, PrometheusSource};
+use crate::{PrometheusAccess, PrometheusCredential, PrometheusServer, PrometheusSource};
 use application::ports::MetricSource as _;
 use domain::ProjectName;
 
@@ -20,11 +20,14 @@ fn project(name: &str) -> ProjectName {
 /// `main` is for the project `shop`, and has a private address.
 fn source(response: &str) -> (PrometheusSource, Arc<MemoryDialer>) {
     let dialer = Arc::new(MemoryDialer::new(&[&["10.0.0.7"]], response));
+    let token_file = concat!(env!("CARGO_MANIFEST_DIR"), "/src/tests/token.txt").into();
+    let mut access = PrometheusAccess::new(Some(PrometheusCredential::Bearer { token_file }), None);
+    access.add_header("X-Scope-OrgID: swordfish|shop").expect("a header");
     let main = PrometheusServer {
         name: "main".to_owned(),
         url: "http://metrics.test:9090/prom/".to_owned(),
         projects: Some([project("shop")].into()),
-        bearer_token: Some("swordfish".into()),
+        access,
     };
     let common = PrometheusServer { name: "common".to_owned(), projects: None, ..main.clone() };
     (PrometheusSource::on(dialer.clone(), vec![main, common]), dialer)
@@ -82,9 +85,10 @@ async fn a_query_is_a_form_with_the_token() {
     let request = dialer.requests.lock().expect("no panic").remove(0);
     assert!(request.starts_with("POST /prom/api/v1/query HTTP/1.1\r\n"), "{request}");
     assert!(request.contains("\r\nauthorization: Bearer swordfish\r\n"), "{request}");
+    assert!(request.contains("\r\nx-scope-orgid: swordfish|shop\r\n"), "{request}");
     let form =
         "query=a%7Bb%3D%22%26c%22%7D%0A%2B1&timeout=5000ms&partial_response=false&deny_partial_response=1";
-    assert!(request.ends_with(&format!("\r\n\r\n{form}")), "{request}");
+    assert!(request.ends_with(&format!("\r\n\r\n{form}&latency_offset=5s")), "{request}");
     assert!(!format!("{source:?}").contains("swordfish"));
 }
 
@@ -148,4 +152,33 @@ async fn a_result_that_may_lack_data_is_no_result() {
         let body = format!(r#"{{"status":"success","data":{data},{members}}}"#);
         assert_eq!(query(&response(200, &body)).await, expected, "{members}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_refusal_of_a_long_query_names_its_length() {
+    let refused = source(&response(422, "private")).0.query("main", &"a".repeat(16_385), LIMIT).await;
+    let text = refused.expect_err("no result");
+    assert!(text.contains("16385 bytes") && text.contains("-search.maxQueryLen"), "{text}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_set_is_accepted_in_its_own_media_type() {
+    let (egress, dialer) = MemoryDialer::new(PUBLIC, &response(200, "{}")).egress(&[]);
+    egress.get("http://issuer.test/keys", 4, LIMIT).await.expect("a document");
+    let request = dialer.requests.lock().expect("no panic").concat();
+    assert!(request.contains("accept: application/json, application/jwk-set+json\r"), "{request}");
+}
+
+#[test]
+fn a_token_is_read_for_each_query() {
+    let token_file = std::env::temp_dir().join(format!("guardian-metrics-token-{}", std::process::id()));
+    let access =
+        PrometheusAccess::new(Some(PrometheusCredential::Bearer { token_file: token_file.clone() }), None);
+    for token in ["first", "second"] {
+        std::fs::write(&token_file, token).expect("written");
+        assert_eq!(access.headers().expect("a token")["authorization"], format!("Bearer {token}"));
+    }
+    std::fs::remove_file(token_file).expect("removed");
+    let fault = access.headers().expect_err("no file");
+    assert!(fault.contains("bearer_token_file") && !fault.contains('/'), "{fault}");
 }

@@ -5,7 +5,7 @@ use crate::{TransitEngine, TransitKey};
 use application::ports::{KeyService as _, RootKeyFault};
 
 fn engine(response: &str) -> (TransitEngine, Arc<MemoryDialer>) {
-    let dialer = Arc::new(MemoryDialer::new(&[&["10.0.0.7"]], response));
+    let dialer = Arc::new(MemoryDialer::new(&[&["10.0.0.7"], &["10.0.0.7"]], response));
     let key = TransitKey {
         url: "http://vault.test:8200/".to_owned(),
         namespace: Some("acme/shop".to_owned()),
@@ -37,4 +37,10 @@ async fn a_request_has_the_namespace_and_a_bad_response_is_no_lost_key() {
             assert!(request.contains(part), "{request}");
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_server_that_refuses_everything_has_lost_no_key() {
+    let fault = engine("HTTP/1.0 400 Bad Request\r\n\r\n").0.decrypt("vault:v1:AA").await;
+    assert!(matches!(&fault, Err(RootKeyFault::Outage(text)) if text.contains("expects https")), "{fault:?}");
 }

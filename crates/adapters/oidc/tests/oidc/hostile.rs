@@ -185,7 +185,11 @@ async fn elsewhere(State(hostile): State<Hostile>) {
     hostile.set().documents_asked += 1;
 }
 
-async fn keys(State(hostile): State<Hostile>) -> Response {
+/// Like Kubernetes, it refuses a client that does not accept the media type of key sets.
+async fn keys(State(hostile): State<Hostile>, headers: HeaderMap) -> Response {
+    if !headers["accept"].to_str().is_ok_and(|types| types.contains("application/jwk-set+json")) {
+        return StatusCode::NOT_ACCEPTABLE.into_response();
+    }
     let mut set = hostile.set();
     set.keys_asked += 1;
     if let Some(answer) = instead(&set) {

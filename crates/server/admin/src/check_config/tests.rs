@@ -358,6 +358,11 @@ fn prometheus_servers_come_from_the_file_or_from_flags() {
         ("[0].projects", ""),
         ("[0].projects", "shop,Not A Name"),
         ("[0].bearer_token_file", "nowhere"),
+        ("[0].basic_user", "alone"),
+        ("[0].basic_password_file", "alone"),
+        ("[0].ca_file", "nowhere"),
+        ("[0].headers", "no colon"),
+        ("[0].headers", "Host: other"),
     ] {
         assert_eq!(fault_keys(load(&[wrong])), [format!("egress.prometheus{}", wrong.0)]);
     }
@@ -366,7 +371,7 @@ fn prometheus_servers_come_from_the_file_or_from_flags() {
         crate::private_file::replace(&file, text).expect("written");
         load(&[("[0].bearer_token_file", "bearer")])
     };
-    assert!(with_file(b"abc\n").expect("valid settings").prometheus[0].bearer_token.is_some());
+    with_file(b"abc\n").expect("valid settings");
     assert_eq!(fault_keys(with_file(b"abc\ndef")), ["egress.prometheus[0].bearer_token_file"]);
 }
 
