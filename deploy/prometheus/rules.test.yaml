@@ -552,6 +552,21 @@ tests:
               runbook: docs/alerts.md#guardianrolloutpaused
       - {eval_time: 32m, alertname: GuardianRolloutPaused, exp_alerts: []}
 
+  - name: a scheduled change cannot be applied
+    interval: 1m
+    input_series:
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="schedule_missed"}'
+        values: 0x1 1x7 0x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: GuardianScheduleMissed
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has scheduled changes that cannot be applied
+              runbook: docs/alerts.md#guardianschedulemissed
+      - {eval_time: 12m, alertname: GuardianScheduleMissed, exp_alerts: []}
+
   - name: each alert of the fleet is open for eight minutes, one after the other
     interval: 1m
     input_series:

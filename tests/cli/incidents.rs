@@ -143,6 +143,26 @@ async fn a_rollback_defaults_to_the_previous_version() {
 }
 
 #[tokio::test]
+async fn a_rollback_returns_to_an_inherited_document_and_passes_over_bindings() {
+    let shell = Shell::new().await;
+    shell.run_line("env create prod --base default").ok();
+    shell.run(&["schema", "set", "any", "{}"]).ok();
+    let check = |lines: &[&str], n: &str| {
+        for line in lines {
+            shell.run_line(line).ok();
+        }
+        shell.run_line("rollback web -e prod").ok();
+        assert_eq!(shell.run_line("get web --pointer /n -e prod").ok(), n, "{lines:?}");
+    };
+    shell.run(&["set", "web", r#"{"n": 1}"#]).ok();
+    check(&["set web 2 --pointer /n -e prod"], "1");
+    check(&[], "2");
+    check(&["set web 3 --pointer /n -e prod", "schema bind any --key web"], "2");
+    check(&["delete web -e prod", "delete web --hide -e prod"], "1");
+    check(&["set web 4 --pointer /n -e prod", "schema bind any@1 --key web -e prod"], "1");
+}
+
+#[tokio::test]
 async fn a_narrow_history_keeps_the_message_and_names_what_it_omits() {
     let (shell, _) = project().await;
     shell.run(&["set", "db", r#"{"pool":1}"#, "-e", "common", "-m", "fewer connections for the night"]).ok();

@@ -39,6 +39,7 @@ function headingOf({ project, alert }: Props): [title: string, path: string] | u
     change_undone: ['A change was undone', requestPath],
     undo_failed: ['A failing change could not be undone', requestPath],
     rollout_paused: ['A rollout has been paused for a day', requestPath],
+    schedule_missed: ['A scheduled change cannot be applied', requestPath],
     contract_suspended: ['A contract is suspended', href(`${root}/activity`, { env })],
     join_token_reused: ['A join token was used again', href(`${root}/access`, { tab: 'enrolment' })],
     instances_rejecting: ['Instances reject a config', fleetHref(project, { env, state: 'rejected' })],

@@ -128,6 +128,7 @@ function Differences({ change }: { change: ChangeRequest }): ReactElement {
 
 function facts(change: ChangeRequest): Record<string, ReactNode> {
   const { project, not_before, not_after, replaces, applied_revision, digest, guard } = change;
+  const earlier = change.follows?.at(-1);
   const isOpen = change.state === 'open';
   return {
     Reaches:
@@ -144,6 +145,7 @@ function facts(change: ChangeRequest): Record<string, ReactNode> {
     }),
     ...(applied_revision && { Revision: applied_revision }),
     ...(guard?.undone_revision && { 'Undone in revision': guard.undone_revision }),
+    ...(earlier && { Follows: <Link href={changeHref(project, earlier)}>#{earlier}</Link> }),
     ...(replaces && { Replaces: <Link href={changeHref(project, replaces)}>#{replaces}</Link> }),
     ...(!!change.waive?.length && { 'Waives the contracts of': change.waive.join(', ') }),
     Digest: <code title={digest}>{digest.slice(0, 16)}</code>,

@@ -133,6 +133,11 @@ function Review(change: Change): ReactElement {
         ) : trial.data ? (
           <Effects result={trial.data.result} diff={change.diff}>
             <Demands verdict={trial.data} bypass={bypass} />
+            {trial.data.result.impact?.warnings?.map((warning) => (
+              <Notice key={warning} tone="warn">
+                Unless you schedule it as a later step: {warning}.
+              </Notice>
+            ))}
             <Readers readers={trial.data.result.impact?.readers} />
           </Effects>
         ) : (

@@ -80,13 +80,17 @@ pub struct ChangeRequestBody {
     pub project: String,
     /// `open`, `rolling`, `applied`, `aborted`, `rejected`, `withdrawn` or `expired`. Later releases may add states.
     pub state: String,
-    /// Whether the request is open and what it changes has changed since the submission. It can then never be applied.
+    /// Whether the request is open and what it changes has changed since the submission, or a request that it follows
+    /// cannot be applied. It can then never be applied.
     pub stale: bool,
     /// Whether approvals, freezes and the window allow it to be applied now.
     pub ready: bool,
     /// The request whose rollout locks one of its configs. Until that ends, it cannot be applied even if it is `ready`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub locked_by: Option<u64>,
+    /// The scheduled requests that must still be applied before this one, in their order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub follows: Vec<u64>,
     /// SHA-256 of the content, the window, the plan and the waivers. An approval names it.
     pub digest: String,
     /// The reason for the change.

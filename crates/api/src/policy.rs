@@ -79,7 +79,7 @@ pub struct PolicyBody {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[serde(deserialize_with = "crate::known_members::deserialize")]
     pub exceptions: Vec<PolicyExceptionBody>,
-    /// The exceptions that match no config. Absent in lists.
+    /// The exceptions that match no config, and a lack of approvers. Absent in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }
@@ -94,6 +94,9 @@ pub struct ImpactBody {
     pub approvals_needed: u32,
     /// The policies of these environments.
     pub policies: Vec<PolicyDemandBody>,
+    /// In a dry run: the texts of the header `Guardian-Warning`, which name the scheduled requests that the change stops.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
     /// For a change to documents: who reads them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub readers: Option<crate::ReadersBody>,

@@ -33,6 +33,7 @@ pub struct ClientBuilder {
     ca: Vec<Vec<u8>>,
     identity: Option<Vec<u8>>,
     on_attempt: Option<AttemptHook>,
+    on_warning: Option<fn(&str)>,
 }
 
 impl Default for ClientBuilder {
@@ -46,6 +47,7 @@ impl Default for ClientBuilder {
             ca: Vec::new(),
             identity: None,
             on_attempt: None,
+            on_warning: None,
         }
     }
 }
@@ -100,6 +102,12 @@ impl ClientBuilder {
         self
     }
 
+    /// Calls a function with each warning about a change, such as that it stops a scheduled request.
+    pub fn on_warning(mut self, hook: fn(&str)) -> Self {
+        self.on_warning = Some(hook);
+        self
+    }
+
     /// Calls a function after each attempt of a call, for logs and metrics. The function must return quickly.
     pub fn on_attempt(mut self, hook: impl Fn(&Attempt<'_>) + Send + Sync + 'static) -> Self {
         self.on_attempt = Some(AttemptHook(Arc::new(hook)));
@@ -149,6 +157,7 @@ impl ClientBuilder {
             http: http.build().map_err(|error| invalid("TLS cannot be set up", error))?,
             endpoints: Endpoints::new(urls, first),
             on_attempt: self.on_attempt,
+            on_warning: self.on_warning,
         };
         let Self { credential, timeout, attempt_timeout, .. } = self;
         Ok(Client::new(Transport {

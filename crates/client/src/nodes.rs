@@ -7,7 +7,7 @@ use crate::endpoints::Endpoints;
 use crate::request::Request;
 use crate::{flag, foreign, operation};
 use guardian_api::{ProblemBody, Secret};
-use reqwest::header::RETRY_AFTER;
+use reqwest::header::{HeaderValue, RETRY_AFTER};
 use reqwest::{Body, Response, StatusCode};
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
@@ -19,6 +19,7 @@ pub(crate) struct Nodes {
     pub(crate) http: reqwest::Client,
     pub(crate) endpoints: Endpoints,
     pub(crate) on_attempt: Option<AttemptHook>,
+    pub(crate) on_warning: Option<fn(&str)>,
 }
 
 /// The parts that one attempt adds to the request.
@@ -56,6 +57,14 @@ impl Nodes {
             let is_success =
                 response.status().is_success() && !foreign::is_web_page(request.path(), &response);
             if is_success || response.status() == StatusCode::NOT_MODIFIED {
+                if let Some(hook) = self.on_warning {
+                    response
+                        .headers()
+                        .get_all("guardian-warning")
+                        .iter()
+                        .flat_map(HeaderValue::to_str)
+                        .for_each(hook);
+                }
                 return Ok(read(response).await?);
             }
             Err(refusal(response, request, extra.request_id).await)

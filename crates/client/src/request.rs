@@ -1,10 +1,14 @@
 //! The request of a call, which each attempt sends again.
 
+use crate::error::Error;
 use crate::operation;
 use reqwest::{Method, RequestBuilder};
 use std::fmt;
 use std::time::Duration;
 use uuid::Uuid;
+
+/// A node explains its lower limits itself, but stops reading a request whose URL and headers exceed 32 KiB.
+const HEAD_BYTES_MAX: usize = 28 * 1024;
 
 /// The request of a call.
 #[derive(Clone)]
@@ -57,6 +61,28 @@ impl Request {
     pub(crate) fn set_header(&mut self, name: &str, value: String) {
         self.headers.retain(|(other, _)| !other.eq_ignore_ascii_case(name));
         self.headers.push((name.to_owned(), value));
+    }
+
+    /// Fails if no node would read the URL and the headers. The error names their longest part.
+    pub(crate) fn check_head(&self) -> Result<(), Error> {
+        let encoded = |byte: u8| if byte.is_ascii_alphanumeric() || b"*-._ ".contains(&byte) { 1 } else { 3 };
+        let query = self.query.iter().map(|(name, value)| (name.as_str(), value.bytes().map(encoded).sum()));
+        let headers = self.headers.iter().map(|(name, value)| (name.as_str(), value.len()));
+        let key = self.idempotency_key.iter().map(|key| ("Idempotency-Key", key.len()));
+        let parts = query.chain(headers).chain(key).chain([("path", self.path.len())]);
+        let bytes: usize = parts.clone().map(|(name, bytes)| name.len() + bytes + 2).sum();
+        if bytes <= HEAD_BYTES_MAX {
+            return Ok(());
+        }
+        let mut sizes = std::collections::BTreeMap::<&str, usize>::new();
+        for (name, bytes) in parts {
+            *sizes.entry(name).or_default() += bytes;
+        }
+        let (name, _) = sizes.into_iter().max_by_key(|(_, bytes)| *bytes).unwrap_or_default();
+        Err(Error::Invalid(format!(
+            "`{name}` is too long: the request would have {bytes} bytes before its body, and a node accepts a URL \
+             of 8 KiB and headers of 16 KiB"
+        )))
     }
 
     /// The HTTP request to the node at `url`.

@@ -55,12 +55,12 @@ pub use document::{Content, ContentError};
 pub use email::EmailError;
 pub use entities::alert::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 pub use entities::api_key::{ApiKey, KeyExtension, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret};
+pub use entities::change::outcome::ReviewOutcome;
 pub use entities::change::refusal::ReviewRefusal;
-pub use entities::change::steps::{EarlierStep, ScheduledVersion};
-pub use entities::change::target::{ChangeSubject, ChangeTarget};
+pub use entities::change::target::{ChangeSubject, ChangeTarget, EarlierStep, ScheduledVersion};
 pub use entities::change::{
     Approval, ChangeBody, ChangeCommand, ChangeComment, ChangeEnd, ChangeEvent, ChangeLabel, ChangeRequest,
-    ChangeWindow, Ending, RequestTerms, ReviewOutcome, Submission,
+    ChangeWindow, Ending, RequestTerms, Submission,
 };
 pub use entities::cluster::ClusterBootstrap;
 pub use entities::config::write::{

@@ -5,4 +5,5 @@ mod hints;
 mod library;
 mod pipeline;
 mod policies;
+mod schedules;
 pub mod team;

@@ -8,7 +8,7 @@ use application::{ChangeResult, CommitMode};
 use axum::body::Body;
 use axum::response::Response;
 use domain::Revision;
-use guardian_api::{ImpactAnswer, NoBody, UnboundAnswer};
+use guardian_api::{ImpactAnswer, ImpactBody, NoBody, UnboundAnswer};
 use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, LOCATION, VARY};
 use http::{HeaderName, HeaderValue, StatusCode};
 use serde::Serialize;
@@ -17,11 +17,14 @@ use std::fmt::Display;
 const REVISION: HeaderName = HeaderName::from_static("guardian-revision");
 const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
 const DRY_RUN: HeaderName = HeaderName::from_static("guardian-dry-run");
+const WARNING: HeaderName = HeaderName::from_static("guardian-warning");
 const CONSISTENCY: HeaderName = HeaderName::from_static("guardian-consistency");
 const STALE_FOR_MS: HeaderName = HeaderName::from_static("guardian-stale-for-ms");
 const JSON: HeaderValue = HeaderValue::from_static("application/json");
 /// The number of headers of a typical response, including those that the middleware adds.
 const HEADERS_EXPECTED: usize = 24;
+/// Proxies limit the size of the headers of a response.
+const WARNINGS_MAX: usize = 10;
 
 /// The size of a small config with its metadata.
 const BODY_BYTES_EXPECTED: usize = 1024;
@@ -56,6 +59,7 @@ impl Reply {
         let reply = match &changed.mode {
             CommitMode::DryRun(effects) => {
                 let impact = changed.impact.as_deref().map(crate::convert::policy::impact_body);
+                let impact = impact.map(|impact| ImpactBody { warnings: changed.warnings.clone(), ..impact });
                 Self::json(status, &ImpactAnswer { body: dry_run_answer(body, effects, unbound), impact })?
             }
             CommitMode::Committed | CommitMode::Replayed if unbound.is_empty() => Self::json(status, body)?,
@@ -75,10 +79,13 @@ impl Reply {
         Ok(Self::empty(StatusCode::NO_CONTENT).mode(changed))
     }
 
-    /// Adds the revision, and whether the change was replayed or a dry run.
+    /// Adds the revision, the warnings, and whether the change was replayed or a dry run.
     fn mode<T>(self, changed: &ChangeResult<T>) -> Self {
         let yes = HeaderValue::from_static("true");
-        let reply = self.revision(changed.revision);
+        let mut reply = self.revision(changed.revision);
+        for warning in changed.warnings.iter().take(WARNINGS_MAX).flat_map(HeaderValue::try_from) {
+            reply.0.headers_mut().append(WARNING, warning);
+        }
         match changed.mode {
             CommitMode::Committed => reply,
             CommitMode::Replayed => reply.header::<()>(REPLAYED, Ok(yes)),

@@ -15,6 +15,7 @@ const ALERT_KINDS: &[&str] = &[
     "change_undone",
     "undo_failed",
     "rollout_paused",
+    "schedule_missed",
 ];
 const WEBHOOK_STATES: &[&str] = &["enabled", "failing", "disabled"];
 /// Up to the time limit of an attempt, in seconds.

@@ -2,7 +2,7 @@
 //! that has not.
 
 use super::contract_cache::ContractCache;
-use crate::commit::{TrialArchive, apply_to_copy};
+use crate::commit::{ScheduledView, TrialArchive, apply_to_copy};
 use crate::debug::debug_by_name;
 use crate::error::{ContractViolation, Error};
 use crate::layers::{Merger, present};
@@ -44,6 +44,7 @@ impl ContractChecks {
         // A stale view is enough to accept, because `decide` knows what has changed since.
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
             let view = replica.view(freshness).await?;
+            let view = ScheduledView::of(ctx, view, &proposal.command.layers(), proposal.at).await?.view;
             let (after, applied) = apply_to_copy(ctx, &view, proposal, ctx.route.authority()).await?;
             let Some(committed) = applied.committed else { continue };
             let results = match self.results(ctx, &view, &after, &committed).await {

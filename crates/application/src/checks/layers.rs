@@ -47,6 +47,16 @@ impl DocumentChecks {
         since: Option<Revision>,
     ) -> Result<CheckedChange, Error> {
         if !concerns_layers(&view.state, &command) || self.is_answered(ctx, view) {
+            // By this revision, `decide` knows which earlier steps the change was made from.
+            let command = if ctx.route.schedule().is_some() && command.writes_documents() {
+                Command::Layered {
+                    checked: view.state.revision(),
+                    command: Box::new(command),
+                    overwrites: None,
+                }
+            } else {
+                command
+            };
             return Ok(CheckedChange::without_effects(command));
         }
         let command = with_digests(ctx, command).await?;

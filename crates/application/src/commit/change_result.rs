@@ -21,6 +21,8 @@ pub struct ChangeResult<T> {
     /// Configs in inheriting environments that lose their inherited schema. The list is truncated, and has only configs
     /// that the caller may read.
     pub unbound: Vec<ConfigId>,
+    /// What the caller may not have meant, in ASCII.
+    pub warnings: Vec<String>,
     /// In the dry run of a change that a policy can concern: what the policies demand.
     pub impact: Option<Box<domain::Impact>>,
     /// In a dry run: the copy of the state that it changed.
@@ -40,13 +42,13 @@ pub enum CommitMode {
 
 impl<T> ChangeResult<T> {
     pub fn new(item: T, revision: Revision, mode: CommitMode) -> Self {
-        Self { item, revision, mode, unbound: Vec::new(), impact: None, after: None }
+        Self { item, revision, mode, unbound: Vec::new(), warnings: Vec::new(), impact: None, after: None }
     }
 
     /// The same result with another entity.
     pub(crate) fn map<U>(self, form: impl FnOnce(T) -> Result<U, Error>) -> Result<ChangeResult<U>, Error> {
-        let Self { item, revision, mode, unbound, impact, after } = self;
-        Ok(ChangeResult { item: form(item)?, revision, mode, unbound, impact, after })
+        let Self { item, revision, mode, unbound, warnings, impact, after } = self;
+        Ok(ChangeResult { item: form(item)?, revision, mode, unbound, warnings, impact, after })
     }
 
     /// A state that contains the change; after a dry run, the copy that it changed.
@@ -94,7 +96,7 @@ impl ChangeResult<Receipt> {
 
     /// The same result without the entity.
     pub(crate) fn done(self) -> ChangeResult<()> {
-        let Self { revision, mode, unbound, impact, after, .. } = self;
-        ChangeResult { item: (), revision, mode, unbound, impact, after }
+        let Self { revision, mode, unbound, warnings, impact, after, .. } = self;
+        ChangeResult { item: (), revision, mode, unbound, warnings, impact, after }
     }
 }

@@ -2,6 +2,8 @@
 
 use super::change_result::{ChangeResult, CommitMode};
 use super::effects::effects;
+use super::scheduled_view::ScheduledView;
+use super::stopped::WatchedSchedule;
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
@@ -13,10 +15,12 @@ use std::sync::Arc;
 
 /// What an accepted command would do to the newest state.
 pub(crate) struct ChangePreview {
+    pub(crate) present: View,
+    /// The present view, after the steps that are scheduled before the command.
     pub(crate) before: View,
     pub(crate) after: State,
     pub(crate) committed: Option<Commit>,
-    result: ChangeResult<Receipt>,
+    pub(crate) result: ChangeResult<Receipt>,
 }
 
 impl ChangePreview {
@@ -27,7 +31,9 @@ impl ChangePreview {
         proposal: &Arc<Proposal<Command>>,
         authority: Authority,
     ) -> Result<Self, Error> {
-        let before = replica.view(Freshness::LINEARIZABLE).await?;
+        let present = replica.view(Freshness::LINEARIZABLE).await?;
+        let before =
+            ScheduledView::of(ctx, present.clone(), &proposal.command.layers(), proposal.at).await?.view;
         let (after, applied) = apply_to_copy(ctx, &before, proposal, authority).await?;
         let may_read = |permission: Permission, resource: Resource<'_>| {
             ctx.require(&before, permission, resource, proposal.at).is_ok()
@@ -36,7 +42,14 @@ impl ChangePreview {
         result.revision = before.state.revision();
         result.mode =
             CommitMode::DryRun(effects(&before, &proposal.command, applied.committed.as_ref(), &may_read)?);
-        Ok(Self { before, after, committed: applied.committed, result })
+        if ctx.route.schedule().is_none() && authority != Authority::Granted {
+            result.warnings = WatchedSchedule::before(ctx, &before.state, &proposal.command).warnings(
+                ctx,
+                &after,
+                proposal.at,
+            );
+        }
+        Ok(Self { present, before, after, committed: applied.committed, result })
     }
 
     pub(crate) fn events(&self) -> &[Event] {

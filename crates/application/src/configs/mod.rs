@@ -15,6 +15,7 @@ pub(crate) use rollback::restored_binding;
 pub(crate) use write::layer_mode;
 
 use crate::candidates::Candidates;
+use crate::commit::ScheduledView;
 use crate::debug::debug_by_name;
 use crate::documents::history;
 use crate::error::Error;
@@ -112,18 +113,36 @@ impl Configs {
         ctx: &RequestContext,
         request: DeleteConfig,
     ) -> Result<WriteOutcome<Version>, Error> {
-        let DeleteConfig { id, expected, message } = request;
-        let command = &Command::DeleteConfig(DeletionRequest { id, expected, message });
+        let DeleteConfig { id, expected, message } = &request;
+        let version = |receipt| match receipt {
+            Receipt::ConfigDeleted(version) => Ok(version),
+            _ => Err(Error::unexpected_receipt()),
+        };
+        // A retry must not be taken for the step after itself.
+        if ctx.route.schedule().is_some()
+            && let Some(earlier) = self.writer.replayed(ctx).await?
+        {
+            return earlier.map(version);
+        }
         let check = |freshness| async move {
-            let view = self.replica.view(freshness).await?;
-            self.writer.checks.check_layers(ctx, &view, command.clone(), None).await.map(Preparation::Ready)
+            let ahead = self.scheduled_view(ctx, self.replica.view(freshness).await?, id).await?;
+            let expected = ahead.expected(id, *expected);
+            let command =
+                Command::DeleteConfig(DeletionRequest { id: id.clone(), expected, message: message.clone() });
+            self.writer.checks.check_layers(ctx, &ahead.view, command, None).await.map(Preparation::Ready)
         };
         let attempts = Attempts::stale_first(&self.writer, ctx);
         let (checked, deleted) = attempts.commit(check, |checked| &checked.command, |_| false).await?;
-        deleted.with_layers(checked.effects).map(|receipt| match receipt {
-            Receipt::ConfigDeleted(version) => Ok(version),
-            _ => Err(Error::unexpected_receipt()),
-        })
+        deleted.with_layers(checked.effects).map(version)
+    }
+
+    async fn scheduled_view(
+        &self,
+        ctx: &RequestContext,
+        view: View,
+        id: &ConfigId,
+    ) -> Result<ScheduledView, Error> {
+        ScheduledView::of(ctx, view, &[id], self.replica.now()).await
     }
 
     async fn readable(

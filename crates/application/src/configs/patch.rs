@@ -168,11 +168,13 @@ impl Configs {
         // The response contains the document, and a `test` operation reveals its values.
         ctx.require(&view, Permission::DocumentRead, resource, self.replica.now())?;
         require_environment(&view, &id.environment_id())?;
+        let ahead = self.scheduled_view(ctx, view, id).await?;
+        let view = ahead.view.clone();
         let mut put = if is_based(&view, &id.environment_id()) {
             patched_layer(ctx, &view, request).await?
         } else {
             let config = view.state.config(id).ok_or_else(|| Error::no_config(id))?;
-            let version = expected(request.expected, config)?;
+            let version = expected(ahead.expected(id, request.expected), config)?;
             let current = Self::read_version(&view, id, version)?.item.content;
             let content = request.patch.apply(ctx, &current.ok_or_else(unreadable)?).await?;
             put_of(request, content, None, Precondition::Version(version))
@@ -180,7 +182,7 @@ impl Configs {
         let (Patch::Merge(patch) | Patch::Operations(patch)) = &request.patch;
         put.content = put.content.with_secrets(patch.secrets().to_vec());
         // Use the same view for the check as for the patch, so that the commit detects any later change.
-        let prepared = self.prepare(ctx, &view, &put, &ChangeKind::Patch).await?;
+        let prepared = self.prepare(ctx, &ahead, &put, &ChangeKind::Patch).await?;
         Ok(prepared.map(|prepared| (put, prepared)))
     }
 }

@@ -55,6 +55,23 @@ impl Configs {
         Ok(found)
     }
 
+    /// A config, or its own layer, as a proposal on the route of the context will find it. Secrets stay sealed.
+    pub async fn scheduled(
+        &self,
+        ctx: &RequestContext,
+        id: &ConfigId,
+        is_layer: bool,
+        freshness: Freshness,
+    ) -> Result<AtRevision<ResolvedConfig>, Error> {
+        let view = self.scheduled_view(ctx, self.readable(ctx, id, freshness).await?, id).await?.view;
+        if is_layer {
+            return own_now(&view, id);
+        }
+        let found =
+            present(&view, id, self.replica.merger(ctx)).await.map_err(|error| read_error(&view, error))?;
+        Ok(AtRevision::new(found.ok_or_else(|| Error::no_config(id))?, &view))
+    }
+
     /// The candidate that the caller's instance reads instead of the config, if it has one.
     async fn staged_config(
         &self,

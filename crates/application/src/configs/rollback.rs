@@ -59,6 +59,8 @@ impl Configs {
         // The response contains the earlier document, so read permission is needed.
         ctx.require(&view, Permission::DocumentRead, resource, self.replica.now())?;
         require_environment(&view, &id.environment_id())?;
+        let ahead = self.scheduled_view(ctx, view, &id).await?;
+        let view = ahead.view.clone();
         let rolling = view
             .state
             .rollouts_changing(&id.environment_id(), |key| *key == id.key)
@@ -79,7 +81,7 @@ impl Configs {
                 expected,
                 message,
             };
-            let prepared = self.prepare(ctx, &view, &put, &ChangeKind::Update).await?;
+            let prepared = self.prepare(ctx, &ahead, &put, &ChangeKind::Update).await?;
             return Ok(prepared.map(|prepared| (put, prepared)));
         }
         // In an environment with a base, the precondition treats an inherited config as existing.
@@ -104,7 +106,7 @@ impl Configs {
         let mode = Some(earlier.mode);
         let content = earlier.content.unwrap_or_else(Content::empty);
         let put = PutConfig { id, content, mode, binding, expected, message };
-        let prepared = self.prepare(ctx, &view, &put, &kind).await?;
+        let prepared = self.prepare(ctx, &ahead, &put, &kind).await?;
         Ok(prepared.map(|prepared| (put, prepared)))
     }
 }

@@ -3,7 +3,7 @@
 
 use super::{Configs, PutConfig, WrittenConfig};
 use crate::checks::{CheckedChange, keeps_same, resulting_binding};
-use crate::commit::{ChangeResult, CommitMode, LayerEffects};
+use crate::commit::{ChangeResult, CommitMode, LayerEffects, ScheduledView};
 use crate::error::Error;
 use crate::layers::{Merger, ResolvedConfig, is_based, present};
 use crate::ports::{Freshness, View};
@@ -53,7 +53,8 @@ impl Configs {
         }
         let prepare = |freshness| async move {
             let view = self.authorize(ctx, request, freshness).await?;
-            self.prepare(ctx, &view, request, &ChangeKind::Update).await
+            let ahead = self.scheduled_view(ctx, view, &request.id).await?;
+            self.prepare(ctx, &ahead, request, &ChangeKind::Update).await
         };
         let attempts = Attempts::stale_first(&self.writer, ctx);
         let (put, outcome) = attempts.commit(prepare, |put| &put.command, |_| false).await?;
@@ -79,19 +80,20 @@ impl Configs {
     pub(super) async fn prepare(
         &self,
         ctx: &RequestContext,
-        view: &View,
+        ahead: &ScheduledView,
         request: &PutConfig,
         kind: &ChangeKind,
     ) -> Result<Preparation<PreparedPut>, Error> {
+        let view = &ahead.view;
         let id = &request.id;
         let mut write = ConfigWrite {
             id: id.clone(),
             content: request.content.clone(),
             binding: request.binding.clone(),
             checked: None,
-            expected: request.expected,
+            expected: ahead.expected(id, request.expected),
             kind: kind.clone(),
-            keep_same: keeps_same(ctx, view, id, kind, self.replica.now()),
+            keep_same: !ahead.changes(id) && keeps_same(ctx, view, id, kind, self.replica.now()),
             mode: layer_mode(view, id, request.mode)?,
             digest: None,
             sealing: SealTerms::default(),
@@ -126,7 +128,7 @@ impl Configs {
         let command = Command::PutConfig { write, message: request.message.clone() };
         let is_new =
             if is_layered { !view.state.stack(id).exists() } else { view.state.config(id).is_none() };
-        let CheckedChange { command, after, effects } = if is_layered {
+        let CheckedChange { command, after, effects } = if is_layered || ctx.route.schedule().is_some() {
             Box::pin(self.writer.checks.check_layers(ctx, view, command, None)).await?
         } else {
             CheckedChange::without_effects(command)

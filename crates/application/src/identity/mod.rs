@@ -8,6 +8,7 @@ mod access_tokens;
 mod account;
 mod actions;
 mod anonymous;
+mod approvers;
 mod audit;
 mod audit_progress;
 mod audit_trail;

@@ -5,7 +5,7 @@ use super::MergeFault;
 use super::derived::DerivedChanges;
 use super::merge::merged;
 use crate::project_cache::ProjectCache;
-use domain::{ConfigKey, ConfigRevision, Content, EnvironmentName, LayerMode, Version};
+use domain::{ConfigKey, ConfigRevision, Content, EnvironmentName, LayerMode, Revision, Version};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Maximum size of the merged documents of one project, in bytes.
@@ -15,7 +15,8 @@ const NODE_BYTES_MAX: usize = 128 * 1024 * 1024;
 /// Size of an entry without its document, in bytes.
 const ENTRY_BYTES: usize = 256;
 
-type Key = (ConfigKey, Vec<(EnvironmentName, Version)>);
+/// The revision tells a version from one with the same number that is only scheduled.
+type Key = (ConfigKey, Vec<(EnvironmentName, Version, Revision)>);
 
 #[derive(Debug, Default)]
 pub(crate) struct MergeCache {
@@ -56,6 +57,6 @@ impl MergeCache {
 }
 
 fn key(first: &ConfigRevision, layers: &[ConfigRevision]) -> Key {
-    let versions = layers.iter().map(|layer| (layer.id.environment.clone(), layer.version));
+    let versions = layers.iter().map(|layer| (layer.id.environment.clone(), layer.version, layer.revision));
     (first.id.key.clone(), versions.collect())
 }

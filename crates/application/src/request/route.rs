@@ -29,6 +29,14 @@ impl ChangeRoute {
         }
     }
 
+    /// The terms of a proposal that has a time.
+    pub(crate) fn schedule(&self) -> Option<&RequestTerms> {
+        match self {
+            Self::Propose(terms) if terms.window.not_before.is_some() => Some(terms),
+            _ => None,
+        }
+    }
+
     pub fn is_proposal(&self) -> bool {
         matches!(self, Self::Propose(_))
     }

@@ -60,6 +60,25 @@ impl Policies {
         unmatched
     }
 
+    /// The warning that too few users may approve. Only for a caller who may set the policy, and only while the identity
+    /// database answers.
+    pub async fn approver_warning(&self, ctx: &RequestContext, policy: &Policy) -> Option<String> {
+        let exceptions = policy.rules.exceptions().iter().filter_map(|exception| exception.approvals);
+        let needed = exceptions.chain([policy.rules.approvals]).max().filter(|needed| *needed > 0)?;
+        let resource = Resource::Environment(&policy.id);
+        let view = self
+            .replica
+            .authorized_view(ctx, Freshness::STALE, Permission::PolicyWrite, resource)
+            .await
+            .ok()?;
+        let found = self.users.as_ref()?.approvers_below(&view.state, policy, needed).await.ok()??;
+        Some(format!(
+            "the policy of {} demands more approvals ({needed}) than there are users who may give them ({found}); \
+             until there are more, only an emergency change can pass it or loosen it",
+            policy.id.name
+        ))
+    }
+
     async fn set_once(
         &self,
         ctx: &RequestContext,

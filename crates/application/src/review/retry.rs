@@ -86,7 +86,7 @@ pub(super) fn require_retryable(
         }
         Ending::Applied => is_as_before(view, old)?,
         Ending::Aborted | Ending::Rejected | Ending::Withdrawn | Ending::Expired => {
-            view.state.stale_cause(old).is_none()
+            old.awaited().next().is_none() && view.state.stale_cause(old).is_none()
         }
     };
     if is_current { Ok(()) } else { Err(stale(&old.id)) }

@@ -1,5 +1,6 @@
-//! The leader's job that applies scheduled change requests, records expiries, reports forgotten pauses, and removes old
-//! requests. Every step is a command that `decide` checks, so a repetition by the next leader is refused.
+//! The leader's job that applies scheduled change requests, records expiries, reports missed schedules and forgotten
+//! pauses, and removes old requests. Every step is a command that `decide` checks, so a repetition by the next leader does
+//! no harm.
 
 use super::ChangeRequests;
 use super::apply::is_about_change;
@@ -7,9 +8,10 @@ use crate::error::Error;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
+use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
-    Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, ProjectName, Rejection,
-    ReviewRefusal, RolloutAction, RolloutCommand, State, Timestamp,
+    Actor, ChangeCommand, ChangeRequest, ChangeRequestId, Command, CommentText, Message, ProjectName,
+    Rejection, ReviewRefusal, RolloutAction, RolloutCommand, State, Timestamp,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -32,6 +34,20 @@ impl ChangeRequests {
         Box::new(ScheduleJob { own: self.clone(), refused: BTreeMap::new(), swept: Duration::ZERO })
     }
 
+    /// Opens the alert about a scheduled request, once.
+    async fn report_missed(&self, request: &ChangeRequest, reason: &str) -> Result<(), Error> {
+        if !is_unreported(&self.replica.view(Freshness::STALE).await?.state, request) {
+            return Ok(());
+        }
+        let reason = Message::parse(reason).map_err(|error| Error::Internal(error.into()))?;
+        let command = Command::Change(ChangeCommand::ReportMissed { id: request.id.clone(), reason });
+        match self.committer.commit(&self.replica.system_context(), command).await {
+            // It has ended meanwhile.
+            Ok(_) | Err(Error::Rejected(Rejection::Review(_))) => Ok(()),
+            Err(error) => Err(error),
+        }
+    }
+
     /// Says in the discussion why a scheduled request was not applied, unless the system said the same last time.
     async fn explain(&self, request: &ChangeRequest, error: &Error) -> Result<(), Error> {
         // Whoever reads the request reads the comment, so it quotes neither a schema nor a stored value.
@@ -50,6 +66,7 @@ impl ChangeRequests {
             Error::Rejected(_) => "the present state refuses it",
             _ => "a document or a schema no longer passes validation",
         };
+        self.report_missed(request, cause).await?;
         let text = format!("Not applied on schedule: {cause}. The checks of the request have the details.");
         let last = request.comments.iter().rfind(|comment| comment.by == Actor::System);
         if last.is_some_and(|last| last.text.as_str() == text) {
@@ -69,6 +86,7 @@ impl ScheduleJob {
                 && !request.is_rolling()
                 && self.refused.get(&request.id).is_none_or(|at| time.left(*at, RETRY_PAUSE).is_zero())
                 && !request.lacks_writer()
+                && (request.awaited().next().is_none() || state.is_stale(request))
                 && state.impact_of_change(request, time.now).refusal(true).is_none()
         };
         let mut due: Vec<_> = state.open_changes().filter(is_due).collect();
@@ -93,6 +111,17 @@ impl ScheduleJob {
     }
 }
 
+fn is_unreported(state: &State, request: &ChangeRequest) -> bool {
+    state.header().active_version >= COHORT_FORMAT_VERSION && state.missed_alert(&request.id).is_none()
+}
+
+/// The scheduled requests that are stale, and have no alert yet.
+fn newly_stale(state: &State) -> impl Iterator<Item = &ChangeRequest> {
+    state
+        .open_changes()
+        .filter(|one| one.window.not_before.is_some() && state.is_stale(one) && is_unreported(state, one))
+}
+
 fn expired(state: &State, now: Timestamp) -> impl Iterator<Item = &ChangeRequest> {
     state.open_changes().filter(move |request| request.ending_at(now).is_some())
 }
@@ -108,6 +137,7 @@ impl Job for ScheduleJob {
         let state = self.own.replica.view(Freshness::STALE).await.ok()?.state;
         let has_work = state.rollouts().any(|request| request.is_forgotten(time.now))
             || expired(&state, time.now).next().is_some()
+            || newly_stale(&state).next().is_some()
             || !self.due_requests(&state, time).is_empty();
         let starts = state.open_changes().filter_map(|request| request.window.not_before);
         let next = starts.filter(|start| *start > time.now).min();
@@ -123,6 +153,15 @@ impl Job for ScheduleJob {
             let due = self.due_requests(&state, time);
             let mut applied = 0;
             let mut failure = None;
+            for request in newly_stale(&state).collect::<Vec<_>>() {
+                let reason = match state.lost_step(request) {
+                    Some(step) => format!("it follows change request {step}, which cannot be applied"),
+                    None => {
+                        "it is stale, because what it changes was changed after its submission".to_owned()
+                    }
+                };
+                failure = self.own.report_missed(request, &reason).await.err().or(failure);
+            }
             for (request, done) in due.iter().zip(0..) {
                 handle.report(done, Some(due.len() as u64), "change requests");
                 // One request that fails must not hold up the others.

@@ -1,6 +1,7 @@
 //! Binding many configs to a schema at once, without sending their documents.
 
 use super::{Capacity, Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
+use crate::commit::require_first_step;
 use crate::error::Error;
 use crate::key_filter::KeyFilter;
 use crate::ports::{Freshness, View};
@@ -65,6 +66,7 @@ impl Transactions {
         ctx.require_keys(filter, view, Permission::DocumentRead, environment, now)?;
         ctx.require_keys(filter, view, Permission::DocumentWrite, environment, now)?;
         require_environment(view, environment)?;
+        require_first_step(ctx, &view.state, environment, |key| filter.covers(key))?;
         let max = view.state.header().transaction_operations_max();
         let mut steps = Vec::new();
         let mut capacity = Capacity::new("prefix", &request.portion, max);

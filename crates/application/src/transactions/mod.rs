@@ -15,7 +15,7 @@ pub use promote::{Promote, PromotionStrategy};
 pub use rollback::RestoreEnvironment;
 
 use crate::checks::{CheckedChange, keeps_same};
-use crate::commit::{ChangeResult, CommitMode};
+use crate::commit::{ChangeResult, CommitMode, ScheduledView};
 use crate::configs::layer_mode;
 use crate::debug::debug_by_name;
 use crate::documents::history;
@@ -181,6 +181,9 @@ impl Transactions {
         let view = self.replica.view(freshness).await?;
         let now = self.replica.now();
 
+        let layers: Vec<_> = request.steps.iter().map(Step::id).collect();
+        let ahead = ScheduledView::of(ctx, view, &layers, now).await?;
+        let view = ahead.view.clone();
         let mut operations = Vec::with_capacity(request.steps.len());
         let mut failures = Vec::new();
         for (number, step) in request.steps.iter().enumerate() {
@@ -203,14 +206,16 @@ impl Transactions {
             require_environment(&view, &step.id().environment_id()).map_err(failed)?;
             operations.push(match step.clone() {
                 Step::Check { id, expected } => {
-                    Operation::Check { expected: own_version(&view, &id, expected), id }
+                    Operation::Check { expected: own_version(&view, &id, ahead.expected(&id, expected)), id }
                 }
-                Step::Delete { id, expected } => Operation::Delete { id, expected },
+                Step::Delete { id, expected } => {
+                    Operation::Delete { expected: ahead.expected(&id, expected), id }
+                }
                 Step::Put { id, content, mode, binding, expected, kind } => {
                     let mut write = ConfigWrite {
                         mode: layer_mode(&view, &id, mode).map_err(failed)?,
-                        keep_same: keeps_same(ctx, &view, &id, &kind, now),
-                        expected: own_version(&view, &id, expected),
+                        keep_same: !ahead.changes(&id) && keeps_same(ctx, &view, &id, &kind, now),
+                        expected: own_version(&view, &id, ahead.expected(&id, expected)),
                         id,
                         content,
                         binding,

@@ -2,6 +2,7 @@
 
 use super::diverged::DivergedConfig;
 use super::{Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
+use crate::commit::require_first_step;
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::request::{ChangeRoute, RequestContext};
@@ -82,6 +83,7 @@ impl Transactions {
     ) -> Result<(), Error> {
         let state = self.replica.view(Freshness::STALE).await?.state;
         let selects = |key: &ConfigKey| key.as_str().starts_with(&request.prefix);
+        require_first_step(ctx, &state, &request.id, selects)?;
         let later: Vec<_> = state
             .rollouts_changing(&request.id, selects)
             .filter(|one| one.rollout.as_ref().is_some_and(|rollout| rollout.revision > request.to_revision))

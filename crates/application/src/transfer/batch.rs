@@ -143,6 +143,7 @@ impl Import {
                 }
                 other => (first, other),
             })?;
+        self.report.warnings.extend(made.warnings);
         self.report.revision = made.revision;
         let created = batch.iter().filter(|write| write.expected == Precondition::Absent).count() as u64;
         self.report.configs.created += created;

@@ -76,7 +76,7 @@ pub struct Import {
     pub(super) report: ImportReport,
     /// A copy of the state plus the schemas that are planned but not registered yet.
     pub(super) trial: Option<Trial>,
-    /// With `Replace`: the configs not to delete.
+    /// With `Replace`: the configs not to delete. In a scheduled import: those of the file.
     pub(super) configs_to_keep: BTreeSet<ConfigId>,
     /// With `Replace`: the schemas that these configs are bound to.
     pub(super) bound_schemas: BTreeSet<SchemaName>,
@@ -332,7 +332,7 @@ impl Import {
 
     /// Marks a config as part of the file, so that the mode `Replace` does not delete it.
     fn keep(&mut self, id: &ConfigId, binding: Option<&Binding>) -> Result<(), Error> {
-        if self.mode != ImportMode::Replace {
+        if self.mode != ImportMode::Replace && self.ctx.route.schedule().is_none() {
             return Ok(());
         }
         if self.configs_to_keep.len() >= IMPORT_RETAINED_MAX {

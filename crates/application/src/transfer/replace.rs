@@ -132,6 +132,7 @@ impl Import {
             attempts = Attempts::linearizable(&self.tools.writer, &self.ctx);
             self.report.revision = done.revision;
             self.report.configs.deleted += count;
+            self.report.warnings.extend(done.warnings);
             if self.ctx.dry_run {
                 let ids = done.item.results.iter().map(|result| result.id.to_string());
                 ids.for_each(|name| self.report.effect(EffectAction::Delete, ResourceKind::Config, name));

@@ -45,6 +45,8 @@ pub struct ImportReport {
     pub effects: Vec<Effect>,
     /// In a dry run: what the policies demand.
     pub impact: domain::Impact,
+    /// The warnings of its transactions.
+    pub warnings: Vec<String>,
     /// The number of refused records.
     pub failed: u64,
     /// The first refused records.

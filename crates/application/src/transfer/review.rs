@@ -2,13 +2,14 @@
 
 use super::import::{Import, ImportMode, PlannedRecord};
 use super::plan::ImportAction;
+use crate::commit::{require_first_step, stop_warning};
 use crate::error::Error;
 use crate::ports::View;
 use crate::projects::{BaseChange, UpdateEnvironment};
 use crate::request::ChangeRoute;
 use crate::transactions::Transact;
 use crate::write::{WriteOutcome, visible_impact};
-use domain::{ChangeSubject, EnvironmentId};
+use domain::{ChangeSubject, ConfigKey, EnvironmentId};
 
 fn not_one_transaction(why: &str) -> Error {
     let message = format!(
@@ -60,6 +61,17 @@ impl Import {
             self.report.stopped = Some(self.tools.replica.refusal(&self.ctx, refusal.into()).await);
         }
         self.report.impact = visible_impact(&self.ctx, &view.state, &self.project, impact, now);
+        // A dry run makes no transaction that would find these.
+        if self.ctx.dry_run && view.state.scheduled(&self.project).next().is_some() {
+            let written = planned.iter().filter_map(|one| match &one.action {
+                ImportAction::Config { record, .. } => Some(self.config_id(record)),
+                _ => None,
+            });
+            let steps = view.state.steps_on(&view.state.layers_near(&written.collect::<Vec<_>>()), None);
+            self.report
+                .warnings
+                .extend(steps.iter().map(|step| stop_warning(&self.ctx, &view.state, step, now)));
+        }
     }
 
     fn environments_in_scope(&self, view: &View) -> Vec<EnvironmentId> {
@@ -69,6 +81,15 @@ impl Import {
 
     /// Submits the planned changes as a change request.
     pub(super) async fn propose(&mut self, view: &View, planned: Vec<PlannedRecord>) {
+        for id in self.environments_in_scope(view) {
+            let selects = |key: &ConfigKey| {
+                self.mode == ImportMode::Replace || self.configs_to_keep.contains(&id.config(key))
+            };
+            if let Err(error) = require_first_step(&self.ctx, &view.state, &id, selects) {
+                self.report.stopped = Some(error);
+                return;
+            }
+        }
         let mut steps = Vec::new();
         for PlannedRecord { line, action } in planned {
             let step = match action {

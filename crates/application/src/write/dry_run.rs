@@ -3,7 +3,7 @@
 use super::summary::visible_impact;
 use super::writer::{Writer, changes_something};
 use crate::candidates::{AffectedKeys, differing_keys};
-use crate::commit::{ChangePreview, ChangeResult, apply_to_copy};
+use crate::commit::{ChangePreview, ChangeResult, WatchedSchedule, apply_to_copy};
 use crate::error::Error;
 use crate::ports::View;
 use crate::request::{ChangeRoute, RequestContext};
@@ -30,7 +30,9 @@ impl Writer {
         let mut contracts = self.previewed_contracts(ctx, &command, &preview).await?;
         let view = &preview.before;
         let mut request = if let ChangeRoute::Review(id) = &ctx.route { view.state.change(id) } else { None };
-        if !ctx.route.is_proposal() && !request.is_some_and(ChangeRequest::is_rolling) {
+        if !ctx.route.is_proposal()
+            && !request.is_some_and(|own| own.is_rolling() || own.awaited().next().is_some())
+        {
             view.state.require_unlocked(preview.events()).map_err(Error::Rejected)?;
         }
         let keys = affected(ctx, &command, &preview).await?;
@@ -44,7 +46,12 @@ impl Writer {
         );
         let mut impact = view.state.impact(&proposal, preview.events());
         if self.becomes_request(ctx, &command) && changes_something(preview.events()) {
-            let (after, id) = self.previewed_submission(ctx, view, &command).await?;
+            let (after, id) = self.previewed_submission(ctx, &preview.present, &command).await?;
+            if ctx.route.schedule().is_some() {
+                let watched =
+                    WatchedSchedule::before(ctx, &preview.present.state, &self.routed(ctx, command.clone()));
+                preview.result.warnings = watched.warnings(ctx, &after, proposal.at);
+            }
             preview.after = after;
             request = preview.after.change(&id);
             let lacks_writer = request.is_some_and(ChangeRequest::lacks_writer);

@@ -17,7 +17,8 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
                 _ => None,
             };
             let message = own.or(ctx.origin.message.as_ref()).cloned().unwrap_or_default();
-            let RequestTerms { window, replaces, plan, waive, retries } = RequestTerms::clone(terms);
+            let RequestTerms { window, replaces, plan, waive, retries, schedule_revision: _ } =
+                RequestTerms::clone(terms);
             let command = Box::new(command);
             let plan = plan.map(Box::new);
             ChangeCommand::Submit(Submission {

@@ -14,6 +14,8 @@ pub struct ChangeSummary {
     /// `None` while it is open.
     pub ending: Option<Ending>,
     pub is_stale: bool,
+    /// The earlier step that cannot happen.
+    pub lost_step: Option<u64>,
     /// Whether nothing but a lock or the validation of its documents could refuse it now.
     pub is_ready: bool,
     /// The request whose rollout locks one of its configs.
@@ -47,6 +49,7 @@ pub(crate) fn summary(
         locked_by: (ending.is_none() && !request.is_rolling())
             .then(|| state.locking_rollout(request))
             .flatten(),
+        lost_step: state.lost_step(request),
         progress: None,
         is_ready: request.rollout.is_none()
             && state.require_applicable(request, now).is_ok()

@@ -8,7 +8,8 @@ use super::trial::Trial;
 use crate::checks::{ContractChecks, DocumentChecks, check_variables, may_reach_contracts};
 use crate::cohorts::Cohorts;
 use crate::commit::{
-    ChangeResult, CommitFuture, CommitMode, Committer, apply_to_copy, checked_size, with_digests,
+    ChangeResult, CommitFuture, CommitMode, Committer, ScheduledView, apply_to_copy, checked_size,
+    with_digests,
 };
 use crate::debug::debug_by_name;
 use crate::error::Error;
@@ -22,6 +23,8 @@ use domain::{
     ProjectName, Proposal, Receipt, Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
 };
 use std::sync::Arc;
+
+const NOTHING_SCHEDULED: &str = "nothing was scheduled, because nothing would change at that time; schedule several steps in the order of their times";
 
 /// Commits changes on the [route](ChangeRoute) of their request. Before that, a use case seals its documents with
 /// [`Self::sealer`] and validates them with `checks`.
@@ -180,11 +183,13 @@ impl Writer {
         let alone = RequestContext { idempotency: None, ..ctx.clone() };
         let proposal = Arc::new(self.proposal(&alone, command.clone()).await?);
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+        let view = ScheduledView::of(ctx, view, &command.layers(), proposal.at).await?.view;
         let (_, applied) = apply_to_copy(ctx, &view, &proposal, Authority::Proposer).await?;
         if applied.committed.is_some_and(|committed| changes_something(&committed.events)) {
             return Ok(None);
         }
-        let unchanged = ChangeResult::of(&self.replica, ctx, applied.outcome).await?;
+        let mut unchanged = ChangeResult::of(&self.replica, ctx, applied.outcome).await?;
+        unchanged.warnings.extend(ctx.route.schedule().map(|_| NOTHING_SCHEDULED.to_owned()));
         Ok(Some(WriteOutcome::Changed(ChangeResult { revision: view.state.revision(), ..unchanged })))
     }
 

@@ -34,9 +34,12 @@ pub(super) fn decide_as(
     }
     if preview.is_none() {
         state.require_unlocked(&events)?;
+        let mut ended = state.schedule_alerts(&proposal.command, &events);
         if state.has_rollouts() || !state.guarding.is_empty() {
-            let mut ended = state.overtaken_guards(&events);
+            ended.extend(state.overtaken_guards(&events));
             ended.extend(state.ended_pauses(&events));
+        }
+        if !ended.is_empty() {
             // The review outcome stays the last event.
             let end = events.len() - usize::from(review_outcome(&events).is_some());
             events.splice(end..end, ended);

@@ -81,6 +81,23 @@ pub async fn brief_request(
     project.call(Method::GET, &["changes", &id.to_string()]).query("brief", true).json().await
 }
 
+/// For a command that sends only what differs from the present documents: warns of requests that are due before `--at`.
+pub async fn warn_of_earlier_steps(project: &ProjectClient, review: &ReviewArgs) {
+    let Some(time) = &review.at else { return };
+    let open = project.call(Method::GET, &["changes"]).query("state", "open").pages::<ChangeRequestBody>();
+    let is_earlier = |one: &&ChangeRequestBody| {
+        let start = one.not_before.as_deref().and_then(parse_time);
+        !one.stale && review.replaces != Some(one.id) && start.is_some_and(|start| start <= time.instant())
+    };
+    if let Some(earlier) = open.all().await.unwrap_or_default().iter().find(is_earlier) {
+        note(&format!(
+            "warning: change request {} is scheduled before that time, but the files are compared with the present \
+             documents; to return a config to its present document, use `guardian set --at`",
+            earlier.id
+        ));
+    }
+}
+
 /// Warns if a freeze holds the request for as long as it is open.
 fn warn_of_expiry(request: &ChangeRequestBody) {
     let ChangeRequestBody { id, expires_at, .. } = request;

@@ -38,6 +38,8 @@ struct ModelRequest {
     /// The revision that applied it.
     applied: Option<u64>,
     is_closed: bool,
+    /// The scheduled requests that must be applied first.
+    follows: BTreeSet<u64>,
 }
 
 /// The bounds, both inclusive, of the leader's time for a command. An entry records that time, unless the entry before
@@ -207,9 +209,10 @@ impl ReviewModel {
         if request.is_closed {
             return Err("had ended".to_owned());
         }
-        if let Some(revision) = request.intent.edits.iter().filter_map(|edit| self.moved(edit)).max()
-            && revision > request.revision
-        {
+        if let Some(step) = request.follows.iter().find(|step| self.applied(**step).is_none()) {
+            return Err(format!("comes before its earlier step {step}"));
+        }
+        if let Some(revision) = self.stale_since(request) {
             return Err(format!("of revision {} is stale since revision {revision}", request.revision));
         }
         if let ReviewRoute::Propose { not_before, not_after } = request.intent.route
@@ -259,16 +262,45 @@ impl ReviewModel {
         self.policies.get(environment)?.1.as_ref()
     }
 
-    /// The last revision that changed the policy of this edit, or a layer of its key in the same line of inheritance.
-    fn moved(&self, edit: &ReviewEdit) -> Option<u64> {
-        match edit {
-            ReviewEdit::Policy { environment, .. } => Some(self.policies.get(environment)?.0),
+    /// A later revision, other than that of an earlier step, that changed the policy of an edit, or a layer of its key in
+    /// the same line of inheritance.
+    fn stale_since(&self, request: &ModelRequest) -> Option<u64> {
+        let is_foreign = |revision: &u64| {
+            *revision > request.revision
+                && request.follows.iter().all(|step| self.applied(*step) != Some(*revision))
+        };
+        let moved = |edit: &ReviewEdit| match edit {
+            ReviewEdit::Policy { environment, .. } => {
+                Some(self.policies.get(environment)?.0).filter(is_foreign)
+            }
             ReviewEdit::Layer { environment, key, .. } => {
-                let is_near = |other: &str| inherits(other, environment) || inherits(environment, other);
-                let near = self.layers.get(key)?.iter().filter(|(other, _)| is_near(other));
-                near.filter_map(|(_, digests)| digests.keys().next_back().copied()).max()
+                let near = self.layers.get(key)?.iter().filter(|(other, _)| is_near(other, environment));
+                near.filter_map(|(_, digests)| digests.keys().copied().rfind(is_foreign)).max()
+            }
+        };
+        request.intent.edits.iter().filter_map(moved).max()
+    }
+
+    /// The scheduled requests on the layers of a new one that can still happen, and those that they follow.
+    fn earlier_steps(&self, intent: &ReviewIntent) -> Result<BTreeSet<u64>, String> {
+        let mut steps = BTreeSet::new();
+        let ReviewRoute::Propose { not_before: Some(start), .. } = intent.route else { return Ok(steps) };
+        let is_lost =
+            |one: &ModelRequest| one.applied.is_none() && (one.is_closed || self.stale_since(one).is_some());
+        for (number, other) in self.requests.iter().filter(|(_, other)| other.applied.is_none()) {
+            if let ReviewRoute::Propose { not_before: Some(time), .. } = other.intent.route
+                && intent.edits.iter().any(|own| other.intent.edits.iter().any(|edit| overlap(own, edit)))
+                && !other.follows.iter().chain([number]).any(|step| is_lost(&self.requests[step]))
+            {
+                if time > start {
+                    return Err(format!(
+                        "a request is scheduled before request {number}, which it would make stale"
+                    ));
+                }
+                steps.extend(other.follows.iter().chain([number]));
             }
         }
+        Ok(steps)
     }
 
     /// Updates the state. An action that the model does not know is a violation, because it may change documents.
@@ -283,8 +315,10 @@ impl ReviewModel {
             }
             (None, "change.propose", None) => {
                 let intent = self.intents.get(&change.message).cloned();
+                let intent = intent.ok_or(format!("no client proposed request {number}"))?;
                 let request = ModelRequest {
-                    intent: intent.ok_or(format!("no client proposed request {number}"))?,
+                    follows: self.earlier_steps(&intent)?,
+                    intent,
                     author: record.actor.clone(),
                     revision,
                     approvers: BTreeSet::new(),
@@ -300,8 +334,8 @@ impl ReviewModel {
             }
             (
                 None,
-                "change.comment" | "change.emergency" | "alert.open" | "api_key.create" | "layers.hold"
-                | "layers.release" | "config.prune",
+                "change.comment" | "change.emergency" | "alert.open" | "alert.resolve" | "api_key.create"
+                | "layers.hold" | "layers.release" | "config.prune",
                 _,
             ) => {}
             // The project is still being prepared.
@@ -310,6 +344,15 @@ impl ReviewModel {
         }
         Ok(())
     }
+}
+
+fn is_near(one: &str, other: &str) -> bool {
+    inherits(one, other) || inherits(other, one)
+}
+
+fn overlap(one: &ReviewEdit, other: &ReviewEdit) -> bool {
+    let ReviewEdit::Layer { environment: own, key: own_key, .. } = one else { return false };
+    matches!(other, ReviewEdit::Layer { environment, key, .. } if key == own_key && is_near(own, environment))
 }
 
 fn user_behind(actor: &str) -> Option<&str> {

@@ -104,13 +104,20 @@ impl ReviewClient<'_> {
         Some(())
     }
 
-    /// Proposes a change for the leader's job, and sometimes applies it by hand too.
+    /// Proposes a change for the leader's job, sometimes with a second step, and sometimes applies it by hand too.
     async fn schedule(&self) -> Option<()> {
         let (author, wish) = self.wish();
         let start = self.soon(0..5000);
         let not_before = Some(if self.chance(30) { PAST_MS } else { start });
         let not_after = self.chance(25).then(|| start + self.within(1..1500).cast_signed());
         let request = self.propose(author, &wish, ReviewRoute::Propose { not_before, not_after }).await?;
+        if self.chance(50) {
+            let route = ReviewRoute::Propose { not_before, not_after: None };
+            if let Some(second) = self.propose(author, &wish, route).await {
+                self.collect_approvals(&second).await;
+                self.apply(self.pick(&SENDERS), second.id).await;
+            }
+        }
         self.collect_approvals(&request).await?;
         if self.chance(60) {
             self.apply(self.pick(&SENDERS), request.id).await;
@@ -184,7 +191,9 @@ impl ReviewClient<'_> {
     async fn schedule_last(&self) -> Option<()> {
         self.protect("prod", ReviewRoute::Emergency).await?;
         let route = ReviewRoute::Propose { not_before: Some(PAST_MS), not_after: None };
-        let request = self.propose(EDITOR, &Wish::Put(vec![("base", "last".to_owned())]), route).await?;
+        // On one key, it would wait for the request of an attempt that failed.
+        let key = format!("last{}", self.within(0..1_000_000));
+        let request = self.propose(EDITOR, &Wish::Put(vec![("base", key)]), route).await?;
         self.stage.last_request.set(Some(request.id));
         for user in REVIEW_ADMINS {
             self.approve(Sender::User(user), &request).await?;

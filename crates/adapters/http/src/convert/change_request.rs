@@ -37,6 +37,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         stale: summary.is_stale,
         ready: summary.is_ready,
         locked_by: summary.locked_by,
+        follows: request.awaited().collect(),
         digest: request.digest.to_string(),
         message: request.message.as_str().to_owned(),
         created_by: request.author.to_string(),
@@ -140,9 +141,10 @@ fn checks(
         Some(ChangeSubject::Project(_)) => "The project".to_owned(),
         None => "Something that it depends on".to_owned(),
     };
-    let stale = summary
-        .is_stale
-        .then(|| format!("{changed} was changed after the submission. The author must submit it again."));
+    let stale = summary.is_stale.then(|| match summary.lost_step {
+        Some(step) => format!("It follows change request {step}, which cannot be applied. Submit it again."),
+        None => format!("{changed} was changed after the submission. The author must submit it again."),
+    });
     let valid = validation.map(|result| {
         let problem = result.err().map(Problem::from);
         let failure =
@@ -166,7 +168,8 @@ fn checks(
         .window
         .not_before
         .filter(|start| now < *start)
-        .map(|start| format!("It is scheduled for {start}."));
+        .map(|start| format!("It is scheduled for {start}."))
+        .or_else(|| request.awaited().next().map(|step| format!("It waits for change request {step}.")));
     let loose = impact.demands.iter().find(|demand| demand.lacks_plan).map(|demand| {
         format!(
             "{} now demands a more careful plan. The author must submit it again.",

@@ -46,6 +46,15 @@ pub(crate) struct StateQuery {
     #[param(value_type = Option<String>, pattern = "^own$", example = "own")]
     #[serde(deserialize_with = "own_layer")]
     layer: bool,
+    /// The config as a request for this time will find it: after the requests that are scheduled up to then. Not with
+    /// `version`, `revision`, `at` or `reveal=true`.
+    #[param(value_type = Option<String>, format = DateTime)]
+    #[serde(deserialize_with = "time")]
+    pub(crate) scheduled_at: Option<Timestamp>,
+    /// With `scheduled_at`: leave out this request, and those that follow it.
+    #[param(value_type = Option<u64>, minimum = 1)]
+    #[serde(deserialize_with = "super::review::request_id")]
+    replaces: Option<u64>,
 }
 
 /// The requested state of a config.
@@ -57,6 +66,8 @@ pub(crate) enum StateSelector {
     Moment(Moment),
     /// The layer of the environment at a moment.
     Layer(Moment),
+    /// The config or the layer after the scheduled requests.
+    Scheduled { at: Timestamp, replaces: Option<u64>, is_layer: bool },
 }
 
 /// Which changes a history lists.
@@ -113,6 +124,16 @@ impl MomentQuery {
 impl StateQuery {
     pub(crate) fn selector(&self) -> Result<StateSelector, Problem> {
         let moment = MomentQuery { revision: self.revision, at: self.at }.moment()?;
+        match self.scheduled_at {
+            Some(at) if self.version.is_none() && moment == Moment::Now => {
+                return Ok(StateSelector::Scheduled { at, replaces: self.replaces, is_layer: self.layer });
+            }
+            Some(_) => {
+                return Err(invalid("scheduled_at", "cannot be combined with version, revision or at"));
+            }
+            None if self.replaces.is_some() => return Err(invalid("replaces", "needs scheduled_at")),
+            None => {}
+        }
         Ok(match (self.version, moment) {
             (None, moment) if self.layer => StateSelector::Layer(moment),
             (None, moment) => StateSelector::Moment(moment),

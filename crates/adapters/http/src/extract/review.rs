@@ -77,6 +77,11 @@ pub(crate) struct RouteQuery {
     #[param(value_type = Option<u64>, minimum = 1)]
     #[serde(deserialize_with = "request_id")]
     replaces: Option<u64>,
+    /// With `not_before`: the `Guardian-Revision` of the read with `scheduled_at` that the change was made from. If the
+    /// config or its schedule has changed since, the response is `version_conflict`.
+    #[param(value_type = Option<u64>, minimum = 1)]
+    #[serde(deserialize_with = "request_id")]
+    schedule_revision: Option<u64>,
     /// With `propose=true`: the plan of a rollout, as JSON. Default: the `min_plan` of the policy, or none.
     #[param(value_type = Option<String>, pattern = r#"^\{.*\}$"#)]
     #[serde(deserialize_with = "plan")]
@@ -93,7 +98,11 @@ pub(crate) struct RouteQuery {
 
 impl RouteQuery {
     pub(crate) fn route(self) -> Result<ChangeRoute, Problem> {
-        let Self { propose, not_before, not_after, replaces, plan, waive, emergency } = self;
+        let Self { propose, not_before, not_after, replaces, schedule_revision, plan, waive, emergency } =
+            self;
+        if schedule_revision.is_some() && not_before.is_none() {
+            return Err(invalid("schedule_revision", "needs not_before"));
+        }
         let options = [
             ("not_before", not_before.is_some()),
             ("not_after", not_after.is_some()),
@@ -109,6 +118,7 @@ impl RouteQuery {
                 plan,
                 waive,
                 retries: None,
+                schedule_revision: schedule_revision.map(domain::Revision),
             }))),
             (false, _, Some((option, _))) => Err(invalid(option, "needs propose=true")),
             (false, reason, None) => Ok(reason.map_or(ChangeRoute::Direct, ChangeRoute::Emergency)),
@@ -175,7 +185,7 @@ fn time<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>,
     parsed(deserializer, |text| from_rfc3339(text).map(Some).map_err(|_| rule.to_owned()))
 }
 
-fn request_id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
+pub(super) fn request_id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
     whole_number(deserializer, 1, NUMBER_MAX).map(Some)
 }
 

@@ -22,6 +22,7 @@ const REFUSALS: &[Code] = &[
     Code::RolloutInProgress,
     Code::ContractViolated,
     Code::PlanTooLoose,
+    Code::ScheduleConflict,
     Code::ChangeNotFound,
     Code::InvalidBody,
     Code::QuotaExceeded,

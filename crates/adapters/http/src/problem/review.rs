@@ -27,14 +27,19 @@ impl From<ReviewRefusal> for Problem {
             R::Closed { ending, .. } => problem(Code::ChangeClosed).with("state", ending.name()),
             R::Stale(_) | R::ChangedSince { .. } => problem(Code::ChangeStale),
             R::NotDue(start) => problem(Code::ChangeNotDue).with("not_before", start.to_string()),
+            R::AwaitsStep(number) => problem(Code::ChangeNotDue).with("change_request", *number),
+            R::LaterStep { number, .. } | R::IgnoredStep(number) | R::UnsealingStep(number) => {
+                problem(Code::ScheduleConflict).with("change_request", *number)
+            }
+            R::LongSchedule => problem(Code::ScheduleConflict),
             R::DigestMismatch(_) => problem(Code::DigestMismatch),
             R::OwnRequest | R::OwnEmergency => problem(Code::SelfApproval),
             R::NotAUser | R::NotListed | R::ApproverRequired => problem(Code::NotApprover),
-            R::NotAuthor(_) => problem(Code::Forbidden),
+            R::NotAuthor(_) | R::HiddenStep(_) => problem(Code::Forbidden),
             R::NotReviewable => Self::internal(refusal.to_string()),
             R::EmptyWindow | R::DistantWindow => problem(Code::InvalidBody).with("field", "not_after"),
             R::NoPolicy(_) => problem(Code::PolicyNotFound),
-            R::PolicyConflict(_) => problem(Code::VersionConflict),
+            R::PolicyConflict(_) | R::Rescheduled => problem(Code::VersionConflict),
             R::TooFewApprovers { .. } => problem(Code::InvalidBody).with("field", "approvers"),
             R::EmptyFreeze => problem(Code::InvalidBody).with("field", "freezes"),
             R::NoAlert(_) => problem(Code::AlertNotFound),

@@ -44,7 +44,7 @@ refusals! {
     InboxRefusals: COMMON, READ;
     ListRefusals: COMMON, READ, LIST, IN_PROJECT;
     SubmitRefusals: COMMON, CHANGE, BODY, IN_ENVIRONMENT, LAYERS, OF_CHANGE,
-        &[Code::ConfigNotFound, Code::VersionConflict, Code::ConfigRepeated, Code::PlanTooLoose, Code::QuotaExceeded, Code::UnknownSchema];
+        &[Code::ConfigNotFound, Code::VersionConflict, Code::ConfigRepeated, Code::PlanTooLoose, Code::ScheduleConflict, Code::QuotaExceeded, Code::UnknownSchema];
     ReadRefusals: COMMON, READ, OF_CHANGE, &[Code::Contended, Code::SchemaChecksBusy];
     ApproveRefusals: COMMON, CHANGE, BODY, OF_CHANGE, &[Code::SelfApproval, Code::NotApprover, Code::DigestMismatch,
         Code::ChangeClosed, Code::ChangeStale, Code::QuotaExceeded];
@@ -142,6 +142,7 @@ async fn submit_change(
             window,
             replaces: body.replaces,
             retries: None,
+            schedule_revision: None,
             plan,
             waive: waived(body.waive.iter().map(String::as_str))?,
         };

@@ -13,13 +13,14 @@ use crate::reply::Reply;
 use crate::resource_path::segment;
 use crate::state::Api;
 use application::{
-    AtRevision, ChangeResult, DeleteConfig, Moment, PutConfig, RequestContext, ResolvedConfig, WrittenConfig,
+    AtRevision, ChangeResult, ChangeRoute, DeleteConfig, Moment, PutConfig, RequestContext, ResolvedConfig,
+    WrittenConfig,
 };
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
-use domain::{ConfigId, Content, LayerMode};
+use domain::{ChangeWindow, ConfigId, Content, LayerMode, RequestTerms};
 use guardian_api::{ConfigBody, ConfigPut, Staged};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
@@ -34,7 +35,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 refusals! {
     ReadRefusals: COMMON, READ, REVEAL, IN_ENVIRONMENT,
         &[Code::ConfigNotFound, Code::FutureRevision, Code::HistoryPruned, Code::QuotaExceeded, Code::TooManyWatchers,
-            Code::VersionNotFound];
+            Code::VersionNotFound, Code::ScheduleConflict];
     PutRefusals: COMMON, CHANGE, BODY, PRECONDITION, IN_ENVIRONMENT, LAYERS,
         &[Code::ConfigNotFound, Code::HistoryPruned, Code::QuotaExceeded, Code::UnknownSchema];
     DeleteRefusals: COMMON, CHANGE, PRECONDITION, IN_ENVIRONMENT, LAYERS, &[Code::ConfigNotFound];
@@ -63,7 +64,7 @@ async fn get_config(
 ) -> Result<Response, Problem> {
     let ctx = form.of(ctx);
     let document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
-    let reply = match unchanged(&document, &if_none_match) {
+    let reply = match unchanged(&document, &past, &if_none_match) {
         Some(reply) => reply,
         None => match (config_body(&document.item)?, document.item.candidate()) {
             (item, None) => Reply::json(StatusCode::OK, &item)?,
@@ -98,7 +99,7 @@ async fn get_config_content(
     let ctx = form.of(ctx);
     let mut document = found(&api, &ctx, &path.id(), &past, &read, &wait, &if_none_match).await?;
     application::require_reveal_choice(&ctx, &document.item)?;
-    let reply = match (unchanged(&document, &if_none_match), document.item.config.content.take()) {
+    let reply = match (unchanged(&document, &past, &if_none_match), document.item.config.content.take()) {
         (Some(reply), _) => reply,
         (None, Some(content)) => Reply::json_text(Body::from(Bytes::from_owner(Text(content)))),
         (None, None) if document.item.mode == LayerMode::Hide => Reply::json_text(Body::from("null")),
@@ -125,6 +126,20 @@ async fn found(
         StateSelector::Version(version) => {
             api.app.configs.get_version(ctx, id, version, read.freshness()).await?
         }
+        StateSelector::Scheduled { .. } if ctx.reveal == Some(true) => {
+            let detail = "the secrets of a scheduled document cannot be revealed";
+            return Err(Problem::new(Code::InvalidParameter, detail).with("parameter", "reveal"));
+        }
+        StateSelector::Scheduled { at, replaces, is_layer } => {
+            let window = ChangeWindow { not_before: Some(at), not_after: None };
+            let route =
+                ChangeRoute::Propose(Box::new(RequestTerms { window, replaces, ..RequestTerms::default() }));
+            Box::pin(async move {
+                let ctx = RequestContext { route, ..ctx.clone() };
+                api.app.configs.scheduled(&ctx, id, is_layer, read.freshness()).await
+            })
+            .await?
+        }
         StateSelector::Layer(moment) => api.app.configs.layer(ctx, id, moment, read.freshness()).await?,
         StateSelector::Moment(moment) => api.app.configs.get(ctx, id, moment, read.freshness()).await?,
     })
@@ -139,8 +154,14 @@ impl AsRef<[u8]> for Text {
     }
 }
 
-fn unchanged(document: &AtRevision<ResolvedConfig>, if_none_match: &IfNoneMatch) -> Option<Reply> {
-    if_none_match.has_config(document.item.tag()).then(|| Reply::empty(StatusCode::NOT_MODIFIED))
+/// A scheduled version can be replaced by another with the same entity tag.
+fn unchanged(
+    document: &AtRevision<ResolvedConfig>,
+    state: &StateQuery,
+    if_none_match: &IfNoneMatch,
+) -> Option<Reply> {
+    (state.scheduled_at.is_none() && if_none_match.has_config(document.item.tag()))
+        .then(|| Reply::empty(StatusCode::NOT_MODIFIED))
 }
 
 fn tagged(

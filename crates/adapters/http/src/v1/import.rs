@@ -206,6 +206,7 @@ fn answer(
         };
         let mut changed = ChangeResult::new((), report.revision, mode);
         changed.impact = Some(Box::new(report.impact));
+        changed.warnings = report.warnings;
         return Ok(Reply::changed(StatusCode::OK, &body, &changed)?.done());
     }
     let mut listed = refused.0;

@@ -42,7 +42,11 @@ refusals! {
 async fn with_warnings(api: &Api, ctx: &RequestContext, policy: &domain::Policy) -> PolicyBody {
     let unmatched = api.app.policies.unmatched_exceptions(ctx, policy).await;
     let warning = |number| format!("exception {number} matches no config of {}", policy.id.name);
-    PolicyBody { warnings: unmatched.into_iter().map(warning).collect(), ..policy_body(policy) }
+    let too_few = api.app.policies.approver_warning(ctx, policy).await;
+    PolicyBody {
+        warnings: unmatched.into_iter().map(warning).chain(too_few).collect(),
+        ..policy_body(policy)
+    }
 }
 
 /// List policies

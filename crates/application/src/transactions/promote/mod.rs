@@ -11,6 +11,7 @@ use super::{
     Capacity, Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged,
     unchanged_since,
 };
+use crate::commit::require_first_step;
 use crate::documents::history::{Instant, require_unpurged};
 use crate::error::{BrokenDocuments, DocumentFailure, Error, FAILURES_LISTED_MAX, StepFailure};
 use crate::key_filter::KeyFilter;
@@ -81,6 +82,7 @@ impl Transactions {
         let promote = || async {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             self.may_promote(ctx, &view, &request)?;
+            require_first_step(ctx, &view.state, &request.to, |key| request.filter.covers(key))?;
             let mut left_out = Vec::new();
             let steps = promoted_steps(ctx, &view, &request, &mut left_out).await?;
             let mut done = if steps.is_empty() {

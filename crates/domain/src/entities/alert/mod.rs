@@ -54,6 +54,7 @@ pub enum AlertKind {
     ChangeUndone,
     UndoFailed,
     RolloutPaused,
+    ScheduleMissed,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -78,7 +79,7 @@ impl AlertCause {
 }
 
 impl AlertKind {
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::EmergencyChange,
         Self::WebhookDisabled,
         Self::RolloutAborted,
@@ -90,6 +91,7 @@ impl AlertKind {
         Self::ChangeUndone,
         Self::UndoFailed,
         Self::RolloutPaused,
+        Self::ScheduleMissed,
     ];
 
     /// The name in the API.
@@ -106,6 +108,7 @@ impl AlertKind {
             Self::ChangeUndone => "change_undone",
             Self::UndoFailed => "undo_failed",
             Self::RolloutPaused => "rollout_paused",
+            Self::ScheduleMissed => "schedule_missed",
         }
     }
 }

@@ -64,6 +64,11 @@ pub enum ChangeCommand {
         user: UserId,
         rights: UserRights,
     },
+    /// Opens the alert about a scheduled request that is stale or refused. System actor only.
+    ReportMissed {
+        id: ChangeRequestId,
+        reason: Message,
+    },
 }
 
 /// A new change request.
@@ -114,6 +119,13 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Undo { command, .. } => {
                 return CommandProperties { format_version: COHORT_FORMAT_VERSION, ..command.properties() };
             }
+            ChangeCommand::ReportMissed { id, .. } => {
+                return CommandProperties::new(
+                    Some(&id.project),
+                    CommandWeight::Upkeep,
+                    COHORT_FORMAT_VERSION,
+                );
+            }
             ChangeCommand::Approve { id, .. } => (&id.project, CommandWeight::Steady),
             ChangeCommand::Comment { id, .. } => (&id.project, CommandWeight::Grows { content_bytes: 0 }),
             ChangeCommand::Reject { id, .. } | ChangeCommand::Withdraw { id, .. } => {
@@ -145,6 +157,7 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                 Ok(vec![request.require_open(at)?.closed(Ending::Withdrawn, reason.clone())])
             }
             ChangeCommand::Emergency { reason, command } => decision.emergency(reason, command),
+            ChangeCommand::ReportMissed { id, reason } => decision.report_missed(id, reason),
             ChangeCommand::Tidy { project } => {
                 decision.require_system().map(|()| state.expiry_events(project, at))
             }
@@ -299,6 +312,9 @@ impl State {
         }
         if let Some(start) = request.window.not_before.filter(|start| at < *start) {
             return Err(ReviewRefusal::NotDue(start));
+        }
+        if let Some(number) = request.awaited().next() {
+            return Err(ReviewRefusal::AwaitsStep(number));
         }
         if request.lacks_writer() { Err(ReviewRefusal::WriterMissing) } else { Ok(()) }
     }

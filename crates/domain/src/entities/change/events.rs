@@ -108,6 +108,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
             }
             ChangeEvent::Passed { label, .. } => {
                 state.mark_rollout(&label.id, committed.revision);
+                state.pass_step(&label.id, committed.revision);
                 state
                     .edit_change(&label.id, |request| request.end = end(Ending::Applied, Message::default()));
             }

@@ -4,9 +4,12 @@
 mod commands;
 mod events;
 mod intent;
+mod missed;
+pub(crate) mod outcome;
 pub(crate) mod refusal;
 mod retry;
 mod review;
+mod steps;
 mod subjects;
 mod submit;
 mod table;
@@ -19,8 +22,9 @@ pub use events::{ChangeBody, ChangeEvent, ChangeLabel};
 use crate::limits::CHANGE_LIFETIME_MS;
 use crate::{
     Actor, ChangeRequestId, CommentText, ConfigId, ConsumerName, Digest, EnvironmentName, InstanceName,
-    Labels, Message, Reason, Revision, Rollout, RolloutPlan, Timestamp, UserId,
+    Labels, Message, Revision, Rollout, RolloutPlan, Timestamp, UserId,
 };
+use outcome::ReviewOutcome;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use target::ChangeTarget;
@@ -67,12 +71,17 @@ pub struct ChangeRequest {
     /// The ended request whose content it repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retries: Option<u64>,
+    /// The scheduled requests that must be applied first, in their order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub follows: Vec<crate::EarlierStep>,
 }
 
 /// What the author of a request chooses beside the change itself.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct RequestTerms {
     pub window: ChangeWindow,
+    /// The revision at which the author read the documents that the schedule will leave.
+    pub schedule_revision: Option<Revision>,
     /// An earlier request of the same author.
     pub replaces: Option<u64>,
     /// `None` for the plan that the policies demand, if any.
@@ -141,24 +150,6 @@ impl Ending {
             Self::Expired => "expired",
         }
     }
-}
-
-/// How a change passed the policies. The history records it.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ReviewOutcome {
-    Request {
-        number: u64,
-        author: Actor,
-        approvers: Vec<UserId>,
-    },
-    Emergency {
-        reason: Reason,
-    },
-    /// Marks a document that a rollout serves before it is a version. Never stored.
-    Candidate {
-        number: u64,
-    },
 }
 
 impl ChangeRequest {

@@ -1,6 +1,6 @@
 //! The refusals of policies, change requests, rollouts, contracts, alerts and webhooks. Variants are only added.
 
-use crate::limits::WINDOW_DAYS_MAX;
+use crate::limits::{EARLIER_TARGETS_MAX, WINDOW_DAYS_MAX};
 use crate::{Ending, EnvironmentId, EnvironmentName, Freeze, Rejection, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -110,6 +110,28 @@ pub enum ReviewRefusal {
         "change request {0} is rolling, and is not in the history yet: `guardian change abort {0}` stops it"
     )]
     RollbackOfCandidate(u64),
+    #[error("the change request follows change request {0}, which is not applied yet")]
+    AwaitsStep(u64),
+    #[error(
+        "change request {number} is scheduled for the same config at a later time, {start}; withdraw it, and schedule the steps in the order of their times"
+    )]
+    LaterStep { number: u64, start: Timestamp },
+    #[error(
+        "the requests that are scheduled before this one change more than {EARLIER_TARGETS_MAX} configs in all"
+    )]
+    LongSchedule,
+    #[error(
+        "change request {0} is scheduled for the same config before that time, and the caller may not read it"
+    )]
+    HiddenStep(u64),
+    #[error("change request {0} unseals a value of the config; schedule the next step once it is applied")]
+    UnsealingStep(u64),
+    #[error(
+        "change request {0} is scheduled for a selected config before that time, and this operation works from the present documents; leave that config out, and schedule a write for it"
+    )]
+    IgnoredStep(u64),
+    #[error("the config or its schedule has changed after schedule_revision")]
+    Rescheduled,
 }
 
 fn approvals(count: u32) -> String {

@@ -88,13 +88,15 @@ impl State {
         let is_relinked = |id: &EnvironmentId| {
             self.environment(id).is_none_or(|found| found.linked() > since && !is_newcomer(found))
         };
-        if self.subject_version(&target.subject) != target.version {
+        let is_foreseen = |changed| request.follows.iter().any(|step| step.applied == changed);
+        if request.awaited().next().is_none() && self.subject_version(&target.subject) != target.version {
             return Some(target.subject.clone());
         }
         match &target.subject {
             ChangeSubject::Config(id) => self.near(&id.environment_id()).into_iter().find_map(|near| {
                 let layer = near.config(&id.key);
-                if self.layer_changed(&layer) > Some(since) {
+                let changed = self.layer_changed(&layer);
+                if changed > Some(since) && !is_foreseen(changed) {
                     return Some(ChangeSubject::Config(layer));
                 }
                 is_relinked(&near).then_some(ChangeSubject::Environment(near))

@@ -10,22 +10,33 @@ use crate::limits::{
 };
 use crate::state::demands::ChangeCase;
 use crate::{
-    Authority, ChangeRequestId, ChangeSubject, Command, CommentText, ConfigId, Digest, Event, Limit,
-    Permission, ProjectName, Rejection, ReviewRefusal, RolloutPlan, Timestamp,
+    Authority, ChangeRequestId, ChangeSubject, Command, CommentText, ConfigId, Digest, EarlierStep, Event,
+    Limit, Permission, ProjectName, Rejection, ReviewRefusal, RolloutPlan, ScheduledVersion, Timestamp,
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 impl Decision<'_> {
     pub(super) fn submit(&self, submission: &Submission) -> Result<Vec<Event>, Rejection> {
+        let (_, subjects) = reviewable(&submission.command)?;
+        for (subject, _) in subjects.iter().filter(|(_, needed)| *needed != Permission::DocumentRead) {
+            self.require(Permission::ChangePropose, subject.resource())?;
+        }
+        let (state, follows) = self.state.before_step(submission)?;
+        Decision { state: &state, ..*self }.submit_after(submission, follows)
+    }
+
+    /// The state is the one that the earlier steps will leave.
+    fn submit_after(
+        &self,
+        submission: &Submission,
+        follows: Vec<EarlierStep>,
+    ) -> Result<Vec<Event>, Rejection> {
         let Submission { command, message, window, replaces, waive, has_cohort_rules, retries, .. } =
             submission;
         let (state, at) = (self.state, self.proposal.at);
         let (project, subjects) = reviewable(command)?;
-        for (subject, _) in subjects.iter().filter(|(_, needed)| *needed != Permission::DocumentRead) {
-            self.require(Permission::ChangePropose, subject.resource())?;
-        }
         let planned = Decision { authority: Authority::Proposer, ..*self }.events(command)?;
         state.may_rebind(self.proposal, &planned)?;
         check_window(*window, at)?;
@@ -43,7 +54,10 @@ impl Decision<'_> {
             Command::DefineEnvironment(new) => new.base.as_ref().map(|base| new.id.sibling(base)),
             _ => None,
         };
+        let mut versions: BTreeMap<_, _> =
+            planned.iter().filter(|_| submission.is_step()).filter_map(ScheduledVersion::of).collect();
         let target = |(subject, permission)| ChangeTarget {
+            scheduled: versions.remove(&subject),
             version: state.subject_version(&subject),
             is_guarded: guarded.contains(&subject),
             base: base.clone(),
@@ -83,6 +97,7 @@ impl Decision<'_> {
             end: None,
             has_cohort_rules: *has_cohort_rules,
             retries: *retries,
+            follows,
         };
         self.carry_approvals(&mut request, command)?;
         request.digest = intent::digest(command, &request);

@@ -31,9 +31,12 @@ impl State {
         self.open_changes.iter().filter_map(|id| self.change(id))
     }
 
-    /// Whether something that the request changes, or a layer or base near it, has changed since its submission.
+    /// Whether something that the request changes, or a layer or base near it, has changed since its submission,
+    /// or an earlier step cannot happen.
     pub fn is_stale(&self, request: &ChangeRequest) -> bool {
-        request.rollout.is_none() && !planted!(ApplyStaleRequest) && self.stale_cause(request).is_some()
+        request.rollout.is_none()
+            && !planted!(ApplyStaleRequest)
+            && (self.stale_cause(request).is_some() || self.lost_step(request).is_some())
     }
 
     /// The first thing whose change makes the request [stale](Self::is_stale).

@@ -1,6 +1,9 @@
 //! What a change request changes.
 
-use crate::{ConfigId, EnvironmentId, Permission, ProjectName, Resource, SchemaId};
+use crate::{
+    ConfigId, ConfigTombstone, EnvironmentId, NewConfigVersion, Permission, ProjectName, Resource, Revision,
+    SchemaId,
+};
 use serde::{Deserialize, Serialize};
 
 /// A thing that a policy can protect.
@@ -21,7 +24,7 @@ pub struct ChangeTarget {
     pub subject: ChangeSubject,
     /// The permission that the plain change needs.
     pub permission: Permission,
-    /// The version at the submission; 0 if the subject did not exist.
+    /// The version at the submission, or after the earlier steps; 0 if the subject did not exist.
     pub version: u64,
     /// Whether policies apply. They do not to a new description, for example.
     pub is_guarded: bool,
@@ -34,6 +37,26 @@ pub struct ChangeTarget {
     /// For a config: whether its binding was pinned. An undo needs this, and the history does not have it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_pinned: bool,
+    /// For a config that a scheduled request changes: the version that it will get.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scheduled: Option<ScheduledVersion>,
+}
+
+/// A request that must be applied before another.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct EarlierStep {
+    pub number: u64,
+    /// The revision that applied it. The request itself may be removed before the later one is due.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applied: Option<Revision>,
+}
+
+/// The version that a step will make, without its document and its message. `decide` cannot read the archive.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ScheduledVersion {
+    Put(Box<NewConfigVersion>),
+    Deleted(Box<ConfigTombstone>),
 }
 
 impl ChangeSubject {

@@ -4,26 +4,28 @@ use crate::entities::rules::Decision;
 use crate::limits::KEY_HOLDS_MAX;
 use crate::{
     Binding, Config, ConfigId, Environment, Event, LayerForm, LayerMode, LayersHold, Permission,
-    Precondition, ProjectName, Rejection, Resource, SchemaName,
+    Precondition, ProjectName, Rejection, Resource, SchemaName, State,
 };
 use std::collections::BTreeSet;
+
+impl State {
+    /// Whether a config meets a precondition. An inherited config exists.
+    pub fn meets(&self, id: &ConfigId, expected: Precondition) -> bool {
+        let own = self.config(id).map(|config| config.version);
+        match expected {
+            Precondition::Absent => !self.stack(id).exists(),
+            Precondition::Present => self.stack(id).exists(),
+            Precondition::Version(version) => own.unwrap_or_default() == version,
+            Precondition::Tag(tag) => self.layer_tag(id) == Some(tag),
+            Precondition::Any => true,
+        }
+    }
+}
 
 impl Decision<'_> {
     /// Whether the environment has a base, is a base, or is abstract.
     pub(crate) fn is_layered(&self, environment: &Environment) -> bool {
         environment.base().is_some() || environment.is_abstract() || self.state.is_base(&environment.id)
-    }
-
-    /// Whether the precondition is met, counting inherited configs.
-    pub(crate) fn met_by_layers(&self, id: &ConfigId, expected: Precondition) -> bool {
-        let own = self.state.config(id).map(|config| config.version);
-        match expected {
-            Precondition::Absent => !self.state.stack(id).exists(),
-            Precondition::Present => self.state.stack(id).exists(),
-            Precondition::Version(version) => own.unwrap_or_default() == version,
-            Precondition::Tag(tag) => self.state.layer_tag(id) == Some(tag),
-            Precondition::Any => true,
-        }
     }
 
     /// Rejects a checked change if the environment gained or lost its base after the check. [`Self::near_schemas`] also

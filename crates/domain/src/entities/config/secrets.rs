@@ -130,7 +130,14 @@ impl State {
         if self.seeds.is_empty() {
             return Ok(());
         }
-        command.writes_mut().into_iter().try_for_each(|write| self.require_stamp(write))
+        let ahead = match &*command {
+            Command::Change(crate::ChangeCommand::Submit(submission)) => {
+                Some(self.before_step(submission)?.0)
+            }
+            _ => None,
+        };
+        let state = ahead.as_ref().unwrap_or(self);
+        command.writes_mut().into_iter().try_for_each(|write| state.require_stamp(write))
     }
 
     fn require_stamp(&self, write: &ConfigWrite) -> Result<(), Rejection> {

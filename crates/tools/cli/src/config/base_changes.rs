@@ -4,7 +4,7 @@
 //! effective document, which every reader of the environment may read. Reading the base only makes the command exact.
 
 use super::history_text::{circumstances, kind};
-use super::moment::{EarlierState, creation};
+use super::moment::{EarlierState, creation, document};
 use crate::invocation::Invocation;
 use crate::output::note;
 use futures_util::StreamExt as _;
@@ -31,6 +31,28 @@ pub fn origin(change: &HistoryItem) -> &str {
 /// Whether a change to the effective document is not a version of the environment's own layer.
 pub fn is_from_base(environment: &EnvironmentClient, change: &HistoryItem) -> bool {
     change.kind == NEW_BASE || origin(change) != environment.name()
+}
+
+/// The newest change that a base made to the values of a document after a revision. A binding changes none.
+pub async fn last_of_values(
+    environment: &EnvironmentClient,
+    key: &str,
+    after: u64,
+) -> Result<Option<HistoryItem>> {
+    let at = async |revision| {
+        let found = document(environment, key, Some(&EarlierState::Revision(revision))).await.ok()?;
+        found.map(|found| found.as_str().to_owned())
+    };
+    let mut history = effective_history(environment, key).take(SEARCHED_MAX);
+    while let Some(change) = history.next().await.transpose()?.filter(|change| change.revision > after) {
+        if is_from_base(environment, &change) {
+            let before = at(change.revision - 1).await;
+            if before.is_none() || before != at(change.revision).await {
+                return Ok(Some(change));
+            }
+        }
+    }
+    Ok(None)
 }
 
 /// The newest changes that bases made to a document after a state, at most `limit`.

@@ -2,6 +2,7 @@
 //! shows the reasons. Concurrent changes by other users are merged.
 
 use super::merge::merge;
+use super::update::ConfigUpdate;
 use super::{suggest, written};
 use crate::change::{ReviewArgs, WithRollout};
 use crate::complete;
@@ -10,8 +11,8 @@ use crate::output::{note, pretty};
 use crate::readers::ChangedConfigs;
 use clap::Args;
 use exact_json::{JsonNode, NESTING_MAX, compact, merge_patch, parse};
-use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document, LayerBody, LayerModeBody};
-use guardian_client::{Call, CallPrecondition, EnvironmentClient, Error, Method};
+use guardian_client::api::{Code, ConfigBody, ConfigMeta, ConfigPut, Document};
+use guardian_client::{Call, CallPrecondition, Error, Method};
 use guardian_toolkit::document::{self, Syntax};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -50,11 +51,11 @@ struct Draft {
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
     let environment = invocation.environment()?;
-    let config = environment.config(&args.key).await.map_err(Failure::from);
-    let mut base = suggest(&environment, &args.key, config).await?;
-    let syntax = if args.json || !yaml::is_exact(&base.content) { Syntax::Json } else { Syntax::Yaml };
+    let read = || ConfigUpdate::read(&environment, &args.key, None, &args.review);
+    let mut base = suggest(&environment, &args.key, read().await).await?;
+    let syntax = if args.json || !yaml::is_exact(&base.config.content) { Syntax::Json } else { Syntax::Yaml };
     let mut draft =
-        Draft { syntax, text: show(&base.content, syntax)?, remarks: Vec::new(), is_merged: false };
+        Draft { syntax, text: show(&base.config.content, syntax)?, remarks: Vec::new(), is_merged: false };
     loop {
         let before = draft.text.clone();
         // After the first round, the text contains the user's work.
@@ -71,7 +72,7 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
             };
         }
         let content = document::parse(&draft.text, syntax, "the document");
-        let failure = match content.and_then(|content| save(&environment, &args, &base, content)) {
+        let failure = match content.and_then(|content| save(&args, &base, content)) {
             Err(failure) => failure,
             Ok(call) => match call.json::<ConfigBody>().await {
                 Ok(config) => {
@@ -86,8 +87,9 @@ pub async fn run(invocation: &Invocation, args: EditArgs) -> Result {
                     return invocation.proposed(*request, &args.review).await.inspect_err(|_| draft.keep());
                 }
                 Err(error) if error.code() == Some(Code::VersionConflict) => {
-                    base =
-                        draft.merge_with_newest(&environment, &base).await.inspect_err(|_| draft.keep())?;
+                    let newest = read().await.inspect_err(|_| draft.keep())?;
+                    draft.merge_with_newest(&base.config, &newest.config).inspect_err(|_| draft.keep())?;
+                    base = newest;
                     continue;
                 }
                 Err(error) => Failure::from(error),
@@ -112,31 +114,18 @@ fn show(document: &Document, syntax: Syntax) -> Result<String> {
 }
 
 /// The call that writes the new document.
-fn save(environment: &EnvironmentClient, args: &EditArgs, base: &ConfigBody, new: Document) -> Result<Call> {
+fn save(args: &EditArgs, update: &ConfigUpdate<'_>, new: Document) -> Result<Call> {
+    let base = &update.config;
     let ConfigMeta { version, revision, .. } = base.meta;
-    let path = ["configs", &args.key];
-    let call = if is_merged(base) {
+    let call = if update.is_merged() {
         // Only the changed members are written to the layer of this environment.
         let changes = difference(&base.content, &new)?;
-        let call = environment
-            .call(Method::PATCH, &path)
-            .bytes("application/merge-patch+json", changes.as_str().into());
+        let call = update.call(Method::PATCH).bytes("application/merge-patch+json", changes.as_str().into());
         call.precondition(CallPrecondition::Layers { version, revision })
     } else {
-        environment
-            .call(Method::PUT, &path)
-            .body(&ConfigPut::new(new))
-            .precondition(CallPrecondition::Version(version))
+        update.call(Method::PUT).body(&ConfigPut::new(new)).precondition(CallPrecondition::Version(version))
     };
     Ok(args.review.attach(call).query_if("message", args.message.as_ref()))
-}
-
-/// Whether the document is merged from layers.
-fn is_merged(config: &ConfigBody) -> bool {
-    let is_own = |layer: &LayerBody| {
-        layer.environment == config.meta.environment && layer.mode == LayerModeBody::Replace
-    };
-    config.meta.layers.as_ref().is_some_and(|layers| !layers.first().is_some_and(is_own))
 }
 
 /// The merge patch with the changes of the user.
@@ -180,13 +169,8 @@ impl Draft {
         Ok(lines.flat_map(|line| [line, "\n"]).collect())
     }
 
-    /// Merges the newest document of the server into the text. Returns the newest config.
-    async fn merge_with_newest(
-        &mut self,
-        environment: &EnvironmentClient,
-        base: &ConfigBody,
-    ) -> Result<ConfigBody> {
-        let newest = environment.config(&base.meta.key).await?;
+    /// Merges the newest document of the server into the text.
+    fn merge_with_newest(&mut self, base: &ConfigBody, newest: &ConfigBody) -> Result {
         if self.syntax == Syntax::Yaml && !yaml::is_exact(&newest.content) {
             let changed = "the config was changed meanwhile, and YAML cannot represent its new document";
             return Err(Failure::new(exit::CONFLICT, changed).advise("edit it again; it opens as JSON"));
@@ -200,7 +184,7 @@ impl Draft {
             "Your changes were merged with it. Save to write the result.".to_owned()
         });
         (self.text, self.is_merged) = (merged.text, !merged.has_conflicts);
-        Ok(newest)
+        Ok(())
     }
 
     /// The failure to return if the user gives up after a refusal.

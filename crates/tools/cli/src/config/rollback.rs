@@ -2,17 +2,21 @@
 //!
 //! A rollback changes only the environment's own layers. If a base made the change, the command says so.
 
-use super::base_changes::{effective_history, explain, is_from_base, mention, since};
+use super::base_changes::{explain, last_of_values, mention, since};
 use super::environment_rollback::{AllArgs, EnvironmentRollbackRun};
 use super::moment::EarlierState;
+use super::update::put_body;
 use super::{existing, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::secret::exposure;
 use clap::Args;
-use futures_util::{StreamExt as _, TryStreamExt as _};
-use guardian_client::api::{ChangeRequestBody, Code, ConfigBody, HistoryItem, RollbackBody};
+use exact_json::JsonNode;
+use futures_util::TryStreamExt as _;
+use guardian_client::api::{
+    ChangeRequestBody, Code, ConfigBody, ConfigPut, HistoryItem, LayerModeBody, NoBody, RollbackBody,
+};
 use guardian_client::{EnvironmentClient, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -78,6 +82,34 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
     suggest(&environment, key, done).await
 }
 
+/// The last change to the document of an environment's own layer. Later versions have changed only its binding.
+struct LastLayerChange {
+    newest: HistoryItem,
+    change: HistoryItem,
+    previous: Option<HistoryItem>,
+}
+
+impl LastLayerChange {
+    /// `None` if the environment never had a layer.
+    async fn read(environment: &EnvironmentClient, key: &str) -> Result<Option<Self>> {
+        let mut history = environment.history(key);
+        let newest = match history.try_next().await {
+            Err(error) if error.code() == Some(Code::ConfigNotFound) => None,
+            found => found?,
+        };
+        let Some(newest) = newest else { return Ok(None) };
+        let mut change = newest.clone();
+        loop {
+            match history.try_next().await? {
+                Some(item) if item.content_sha256 == newest.content_sha256 && item.mode == newest.mode => {
+                    change = item;
+                }
+                previous => return Ok(Some(Self { newest, change, previous })),
+            }
+        }
+    }
+}
+
 /// The rollback of one config.
 struct ConfigRollback<'a> {
     invocation: &'a Invocation,
@@ -131,9 +163,17 @@ impl ConfigRollback<'_> {
             Err(failure) if failure.code == Some(Code::ConfigNotFound) && !changes.is_empty() => None,
             version => version?.filter(|version| version.kind != "delete"),
         };
-        let done = match version {
-            Some(version) => self.write(version.version, args.if_version).await,
-            None => Err(Failure::new(
+        let layer = if version.is_none() && self.is_inherited(Some(time)).await {
+            LastLayerChange::read(environment, key).await?
+        } else {
+            None
+        };
+        let done = match (version, layer) {
+            (Some(version), _) => self.write(version.version, args.if_version).await,
+            (None, Some(layer)) if layer.newest.kind != "delete" => {
+                self.inherit(&layer.newest, layer.newest.schema.is_some()).await
+            }
+            (None, _) => Err(Failure::new(
                 exit::NOT_FOUND,
                 format!(
                     "{} has no version of {key} from {time}; nothing was rolled back",
@@ -145,45 +185,78 @@ impl ConfigRollback<'_> {
         done
     }
 
-    /// Undoes the last change, if it was made in this environment.
+    /// Undoes the last change of a value, if it was made in this environment.
     async fn previous(&self) -> Result {
         let Self { invocation, environment, key, args } = *self;
         let name = environment.name();
         let refused =
             |status, reason: String| Failure::new(status, format!("{reason}; nothing was rolled back"));
         let command = |words: &[&str]| invocation.suggestion(words, name);
-        let own = environment.history(key).take(2).try_collect::<Vec<HistoryItem>>().await;
-        let last = effective_history(environment, key).next().await.transpose()?;
-        if let Some(last) = last.filter(|last| is_from_base(environment, last)) {
-            let newest = own.as_deref().ok().and_then(<[_]>::first);
-            // A later version of the own layer may have left the effective document as it was.
-            if newest.is_none_or(|newest| newest.revision < last.revision) {
-                explain(invocation, environment, key, &[last]).await;
-                let failure =
-                    refused(exit::CONFLICT, format!("the last change of {key} was not made in {name}"));
-                return Err(match own.as_deref() {
-                    Ok([_, previous]) if previous.kind != "delete" => failure.advise(format!(
-                        "to roll back the layer of {name} instead: {}",
-                        command(&["rollback", key, &previous.version.to_string()])
-                    )),
-                    _ => failure,
-                });
-            }
+        let own = LastLayerChange::read(environment, key).await?;
+        let previous =
+            own.as_ref().and_then(|own| own.previous.as_ref()).filter(|item| item.kind != "delete");
+        let changed = own.as_ref().map_or(0, |own| own.change.revision);
+        if let Some(last) = last_of_values(environment, key, changed).await? {
+            explain(invocation, environment, key, &[last]).await;
+            let failure = refused(exit::CONFLICT, format!("the last change of {key} was not made in {name}"));
+            return Err(match previous {
+                Some(previous) => failure.advise(format!(
+                    "to roll back the layer of {name} instead: {}",
+                    command(&["rollback", key, &previous.version.to_string()])
+                )),
+                None => failure,
+            });
         }
-        match &own?[..] {
-            [newest, ..] if args.if_version.is_some_and(|expected| expected != newest.version) => {
-                Err(refused(exit::CONFLICT, format!("{key} has version {}", newest.version)))
-            }
-            [newest, ..] if newest.kind == "delete" => {
-                Err(refused(exit::CONFLICT, format!("{key} is deleted"))
-                    .advise(format!("to restore it: {}", command(&["undelete", key]))))
-            }
-            [newest, previous] if previous.kind != "delete" => {
-                self.write(previous.version, Some(newest.version)).await
-            }
-            _ => Err(refused(exit::NOT_FOUND, format!("{name} has no previous document of {key}"))
-                .advise(format!("see its versions: {}", command(&["history", key])))),
+        let no_previous = || {
+            refused(exit::NOT_FOUND, format!("{name} has no previous document of {key}"))
+                .advise(format!("see its versions: {}", command(&["history", key])))
+        };
+        let LastLayerChange { newest, change, .. } = own.as_ref().ok_or_else(no_previous)?;
+        let is_deleted = newest.kind == "delete";
+        let version = if is_deleted { 0 } else { newest.version };
+        if is_deleted && !self.is_inherited(None).await {
+            return Err(refused(exit::CONFLICT, format!("{key} is deleted"))
+                .advise(format!("to restore it: {}", command(&["undelete", key]))));
         }
+        if args.if_version.is_some_and(|expected| expected != version) {
+            return Err(refused(exit::CONFLICT, format!("{key} has version {version}")));
+        }
+        if let Some(previous) = previous {
+            return self.write(previous.version, Some(version)).await;
+        }
+        if !self.is_inherited(Some(&EarlierState::Revision(changed - 1))).await {
+            return Err(no_previous());
+        }
+        self.inherit(newest, newest.schema != change.schema).await
+    }
+
+    /// Whether the environment inherits the whole document, now or in an earlier state.
+    async fn is_inherited(&self, state: Option<&EarlierState>) -> bool {
+        let call = self.environment.call(Method::GET, &["configs", self.key]);
+        let call = state.into_iter().fold(call, |call, state| state.read(call));
+        call.json::<ConfigBody>().await.is_ok_and(|config| config.meta.inherited == Some(true))
+    }
+
+    /// Removes the layer, or empties it if its binding must stay.
+    async fn inherit(&self, newest: &HistoryItem, keeps_binding: bool) -> Result {
+        let Self { invocation, environment, key, args } = *self;
+        let call = if keeps_binding {
+            let empty =
+                ConfigPut { mode: Some(LayerModeBody::Merge), ..put_body(&JsonNode::Object(Vec::new()))? };
+            environment.call(Method::PUT, &["configs", key]).body(&empty)
+        } else {
+            environment.call(Method::DELETE, &["configs", key])
+        };
+        let call = call.precondition(existing(args.if_version.or(Some(newest.version))));
+        let done =
+            |_: &NoBody| Confirmation::new(key, format!("{} inherits {key} again.", environment.name()));
+        invocation.change_config(key, call, &self.change(), done).await
+    }
+
+    fn change(&self) -> ChangeArgs {
+        let mut change = ChangeArgs::clone(&self.args.change);
+        change.review.rollout.fails_at_lock = true;
+        change
     }
 
     async fn write(&self, to_version: u64, if_version: Option<u64>) -> Result {
@@ -196,9 +269,7 @@ impl ConfigRollback<'_> {
             }
             Confirmation::new(name, format!("{text} It has the document of version {to_version}."))
         };
-        let mut change = ChangeArgs::clone(&self.args.change);
-        change.review.rollout.fails_at_lock = true;
-        self.invocation.change_config(self.key, call, &change, done).await?;
+        self.invocation.change_config(self.key, call, &self.change(), done).await?;
         Box::pin(exposure::check_restored(self.environment, self.key, to_version)).await;
         Ok(())
     }

@@ -57,8 +57,9 @@ impl PartChange<'_> {
     }
 
     async fn attempt(&self, invocation: &Invocation, value: &str, change: &ChangeArgs) -> Result {
-        let update =
-            ConfigUpdate::read(self.environment, self.key, self.if_version).await?.with_marks(self.marks);
+        let update = ConfigUpdate::read(self.environment, self.key, self.if_version, &change.review)
+            .await?
+            .with_marks(self.marks);
         let is_around =
             |secret: &&String| **secret != self.pointer.text && is_within(&self.pointer.text, secret);
         if let Some(secret) = update.config.content.secrets().iter().find(is_around) {

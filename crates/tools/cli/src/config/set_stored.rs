@@ -20,7 +20,8 @@ pub async fn run(
 ) -> Result {
     let environment = invocation.environment()?;
     until_unopposed(async || {
-        let update = ConfigUpdate::read(&environment, key, if_version).await?.with_marks(marks);
+        let update =
+            ConfigUpdate::read(&environment, key, if_version, &change.review).await?.with_marks(marks);
         let inherited = |what: &str| {
             Failure::usage(format!("{} inherits {what}", environment.name())).advise(format!(
                 "repeat the command with --env and the layer that `guardian blame {key}` shows"

@@ -1,10 +1,11 @@
-//! A change that is worked out from the present document.
+//! A change that is worked out from the present document, or with `--at` from the one at that time.
 //!
 //! A command reads the config, and writes on the condition that no layer has changed. After a concurrent change, it
 //! starts again, so no update is lost.
 
 use super::pointer::uncover;
 use crate::change::ReviewArgs;
+use crate::readers::revision_of;
 use crate::secret::SecretArgs;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use exact_json::{JsonNode, compose, merge, merge_patch, parse};
@@ -41,17 +42,53 @@ pub struct ConfigUpdate<'a> {
     environment: &'a EnvironmentClient,
     pub config: ConfigBody,
     marks: SecretArgs,
+    /// The call that has read the config.
+    reading: Call,
+    /// The revision of that read, if it included the scheduled requests.
+    schedule_revision: Option<u64>,
 }
 
 impl<'a> ConfigUpdate<'a> {
-    /// Reads the config. Fails if it does not have the version `expected`.
-    pub async fn read(environment: &'a EnvironmentClient, key: &str, expected: Option<u64>) -> Result<Self> {
-        let config = environment.config(key).await?;
-        let version = config.meta.version;
-        if let Some(expected) = expected.filter(|expected| *expected != version) {
-            return Err(Failure::new(exit::CONFLICT, format!("{key} has version {version}, not {expected}")));
+    /// Reads the config as the change will find it. Fails if it does not have the version `expected` now.
+    pub async fn read(
+        environment: &'a EnvironmentClient,
+        key: &str,
+        expected: Option<u64>,
+        review: &ReviewArgs,
+    ) -> Result<Self> {
+        let mut reading = environment.call(Method::GET, &["configs", key]);
+        let mut scheduled = None;
+        if let Some(time) = &review.at {
+            let call =
+                reading.clone().query("scheduled_at", time.timestamp()).query_if("replaces", review.replaces);
+            match call.clone().send().await {
+                // An older server has no steps.
+                Err(error) if error.code() == Some(Code::UnknownParameter) => {}
+                answer => {
+                    scheduled = Some(answer?);
+                    reading = call;
+                }
+            }
         }
-        Ok(Self { environment, config, marks: SecretArgs::default() })
+        let config: ConfigBody = match &scheduled {
+            Some(answer) => answer.json()?,
+            None => environment.config(key).await?,
+        };
+        if let Some(expected) = expected {
+            let version = if scheduled.is_some() {
+                environment.config(key).await?.meta.version
+            } else {
+                config.meta.version
+            };
+            if version != expected {
+                return Err(Failure::new(
+                    exit::CONFLICT,
+                    format!("{key} has version {version}, not {expected}"),
+                ));
+            }
+        }
+        let schedule_revision = scheduled.as_ref().and_then(revision_of);
+        Ok(Self { environment, config, marks: SecretArgs::default(), reading, schedule_revision })
     }
 
     /// Makes the calls seal and unseal values.
@@ -68,7 +105,7 @@ impl<'a> ConfigUpdate<'a> {
         if self.config.meta.version == 0 {
             return Ok(None);
         }
-        Ok(Some(self.call(Method::GET).query("layer", "own").json::<ConfigBody>().await?.content))
+        Ok(Some(self.reading.clone().query("layer", "own").json::<ConfigBody>().await?.content))
     }
 
     /// The call that writes the own layer in its present mode.
@@ -140,8 +177,11 @@ impl<'a> ConfigUpdate<'a> {
         Ok(self.call(Method::PUT).body(&ConfigPut { mode, ..ConfigPut::new(content) }))
     }
 
-    fn call(&self, method: Method) -> Call {
-        self.environment.call(method, &["configs", &self.config.meta.key])
+    /// A call that changes the config.
+    pub fn call(&self, method: Method) -> Call {
+        self.environment
+            .call(method, &["configs", &self.config.meta.key])
+            .query_if("schedule_revision", self.schedule_revision)
     }
 }
 

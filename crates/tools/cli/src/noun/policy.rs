@@ -165,7 +165,7 @@ impl ProtectedArg {
         let call = self.call(invocation, Method::PUT)?.precondition(CallPrecondition::Version(version));
         let call = call.body(&body);
         // A change request has no warnings, so they come from a dry run.
-        if body.exceptions.as_ref().is_some_and(|exceptions| !exceptions.is_empty())
+        if (body.approvals > 0 || body.exceptions.as_ref().is_some_and(|exceptions| !exceptions.is_empty()))
             && let Ok(tried) =
                 change.review.attach(call.another()).query("dry_run", true).json::<PolicyBody>().await
         {

@@ -72,6 +72,9 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
             None => format!("was {}{by}{reason}", request.state),
         };
     }
+    if request.stale && !request.follows.is_empty() {
+        return "is stale: a request before it cannot be applied, or what it changes was changed".to_owned();
+    }
     if request.stale {
         return "is stale: what it changes was changed after it was proposed".to_owned();
     }
@@ -80,6 +83,7 @@ pub fn request_status(request: &ChangeRequestBody) -> String {
     let parts = [
         (needed > 0).then(|| format!("needs {}", approvals(needed))),
         request.not_before.as_ref().map(|time| format!("is scheduled for {time}")),
+        request.follows.last().map(|step| format!("follows change request {step}")),
         freezes.map(|freeze| &freeze.until).max().map(|until| format!("is held by a freeze until {until}")),
         request.locked_by.map(|other| format!("is locked by the rollout of change request {other}")),
     ];

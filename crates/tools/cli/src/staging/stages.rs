@@ -9,6 +9,7 @@ use std::path::Path;
 
 /// The bake time of a stage that has none. An instance that dies is noticed after 45 seconds.
 const BAKE_SECONDS_DEFAULT: u32 = 60;
+const STAGES_MAX: usize = 11;
 const TERMS: &str = "a share such as 5%, a label such as zone=a, an environment such as @staging, a bake time such as 10m, or manual";
 
 /// The stages that a user gave.
@@ -130,6 +131,12 @@ impl PlanParts<'_> {
         }
         if plan.stages.is_empty() {
             return Err(format!("the plan has no stages; give them, as in {} 1%,25%", self.option));
+        }
+        if plan.stages.len() > STAGES_MAX {
+            return Err(format!(
+                "a plan has at most {STAGES_MAX} stages, counting the last one for everyone; this one has {}",
+                plan.stages.len()
+            ));
         }
         plan.guard_seconds = self.guard_seconds.or(plan.guard_seconds);
         plan.max_unavailable_percent = self.max_unavailable_percent.or(plan.max_unavailable_percent);

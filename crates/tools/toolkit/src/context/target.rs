@@ -148,6 +148,7 @@ impl Target {
         let mut builder = Client::builder()
             .endpoints(servers)
             .credential(credential)
+            .on_warning(print_warning)
             .user_agent(concat!("guardian-cli/", env!("CARGO_PKG_VERSION")));
         if let Some(seconds) = seconds {
             builder = builder.timeout(Duration::from_secs(seconds.into()));
@@ -208,6 +209,18 @@ impl Target {
         let path = self.file.resolve(path);
         fs::read_pem(&path)
             .map_err(|error| Failure::usage(format!("cannot read {}: {error}", path.display())))
+    }
+}
+
+/// Prints each warning once, although a command may try its change before it makes it.
+fn print_warning(text: &str) {
+    static PRINTED: std::sync::Mutex<Vec<String>> = std::sync::Mutex::new(Vec::new());
+    let line = format!("warning: {text}");
+    if let Ok(mut printed) = PRINTED.lock()
+        && !printed.contains(&line)
+    {
+        note(&line);
+        printed.push(line);
     }
 }
 

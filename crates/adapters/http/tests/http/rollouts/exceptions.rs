@@ -76,6 +76,7 @@ async fn a_stricter_exception_has_no_way_around_it() {
 #[tokio::test]
 async fn bad_exceptions_are_refused_and_idle_ones_get_a_warning() {
     let site = RolloutSite::new().await;
+    site.user("admin").await;
     for bad in [
         json!([{}]),
         json!([{ "prefixes": [""] }]),

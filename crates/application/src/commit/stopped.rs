@@ -1,0 +1,86 @@
+//! Finds the scheduled requests that a command stops, so that its caller can be warned.
+
+use crate::request::RequestContext;
+use domain::{
+    Actor, ChangeRequest, ChangeRequestId, ChangeTarget, Command, ContractCommand, Ending, State, Timestamp,
+};
+use std::collections::BTreeSet;
+
+/// Maximum number of requests that the warnings of one command name.
+const NAMED_MAX: usize = 5;
+
+/// The scheduled requests that could happen before a command, and that it may concern.
+pub(crate) struct WatchedSchedule(Vec<ChangeRequestId>);
+
+impl WatchedSchedule {
+    pub(crate) fn before(ctx: &RequestContext, state: &State, command: &Command) -> Self {
+        let scheduled: Vec<_> = match (command, command.properties().project) {
+            _ if ctx.actor == Actor::System => Vec::new(),
+            (Command::Contract(ContractCommand::Checked { command, .. }), _) => {
+                return Self::before(ctx, state, command);
+            }
+            (_, Some(project)) => state.scheduled(project).collect(),
+            (Command::RevokeApiKey { .. }, None) => {
+                state.open_changes().filter(|one| one.window.not_before.is_some()).collect()
+            }
+            (_, None) => Vec::new(),
+        };
+        if scheduled.is_empty() || (command.writes_documents() && !shares_key(command, &scheduled)) {
+            return Self(Vec::new());
+        }
+        let is_watched = |one: &&ChangeRequest| {
+            !one.is_rolling()
+                && command.ended_request() != Some(one.id.number)
+                && !state.is_stale(one)
+                && !is_overtaken(state, one)
+        };
+        Self(scheduled.into_iter().filter(is_watched).map(|one| one.id.clone()).collect())
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The warnings for the state after the command.
+    pub(crate) fn warnings(&self, ctx: &RequestContext, after: &State, now: Timestamp) -> Vec<String> {
+        let warning = |request: &ChangeRequest| {
+            let condition = match &request.end {
+                Some(end) if end.ending == Ending::Withdrawn => "",
+                None if after.is_stale(request) => "",
+                None if is_overtaken(after, request) => ", unless the rollout is aborted",
+                _ => return None,
+            };
+            Some(stop_warning(ctx, after, request, now) + condition)
+        };
+        let mut warnings: Vec<_> = self.0.iter().filter_map(|id| warning(after.change(id)?)).collect();
+        if warnings.len() > NAMED_MAX {
+            let all = format!("this change stops {} scheduled requests in all", warnings.len());
+            warnings.splice(NAMED_MAX.., [all]);
+        }
+        warnings
+    }
+}
+
+pub(crate) fn stop_warning(
+    ctx: &RequestContext,
+    state: &State,
+    request: &ChangeRequest,
+    now: Timestamp,
+) -> String {
+    let start = request.window.not_before.filter(|_| state.may_read_change(ctx.principal(), request, now));
+    let time = start.map(|start| format!(" for {start}")).unwrap_or_default();
+    let number = request.id.number;
+    format!("with this change, change request {number}, which is scheduled{time}, can no longer be applied")
+}
+
+/// Keeps the cost of a schedule away from writes to other keys.
+fn shares_key(command: &Command, scheduled: &[&ChangeRequest]) -> bool {
+    let keys: BTreeSet<_> = command.layers().into_iter().map(|id| &id.key).collect();
+    let has_key = |target: &ChangeTarget| target.layer().is_none_or(|id| keys.contains(&id.key));
+    scheduled.iter().flat_map(|one| &one.targets).any(has_key)
+}
+
+/// Whether the end of a rollout will make the request stale.
+fn is_overtaken(state: &State, request: &ChangeRequest) -> bool {
+    state.locking_rollout(request).is_some_and(|rolling| request.awaited().all(|step| step != rolling))
+}

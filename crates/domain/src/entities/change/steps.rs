@@ -1,0 +1,170 @@
+//! Several scheduled requests for one config. Each is a step: it is judged on the state that the earlier steps will
+//! leave, waits for them, and is stale if one of them cannot happen.
+
+use super::target::{ChangeTarget, EarlierStep, ScheduledVersion};
+use super::{ChangeRequest, Submission};
+use crate::limits::EARLIER_TARGETS_MAX;
+use crate::{
+    ChangeRequestId, ChangeSubject, Command, Commit, ConfigId, ConfigTombstone, Content, Event, Message,
+    NewConfigVersion, ProjectName, Provenance, Rejection, RequestId, ReviewRefusal, Revision, State,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl ScheduledVersion {
+    pub(super) fn of(event: &Event) -> Option<(ChangeSubject, Self)> {
+        let message = Message::default();
+        let (id, version) = if let Event::ConfigPut(new) = event {
+            let content = Content::empty().with_secrets(new.content.secrets().to_vec());
+            (&new.id, Self::Put(Box::new(NewConfigVersion { content, message, ..new.clone() })))
+        } else if let Event::ConfigDeleted(gone) = event {
+            (&gone.id, Self::Deleted(Box::new(ConfigTombstone { message, ..gone.clone() })))
+        } else {
+            return None;
+        };
+        Some((ChangeSubject::Config(id.clone()), version))
+    }
+}
+
+impl Command {
+    /// The layers that the command writes, deletes or checks.
+    pub fn layers(&self) -> Vec<&ConfigId> {
+        match self.unlayered() {
+            Self::PutConfig { write, .. } => vec![&write.id],
+            Self::DeleteConfig(deletion) => vec![&deletion.id],
+            other => other.properties().operations.iter().map(crate::Operation::id).collect(),
+        }
+    }
+}
+
+impl Submission {
+    pub(super) fn is_step(&self) -> bool {
+        self.has_cohort_rules && self.window.not_before.is_some() && self.command.writes_documents()
+    }
+}
+
+impl ChangeRequest {
+    /// The earlier steps that are not applied, in their order.
+    pub fn awaited(&self) -> impl Iterator<Item = u64> {
+        self.follows.iter().filter(|step| step.applied.is_none()).map(|step| step.number)
+    }
+
+    /// Whether it is a step with a target among these layers.
+    fn is_step_on(&self, near: &BTreeSet<ConfigId>) -> bool {
+        self.has_cohort_rules
+            && self.window.not_before.is_some()
+            && self.targets.iter().filter_map(ChangeTarget::layer).any(|layer| near.contains(layer))
+    }
+}
+
+impl State {
+    /// The scheduled requests of a project that have not ended, the oldest first.
+    pub fn scheduled(&self, project: &ProjectName) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
+        let open = self.open_changes.range(ChangeRequestId::all(project)).filter_map(|id| self.change(id));
+        open.filter(|request| request.window.not_before.is_some())
+    }
+
+    /// The layers with the same keys in these environments, and in those above and below.
+    pub fn layers_near<'a>(&self, layers: impl IntoIterator<Item = &'a ConfigId>) -> BTreeSet<ConfigId> {
+        let near =
+            |id: &'a ConfigId| self.near(&id.environment_id()).into_iter().map(|one| one.config(&id.key));
+        layers.into_iter().flat_map(near).collect()
+    }
+
+    /// The steps on these layers that can still happen once the request `replaces` is withdrawn, in their order.
+    pub fn steps_on(&self, near: &BTreeSet<ConfigId>, replaces: Option<u64>) -> Vec<&ChangeRequest> {
+        let stays =
+            |one: &ChangeRequest| one.awaited().chain([one.id.number]).all(|own| Some(own) != replaces);
+        let scheduled = near.first().into_iter().flat_map(|id| self.scheduled(&id.project));
+        scheduled.filter(|one| one.is_step_on(near) && stays(one) && !self.is_stale(one)).collect()
+    }
+
+    /// Whether one of these layers has changed after the revision, or a step on them was submitted or has ended.
+    pub fn is_rescheduled(&self, near: &BTreeSet<ConfigId>, since: Revision) -> bool {
+        let is_newer =
+            |one: &ChangeRequest| one.end.as_ref().map_or(one.revision, |end| end.revision) > since;
+        let mut requests = near.first().into_iter().flat_map(|id| self.changes(&id.project));
+        requests.any(|one| is_newer(one) && one.is_step_on(near))
+            || near.iter().any(|layer| self.layer_changed(layer) > Some(since))
+    }
+
+    /// Makes the versions that a step will give to these layers. Only for a copy of the state. They get the revision of
+    /// the submission, so that entity tags and seal stamps do not depend on when the copy is made.
+    pub fn anticipate(
+        &mut self,
+        step: &ChangeRequest,
+        near: &BTreeSet<ConfigId>,
+        documents: &BTreeMap<ConfigId, Content>,
+    ) -> Commit {
+        let event = |version: &ScheduledVersion| match version.clone() {
+            ScheduledVersion::Put(new) => {
+                let content = documents.get(&new.id).unwrap_or(&new.content).clone();
+                Event::ConfigPut(NewConfigVersion { content, ..*new })
+            }
+            ScheduledVersion::Deleted(gone) => Event::ConfigDeleted(*gone),
+        };
+        let targets = step.targets.iter().filter(|one| one.layer().is_some_and(|id| near.contains(id)));
+        let commit = Commit {
+            revision: step.revision,
+            at: step.created_at,
+            actor: step.author.clone(),
+            request_id: RequestId::parse("schedule").expect("a word is an id"),
+            provenance: Provenance::default(),
+            events: targets.filter_map(|target| target.scheduled.as_ref()).map(event).collect(),
+            rules: self.rules(),
+            touched: Vec::new(),
+        };
+        for event in &commit.events {
+            event.rules(|rules| rules.evolve(self, &commit));
+        }
+        commit
+    }
+
+    /// The state that a new request will meet, and the steps that lead to it, with those that they await.
+    pub(crate) fn before_step(&self, submission: &Submission) -> Result<(Self, Vec<EarlierStep>), Rejection> {
+        let layers = if submission.is_step() { submission.command.layers() } else { Vec::new() };
+        let mut ahead = self.clone();
+        let Some(&first) = layers.first() else { return Ok((ahead, Vec::new())) };
+        let near = self.layers_near(layers);
+        if let Command::Layered { checked, .. } = &*submission.command
+            && self.is_rescheduled(&near, *checked)
+        {
+            return Err(Rejection::LayersChanged(first.clone()));
+        }
+        let steps = self.steps_on(&near, submission.replaces);
+        if let Some(later) = steps.iter().find(|step| step.window.not_before > submission.window.not_before) {
+            let start = later.window.not_before.unwrap_or_default();
+            return Err(ReviewRefusal::LaterStep { number: later.id.number, start }.into());
+        }
+        let numbers: BTreeSet<u64> =
+            steps.iter().flat_map(|step| step.awaited().chain([step.id.number])).collect();
+        let earlier = self.scheduled(&first.project).filter(|one| numbers.contains(&one.id.number));
+        if earlier.map(|one| one.targets.len()).sum::<usize>() > EARLIER_TARGETS_MAX {
+            return Err(ReviewRefusal::LongSchedule.into());
+        }
+        for step in steps {
+            ahead.anticipate(step, &near, &BTreeMap::new());
+        }
+        Ok((ahead, numbers.into_iter().map(|number| EarlierStep { number, applied: None }).collect()))
+    }
+
+    /// The first awaited step that has ended or is stale.
+    pub fn lost_step(&self, request: &ChangeRequest) -> Option<u64> {
+        request.awaited().find(|&number| {
+            self.change(&ChangeRequestId { project: request.id.project.clone(), number }).is_none_or(|step| {
+                step.end.is_some() || (step.rollout.is_none() && self.stale_cause(step).is_some())
+            })
+        })
+    }
+
+    /// Tells the steps that await a request that it is applied.
+    pub(super) fn pass_step(&mut self, id: &ChangeRequestId, revision: Revision) {
+        let later = self.scheduled(&id.project).filter(|one| one.awaited().any(|number| number == id.number));
+        for later in later.map(|one| one.id.clone()).collect::<Vec<_>>() {
+            self.edit_change(&later, |request| {
+                for step in request.follows.iter_mut().filter(|step| step.number == id.number) {
+                    step.applied = Some(revision);
+                }
+            });
+        }
+    }
+}
