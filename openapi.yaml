@@ -11,7 +11,8 @@ info:
     Every response has the header `X-Request-ID`. Responses below `/api/` may have `RateLimit`,
     `RateLimit-Policy` and `traceresponse`.
     Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have
-    `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`. Changes may have
+    `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`, and reads with candidates add
+    `Guardian-Change-Requests`. Changes may have
     `Guardian-Dry-Run`, `Guardian-Warning` and `Idempotent-Replayed`.
 
     The response `default` stands for every refusal. It lists the codes of the operation by status.
@@ -9848,6 +9849,9 @@ components:
       example: 1
   headers:
     ETag: {schema: {type: string}, description: 'The entity tag: the version in quotes'}
+    Guardian-Change-Requests:
+      schema: {type: string}
+      description: 'For an instance: the change requests whose candidates the response has'
     Guardian-Cluster-Id: {schema: {type: string}, description: The id of the cluster that made the revision}
     Guardian-Consistency: {schema: {type: string}, description: '`linearizable` or `stale`'}
     Guardian-Dry-Run:

@@ -142,13 +142,6 @@ pub struct ApiKeyGrantBody {
     pub permissions: Vec<String>,
 }
 
-impl ApiKeyGrantBody {
-    /// The body that adds these permissions.
-    pub fn new(permissions: Vec<String>) -> Self {
-        Self { permissions }
-    }
-}
-
 /// A new API key with its secret.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]

@@ -3,9 +3,9 @@
 //! The parameters of a constructor never change. A new field is optional, and goes after the `;`.
 
 use crate::{
-    AccessRolePut, AuditRetentionChange, BindingBody, BindingField, BindingsBody, BootstrapBody,
-    CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut, ContractPut, DiscardSeedBody,
-    Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback,
+    AccessRolePut, ApiKeyGrantBody, AuditRetentionChange, BindingBody, BindingField, BindingsBody,
+    BootstrapBody, CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut, ContractPut,
+    DiscardSeedBody, Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback,
     EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, HealthStateBody, InstanceAssertionBody,
     InstanceHealthBody, InstanceReportBody, InvitationRole, KeyChallengeRequestBody, KeyResponseBody,
     LogFilterChange, LoginBody, MemberChange, MemberPut, MetricCheckBody, NamedEnvironmentChange,
@@ -44,6 +44,7 @@ macro_rules! constructors {
 
 constructors! {
     AccessRolePut(permissions: Vec<String>; description)
+    ApiKeyGrantBody(permissions: Vec<String>;)
     AuditRetentionChange(age_days: Option<u64>;)
     BindingBody(name: String; version)
     BindingsBody(schema: BindingField; keys, prefixes, message)

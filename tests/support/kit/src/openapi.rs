@@ -330,6 +330,7 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
             // Always optional. The rate limit headers are missing if the server has no rate limits, or if it
             // refuses the request before authentication. Only a report with `restart_for` gets `Guardian-Restart`.
             "idempotent-replayed"
+            | "guardian-change-requests"
             | "guardian-restart"
             | "guardian-dry-run"
             | "guardian-warning"

@@ -45,7 +45,7 @@ fn every_body_has_a_valid_example() {
 }
 
 /// Headers that the introduction of the compact document describes for all operations.
-const GENERAL_HEADERS: [&str; 10] = [
+const GENERAL_HEADERS: [&str; 11] = [
     "X-Request-ID",
     "traceresponse",
     "RateLimit",
@@ -53,6 +53,7 @@ const GENERAL_HEADERS: [&str; 10] = [
     "Guardian-Cluster-Id",
     "Guardian-Consistency",
     "Guardian-Stale-For-Ms",
+    "Guardian-Change-Requests",
     "Guardian-Dry-Run",
     "Guardian-Warning",
     "Idempotent-Replayed",
