@@ -1,6 +1,6 @@
 //! The history of a config, including a deleted one.
 
-use super::actors::{add_emails, authored, reviewed};
+use super::actors::{authored, reviewed};
 use crate::convert::history::{effective_item, history_item, history_version};
 use crate::extract::{
     Caller, ConfigPath, ConfigVersionPath, HistoryQuery, PageQuery, Query, ReadQuery, RevealQuery,
@@ -15,7 +15,6 @@ use axum::response::Response;
 use domain::{Revision, Version};
 use guardian_api::{HistoryItem, HistoryVersion, List};
 use http::StatusCode;
-use std::slice;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -82,9 +81,12 @@ async fn get_config_version(
     let document = api.app.configs.version(&ctx, &id, version, freshness).await?;
 
     let mut body = history_version(&document.item);
-    add_emails(&api, &ctx, Some(&id.project), freshness, slice::from_mut(&mut body.item)).await;
+    let named = authored(&api, &ctx, &id.project, freshness, vec![body.item]).await.swap_remove(0);
+    body.item = named.item;
     let review = document.item.review_outcome.as_deref().map(crate::convert::change_request::review_body);
-    let reply =
-        Reply::json(StatusCode::OK, &guardian_api::Authored { item: body, created_by_name: None, review })?;
+    let reply = Reply::json(
+        StatusCode::OK,
+        &guardian_api::Authored { item: body, created_by_name: named.created_by_name, review },
+    )?;
     Ok(reply.seen(document.revision, freshness, document.stale_for_ms).done())
 }
