@@ -190,17 +190,59 @@ async fn after_a_kill_a_layer_inherits_what_it_inherited_before() {
     check("kill cart -e prod", "false");
     check("set cart --split on=100", "false");
     check("on cart -e prod", "true");
-    assert_eq!(shell.run_line("get cart --own -e prod").ok(), r#"{"state":"ENABLED"}"#);
+    assert_eq!(shell.run_line("get cart --own -e prod").ok(), "{}");
+    check("off cart", "");
     assert_eq!(check("kill cart", "false"), "");
     check("on cart", "true");
 
-    check("set cart --split on=100 -e prod", "true");
-    let refused = shell.run_line("flag kill cart").fails(5);
-    assert!(refused.contains("prod") && refused.contains("kill the flag there first"), "{refused}");
     check("kill cart -e prod", "false");
+    assert!(check("off cart", "false").contains("prod overrides the flag, so it is not off"));
     check("kill cart", "false");
-    check("on cart -e prod", "true");
-    assert!(check("kill cart", "true").contains("prod overrides the flag"));
+    assert!(check("on cart -e prod", "false").contains("inherits the kill in default"));
+    assert!(check("on cart -e prod", "true").contains("overrides the kill in default"));
+}
+
+#[tokio::test]
+async fn a_kill_in_a_base_reaches_layers_with_their_own_rule() {
+    let shell = Shell::new().await;
+    shell.run_line("env create prod --base default").ok();
+    shell.run_line("env create eu --base prod").ok();
+    shell.run_line("flag set cart --on --split on=10").ok();
+    shell.run_line("flag set cart --split on=100 -e prod").ok();
+    shell.run_line(&format!("flag set cart --targeting {RULE} -e eu")).ok();
+    let layers = || ["prod", "eu"].map(|name| shell.run_line(&format!("get cart -e {name}")).ok());
+    let values = || ["prod", "eu"].map(|name| value(&shell, &format!("cart -e {name} -t ann -a plan=pro")));
+    let before = layers();
+    for base in ["default", "prod"] {
+        assert!(shell.run_line(&format!("flag kill cart -e {base} -m outage")).ok().ends_with("prod, eu."));
+        assert_eq!(values(), ["false", "false"]);
+        assert!(shell.run_line("history cart -e eu").ok().contains("outage"));
+        shell.run_line(&format!("flag on cart -e {base}")).ok();
+        assert_eq!(layers(), before);
+    }
+    shell.run_line("flag kill cart -e eu").ok();
+    shell.run_line("flag kill cart").ok();
+    assert!(shell.run_line("flag on cart").fails(0).contains("eu overrides the flag, so it is still killed"));
+    assert_eq!(values(), ["true", "false"]);
+}
+
+#[tokio::test]
+async fn what_ends_a_kill_is_named() {
+    let shell = Shell::new().await;
+    shell.run_line("flag set cart --on").ok();
+    shell.run_line("pull -f config").ok();
+    shell.write("flags.json", format!(r#"{{"flags":{{"cart":{}}}}}"#, shell.run_line("get cart").ok()));
+    for command in ["plan -f config", "apply -f config --yes", "import --from flagd flags.json --yes"] {
+        shell.run_line("flag kill cart").ok();
+        assert!(shell.run_line(command).fails(0).contains("this ends the kill of cart"), "{command}");
+    }
+    for command in ["flag kill cart", "flag off cart"] {
+        shell.run_line(command).ok();
+        let id = shell.run_line("flag on cart --at 1h -o name").ok();
+        let withdraw = format!("change withdraw {id}");
+        assert!(shell.run_line(command).fails(0).contains(&withdraw), "{command}");
+        shell.run_line(&withdraw).ok();
+    }
 }
 
 #[tokio::test]

@@ -1,10 +1,10 @@
 //! `guardian flag set`, `on`, `off` and `kill`. No concurrent change is lost, and an inherited flag gets a merge layer.
 
 use super::edit::{EditedFlag, FlagEdit, FlagEditArgs};
-use super::heirs::warn_of_survivors;
-use super::kill::KillSwitch;
+use super::kill::{KillSwitch, has_kill};
 use super::object::{TextObject, quoted};
 use super::summary::{ENABLED, FlagOutline, OFF_MEANS, STATE, TARGETING, TargetingForm};
+use super::{heirs, obstacles};
 use crate::built_in::{self, is_flag};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
@@ -14,8 +14,8 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::output::note;
 use crate::secret::mask::is_ciphertext;
 use clap::Args;
-use exact_json::{JsonNode, compose, merge_patch};
-use guardian_client::api::{Code, ConfigBody, ConfigPut, Document};
+use exact_json::{JsonNode, compose, merge, merge_patch};
+use guardian_client::api::{Code, ConfigBody, ConfigPut, Document, TransactionAnswer, TransactionBody};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, FLAG_SCHEMA, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -66,11 +66,7 @@ pub async fn kill(invocation: &Invocation, KillArgs { variant, flag }: KillArgs)
             failure.advise("if another environment overrides the rule, kill the flag there first")
         }
         _ => failure,
-    })?;
-    if flag.change.dry_run || flag.change.review.proposes() {
-        return Ok(());
-    }
-    warn_of_survivors(invocation, &flag.key).await
+    })
 }
 
 /// Changes an existing flag.
@@ -82,7 +78,11 @@ pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, edit: FlagE
         }
         _ => failure,
     });
-    suggest(&change.environment, &args.key, done).await
+    suggest(&change.environment, &args.key, done).await?;
+    if args.change.dry_run || args.change.review.proposes() {
+        return Ok(());
+    }
+    Box::pin(obstacles::warn(invocation, &args.key, change.edit.verb())).await
 }
 
 /// Creates or changes a flag.
@@ -150,10 +150,14 @@ impl FlagChange<'_> {
         let layer = update.own_layer().await?;
         let mut layer = layer.and_then(|layer| TextObject::parse(layer.as_str())).unwrap_or_default();
         let has_copy = update.is_merged() && KillSwitch::of(&layer).is_some_and(|kill| kill.is_inherited);
-        if has_copy && self.edit.ends_kill() {
-            layer.remove(TARGETING);
-            layer.set(STATE, quoted(ENABLED));
-            return self.send(update.rewrite(&Document::from_checked(layer.text().into()))?, false).await;
+        if self.edit.ends_kill()
+            && update.is_merged()
+            && let Some(kill) = KillSwitch::of(&layer)
+        {
+            let base = self.inherited(&update.config).await;
+            if has_copy || base.is_some() {
+                return self.revive(&update, layer, &kill, base.unwrap_or_default()).await;
+            }
         }
         let inherits_rule = has_copy || (update.is_merged() && layer.get(TARGETING).is_none());
         let EditedFlag { definition, given } = self.edit.apply(Some(&present), inherits_rule)?;
@@ -167,6 +171,9 @@ impl FlagChange<'_> {
         self.warn(&after);
         let wanted = tree(&after)?;
         if !update.is_merged() {
+            if self.send_with_heirs(&update, &after, &definition).await? {
+                return Ok(());
+            }
             return self.send(update.replace(&wanted)?, loses_rule).await;
         }
         let unmergeable =
@@ -184,8 +191,82 @@ impl FlagChange<'_> {
             let config = ConfigBody { unchanged: Some(true), ..update.config.clone() };
             return self.invocation.out.value(&config, key, || confirmation(&config, false).text);
         }
+        let own = layer.text();
+        if let Some(own) = compose(tree(&own)?, patch.clone())
+            && self.send_with_heirs(&update, &own.text(), &definition).await?
+        {
+            return Ok(());
+        }
         let call = update.merge(patch, &wanted, &self.args.change.review).await?;
         self.send(call.ok_or_else(unmergeable)?, loses_rule).await
+    }
+
+    /// The definition below the own layer; `None` if the caller may not read it.
+    async fn inherited(&self, config: &ConfigBody) -> Option<TextObject> {
+        let base = config.meta.layers.as_ref()?.get(1)?;
+        let base = self.invocation.project().ok()?.environment(&base.environment);
+        let read = ConfigUpdate::read(&base, &self.args.key, None, &self.args.change.review).await.ok()?;
+        TextObject::parse(read.config.content.as_str())
+    }
+
+    /// Ends the kill of a merge layer. If the base is on, the state is inherited again.
+    async fn revive(
+        &self,
+        update: &ConfigUpdate<'_>,
+        mut layer: TextObject,
+        kill: &KillSwitch,
+        base: TextObject,
+    ) -> Result {
+        kill.end_in(&mut layer, &base.object(TARGETING));
+        if base.string(STATE).as_deref() == Some(ENABLED) {
+            layer.remove(STATE);
+        } else {
+            layer.set(STATE, quoted(ENABLED));
+        }
+        let (base, layer) = (base.text(), layer.text());
+        let wanted = TextObject::parse(&merge(tree(&base)?, tree(&layer)?).text()).unwrap_or_default();
+        if KillSwitch::of(&wanted).is_none() && self.send_with_heirs(update, &layer, &wanted).await? {
+            return Ok(());
+        }
+        self.send(update.rewrite(&Document::from_checked(layer.into()))?, false).await
+    }
+
+    /// Begins or ends a kill here and in the layers that override the rule, in one transaction. `false` if the change
+    /// has to be made here alone.
+    async fn send_with_heirs(
+        &self,
+        update: &ConfigUpdate<'_>,
+        layer: &str,
+        wanted: &TextObject,
+    ) -> Result<bool> {
+        let state = if self.edit.begins_kill() {
+            "killed"
+        } else if self.edit.ends_kill() && has_kill(&update.config.content) {
+            "no longer killed"
+        } else {
+            return Ok(false);
+        };
+        let (project, key) = (self.invocation.project()?, &self.args.key);
+        let mut operations = Box::pin(heirs::followers(&project, &self.environment, key, wanted)).await?;
+        if operations.is_empty() {
+            return Ok(false);
+        }
+        let names = operations.iter().map(|one| one.environment.as_str()).collect::<Vec<_>>().join(", ");
+        if self.args.change.review.at.is_some() {
+            note(&format!("warning: with --at, this does not reach {names}; schedule it there too"));
+            return Ok(false);
+        }
+        operations.insert(0, heirs::put(update, layer));
+        let call = project
+            .call(Method::POST, &["transactions"])
+            .body(&TransactionBody { operations, message: None });
+        let done = |_: &TransactionAnswer| {
+            Confirmation::new(key, format!("{key} is {state} in {}, {names}.", self.environment.name()))
+        };
+        match Box::pin(self.invocation.change_config(key, call, &self.args.change, done)).await {
+            Err(failure) if failure.code == Some(Code::Forbidden) => Ok(false),
+            sent => sent.map(|()| true),
+        }
     }
 
     fn warn(&self, definition: &str) {

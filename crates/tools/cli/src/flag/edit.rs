@@ -145,6 +145,19 @@ impl FlagEdit {
         Self { is_on: Some(true), kill: KillEdit::Begin { variant }, ..Self::default() }
     }
 
+    /// The command of an edit that only switches the flag.
+    pub fn verb(&self) -> &'static str {
+        match self.kill {
+            KillEdit::Begin { .. } => "kill",
+            KillEdit::End => "on",
+            KillEdit::Keep => "off",
+        }
+    }
+
+    pub fn begins_kill(&self) -> bool {
+        matches!(self.kill, KillEdit::Begin { .. })
+    }
+
     pub fn ends_kill(&self) -> bool {
         matches!(self.kill, KillEdit::End)
     }

@@ -1,28 +1,92 @@
-//! Finds the environments that a kill in their base does not reach, because their layer overrides the rule or the state.
+//! Carries a kill, and its end, to the environments that inherit a flag but have a rule of their own.
 
-use super::summary::FlagOutline;
-use crate::invocation::Invocation;
-use crate::output::note;
-use guardian_client::Method;
-use guardian_client::api::EnvironmentBody;
+use super::kill::KillSwitch;
+use super::object::TextObject;
+use super::summary::TARGETING;
+use crate::change::ReviewArgs;
+use crate::config::update::ConfigUpdate;
+use futures_util::{StreamExt as _, TryStreamExt as _};
+use guardian_client::api::{
+    BindingField, Document, EnvironmentBody, ExpectedVersion, LayerModeBody, TransactionOperationBody,
+    TransactionOperationKind,
+};
+use guardian_client::{EnvironmentClient, Method, ProjectClient};
 use guardian_toolkit::failure::Result;
 
-/// Warns of each such environment that the caller may read.
-pub async fn warn_of_survivors(invocation: &Invocation, key: &str) -> Result {
-    let project = invocation.project()?;
+/// How many versions of the base are searched for its kill.
+const VERSIONS_MAX: usize = 100;
+
+/// The environments that inherit from `base`, each after its own base. None if the caller may not list them.
+pub async fn names(project: &ProjectClient, base: &str) -> Vec<String> {
     let mut others: Vec<EnvironmentBody> =
         project.call(Method::GET, &["environments"]).pages().all().await.unwrap_or_default();
-    let mut bases = vec![invocation.target.environment_name().to_owned()];
+    let (mut found, mut bases) = (Vec::new(), vec![base.to_owned()]);
     while let Some(base) = bases.pop() {
-        let heirs: Vec<_> = others.extract_if(.., |other| other.base.as_ref() == Some(&base)).collect();
-        for EnvironmentBody { name, .. } in heirs {
-            let config = project.environment(&name).config(key).await;
-            if config.is_ok_and(|config| FlagOutline::of(&config.content).state != "killed") {
-                let command = invocation.suggestion(&["flag", "kill", key], &name);
-                note(&format!("warning: {name} overrides the flag, so it is not killed there: {command}"));
-            }
-            bases.push(name);
+        for heir in others.extract_if(.., |other| other.base.as_ref() == Some(&base)) {
+            bases.push(heir.name.clone());
+            found.push(heir.name);
         }
     }
-    Ok(())
+    found
+}
+
+/// The writes that make the readable layers follow `wanted`, the definition of the base with or without a kill.
+pub async fn followers(
+    project: &ProjectClient,
+    base: &EnvironmentClient,
+    key: &str,
+    wanted: &TextObject,
+) -> Result<Vec<TransactionOperationBody>> {
+    let (kill, mut operators) = (KillSwitch::of(wanted), wanted.object(TARGETING));
+    let mut operations = Vec::new();
+    for name in names(project, base.name()).await {
+        let heir = project.environment(&name);
+        let Ok(update) = ConfigUpdate::read(&heir, key, None, &ReviewArgs::default()).await else { continue };
+        if !update.config.meta.layers.iter().flatten().any(|layer| layer.environment == base.name()) {
+            continue;
+        }
+        let Some(layer) = update.own_layer().await? else { continue };
+        let mut layer = TextObject::of(&layer)?;
+        match (&kill, KillSwitch::of(&layer)) {
+            (Some(kill), None) if layer.get(TARGETING).is_some() => {
+                let flag = TextObject::of(&update.config.content)?;
+                let Ok(own) = KillSwitch::new(&flag, Some(&kill.variant)) else { continue };
+                own.begin_in(&mut layer);
+                operations.push(put(&update, &layer.text()));
+            }
+            (None, Some(own)) if was_written_with(&heir, base, key).await => {
+                own.end_in(&mut layer, &operators);
+                operations.push(put(&update, &layer.text()));
+            }
+            _ => {}
+        }
+        for (operator, operands) in layer.object(TARGETING).members() {
+            operators.set(operator, operands);
+        }
+    }
+    Ok(operations)
+}
+
+/// Whether one transaction wrote the layer and the base. A kill that the environment got separately must stay.
+async fn was_written_with(heir: &EnvironmentClient, base: &EnvironmentClient, key: &str) -> bool {
+    let Some(Ok(last)) = heir.history(key).next().await else { return false };
+    let versions: Vec<_> = base.history(key).take(VERSIONS_MAX).try_collect().await.unwrap_or_default();
+    versions.iter().any(|version| version.revision == last.revision)
+}
+
+/// The operation that writes the own layer, unless it has changed since it was read.
+pub fn put(update: &ConfigUpdate<'_>, layer: &str) -> TransactionOperationBody {
+    let meta = &update.config.meta;
+    let mode = if update.is_merged() { LayerModeBody::Merge } else { LayerModeBody::Replace };
+    TransactionOperationBody {
+        op: TransactionOperationKind::Put,
+        environment: meta.environment.clone(),
+        key: meta.key.clone(),
+        expected_version: ExpectedVersion::Number(meta.version),
+        expected_etag: None,
+        content: Some(Document::from_checked(layer.into())),
+        schema: BindingField::Missing,
+        mode: meta.layers.is_some().then_some(mode),
+        inherit_schema: false,
+    }
 }

@@ -6,6 +6,7 @@ use super::split::require_variant;
 use super::summary::{TARGETING, VARIANTS};
 use crate::output::inert;
 use exact_json::{JsonNode, parse};
+use guardian_client::api::Document;
 use guardian_toolkit::failure::{Failure, Result};
 
 const OWN: &str = r#""killed""#;
@@ -59,9 +60,42 @@ impl KillSwitch {
         Ok(Self { variant: variant.to_owned(), kept: kept.map(str::to_owned), is_inherited: false })
     }
 
+    /// Writes the kill into a merge layer. The operators that the layer removes stay removed.
+    pub fn begin_in(&self, layer: &mut TextObject) {
+        let mut operators = layer.object(TARGETING);
+        operators.set("fractional", "null");
+        layer.set(TARGETING, overriding(&self.rule(), &operators));
+    }
+
+    /// Ends the kill in a merge layer. `inherited` is the rule of the base.
+    pub fn end_in(&self, layer: &mut TextObject, inherited: &TextObject) {
+        match &self.kept {
+            _ if self.is_inherited => layer.remove(TARGETING),
+            Some(rule) => layer.set(TARGETING, overriding(rule, inherited)),
+            None => layer.set(TARGETING, "null"),
+        }
+    }
+
     /// The rule, as compact JSON.
     pub fn rule(&self) -> String {
         let mark = if self.is_inherited { INHERITED } else { OWN };
         format!(r#"{{"if":[{mark},{},{}]}}"#, quoted(&self.variant), self.kept.as_deref().unwrap_or("null"))
     }
+}
+
+/// Whether a document, or a layer, has the kill switch.
+pub fn has_kill(document: &Document) -> bool {
+    document.as_str().contains("killed")
+        && TextObject::of(document).is_ok_and(|flag| KillSwitch::of(&flag).is_some())
+}
+
+/// The merge patch that puts a rule in the place of another.
+fn overriding(rule: &str, other: &TextObject) -> String {
+    let Some(mut patch) = TextObject::parse(rule) else { return rule.to_owned() };
+    for operator in other.names() {
+        if patch.get(operator).is_none() {
+            patch.set(operator, "null");
+        }
+    }
+    patch.text()
 }

@@ -4,9 +4,10 @@ mod change;
 mod edit;
 mod evaluate;
 mod heirs;
-mod kill;
+pub mod kill;
 mod list;
 pub mod object;
+mod obstacles;
 mod split;
 mod summary;
 

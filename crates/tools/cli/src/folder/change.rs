@@ -2,6 +2,7 @@
 
 use super::files::DocumentFile;
 use super::server::{KeyTrace, SchemaPin, ServerConfig};
+use crate::flag::kill::has_kill;
 use crate::output::{compact, note, unified_with};
 use crate::secret::mask::{DiffMask, is_ciphertext};
 use crate::secret::suspect::{self, Suspect};
@@ -207,6 +208,14 @@ impl PlannedChange {
             }
         }
         report.add(&self.environment, &self.key, &self.suspects());
+    }
+
+    /// Warns if the change removes the kill switch of a flag.
+    pub fn report_ended_kill(&self) {
+        let was_killed = self.before.as_ref().is_some_and(|before| has_kill(&before.content));
+        if was_killed && !self.after.as_ref().is_some_and(has_kill) {
+            note(&format!("warning: this ends the kill of {} in {}", self.key, self.environment));
+        }
     }
 
     fn named_secrets(&self) -> &[String] {

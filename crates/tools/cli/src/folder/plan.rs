@@ -84,6 +84,7 @@ impl Plan {
             // invalidate the document in an environment that inherits from that base.
             plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         }
+        plan.configs.iter().for_each(PlannedChange::report_ended_kill);
         plan.fit(project).await?;
         Ok(plan)
     }

@@ -17,7 +17,7 @@ mod walk;
 
 use crate::built_in;
 use crate::change::ReviewArgs;
-use crate::folder::{DocumentFile, PlanSubmission};
+use crate::folder::{DocumentFile, PlanSubmission, PlannedChange};
 use crate::invocation::Invocation;
 use crate::prompt::confirm;
 use crate::secret::{SuspectReport, suspect};
@@ -97,6 +97,7 @@ impl Migration {
         if shows_plan {
             plan.print(invocation)?;
         }
+        plan.configs.iter().for_each(PlannedChange::report_ended_kill);
         plan.report_secrets(invocation, &project, SuspectReport::IMPORT);
         if !self.dry_run {
             plan.report_unpermitted();

@@ -1,0 +1,84 @@
+//! Warns of what works against `flag on`, `off` or `kill`: other layers and scheduled requests. What the caller may not
+//! read is left out.
+
+use super::heirs;
+use super::summary::FlagOutline;
+use crate::invocation::Invocation;
+use crate::output::note;
+use guardian_client::api::{ChangeRequestBody, ChangeTargetBody};
+use guardian_client::{Method, ProjectClient};
+use guardian_toolkit::failure::Result;
+
+/// Runs after the switch was made. `verb` is its command.
+pub async fn warn(invocation: &Invocation, key: &str, verb: &str) -> Result {
+    let (project, here) = (invocation.project()?, invocation.target.environment_name());
+    let Ok(config) = project.environment(here).config(key).await else { return Ok(()) };
+    let own = FlagOutline::of(&config.content).state;
+    let heirs = heirs::names(&project, here).await;
+    for name in &heirs {
+        let effect = match (verb, state(&project, name, key).await) {
+            ("on", Some("killed")) if own == "on" => "still killed",
+            ("off", Some("on" | "killed")) => "not off",
+            ("kill", Some(state)) if state != "killed" => "not killed",
+            _ => continue,
+        };
+        let command = invocation.suggestion(&["flag", verb, key], name);
+        note(&format!("warning: {name} overrides the flag, so it is {effect} there: {command}"));
+    }
+    let layers = config.meta.layers.into_iter().flatten().map(|layer| layer.environment);
+    let bases: Vec<_> = layers.filter(|name| name != here).collect();
+    if verb != "on" {
+        warn_of_schedules(invocation, &project, key, &[bases, vec![here.to_owned()], heirs].concat()).await;
+    } else if let Some(base) = killing_base(&project, &bases, key).await {
+        note(&if own == "killed" {
+            let command = invocation.suggestion(&["flag", "on", key], base);
+            format!("warning: {here} still inherits the kill in {base}. To end that: {command}")
+        } else {
+            format!(
+                "warning: {here} overrides the kill in {base} with its own rule, so it no longer inherits one"
+            )
+        });
+    }
+    Ok(())
+}
+
+async fn state(project: &ProjectClient, environment: &str, key: &str) -> Option<&'static str> {
+    let config = project.environment(environment).config(key).await.ok()?;
+    Some(FlagOutline::of(&config.content).state)
+}
+
+/// The base from which a kill comes. The nearest base is the first.
+async fn killing_base<'a>(project: &ProjectClient, bases: &'a [String], key: &str) -> Option<&'a str> {
+    let mut found = None;
+    for base in bases {
+        if state(project, base, key).await != Some("killed") {
+            break;
+        }
+        found = Some(base.as_str());
+    }
+    found
+}
+
+async fn warn_of_schedules(
+    invocation: &Invocation,
+    project: &ProjectClient,
+    key: &str,
+    environments: &[String],
+) {
+    let is_flag = |target: &ChangeTargetBody| {
+        target.name == key && target.environment.as_ref().is_some_and(|name| environments.contains(name))
+    };
+    let open = project.call(Method::GET, &["changes"]).query("state", "open").pages::<ChangeRequestBody>();
+    for request in open.all().await.unwrap_or_default() {
+        if let Some(time) = &request.not_before
+            && !request.stale
+            && request.targets.iter().any(is_flag)
+        {
+            let id = request.id.to_string();
+            let command = invocation.suggestion_in(project, &["change", "withdraw", &id]);
+            note(&format!(
+                "warning: change request {id} will still change {key} at {time}. To stop it: {command}"
+            ));
+        }
+    }
+}
