@@ -1,10 +1,11 @@
 //! The root keys that the secret values of a backup need.
 
+use crate::terminal;
 use adapter_security::{NodeKeyring, RootKeySources};
 use anyhow::ensure;
 use application::BackupCheck;
 use application::ports::RootKeys as _;
-use domain::{ProjectSeed, State};
+use domain::{ProjectSeed, State, Webhook};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -27,7 +28,14 @@ impl BackupRootKeys {
         let Some(sources) = self.sources.filter(|_| !seeds.is_empty()) else { return Ok(check) };
         let (folder, keyring) = (sources.folder.clone(), Arc::new(NodeKeyring::new(sources, None)));
         keyring.follow(&seeds).await;
-        let faults = grouped(state, |row| keyring.state(row).fault().map(ToString::to_string));
+        let fault = |row: &ProjectSeed| keyring.state(row).fault().map(ToString::to_string);
+        // Restored webhooks are disabled, so their key can follow later.
+        for line in grouped(state, |row| fault(row).filter(|_| seals_only_webhooks(state, row))) {
+            terminal::print_error(format_args!(
+                "warning: webhooks cannot deliver without their root key: {line}"
+            ));
+        }
+        let faults = grouped(state, |row| fault(row).filter(|_| !seals_only_webhooks(state, row)));
         ensure!(
             faults.is_empty() || !self.are_required,
             "the secret values of the backup cannot be opened:\n  {}\nKey files belong in {}, as root-N.key. If a key is \
@@ -37,6 +45,11 @@ impl BackupRootKeys {
         );
         Ok(check.with_keyring(keyring))
     }
+}
+
+fn seals_only_webhooks(state: &State, seed: &ProjectSeed) -> bool {
+    state.webhooks(&seed.project).any(Webhook::is_sealed)
+        && state.environments(&seed.project).all(|one| state.marked_in(&one.id).next().is_none())
 }
 
 /// One line for each root key that the state needs.
