@@ -122,6 +122,8 @@ async fn an_error_is_in_the_layer_that_has_the_value() {
     shell.write("f/prod/.merge/s.a.yaml", "other: 1");
     shell.run_line("apply -f f --yes").ok();
     shell.run_line(r#"contract set s.a web {"properties":{"token":{"maxLength":1}}} -e prod"#).ok();
+    shell.write("f/default/s.a.toml", "[db]\ntypo = 1");
+    check_places(&shell, 5, &[("default/s.a.toml", 2)]);
     shell.write("f/default/s.a.toml", "\ntoken = 'hunter2'");
     assert!(check_places(&shell, 5, &[("default/s.a.toml", 2)]).contains("consumer web cannot read"));
 }

@@ -91,4 +91,6 @@ async fn a_folder_does_not_bring_a_rotated_secret_back() {
     assert_eq!(revealed(&shell, "db"), r#"{"host":"new","a":"hunter2","b":"hunter2"}"#);
     check(&pipeline, "apply -f c --yes --restore-secrets", 0, &["1 updated"]);
     assert_eq!(revealed(&shell, "db"), r#"{"host":"new","a":"hunter1","b":"hunter1"}"#);
+    shell.run_with("hunter3", &["set", "db", "--secret", "/c"]).ok();
+    check(&pipeline, "plan -f c", 0, &["db.json removes the secret at /c"]);
 }

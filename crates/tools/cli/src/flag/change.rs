@@ -148,7 +148,7 @@ impl FlagChange<'_> {
         }
         let present = TextObject::parse(before).unwrap_or_default();
         let layer = update.own_layer().await?;
-        let mut layer = layer.and_then(|layer| TextObject::parse(layer.as_str())).unwrap_or_default();
+        let layer = layer.and_then(|layer| TextObject::parse(layer.as_str())).unwrap_or_default();
         let has_copy = update.is_merged() && KillSwitch::of(&layer).is_some_and(|kill| kill.is_inherited);
         if self.edit.ends_kill()
             && update.is_merged()

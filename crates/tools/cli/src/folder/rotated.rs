@@ -33,6 +33,7 @@ impl RotatedSecretArgs {
         }
         for (key, file) in files {
             let Some(stored) = configs.own.get(key) else { continue };
+            warn_of_removed(stored, file);
             let pointers = outdated(environment, key, stored, &file.content).await;
             for pointer in &pointers {
                 if let Some(present) = at(&stored.content, pointer) {
@@ -41,7 +42,7 @@ impl RotatedSecretArgs {
             }
             if !pointers.is_empty() {
                 note(&format!(
-                    "warning: {} is outdated at {}, so the server keeps its secret. `guardian pull` fetches it; \
+                    "warning: {} is outdated at {}, so the server keeps its value. `guardian pull` fetches it; \
                      --restore-secrets writes the value of the file",
                     file.path.display(),
                     places(&pointers)
@@ -49,6 +50,20 @@ impl RotatedSecretArgs {
             }
         }
         Ok(())
+    }
+}
+
+/// A file from before a secret was added looks like one that removes it on purpose.
+fn warn_of_removed(stored: &ServerConfig, file: &DocumentFile) {
+    let mut removed = stored.content.secrets().to_vec();
+    removed.retain(|pointer| at(&stored.content, pointer).is_some() && at(&file.content, pointer).is_none());
+    if !removed.is_empty() {
+        note(&format!(
+            "warning: {} removes the secret at {}, so the value of a base takes its place if there is one. If the \
+             file is only outdated, run `guardian pull`",
+            file.path.display(),
+            places(&removed)
+        ));
     }
 }
 

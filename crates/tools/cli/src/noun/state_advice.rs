@@ -2,6 +2,7 @@
 
 use crate::invocation::Invocation;
 use guardian_client::api::{ChangeRequestBody, Code};
+use guardian_toolkit::advice::of_stale;
 use guardian_toolkit::failure::Result;
 
 /// Adds advice to the refusal of `verb`. After an abort or an undo, it names the way back that the request offers.
@@ -17,10 +18,11 @@ pub async fn advised<T>(invocation: &Invocation, id: u64, verb: &str, result: Re
         Some(Code::ChangeStale) => format!("see what it changed with `{show}`, and make a new change"),
         Some(Code::RolloutState | Code::ChangeClosed) => {
             let request = match verb {
-                "abort" | "undo" => invocation.project()?.change_request(id).await.ok(),
+                "abort" | "undo" | "retry" => invocation.project()?.change_request(id).await.ok(),
                 _ => None,
             };
-            match request.as_ref().and_then(way_back) {
+            match request.as_ref().filter(|_| verb != "retry").and_then(way_back) {
+                _ if verb == "retry" && request.as_ref().is_some_and(|one| one.stale) => of_stale(id),
                 Some(other) => format!("to take it back: guardian change {other} {id}"),
                 None => format!("see its state: {show}"),
             }

@@ -7,6 +7,7 @@ use guardian_client::api::{BaseField, Code, LayerModeBody, ProblemBody, Violatio
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::Failure;
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::iter::{once, successors};
 use std::path::{Path, PathBuf};
 use user_files::{ReadError, Syntax, lines_along, read_text};
@@ -111,11 +112,18 @@ impl FaultSources {
             faults.push(fault(&files, error, format!("{text} ({reason})")));
         }
         let failures = problem.failures.as_deref().unwrap_or_default();
+        // An error in the file of a base comes once for each environment that inherits it.
+        let mut seen: BTreeMap<_, usize> = BTreeMap::new();
         for failure in failures {
             let (environment, key) = (&failure.environment, &failure.key);
             for error in &failure.errors {
                 let message = format!("{environment}/{key}: {} ({reason})", without_value(error));
-                faults.push(fault(&self.layers(environment, key), error, message));
+                let found = fault(&self.layers(environment, key), error, message);
+                let at = *seen.entry((found.path.clone(), key, without_value(error))).or_insert(faults.len());
+                match faults.get_mut(at) {
+                    Some(first) => first.message.extend(["; also in ", environment.as_str()]),
+                    None => faults.push(found),
+                }
             }
         }
         let unlisted = problem.total.unwrap_or_default().saturating_sub(failures.len() as u64);
