@@ -75,6 +75,8 @@ async fn metrics_change_with_the_work_of_the_cluster() {
     put(json!([])).if_any().send().await.refused(422, "validation_failed");
     put(json!({ "n": 1 })).if_match(9).send().await.refused(412, "version_conflict");
     project.client.delete(&format!("{}?dry_run=true", project.config("live"))).if_any().send().await.is(200);
+    project.create_bound("gone", "s", &json!({})).await;
+    project.client.delete(&project.config("gone")).if_any().send().await.is(204);
     let secret = json!({ "content": "s", "secrets": [""] });
     project.client.put(&project.config("sealed")).json(&secret).if_absent().send().await.is(201);
     project.client.get(&format!("{}?reveal=true", project.config("sealed"))).send().await.is(200);

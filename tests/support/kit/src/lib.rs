@@ -7,6 +7,7 @@ mod binary;
 mod client;
 mod clock;
 mod cluster;
+mod components;
 mod conditions;
 mod dev_cluster;
 mod event_stream;

@@ -1,13 +1,11 @@
 //! Checks responses against the API document: status, headers, media type and body.
 
+use crate::components::{DRY_RUN, close, standalone};
 use crate::{Answer, workspace};
 use jsonschema::{Draft, Validator};
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
-
-/// The schema of the JSON members that a dry run adds to a response.
-const DRY_RUN: &str = "#/components/schemas/DryRun";
 
 /// An API document with a cached validator for each response body.
 #[derive(Debug)]
@@ -263,28 +261,6 @@ impl Contract {
     }
 }
 
-/// A schema with only the components that it refers to, because a validator copies and indexes its whole document.
-fn standalone(schema: &Value, components: &Value) -> Value {
-    let (mut used, mut open) = (Map::new(), vec![schema]);
-    while let Some(value) = open.pop() {
-        match value {
-            Value::Object(members) => open.extend(members.values()),
-            Value::Array(items) => open.extend(items),
-            Value::String(text) => {
-                if let Some(name) = text.strip_prefix("#/components/schemas/")
-                    && !used.contains_key(name)
-                    && let Some(component) = components["schemas"].get(name)
-                {
-                    used.insert(name.to_owned(), component.clone());
-                    open.push(component);
-                }
-            }
-            _ => {}
-        }
-    }
-    json!({ "allOf": [schema], "components": { "schemas": used } })
-}
-
 /// Removes the members that any change or a dry run can add to a body. The schemas of bodies do not list these members,
 /// and would reject them as undocumented.
 fn take_common(body: &mut Value, is_dry_run: bool) -> Result<Value, String> {
@@ -355,45 +331,6 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
 
 fn documented_headers(response: &Value) -> BTreeSet<String> {
     response["headers"].as_object().into_iter().flatten().map(|(name, _)| name.to_lowercase()).collect()
-}
-
-/// Forbids undocumented members, in every schema that is not a part of another one.
-fn close(components: &mut Value) {
-    remove_dry_runs(components);
-    let mut parts = BTreeSet::new();
-    collect_parts(components, &mut parts);
-    let schemas = components["schemas"].as_object_mut().expect("there are schemas");
-    for (name, schema) in schemas {
-        let is_object = schema["type"] == "object" || schema["allOf"].is_array();
-        if is_object && !parts.contains(&format!("#/components/schemas/{name}")) {
-            let members: &mut Map<String, Value> = schema.as_object_mut().expect("a schema is an object");
-            members.insert("unevaluatedProperties".to_owned(), Value::Bool(false));
-        }
-    }
-}
-
-/// Removes the members of a dry run from the result of a change, because they are checked separately.
-fn remove_dry_runs(components: &mut Value) {
-    for schema in components["schemas"].as_object_mut().expect("there are schemas").values_mut() {
-        if let Some([body, dry_run]) = schema["allOf"].as_array().map(Vec::as_slice)
-            && dry_run["$ref"] == DRY_RUN
-        {
-            *schema = body.clone();
-        }
-    }
-}
-
-/// Collects the schemas that others are composed of.
-fn collect_parts(value: &Value, parts: &mut BTreeSet<String>) {
-    match value {
-        Value::Object(members) => {
-            let all = members.get("allOf").and_then(Value::as_array).into_iter().flatten();
-            parts.extend(all.filter_map(|part| part["$ref"].as_str()).map(str::to_owned));
-            members.values().for_each(|inner| collect_parts(inner, parts));
-        }
-        Value::Array(items) => items.iter().for_each(|inner| collect_parts(inner, parts)),
-        _ => {}
-    }
 }
 
 fn excerpt(answer: &Answer) -> String {
