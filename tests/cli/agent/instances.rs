@@ -150,7 +150,10 @@ async fn a_revoked_key_takes_the_client_and_the_agent_back_to_stable() {
         async || (machine.shell.run_line("instance list -o name").ok().lines().count() == 2).then_some(());
     until("the agent reports too", EVENTUALLY, both).await;
     operator.roll_out(json!({"web": 2})).await;
-    assert_eq!(documents(&*next(&mut instance).await), json!({"web": 2}));
+    let candidate = next(&mut instance).await;
+    assert_eq!(documents(&candidate), json!({"web": 2}));
+    // At the pace, the agent may have to wait for this answer.
+    candidate.accept();
     machine.has("web.json", "2\n").await;
     machine.shell.run(&["api-key", "revoke", created["id"].as_str().expect("an id")]).ok();
     assert_eq!(documents(&*next(&mut instance).await), json!({"web": 1}));
