@@ -55,7 +55,7 @@ pub fn verify(from: &str, wanted: &WantedState, root_keys: &RootKeyArgs) -> anyh
         None => root_keys.root_keys.clone().map(RootKeySources::in_folder),
     };
     let are_required = sources.is_some();
-    let root_keys = BackupRootKeys { sources, are_required };
+    let root_keys = BackupRootKeys { sources, are_required, may_follow_later: false };
     let work = work_folder(&std::env::temp_dir(), "guardian-verify-")?;
     let (backup, invalid) = read(from, wanted, keys(wanted)?, root_keys, work.path())?;
     if !invalid.is_empty() {
@@ -115,8 +115,11 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
     let work = work_folder(&settings.data_dir, "restore-")?;
     let keys = keys(&args.wanted)?.or(settings.backup_keys);
-    let root_keys =
-        BackupRootKeys { sources: Some(settings.root_keys.sources()), are_required: !args.without_root_key };
+    let root_keys = BackupRootKeys {
+        sources: Some(settings.root_keys.sources()),
+        are_required: !args.without_root_key,
+        may_follow_later: true,
+    };
     let (backup, invalid) = read(&args.from, &args.wanted, keys, root_keys, work.path())?;
     if !invalid.is_empty() && !args.delete_invalid {
         bail!("{}\nTo restore without these documents, add --delete-invalid", summary(&invalid));

@@ -5,7 +5,7 @@ use adapter_security::{NodeKeyring, RootKeySources};
 use anyhow::ensure;
 use application::BackupCheck;
 use application::ports::RootKeys as _;
-use domain::{ProjectSeed, State, Webhook};
+use domain::{ProjectSeed, State};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -18,6 +18,8 @@ pub(crate) struct BackupRootKeys {
     pub(crate) sources: Option<RootKeySources>,
     /// Whether a missing key is an error. Otherwise the documents that need it are not checked.
     pub(crate) are_required: bool,
+    /// Whether a missing key that no config needs is only a warning.
+    pub(crate) may_follow_later: bool,
 }
 
 impl BackupRootKeys {
@@ -29,13 +31,14 @@ impl BackupRootKeys {
         let (folder, keyring) = (sources.folder.clone(), Arc::new(NodeKeyring::new(sources, None)));
         keyring.follow(&seeds).await;
         let fault = |row: &ProjectSeed| keyring.state(row).fault().map(ToString::to_string);
-        // Restored webhooks are disabled, so their key can follow later.
-        for line in grouped(state, |row| fault(row).filter(|_| seals_only_webhooks(state, row))) {
+        // A webhook gives its project a seed too. Restored webhooks are disabled, so their key can follow later.
+        let may_follow = |row: &ProjectSeed| self.may_follow_later && !has_secret_configs(state, row);
+        for line in grouped(state, |row| fault(row).filter(|_| may_follow(row))) {
             terminal::print_error(format_args!(
-                "warning: webhooks cannot deliver without their root key: {line}"
+                "warning: {line}. No config needs it now, but webhooks, new secrets and earlier ones do"
             ));
         }
-        let faults = grouped(state, |row| fault(row).filter(|_| !seals_only_webhooks(state, row)));
+        let faults = grouped(state, |row| fault(row).filter(|_| !may_follow(row)));
         ensure!(
             faults.is_empty() || !self.are_required,
             "the secret values of the backup cannot be opened:\n  {}\nKey files belong in {}, as root-N.key. If a key is \
@@ -47,9 +50,8 @@ impl BackupRootKeys {
     }
 }
 
-fn seals_only_webhooks(state: &State, seed: &ProjectSeed) -> bool {
-    state.webhooks(&seed.project).any(Webhook::is_sealed)
-        && state.environments(&seed.project).all(|one| state.marked_in(&one.id).next().is_none())
+fn has_secret_configs(state: &State, seed: &ProjectSeed) -> bool {
+    state.environments(&seed.project).any(|one| state.marked_in(&one.id).next().is_some())
 }
 
 /// One line for each root key that the state needs.
