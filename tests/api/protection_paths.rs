@@ -89,6 +89,10 @@ impl Estate {
         if let Some(project) = all[PROJECT].as_object_mut() {
             project.remove("usage");
         }
+        // The warning of too few approvers ends when another test creates an administrator of the platform.
+        if let Some(policy) = all[POLICY].as_object_mut() {
+            policy.remove("warnings");
+        }
         all
     }
 
