@@ -1,0 +1,1 @@
+"""The cases. The runner imports every module of this folder."""

@@ -1,0 +1,76 @@
+"""The loss of a node and of the whole cluster. An instance of each language lives through the same outage."""
+import os
+import signal
+
+from harness.checks import eventually
+from harness.driver import Client
+from harness.live import Project
+from harness.states import limits
+from harness.trial import Trial, outage
+from harness.wire import Gate
+from nodes import Node
+
+
+def start_at(trials: list[Trial], victim: Node, survivor: Node) -> tuple[Project, dict[str, Client]]:
+    """Opens clients that stream from `victim`, and can move to `survivor`."""
+    project, gate = trials[0].project(), Gate(survivor.port)
+    trials[0].callback(gate.close)
+    project.cluster.entry = survivor
+    project.put("a", limits(1))
+    apps = {t.language: t.open(project, servers=[victim.url, gate.url]).bind("a") for t in trials}
+    gate.is_open = True
+    all_run(project, apps, 1)
+    return project, apps
+
+
+def all_run(project: Project, apps: dict[str, Client], expected: int) -> None:
+    eventually("the values", lambda: {name: app.max("a") for name, app in apps.items()}, dict.fromkeys(apps, expected))
+    eventually("the fleet", lambda: sorted((it["sdk"].partition("/")[0], it["state"]) for it in project.instances()),
+               sorted((name.split()[0], "current") for name in apps))
+
+
+@outage
+def an_abort_reaches_the_clients_of_a_frozen_node(trials: list[Trial]) -> None:
+    leader, follower, _ = trials[0].cluster().leader_first()
+    project, apps = start_at(trials, follower, leader)
+    rollout = project.roll_out({"a": limits(2)})
+    all_run(project, apps, 2)
+    os.kill(follower.pid, signal.SIGSTOP)
+    try:
+        project.abort(rollout)
+        all_run(project, apps, 1)
+    finally:
+        os.kill(follower.pid, signal.SIGCONT)
+
+
+@outage
+def the_leader_is_killed(trials: list[Trial]) -> None:
+    cluster = trials[0].cluster()
+    leader, follower, _ = cluster.leader_first()
+    project, apps = start_at(trials, leader, follower)
+    leader.kill()
+    try:
+        project.put("a", limits(2))
+        all_run(project, apps, 2)
+    finally:
+        leader.start(cluster.program)
+        leader.ready()
+
+
+@outage
+def a_start_from_the_cache_and_a_restore(trials: list[Trial]) -> None:
+    cluster, project = trials[0].cluster(), trials[0].project()
+    project.put("a", limits(1))
+    cluster.back_up()
+    apps = {t.language: t.open(project).bind("a") for t in trials}
+    eventually("those without a cache", lambda: [t.language for t in trials if not t.cached()], [])
+    project.put("a", limits(2, "not saved"))
+    eventually("those with an old cache", lambda: [t.language for t in trials if "not saved" not in t.cached()], [])
+    cluster.stop()
+    apps |= {f"{t.language} from the cache": t.open(project, timeout_ms=200).bind("a") for t in trials}
+    eventually("the values", lambda: {name: app.max("a") for name, app in apps.items()}, dict.fromkeys(apps, 2))
+    cluster.restore()
+    all_run(project, apps, 1)
+    # The same version as the one that was lost, with another document.
+    project.put("a", limits(3))
+    all_run(project, apps, 3)

@@ -1,0 +1,78 @@
+"""Slots, goodbyes, crashes, forks and the exit."""
+from harness.checks import equal, eventually
+from harness.script import Script
+from harness.states import limits
+from harness.trial import Trial, case
+
+
+def slots(script: Script) -> set[str]:
+    return {instance.rpartition(":")[2] for instance in script.instances()}
+
+
+def takes_slot(t: Trial, slot: str) -> None:
+    script = t.script()
+    t.open(script)
+    eventually("the slot", lambda: slots(script), {slot})
+
+
+@case(races_sdk_limit=True)
+def close_says_goodbye_once_and_frees_the_slot(t: Trial) -> None:
+    script = t.script()
+    app = t.open(script).bind("a")
+    script.hears()
+    takes_slot(t, "1")
+    app.call("close")
+    app.call("close")
+    eventually("the goodbyes", lambda: [(goodbye.path, goodbye.query) for goodbye in script.goodbyes],
+               [(script.reports[0].path, {"boot_id": [script.report()["boot_id"]]})])
+    script.publish({"a": limits(2)})
+    takes_slot(t, "0")
+    equal("the value after close", app.max("a"), 1)
+    equal("the goodbye came last", script.goodbyes[0].received_at > script.reports[-1].received_at, True)
+
+
+@case(races_sdk_limit=True)
+def a_crash_leaves_the_candidate_pending_and_frees_the_slot(t: Trial) -> None:
+    script, shared, crashing = t.script(), t.driver, t.own_driver()
+    t.open(script).bind("a")
+    script.hears()
+    t.driver = shared
+    takes_slot(t, "1")
+    script.offer({7: {"a": limits(2, "crash")}})
+    eventually("the process has ended", lambda: crashing.process.poll() is not None)
+    script.hears(pending=[7])
+    equal("goodbyes", len(script.goodbyes), 0)
+    takes_slot(t, "0")
+
+
+@case()
+def nothing_keeps_the_process_alive(t: Trial) -> None:
+    driver, connected, away = t.own_driver(), t.script(), t.script()
+    app = t.open(connected, health=True).bind("a")
+    t.open(away)
+    away.on_stream = lambda request: request.hang()
+    away.reconnects()
+    connected.offer({7: {"a": limits(2, "hang")}})
+    eventually("the calls", lambda: app.calls("a"), [2])
+    driver.exits()
+
+
+@case(needs="fork", races_sdk_limit=True)
+def a_forked_child_is_another_instance(t: Trial) -> None:
+    script, driver = t.script(), t.own_driver()
+    script.report_after_ms = 200
+    app = t.open(script).bind("a")
+    app.call("observe", name="jobs", ok=True, count=5)
+    script.hears()
+    parent = script.report()["boot_id"]
+    app.call("fork")
+    eventually("the slots", lambda: slots(script), {"0", "1"})
+    app.call("observe", name="jobs", ok=True, count=2)
+    script.publish({"a": limits(2)})
+    app.runs("a", 2)
+    eventually("the revisions and signals of parent and child",
+               lambda: [(it["applied_revision"], it.get("signals")) for it in script.instances().values()],
+               [(script.revision, {"jobs": {"total": total, "bad": 0}}) for total in (5, 2)])
+    app.call("close")
+    eventually("goodbyes for the parent", lambda: [it.query["boot_id"] == [parent] for it in script.goodbyes], [False])
+    driver.exits()

@@ -1,0 +1,1 @@
+"""What the cases are written with: drivers, scripted nodes, a real cluster, and checks."""

@@ -1,0 +1,126 @@
+"""Plays the cases to the drivers of the given languages. `scripts/sdks conformance` starts it."""
+import argparse
+import contextlib
+import importlib
+import os
+import shutil
+import signal
+import sys
+import tempfile
+import threading
+import time
+import traceback
+from concurrent.futures import Future, ThreadPoolExecutor
+from pathlib import Path
+
+from harness.driver import PROGRAMS, Driver
+from harness.live import LiveCluster
+from harness.trial import CASES, Case, Trial
+
+CONCURRENT_CASES = 20
+# Each failure may take a whole deadline, so a broken SDK would otherwise hold the run for a long time.
+FAILURES_MAX = 20
+
+
+class Run(contextlib.ExitStack):
+    """Owns what the cases share: a driver for each language, and the cluster."""
+
+    def __init__(self, home: Path, is_verbose: bool) -> None:
+        super().__init__()
+        self.home, self.is_verbose = home, is_verbose
+        self.passed: list[str] = []
+        self.failed: list[str] = []
+        self._drivers: dict[str, Driver] = {}
+        self._cluster: Future[LiveCluster] = Future()
+        self._starting = threading.Lock()
+
+    def play_all(self, cases: list[Case], languages: list[str]) -> None:
+        self._drivers = {language: self.enter_context(Driver(language, self.home)) for language in languages}
+        pool = ThreadPoolExecutor(CONCURRENT_CASES)
+        self.callback(pool.shutdown, cancel_futures=True)
+        plays = [pool.submit(self._play, case, [language]) for case in cases for language in languages
+                 if not case.is_outage and case.applies_to(language)]
+        for play in plays:
+            play.result()
+        for case in cases:
+            if case.is_outage:
+                self._play(case, languages)
+
+    def cluster(self) -> LiveCluster:
+        with self._starting:
+            if not self._cluster.done():
+                try:
+                    self._cluster.set_result(self.enter_context(LiveCluster(self.home)))
+                except (Exception, SystemExit) as error:
+                    self._cluster.set_exception(error)
+        return self._cluster.result()
+
+    def _play(self, case: Case, languages: list[str]) -> None:
+        if len(self.failed) >= FAILURES_MAX:
+            return
+        title, began = f"{','.join(languages)} {case.name}", time.monotonic()
+        for attempt in range(1, case.attempts + 1):
+            trials = [Trial(language, self._drivers[language], self.home, self.cluster) for language in languages]
+            try:
+                with contextlib.ExitStack() as stack:
+                    case.play([stack.enter_context(trial) for trial in trials])
+            except (Exception, SystemExit) as error:
+                logs = " ".join(str(trial.driver.log) for trial in trials)
+                say(f"{'FAILED' if attempt == case.attempts else 'AGAIN'} {title}\n{describe(error)}\n    log: {logs}")
+            else:
+                self.passed += languages
+                if self.is_verbose:
+                    say(f"ok {title} ({time.monotonic() - began:.1f} s)")
+                return
+        self.failed.append(title)
+
+
+def say(text: str) -> None:
+    print(text + "\n", end="", flush=True)
+
+
+def describe(error: BaseException) -> str:
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if "/cases/" in frame.filename]
+    lines = [f"    {Path(frame.filename).name}:{frame.lineno}: {frame.line}" for frame in frames]
+    return "\n".join([*lines, f"    {type(error).__name__}: {error}"])
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="scripts/sdks conformance", description=__doc__)
+    parser.add_argument("languages", nargs="+")
+    parser.add_argument("-k", action="append", metavar="WORD", help="only cases with one of these words in their name")
+    parser.add_argument("-v", action="store_true", help="also prints each case that passes")
+    parser.add_argument("--list", action="store_true", help="only prints the names of the cases")
+    arguments = parser.parse_intermixed_args()
+    for module in sorted(Path(__file__).with_name("cases").glob("[a-z]*.py"), reverse=True):
+        importlib.import_module(f"cases.{module.stem}")
+    cases = [case for case in CASES if any(word in case.name for word in arguments.k or [""])]
+    if not cases:
+        parser.error("no case has such a name")
+    if arguments.list:
+        say("\n".join(case.name for case in cases))
+        return 0
+    for language in arguments.languages:
+        if not (PROGRAMS / language / "driver").exists():
+            parser.error(f"there is no driver; run `scripts/sdks build {language}`")
+    for case in cases:
+        if lacking := [language for language in arguments.languages if not case.applies_to(language)]:
+            say(f"not for {', '.join(lacking)} (no {case.needs}): {case.name}")
+
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    home, began = Path(tempfile.mkdtemp(prefix="guardian-conformance-")), time.monotonic()
+    with Run(home, arguments.v) as run:
+        run.play_all(cases, arguments.languages)
+    passed = ", ".join(f"{language} {run.passed.count(language)}" for language in arguments.languages)
+    say(f"conformance: passed {passed}; {len(run.failed)} failed; "
+        f"{time.monotonic() - began:.0f} s, {sum(os.times()[:4]):.0f} s of CPU")
+    if len(run.failed) >= FAILURES_MAX:
+        say(f"No case was started after {FAILURES_MAX} failures.")
+    if run.failed:
+        return 1
+    shutil.rmtree(home)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
