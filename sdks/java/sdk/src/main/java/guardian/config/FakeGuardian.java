@@ -1,0 +1,50 @@
+package guardian.config;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A client for tests. It has the logic of the real one, and needs no server. */
+public final class FakeGuardian extends Guardian {
+  private long revision;
+
+  private FakeGuardian() {
+    super(new Changes(new Ledger(false), state -> {}), new Signals(), new Link() {});
+  }
+
+  /** Returns a client with these documents, each as JSON text under its key. */
+  public static FakeGuardian of(Map<String, String> documents) {
+    var fake = new FakeGuardian();
+    documents.forEach(fake::set);
+    return fake;
+  }
+
+  /**
+   * Changes a document, and returns after the callbacks.
+   *
+   * @throws GuardianException with the reason, if the application refuses the document
+   */
+  public void set(String key, String json) {
+    changes.bindings.forbidReentry("set");
+    try {
+      take(key, new State.Config(Json.MAPPER.readValue(json, JsonNode.class), List.of()));
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(key + " is not valid JSON", e);
+    }
+  }
+
+  private synchronized void take(String key, State.Config config) {
+    var configs = new HashMap<>(changes.bindings.current().configs);
+    // Undoes a refused document, which would otherwise not be tried again.
+    changes.offer(new State(revision, Map.copyOf(configs), Map.of(), Map.of(), false));
+    changes.settle();
+    configs.put(key, config);
+    changes.offer(new State(++revision, configs, Map.of(), Map.of(), false));
+    changes.settle();
+    if (!config.equals(changes.bindings.current().configs.get(key))) {
+      throw new GuardianException(changes.ledger.rejectedKeys().get(key));
+    }
+  }
+}

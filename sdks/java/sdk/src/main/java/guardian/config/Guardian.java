@@ -1,0 +1,251 @@
+package guardian.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A client that keeps configs current and takes part in their rollouts. It is thread-safe. Open one
+ * for each application.
+ *
+ * <pre>{@code
+ * Guardian guardian = Guardian.builder().service("checkout").prefixes("checkout.").open();
+ * Live<Limits> limits = guardian.bind("checkout.limits", Limits.class);
+ * limits.onChange(next -> pool.resize(next.maxItems()));
+ * }</pre>
+ */
+public sealed class Guardian implements AutoCloseable permits FakeGuardian {
+  final Changes changes;
+  final Signals signals;
+  private final Link link;
+
+  Guardian(Changes changes, Signals signals, Link link) {
+    this.changes = changes;
+    this.signals = signals;
+    this.link = link;
+  }
+
+  /** Returns a builder. What it is not given comes from the {@code GUARDIAN_*} variables. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /**
+   * Binds a config to a type, usually a record. From now on, a change is rejected if Jackson, the
+   * constructor or a constraint of Bean Validation refuses it. A binding lasts as long as the
+   * client.
+   *
+   * @throws GuardianException if the config is missing or refused, or if the type has constraints
+   *     and there is no validator
+   * @throws IllegalStateException if it is called from a callback or a parser
+   */
+  public <T> Live<T> bind(String key, Class<T> type) {
+    return bind(key, document -> Json.convert(document, type));
+  }
+
+  /** Binds a config with a parser of your own, whose result is validated too. */
+  public <T> Live<T> bind(String key, Parser<T> parser) {
+    return bindAll(List.of(key), documents -> parser.parse(documents.get(key)));
+  }
+
+  /** Binds several configs to one value. The parser gets an object of their documents by key. */
+  public <T> Live<T> bindAll(Collection<String> keys, Parser<T> parser) {
+    List<String> bound = List.copyOf(keys);
+    bound.forEach(link::requireSelected);
+    link.refresh();
+    return new Live<>(changes.bindings, changes.bind(new Binding(bound, parser)), link);
+  }
+
+  /** Returns the values of all bindings at one revision. */
+  public Snapshot snapshot() {
+    link.refresh();
+    return changes.bindings.current();
+  }
+
+  /**
+   * Rejects the newest running candidate, and returns to the stable configs in the background. If
+   * no candidate runs, it reports the last stable change as rejected, and keeps its values.
+   */
+  public void reject(String reason) {
+    changes.reject(String.valueOf(reason));
+  }
+
+  /**
+   * Counts an event by which rollouts are judged, without I/O. There may be 8 signals, with names
+   * such as {@code payments.card}. Others are dropped with one warning.
+   */
+  public void observe(String signal, boolean ok) {
+    signals.observe(signal, ok);
+  }
+
+  /** Returns the status for a health endpoint, without I/O. */
+  public Status status() {
+    return new Status(
+        changes.bindings.current().revision(),
+        changes.isFromCache(),
+        link.failure(),
+        changes.ledger.rejectedKeys(),
+        changes.ledger.rejectedCandidates());
+  }
+
+  /**
+   * Says goodbye within 2 seconds. Values stay readable. It may be repeated, and also runs when the
+   * JVM shuts down.
+   */
+  @Override
+  public void close() {
+    link.close();
+  }
+
+  /** Turns a document into a value. It must not block. */
+  @FunctionalInterface
+  public interface Parser<T> {
+    /** Returns a value that is not null, or throws to refuse the document. */
+    T parse(JsonNode document) throws Exception;
+  }
+
+  /** Checks the application every second, and after each change. */
+  @FunctionalInterface
+  public interface HealthCheck {
+    /** Returns within 10 seconds, or throws if the application does not work. */
+    void check() throws Exception;
+  }
+
+  /** The options of a client. Each wins over its variable, and a repeated call replaces it. */
+  public static final class Builder {
+    List<String> servers = List.of();
+    List<String> keys = List.of();
+    List<String> prefixes = List.of();
+    List<String> consumers = List.of();
+    Map<String, String> labels = Map.of();
+    String project;
+    String environment;
+    String token;
+    String service;
+    Duration timeout;
+    Duration maxAge;
+    Path cacheDir;
+    boolean cacheSecrets;
+    HealthCheck health;
+
+    private Builder() {}
+
+    /** Sets the URLs of the nodes. Default: {@code GUARDIAN_SERVER}. */
+    public Builder servers(String... servers) {
+      this.servers = List.of(servers);
+      return this;
+    }
+
+    /** Sets the project. Default: {@code GUARDIAN_PROJECT}. */
+    public Builder project(String project) {
+      this.project = project;
+      return this;
+    }
+
+    /** Sets the environment. Default: {@code GUARDIAN_ENVIRONMENT}, or {@code default}. */
+    public Builder environment(String environment) {
+      this.environment = environment;
+      return this;
+    }
+
+    /** Sets the API key. Default: {@code GUARDIAN_TOKEN}, a token file, or a pod's token. */
+    public Builder token(String token) {
+      this.token = token;
+      return this;
+    }
+
+    /** Names the service, as a label and as a part of the instance's id. */
+    public Builder service(String service) {
+      this.service = service;
+      return this;
+    }
+
+    /** Sets the labels by which rollouts select instances. */
+    public Builder labels(Map<String, String> labels) {
+      this.labels = Map.copyOf(labels);
+      return this;
+    }
+
+    /** Names the contracts on which the application relies. Default: all of its keys. */
+    public Builder consumers(String... consumers) {
+      this.consumers = List.of(consumers);
+      return this;
+    }
+
+    /** Selects configs. Without keys and prefixes, the client reads all that it may. */
+    public Builder keys(String... keys) {
+      this.keys = List.of(keys);
+      return this;
+    }
+
+    /** Selects the configs whose keys begin with one of these texts. */
+    public Builder prefixes(String... prefixes) {
+      this.prefixes = List.of(prefixes);
+      return this;
+    }
+
+    /** Limits the wait of {@link #open}. Default: {@code GUARDIAN_TIMEOUT}, or 5 seconds. */
+    public Builder timeout(Duration timeout) {
+      this.timeout = timeout;
+      return this;
+    }
+
+    /** Sets the folder of the cache. Default: {@code GUARDIAN_CACHE_DIR}, or the user's cache. */
+    public Builder cacheDir(Path cacheDir) {
+      this.cacheDir = cacheDir;
+      return this;
+    }
+
+    /** Also caches configs with secret values, as plaintext. */
+    public Builder cacheSecrets(boolean cacheSecrets) {
+      this.cacheSecrets = cacheSecrets;
+      return this;
+    }
+
+    /** Sets a check whose failure rejects a candidate. It may fail while the application starts. */
+    public Builder health(HealthCheck health) {
+      this.health = health;
+      return this;
+    }
+
+    /**
+     * For serverless code: a read revalidates values that are older than this. The client then does
+     * no background work, and takes no part in rollouts.
+     */
+    public Builder maxAge(Duration maxAge) {
+      this.maxAge = maxAge;
+      return this;
+    }
+
+    /**
+     * Waits for the configs until the timeout, and then starts from the cache.
+     *
+     * @throws GuardianException if a setting is invalid, the credential is refused, or there is
+     *     neither a server nor a cache
+     */
+    public Guardian open() {
+      var settings = new Settings(this, System::getenv);
+      var cache = new CacheFile(settings);
+      var changes = new Changes(new Ledger(health != null), cache::write);
+      var signals = new Signals();
+      Link link =
+          maxAge == null
+              ? new WatchingLink(settings, changes, signals)
+              : new PollingLink(settings, changes);
+      try {
+        link.start(cache);
+        return new Guardian(changes, signals, link);
+      } catch (InterruptedException e) {
+        link.close();
+        Thread.currentThread().interrupt();
+        throw new GuardianException("the start was interrupted");
+      } catch (RuntimeException e) {
+        link.close();
+        throw e;
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package guardian.config;
+
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Calls the application's health check, one call at a time. */
+final class HealthMonitor {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final long CALL_SECONDS_MAX = 10;
+
+  private final Guardian.HealthCheck check;
+  private final Changes changes;
+  private final Ledger ledger;
+  private final AtomicBoolean isReportDue = new AtomicBoolean();
+
+  HealthMonitor(Guardian.HealthCheck check, Changes changes) {
+    this.check = check;
+    this.changes = changes;
+    ledger = changes.ledger;
+  }
+
+  void checkAndReport() {
+    isReportDue.set(true);
+    ledger.checkDue.wake();
+  }
+
+  void run() throws InterruptedException {
+    ExecutorService caller =
+        Executors.newSingleThreadExecutor(task -> Daemons.create("health-check", task::run));
+    try {
+      while (true) {
+        ledger.checkDue.await(INTERVAL);
+        boolean reports = isReportDue.getAndSet(false);
+        call(caller);
+        if (reports) {
+          ledger.news.wake();
+        }
+      }
+    } finally {
+      caller.shutdown();
+    }
+  }
+
+  private void call(ExecutorService caller) throws InterruptedException {
+    Ledger.Check began = ledger.beginCheck();
+    Future<?> call =
+        caller.submit(
+            () -> {
+              check.check();
+              return null;
+            });
+    try {
+      call.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+      ledger.passed(began);
+    } catch (ExecutionException e) {
+      failed(began, Log.describe(e.getCause()));
+    } catch (TimeoutException e) {
+      call.cancel(true);
+      failed(began, "the health check did not return within " + CALL_SECONDS_MAX + " s");
+    }
+  }
+
+  private void failed(Ledger.Check began, String cause) {
+    ledger.failed(began, changes.mask.reason(cause));
+    changes.due.wake();
+  }
+}

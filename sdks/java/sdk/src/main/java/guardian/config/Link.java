@@ -1,0 +1,19 @@
+package guardian.config;
+
+/** How a client gets its states. The defaults are those of the fake, which has no cluster. */
+interface Link {
+  /** Returns when the first state is taken. */
+  default void start(CacheFile cache) throws InterruptedException {}
+
+  /** Runs before values are used. */
+  default void refresh() {}
+
+  default void requireSelected(String key) {}
+
+  /** Returns the last failure, or null while connected. */
+  default String failure() {
+    return null;
+  }
+
+  default void close() {}
+}

@@ -1,0 +1,155 @@
+package guardian.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Sends the reports, one at a time, and then the goodbye. */
+final class Reporter {
+  private static final Duration INTERVAL = Duration.ofSeconds(15);
+  private static final long INTERVAL_MS_MIN = 50;
+  private static final Duration REQUEST_TIME = Duration.ofSeconds(3);
+  private static final Duration CHECK_WAIT = Duration.ofSeconds(1);
+
+  private final Settings settings;
+  private final Transport transport;
+  private final Identity identity;
+  private final Ledger ledger;
+  private final SecretMask mask;
+  private final Signals signals;
+  private final Backoff backoff = new Backoff();
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private String streamNode;
+  private String node;
+  private boolean hasWarned;
+
+  Reporter(
+      Settings settings, Transport transport, Identity identity, Changes changes, Signals signals) {
+    this.settings = settings;
+    this.transport = transport;
+    this.identity = identity;
+    this.ledger = changes.ledger;
+    this.mask = changes.mask;
+    this.signals = signals;
+  }
+
+  void run(StateStream stream, HealthMonitor monitor) throws InterruptedException {
+    Duration pause = INTERVAL;
+    Map<Long, String> reported = Map.of();
+    while (stopped.getCount() > 0) {
+      if (!ledger.news.await(pause) && settings.health != null) {
+        monitor.checkAndReport();
+        ledger.news.await(CHECK_WAIT);
+      }
+      if (ledger.hasRevision() && stopped.getCount() > 0) {
+        reported = ledger.rejectedCandidates();
+        pause = report(stream.node());
+      }
+    }
+    // The goodbye must not overtake a rejection.
+    if (!reported.equals(ledger.rejectedCandidates())) {
+      report(stream.node());
+    }
+    if (node != null) {
+      sayGoodbye();
+    }
+  }
+
+  void stop() {
+    stopped.countDown();
+    ledger.news.wake();
+  }
+
+  /** Returns the time until the next report. */
+  private Duration report(String connected) throws InterruptedException {
+    if (!connected.equals(streamNode)) {
+      streamNode = connected;
+      node = connected;
+    }
+    ObjectNode body = Json.object().put("boot_id", identity.bootId).put("sdk", Transport.CLIENT);
+    settings.labels.forEach(body.putObject("labels")::put);
+    settings.keys.forEach(body.putArray("keys")::add);
+    settings.prefixes.forEach(body.putArray("prefixes")::add);
+    settings.consumers.forEach(body.putArray("consumers")::add);
+    body.set("signals", signals.counts());
+    CompletableFuture<Void> receipt = ledger.describe(body);
+    try {
+      Duration pause = putCompatibly(body);
+      receipt.complete(null);
+      node = connected;
+      hasWarned = false;
+      backoff.reset();
+      return pause;
+    } catch (IOException | RuntimeException e) {
+      return failed(e);
+    }
+  }
+
+  private Duration failed(Exception failure) throws InterruptedException {
+    String message = mask.reason("cannot report to " + node + ": " + Log.describe(failure));
+    if (failure instanceof Problem problem && problem.isBusy()) {
+      stopped.await(problem.retryAfter.toMillis(), TimeUnit.MILLISECONDS);
+    } else if (failure instanceof Problem problem && problem.isFinal()) {
+      // The stream logs a credential that is no longer valid.
+      if (!hasWarned && problem.status != 401) {
+        Log.warn(message);
+      }
+      hasWarned = true;
+      return INTERVAL;
+    } else {
+      Log.debug(message);
+      moveOn();
+    }
+    return backoff.next();
+  }
+
+  /** During an upgrade, a node may refuse the members that release 0.2 lacks. */
+  private Duration putCompatibly(ObjectNode body) throws IOException, InterruptedException {
+    try {
+      return put(body);
+    } catch (Problem problem) {
+      if (problem.status != 400 && problem.status != 422) {
+        throw problem;
+      }
+      body.get("changes").forEach(change -> ((ObjectNode) change).remove("proven_ms"));
+      return put(body.remove(List.of("sdk", "pending", "health", "signals")));
+    }
+  }
+
+  private Duration put(JsonNode body) throws IOException, InterruptedException {
+    var request = Transport.withBody(transport.request(node, path()), "PUT", body);
+    Deadline deadline = Deadline.after(REQUEST_TIME);
+    try (Response response = transport.send(node, request, deadline)) {
+      response.json(deadline); // The connection is reused only after the end of the body.
+      long afterMs = response.number("Guardian-Report-After-Ms", INTERVAL.toMillis());
+      return Duration.ofMillis(Math.max(INTERVAL_MS_MIN, Math.min(afterMs, INTERVAL.toMillis())));
+    }
+  }
+
+  private void sayGoodbye() throws InterruptedException {
+    for (int attempt = 0; attempt < settings.servers.size(); attempt++) {
+      var request = transport.request(node, path() + "?boot_id=" + identity.bootId).DELETE();
+      try {
+        transport.send(node, request, Deadline.after(REQUEST_TIME)).close();
+        return;
+      } catch (IOException e) {
+        Log.debug("cannot say goodbye to " + node);
+        moveOn();
+      }
+    }
+  }
+
+  private String path() {
+    return "/instances/" + identity.id;
+  }
+
+  private void moveOn() {
+    node = settings.servers.get((settings.servers.indexOf(node) + 1) % settings.servers.size());
+  }
+}

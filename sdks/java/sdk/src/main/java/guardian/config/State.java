@@ -1,0 +1,67 @@
+package guardian.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The stable configs, their errors and the candidates at one revision. Nobody modifies it. */
+record State(
+    long revision,
+    Map<String, Config> configs,
+    Map<String, String> errors,
+    Map<Long, Candidate> candidates,
+    boolean isCached) {
+  static final State EMPTY = new State(0, Map.of(), Map.of(), Map.of(), false);
+
+  /** A document, with the JSON Pointers of its secret values. */
+  record Config(JsonNode content, List<String> secrets) {}
+
+  record Candidate(Map<String, Config> put, Set<String> delete, Map<String, String> errors) {
+    Candidate() {
+      this(new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
+    }
+
+    List<String> keys() {
+      return Stream.concat(put.keySet().stream(), delete.stream()).toList();
+    }
+  }
+
+  State at(long newRevision) {
+    return new State(newRevision, configs, errors, candidates, isCached);
+  }
+
+  State withoutCandidates() {
+    return new State(revision, configs, errors, Map.of(), isCached);
+  }
+
+  /** Returns the configs as these candidates change them. */
+  Map<String, Config> overlay(Collection<Candidate> running) {
+    if (running.isEmpty()) {
+      return configs;
+    }
+    var result = new HashMap<>(configs);
+    for (Candidate candidate : running) {
+      result.putAll(candidate.put());
+      candidate.delete().forEach(result::remove);
+    }
+    return result;
+  }
+
+  Set<String> keysChangedSince(State earlier) {
+    if (configs == earlier.configs) {
+      return Set.of();
+    }
+    var keys = new HashSet<>(configs.keySet());
+    keys.addAll(earlier.configs.keySet());
+    keys.removeIf(key -> Objects.equals(configs.get(key), earlier.configs.get(key)));
+    return keys;
+  }
+}

@@ -1,0 +1,247 @@
+package guardian.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Reads the state stream, and moves between the nodes. One thread at a time drives it. */
+final class StateStream {
+  /** A node that is behind waits for 5 seconds before it answers. */
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(8);
+
+  private static final Duration STAY_TIME = Duration.ofSeconds(4);
+  private static final Duration STREAM_TIME_MAX = Duration.ofDays(365);
+
+  /** Opens at the first state, or at a refusal that is final. */
+  final CountDownLatch answered = new CountDownLatch(1);
+
+  private final Settings settings;
+  private final Transport transport;
+  private final Changes changes;
+  private final String instanceHeader;
+  private final Backoff backoff = new Backoff();
+  private final Set<String> tried = new HashSet<>();
+  private final Set<String> outdated = new HashSet<>();
+  private final Set<String> behind = new HashSet<>();
+  private final Set<String> leaderless = new HashSet<>();
+  private final Set<String> keyless = new HashSet<>();
+  private int position;
+  private String lastId;
+  private boolean hasWarned;
+  private volatile State state = State.EMPTY;
+  private volatile String connectedNode;
+  private volatile String failure;
+  private volatile boolean isRefused;
+
+  /** Without the header of an instance, each connection ends at its first state or heartbeat. */
+  StateStream(Settings settings, Transport transport, Changes changes, String instanceHeader) {
+    this.settings = settings;
+    this.transport = transport;
+    this.changes = changes;
+    this.instanceHeader = instanceHeader;
+    position = ThreadLocalRandom.current().nextInt(settings.servers.size());
+  }
+
+  String node() {
+    return connectedNode;
+  }
+
+  String failure() {
+    return failure;
+  }
+
+  void follow() throws InterruptedException {
+    while (true) {
+      Thread.sleep(attempt(Deadline.after(STREAM_TIME_MAX)).toMillis());
+    }
+  }
+
+  /** Ends the wait of the start: offers the cache, unless a node has answered. */
+  synchronized void finishStart(CacheFile cache) {
+    if (state != State.EMPTY) {
+      return;
+    }
+    String cause = Settings.first(failure, String.join(", ", settings.servers) + ": timed out");
+    if (isRefused) {
+      throw new GuardianException(cause);
+    }
+    try {
+      publish(cache.read());
+    } catch (IOException e) {
+      throw new GuardianException("cannot start: " + cause + "; " + e.getMessage());
+    }
+    failure = cause;
+    Log.warn("starting from the cache: " + cause);
+  }
+
+  /** Reads from one node, and returns the pause before the next attempt. */
+  Duration attempt(Deadline end) throws InterruptedException {
+    String node = settings.servers.get(position);
+    // A node that hangs must leave time for the others.
+    boolean isHurried = tried.add(node) && state == State.EMPTY || instanceHeader == null;
+    Duration patience =
+        isHurried ? settings.timeout.dividedBy(settings.servers.size()) : ANSWER_TIME;
+    try (Response response = transport.send(node, request(node), end.within(patience))) {
+      read(node, response, end);
+      return Duration.ZERO;
+    } catch (Problem problem) {
+      refused(node, problem);
+      if (problem.isBusy()) {
+        return backoff.next().plus(problem.retryAfter);
+      }
+    } catch (IOException | RuntimeException e) {
+      // The end of the caller's time says less than the failure before it.
+      if (failure == null || !end.hasPassed()) {
+        failed(node, Log.describe(e));
+      }
+    }
+    position = (position + 1) % settings.servers.size();
+    return backoff.next();
+  }
+
+  private HttpRequest.Builder request(String node) {
+    var path = new StringBuilder("/watch?form=state&reveal=true");
+    settings.keys.forEach(key -> path.append("&key=").append(Transport.encode(key)));
+    settings.prefixes.forEach(prefix -> path.append("&prefix=").append(Transport.encode(prefix)));
+    var request = transport.request(node, path.toString()).header("Accept", "text/event-stream");
+    if (instanceHeader != null) {
+      request.header("Guardian-Instance", instanceHeader);
+    }
+    return lastId == null ? request : request.header("Last-Event-ID", lastId);
+  }
+
+  private void read(String node, Response response, Deadline end)
+      throws IOException, InterruptedException {
+    if (!response.header("Content-Type").startsWith("text/event-stream")) {
+      throw new IOException("the response is not an event stream");
+    }
+    long heartbeatMs = response.number("Guardian-Heartbeat-Ms", 15_000);
+    var parser = new EventParser();
+    var connection = new Connection(node);
+    byte[] chunk;
+    while ((chunk = response.read(end.within(Duration.ofMillis(2 * heartbeatMs + 3000)))) != null) {
+      for (EventParser.Event event : parser.feed(chunk)) {
+        if (event.name().equals("state") || event.name().equals("heartbeat")) {
+          JsonNode data = Json.parse(event.data());
+          heartbeatMs = data.path("heartbeat_ms").asLong(heartbeatMs);
+          if (connection.take(event, data) && instanceHeader == null) {
+            return;
+          }
+        }
+      }
+    }
+    throw new IOException("the stream has ended");
+  }
+
+  private synchronized void publish(State next) {
+    state = next;
+    changes.offer(next);
+    answered.countDown();
+  }
+
+  private synchronized void refused(String node, Problem problem) {
+    boolean isOutdated = problem.code.equals("unknown_parameter");
+    boolean isFinal = isOutdated ? isLast(outdated, node) : problem.isFinal();
+    hasWarned |= isFinal;
+    failed(node, isOutdated ? "this SDK needs Guardian 0.3 or later" : problem.getMessage());
+    if (problem.code.equals("behind") && isLast(behind, node)) {
+      lastId = null;
+    }
+    if (isFinal && !isRefused) {
+      isRefused = true;
+      answered.countDown();
+      if (state != State.EMPTY) {
+        Log.warn("keeping only the stable configs: " + failure);
+        changes.offer(state.withoutCandidates());
+      }
+    }
+  }
+
+  private void failed(String node, String cause) {
+    // A single failure is routine: streams end with their token, and nodes restart.
+    boolean isOutage = failure != null && state != State.EMPTY;
+    failure = changes.mask.reason(node + ": " + cause);
+    if (isOutage && !hasWarned) {
+      hasWarned = true;
+      Log.warn("disconnected, and trying again: " + failure);
+    } else if (!hasWarned) {
+      Log.debug(failure);
+    }
+  }
+
+  /** Adds a node to a set, and returns whether all are in it. */
+  private boolean isLast(Set<String> nodes, String node) {
+    nodes.add(node);
+    return nodes.size() == settings.servers.size();
+  }
+
+  /** Takes the events of one response. */
+  private final class Connection {
+    private final String node;
+    private final Deadline stay = Deadline.after(STAY_TIME);
+    private StateAssembler parts;
+    private boolean isEstablished;
+
+    Connection(String node) {
+      this.node = node;
+    }
+
+    /** Returns whether the event has completed or confirmed a state. */
+    boolean take(EventParser.Event event, JsonNode data) throws IOException {
+      State next = event.name().equals("state") ? assemble(data) : confirm(data);
+      if (next == null) {
+        return false;
+      }
+      if (stay.hasPassed() || !Objects.equals(lastId, event.id())) {
+        backoff.reset();
+      }
+      lastId = event.id() != null && event.id().matches("[ -~]+") ? event.id() : lastId;
+      connectedNode = node;
+      failure = null;
+      isRefused = false;
+      hasWarned = false;
+      behind.clear();
+      outdated.clear();
+      publish(next);
+      if (!isEstablished) {
+        isEstablished = true;
+        changes.ledger.news.wake();
+      }
+      if (!data.path("leaderless").asBoolean()) {
+        leaderless.clear();
+      } else if (settings.servers.size() > 1 && (leaderless.add(node) || stay.hasPassed())) {
+        throw new IOException("the node has no leader");
+      }
+      return true;
+    }
+
+    private State confirm(JsonNode heartbeat) throws IOException {
+      long revision = StateAssembler.number(heartbeat, "revision");
+      return lastId == null || parts != null ? null : state.at(revision);
+    }
+
+    private State assemble(JsonNode part) throws IOException {
+      if (parts == null) {
+        parts = new StateAssembler(state);
+      }
+      parts.add(part);
+      if (part.path("more").asBoolean()) {
+        return null;
+      }
+      if (!parts.needsOtherNode()) {
+        keyless.clear();
+      } else if (!keyless.contains(node) && !isLast(keyless, node)) {
+        throw new IOException("the node lacks the key of a secret value");
+      }
+      State complete = parts.finish(false);
+      parts = null;
+      return complete;
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package guardian.config;
+
+import java.util.Map;
+import java.util.Optional;
+
+/** The status of a client at one moment. Its texts have no secret values. */
+public final class Status {
+  private final long revision;
+  private final boolean fromCache;
+  private final String connectionError;
+  private final Map<String, String> rejectedKeys;
+  private final Map<Long, String> rejectedCandidates;
+
+  Status(
+      long revision,
+      boolean fromCache,
+      String connectionError,
+      Map<String, String> rejectedKeys,
+      Map<Long, String> rejectedCandidates) {
+    this.revision = revision;
+    this.fromCache = fromCache;
+    this.connectionError = connectionError;
+    this.rejectedKeys = rejectedKeys;
+    this.rejectedCandidates = rejectedCandidates;
+  }
+
+  /** Returns the revision of the running configs. */
+  public long revision() {
+    return revision;
+  }
+
+  /** Returns whether the client started from its cache, and has reached no node since. */
+  public boolean fromCache() {
+    return fromCache;
+  }
+
+  /** Returns the last failure with its node, or nothing while the client is connected. */
+  public Optional<String> connectionError() {
+    return Optional.ofNullable(connectionError);
+  }
+
+  /** Returns the reasons for which stable configs are refused, by key. */
+  public Map<String, String> rejectedKeys() {
+    return rejectedKeys;
+  }
+
+  /** Returns the reasons for which candidates are refused, by the id of their change request. */
+  public Map<Long, String> rejectedCandidates() {
+    return rejectedCandidates;
+  }
+
+  @Override
+  public String toString() {
+    return "Status[revision=%d, fromCache=%b, connectionError=%s, rejected=%s %s]"
+        .formatted(revision, fromCache, connectionError, rejectedKeys, rejectedCandidates);
+  }
+}

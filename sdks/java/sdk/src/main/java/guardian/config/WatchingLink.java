@@ -1,0 +1,96 @@
+package guardian.config;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** Owns the threads of an instance: for the stream, the changes, the reports and the health. */
+final class WatchingLink implements Link {
+  private static final Duration CLOSE_TIME = Duration.ofMillis(1800);
+
+  private final Settings settings;
+  private final Changes changes;
+  private final Transport transport;
+  private final Identity identity;
+  private final StateStream stream;
+  private final Reporter reporter;
+  private final Thread reading;
+  private final Thread applying;
+  private final Thread reporting;
+  private final Thread checking;
+  private final Thread exitHook = Daemons.create("exit", this::close);
+  private volatile boolean isClosed;
+
+  WatchingLink(Settings settings, Changes changes, Signals signals) {
+    this.settings = settings;
+    this.changes = changes;
+    transport = new Transport(settings);
+    identity = new Identity(settings);
+    stream = new StateStream(settings, transport, changes, identity.header());
+    var monitor = new HealthMonitor(settings.health, changes);
+    reporter = new Reporter(settings, transport, identity, changes, signals);
+    reading = Daemons.create("stream", stream::follow);
+    applying = Daemons.create("changes", this::apply);
+    reporting = Daemons.create("reports", () -> reporter.run(stream, monitor));
+    checking = Daemons.create("health", monitor::run);
+  }
+
+  @Override
+  public void start(CacheFile cache) throws InterruptedException {
+    reading.start();
+    stream.answered.await(settings.timeout.toMillis(), TimeUnit.MILLISECONDS);
+    stream.finishStart(cache);
+    reporting.start();
+    changes.settle();
+    applying.start();
+    if (settings.health != null) {
+      checking.start();
+    }
+    Runtime.getRuntime().addShutdownHook(exitHook);
+  }
+
+  @Override
+  public void requireSelected(String key) {
+    settings.requireSelected(key);
+  }
+
+  @Override
+  public String failure() {
+    return stream.failure();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    Deadline end = Deadline.after(CLOSE_TIME);
+    reading.interrupt();
+    checking.interrupt();
+    changes.stop();
+    reporter.stop();
+    try {
+      TimeUnit.NANOSECONDS.timedJoin(reporting, end.nanosLeft());
+      if (!changes.bindings.isReentry()) {
+        TimeUnit.NANOSECONDS.timedJoin(applying, end.nanosLeft());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    reporting.interrupt();
+    transport.close();
+    identity.release();
+    try {
+      Runtime.getRuntime().removeShutdownHook(exitHook);
+    } catch (IllegalStateException ignored) {
+      // The JVM is already shutting down.
+    }
+  }
+
+  private void apply() throws InterruptedException {
+    while (!isClosed) {
+      changes.due.await();
+      changes.settle();
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package guardian.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import jakarta.servlet.AsyncContext;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.catalina.startup.Tomcat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class GuardianFilterTest {
+  private final FakeGuardian fake = FakeGuardian.of(Map.of());
+  private final Tomcat tomcat = new Tomcat();
+  @TempDir Path folder;
+
+  @AfterEach
+  void stop() throws Exception {
+    tomcat.stop();
+    tomcat.destroy();
+  }
+
+  @Test
+  void errorsCountOnceAlsoWhenTheyComeAsynchronously() throws Exception {
+    serve(
+        Duration.ofHours(1),
+        (request, response, chain) -> {
+          String path = ((HttpServletRequest) request).getRequestURI();
+          if (path.startsWith("/async")) {
+            request.startAsync().dispatch(path.substring("/async".length()));
+          } else if (path.equals("/throw")) {
+            throw new IOException("expected by the test");
+          } else {
+            ((HttpServletResponse) response).setStatus(Integer.parseInt(path.substring(1)));
+          }
+        });
+    for (String path : List.of("/200", "/404", "/async/200")) {
+      assertTrue(get(path).getResponseCode() < 500);
+    }
+    assertEquals(0, awaitBad("http", 3));
+    for (String path : List.of("/500", "/throw", "/async/async/500", "/async/throw")) {
+      assertEquals(500, get(path).getResponseCode());
+    }
+    assertEquals(4, awaitBad("http", 7));
+    assertEquals(0, awaitBad("http_slow", 7));
+  }
+
+  @Test
+  void aLateStartIsSlowAndALongStreamIsNot() throws Exception {
+    var open = new LinkedBlockingQueue<AsyncContext>();
+    serve(Duration.ofMillis(1), (request, response, chain) -> open.add(request.startAsync()));
+    InputStream stream = get("/?flushed").getInputStream();
+    assertEquals(0, awaitBad("http_slow", 1));
+    AsyncContext streaming = open.take();
+    streaming.getResponse().getOutputStream().write('a');
+    streaming.getResponse().flushBuffer();
+    assertEquals('a', stream.read());
+    streaming.complete();
+
+    var late = new FutureTask<>(get("/")::getResponseCode);
+    new Thread(late).start();
+    assertEquals(1, awaitBad("http_slow", 2));
+    open.take().complete();
+    assertEquals(200, late.get());
+    assertEquals(0, awaitBad("http", 2));
+  }
+
+  private void serve(Duration slow, Filter application) throws Exception {
+    // Starts a response before the clock does, so that the machine's speed has no part.
+    Filter flusher =
+        (request, response, chain) -> {
+          if (request.getParameter("flushed") != null) {
+            response.flushBuffer();
+          }
+          chain.doFilter(request, response);
+        };
+    System.setProperty("catalina.home", folder.toString());
+    tomcat.setBaseDir(folder.toString());
+    tomcat.setPort(0);
+    tomcat.getConnector().setProperty("address", "127.0.0.1");
+    tomcat
+        .addContext("", null)
+        .addServletContainerInitializer(
+            (classes, context) -> {
+              var servlet =
+                  context.addServlet(
+                      "unreached", new org.apache.catalina.servlets.DefaultServlet());
+              servlet.addMapping("/");
+              servlet.setAsyncSupported(true);
+              for (Filter filter : List.of(flusher, new GuardianFilter(fake, slow), application)) {
+                var added = context.addFilter(filter.toString(), filter);
+                added.setAsyncSupported(true);
+                added.addMappingForUrlPatterns(
+                    java.util.EnumSet.allOf(DispatcherType.class), true, "/*");
+              }
+            },
+            null);
+    tomcat.start();
+  }
+
+  private HttpURLConnection get(String path) throws IOException {
+    URI uri = URI.create("http://127.0.0.1:" + tomcat.getConnector().getLocalPort() + path);
+    return (HttpURLConnection) uri.toURL().openConnection();
+  }
+
+  private int awaitBad(String signal, int total) throws InterruptedException {
+    while (fake.signals.counts().path(signal).path("total").asInt() < total) {
+      Thread.sleep(10);
+    }
+    assertEquals(total, fake.signals.counts().path(signal).path("total").asInt());
+    return fake.signals.counts().path(signal).path("bad").asInt();
+  }
+}

@@ -1,0 +1,71 @@
+package guardian.config.spring;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import guardian.config.Guardian;
+import guardian.config.Live;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.springframework.core.env.EnumerablePropertySource;
+
+/** The current properties of a config, with the names of the endpoint for Spring Cloud Config. */
+final class GuardianPropertySource extends EnumerablePropertySource<Live<Map<String, Object>>> {
+  final String key;
+
+  GuardianPropertySource(Guardian guardian, String key) {
+    super("guardian:" + key, guardian.bind(key, GuardianPropertySource::flatten));
+    this.key = key;
+  }
+
+  @Override
+  public String[] getPropertyNames() {
+    return source.get().keySet().toArray(String[]::new);
+  }
+
+  @Override
+  public Object getProperty(String property) {
+    return source.get().get(property);
+  }
+
+  static Map<String, Object> flatten(JsonNode document) {
+    var properties = new LinkedHashMap<String, Object>();
+    walk(document, document.isObject() ? "" : "document", properties);
+    return properties;
+  }
+
+  private static void walk(JsonNode node, String name, Map<String, Object> into) {
+    if (node.isObject()) {
+      var spellings = new HashMap<String, Integer>();
+      node.fieldNames()
+          .forEachRemaining(member -> spellings.merge(relaxed(member), 1, Integer::sum));
+      for (var member : node.properties()) {
+        boolean hasTwin = spellings.get(relaxed(member.getKey())) > 1;
+        walk(member.getValue(), join(name, member.getKey(), hasTwin), into);
+      }
+    } else if (!node.isEmpty()) {
+      for (int index = 0; index < node.size(); index++) {
+        walk(node.get(index), name + "[" + index + "]", into);
+      }
+    } else if (node.isBoolean()) {
+      into.put(name, node.booleanValue());
+    } else {
+      // Other numbers are text, because Spring would convert the number 1.5 to the integer 1.
+      into.put(name, node.isInt() ? node.numberValue() : node.asText(""));
+    }
+  }
+
+  /** Outside brackets, Spring drops punctuation, and confuses twins such as a-b and AB. */
+  private static String join(String name, String member, boolean hasTwin) {
+    if (name.isEmpty() || member.startsWith("[")) {
+      return name + member;
+    }
+    boolean hasBrackets = member.contains("[") || member.contains("]");
+    boolean needsBrackets = hasTwin || !member.matches("[\\w.-]*");
+    return needsBrackets && !hasBrackets ? name + "[" + member + "]" : name + "." + member;
+  }
+
+  private static String relaxed(String member) {
+    return member.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
+  }
+}

@@ -1,0 +1,93 @@
+package guardian.config.spring;
+
+import guardian.config.Guardian;
+import guardian.config.GuardianException;
+import java.util.HashSet;
+import java.util.Set;
+import org.springframework.boot.ConfigurableBootstrapContext;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.NestedExceptionUtils;
+
+/** Collects the imported keys, opens one client for them, and hands it to the application. */
+final class Imports {
+  private final ConfigurableBootstrapContext bootstrap;
+  private final Guardian.Builder builder;
+  private final Set<String> keys = new HashSet<>();
+  private String environment;
+  private Guardian guardian;
+  private GuardianException failure;
+
+  Imports(ConfigurableBootstrapContext bootstrap, Binder binder) {
+    this.bootstrap = bootstrap;
+    builder = bootstrap.getOrElseSupply(Guardian.Builder.class, Guardian::builder);
+    binder.bind("spring.application.name", String.class).ifBound(builder::service);
+    binder.bind("guardian.server", String[].class).ifBound(builder::servers);
+    binder.bind("guardian.project", String.class).ifBound(builder::project);
+    binder.bind("guardian.environment", String.class).ifBound(builder::environment);
+    binder.bind("guardian.token", String.class).ifBound(builder::token);
+    binder.bind("guardian.prefixes", String[].class).ifBound(builder::prefixes);
+    binder.bind("guardian.consumers", String[].class).ifBound(builder::consumers);
+    binder
+        .bind("guardian.labels", Bindable.mapOf(String.class, String.class))
+        .ifBound(builder::labels);
+    binder.bind("guardian.cache-secrets", Boolean.class).ifBound(builder::cacheSecrets);
+  }
+
+  /** Returns the key of a location. */
+  String add(String location) {
+    String[] parts = location.split("/", 3);
+    if (parts.length == 3) {
+      String named = parts[0] + "/" + parts[1];
+      if (!named.equals(environment) && (environment != null || guardian != null)) {
+        throw new IllegalArgumentException(
+            "guardian:" + location + " must name the same environment as the first import");
+      }
+      environment = named;
+      builder.project(parts[0]).environment(parts[1]);
+    }
+    String key = parts.length == 3 ? parts[2] : location;
+    if (key.isEmpty()) {
+      throw new IllegalArgumentException("write guardian:KEY or guardian:PROJECT/ENVIRONMENT/KEY");
+    }
+    keys.add(key);
+    return key;
+  }
+
+  /** Tries only once, so that several optional imports do not each wait for the timeout. */
+  Guardian client() {
+    if (guardian == null && failure == null) {
+      try {
+        guardian =
+            bootstrap.getOrElseSupply(
+                Guardian.class, builder.keys(keys.toArray(String[]::new))::open);
+        bootstrap.addCloseListener(event -> handOver(event.getApplicationContext()));
+      } catch (GuardianException e) {
+        failure = e;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return guardian;
+  }
+
+  private void handOver(ConfigurableApplicationContext context) {
+    context.getBeanFactory().registerSingleton("guardian", guardian);
+    context.addApplicationListener(
+        event -> {
+          if (event instanceof ApplicationFailedEvent failed) {
+            // A goodbye alone would hide that a candidate keeps the application from starting.
+            guardian.reject(
+                "the start failed: "
+                    + NestedExceptionUtils.getMostSpecificCause(failed.getException()));
+            guardian.close();
+          } else if (event instanceof ContextClosedEvent && event.getSource() == context) {
+            guardian.close();
+          }
+        });
+  }
+}
