@@ -1,0 +1,122 @@
+/** The public face of an instance and its connection. The fake has no connection. */
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Bindings, Callback, Cell } from './bindings.js';
+import type { Connection } from './connection.js';
+import type { Binding, Guardian, Snapshot, Status } from './guardian.js';
+import type { Instance } from './instance.js';
+import { GuardianError, messageOf } from './log.js';
+import { measure, type Middleware, type MiddlewareOptions } from './middleware.js';
+import { rejectedKeys } from './report.js';
+import { contract, type Frozen, isStandard, type Schema } from './schema.js';
+import { keepAlive } from './time.js';
+
+// All fields are private at run time too, so that logging a client or a binding prints no secret.
+export class Client implements Guardian {
+  readonly #instance: Instance;
+  readonly #connection: Connection | undefined;
+  readonly #bound: Binding<unknown>[] = [];
+
+  constructor(instance: Instance, connection?: Connection) {
+    this.#instance = instance;
+    this.#connection = connection;
+  }
+
+  static instanceOf(guardian: Guardian): Instance {
+    if (!(guardian instanceof Client))
+      throw new TypeError('expected the awaited result of openGuardian or fakeGuardian');
+    return guardian.#instance;
+  }
+
+  async bind<T>(key: string, schema: Schema<T>): Promise<Binding<Frozen<T>>> {
+    if (!isStandard(schema) && typeof schema !== 'function') {
+      throw new TypeError(`${key}: expected a Standard Schema or a function`);
+    }
+    const { keys = [], prefixes = [] } = this.#connection?.settings ?? {};
+    if (keys.length + prefixes.length > 0 && !keys.includes(key) && !prefixes.some((each) => key.startsWith(each))) {
+      throw new GuardianError(`${key}: the key is outside the selection; add it to the option keys or prefixes`);
+    }
+    await this.refresh();
+    const cell = await keepAlive(this.#instance.bind(key, schema));
+    const binding = new CellBinding<Frozen<T>>(cell, this.#instance.bindings);
+    this.#bound.push(binding);
+    return binding;
+  }
+
+  snapshot(): Snapshot {
+    const values = new Map(this.#bound.map((binding) => [binding, binding.get()]));
+    return {
+      revision: this.#instance.bindings.revision,
+      get<T>(binding: Binding<T>): T {
+        if (!values.has(binding)) throw new GuardianError(`${binding.key}: the snapshot does not have this binding`);
+        return values.get(binding) as T;
+      },
+    };
+  }
+
+  status(): Status {
+    return {
+      revision: this.#instance.bindings.revision,
+      fromCache: this.#connection?.isFromCache ?? false,
+      connectionError: this.#connection?.stream.lastError,
+      rejectedKeys: Object.fromEntries(rejectedKeys(this.#instance, this.#connection?.health)),
+      rejectedCandidates: Object.fromEntries(this.#instance.rejectedCandidates),
+    };
+  }
+
+  reject(reason: string | Error): void {
+    this.#instance.reject(messageOf(reason));
+  }
+
+  observe(name: string, ok: boolean): void {
+    this.#instance.signals.observe(name, ok);
+  }
+
+  middleware({ slowMs = 1000 }: MiddlewareOptions = {}): Middleware {
+    return (_request, response, next) => {
+      const handle = () => measure(this, response, slowMs, next);
+      const renewal = this.#connection?.refresh();
+      return renewal ? renewal.then(handle) : handle();
+    };
+  }
+
+  wrap<Request extends IncomingMessage, Response extends ServerResponse>(
+    handler: (request: Request, response: Response) => unknown,
+    options?: MiddlewareOptions,
+  ): (request: Request, response: Response) => void {
+    const middleware = this.middleware(options);
+    return (request, response) => middleware(request, response, () => handler(request, response));
+  }
+
+  async refresh(): Promise<void> {
+    await this.#connection?.refresh();
+  }
+
+  async close(): Promise<void> {
+    await this.#connection?.close();
+  }
+}
+
+class CellBinding<T> implements Binding<T> {
+  readonly key: string;
+  readonly #cell: Cell;
+  readonly #bindings: Bindings;
+
+  constructor(cell: Cell, bindings: Bindings) {
+    this.key = cell.key;
+    this.#cell = cell;
+    this.#bindings = bindings;
+  }
+
+  get(): T {
+    return this.#cell.value as T;
+  }
+
+  onChange(callback: Callback<T>): () => void {
+    return this.#bindings.subscribe(this.#cell, callback as Callback<unknown>);
+  }
+
+  contract(): Record<string, unknown> {
+    return contract(this.#cell.schema);
+  }
+}

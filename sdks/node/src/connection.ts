@@ -1,0 +1,94 @@
+/** What both kinds of a client's link to the cluster share: the start, the cache and the end. */
+
+import { Cache } from './cache.js';
+import type { Instance } from './instance.js';
+import { GuardianError, messageOf } from './log.js';
+import { CLOSE_MS } from './reporter.js';
+import type { HealthMonitor } from './health.js';
+import type { Settings } from './settings.js';
+import { EMPTY_STATE, type State } from './state.js';
+import { StateStream, type StreamListener } from './stream.js';
+import { atMost, DeadlineError, within } from './time.js';
+import { Transport } from './transport.js';
+
+const CACHE_READ_MS = 10_000;
+
+export abstract class Connection {
+  isFromCache = false;
+  health: HealthMonitor | undefined;
+  readonly stream: StateStream;
+  protected readonly transport: Transport;
+  /** Ends the current reading of the stream. */
+  protected reading = new AbortController();
+  readonly #cache: Cache;
+
+  constructor(
+    readonly settings: Settings,
+    protected readonly instance: Instance,
+    instanceId?: string,
+  ) {
+    this.transport = new Transport(settings);
+    this.stream = new StateStream(settings, this.transport, instance.log, instanceId);
+    this.#cache = new Cache(settings, instance.log);
+    instance.listener.accepted = (configs, revision) => {
+      if (!this.isFromCache) this.#cache.save(configs, revision);
+    };
+  }
+
+  /** Gives the instance its first state, from a node or from the cache. */
+  async start(signal?: AbortSignal): Promise<void> {
+    await this.transport.loadCredential();
+    signal?.throwIfAborted();
+    let cancel: () => void = () => undefined;
+    const first = new Promise<void>((resolve, reject) => {
+      cancel = resolve;
+      this.connect({
+        state: () => resolve(),
+        failed: (isFinal) => isFinal && reject(new GuardianError(this.stream.lastError)),
+      });
+    });
+    signal?.addEventListener('abort', cancel);
+    try {
+      await within(this.settings.timeoutMs, () => first);
+    } catch (error) {
+      if (!(error instanceof DeadlineError)) throw error;
+      await this.#loadCache();
+    } finally {
+      signal?.removeEventListener('abort', cancel);
+    }
+    signal?.throwIfAborted();
+    await this.instance.offer(this.stream.state);
+  }
+
+  /** A promise that never fails if the values must be renewed before their use, and otherwise nothing. */
+  abstract refresh(): Promise<void> | undefined;
+
+  async close(): Promise<void> {
+    this.instance.close();
+    this.reading.abort();
+    await Promise.all([this.leave(), atMost(CLOSE_MS, this.#cache.saved())]);
+    this.transport.close();
+  }
+
+  /** Begins to read the stream, and tells `start` what happens. */
+  protected abstract connect(start: StreamListener): void;
+
+  protected abstract leave(): Promise<void>;
+
+  protected deliver(state: State): Promise<void> {
+    this.isFromCache = false;
+    return this.instance.offer(state);
+  }
+
+  async #loadCache(): Promise<void> {
+    const { stream } = this;
+    const cause = (stream.lastError ??= `${stream.node}: no state in time`);
+    const [cached] = await Promise.allSettled([within(CACHE_READ_MS, () => this.#cache.load())]);
+    // A node may have answered meanwhile.
+    if (stream.state !== EMPTY_STATE) return;
+    if (cached.status === 'rejected') throw new GuardianError(`cannot start: ${cause}; ${messageOf(cached.reason)}`);
+    this.isFromCache = true;
+    stream.state = cached.value;
+    this.instance.log.warn(`starts from the cache at revision ${cached.value.revision}: ${cause}`);
+  }
+}

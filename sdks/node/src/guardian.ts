@@ -1,0 +1,86 @@
+/** The interface of a client. */
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Middleware, MiddlewareOptions } from './middleware.js';
+import type { Frozen, Schema } from './schema.js';
+
+/** A client, from `openGuardian` or `fakeGuardian`. It never keeps the process alive. */
+export interface Guardian {
+  /**
+   * Binds a key to a type for the life of the client. From now on, a change that the schema refuses is rejected.
+   *
+   * @throws {GuardianError} if the stable config is missing, or the schema refuses it.
+   */
+  bind<T>(key: string, schema: Schema<T>): Promise<Binding<Frozen<T>>>;
+
+  /** The current values of all bindings. Reads without an `await` between them are of one revision anyway. */
+  snapshot(): Snapshot;
+
+  /** The condition of the client, for a health endpoint. It has no secret values. */
+  status(): Status;
+
+  /**
+   * Rejects the newest running candidate, and begins the return to the stable configs. Without a candidate, it reports
+   * the last stable change as rejected, and keeps its values.
+   */
+  reject(reason: string | Error): void;
+
+  /** Counts an event of one of up to 8 signals. A rollout aborts if its candidate raises the share of bad events. */
+  observe(name: string, ok: boolean): void;
+
+  /** Middleware for Express and Connect. It calls `refresh`, and counts the signals `http` and `http_slow`. */
+  middleware(options?: MiddlewareOptions): Middleware;
+
+  /** Puts the middleware around a handler of `node:http`. An exception counts as bad, and is thrown on. */
+  wrap<Request extends IncomingMessage, Response extends ServerResponse>(
+    handler: (request: Request, response: Response) => unknown,
+    options?: MiddlewareOptions,
+  ): (request: Request, response: Response) => void;
+
+  /** With `maxAgeMs`, renews older values; otherwise it does nothing. It never fails: the old values then stay. */
+  refresh(): Promise<void>;
+
+  /** Says goodbye within 2 s. It may be repeated, and the values stay readable. */
+  close(): Promise<void>;
+}
+
+/** A config as a value of the application's type. */
+export interface Binding<T> {
+  readonly key: string;
+
+  /** The current value. It does no I/O, and allocates nothing. */
+  get(): T;
+
+  /**
+   * Calls the callback with each new value before it becomes current. If the callback throws or its promise rejects,
+   * the change is rejected, and the callback gets the old value again. The callbacks of a change have 10 s together,
+   * after which the signal aborts.
+   *
+   * @returns a function that removes the callback.
+   */
+  onChange(callback: (next: T, context: { signal: AbortSignal }) => unknown): () => void;
+
+  /** The result of `contract` for the schema of this binding. */
+  contract(): Record<string, unknown>;
+}
+
+/** The values of one revision, which never change. */
+export interface Snapshot {
+  readonly revision: number;
+
+  /** @throws {GuardianError} if the binding is of another client, or newer than the snapshot. */
+  get<T>(binding: Binding<T>): T;
+}
+
+export interface Status {
+  /** The revision of the running values. */
+  readonly revision: number;
+  /** Whether the client has started from its cache, and no node has answered since. */
+  readonly fromCache: boolean;
+  /** The last failure of the connection, until a node answers again. */
+  readonly connectionError: string | undefined;
+  /** The reasons for the stable configs that are rejected or cannot be read, by key. */
+  readonly rejectedKeys: Readonly<Record<string, string>>;
+  /** The reasons for the rejected candidates, by the number of their change request. */
+  readonly rejectedCandidates: Readonly<Record<number, string>>;
+}

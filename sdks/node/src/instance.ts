@@ -1,0 +1,224 @@
+/** Decides which stable configs and candidates the application runs, and keeps its verdicts. It does no I/O. */
+
+import { Bindings, type Cell, type Reasons, valueOf } from './bindings.js';
+import { debug, GuardianError, type Log, messageOf, oneLine } from './log.js';
+import type { Schema } from './schema.js';
+import { Signals } from './signals.js';
+import { type Candidate, changedKeys, type Changes, type Configs, EMPTY_STATE, overlay, type State } from './state.js';
+import { SerialTask } from './time.js';
+
+export interface RunningCandidate {
+  readonly changes: Changes;
+  readonly takenAt: number;
+}
+
+export interface InstanceListener {
+  /** The application has accepted other stable configs. */
+  accepted?(configs: Configs, revision: number): void;
+  /** A candidate is pending. The application gets it when this resolves. */
+  announce?(): Promise<void>;
+  /** The values or the verdicts may have changed. */
+  changed?(): void;
+}
+
+export class Instance {
+  listener: InstanceListener = {};
+  readonly bindings: Bindings;
+  readonly signals: Signals;
+  /** The revision of the last state that was taken, with or without success. */
+  appliedRevision: number | undefined;
+  /** By id, the oldest first. */
+  readonly running = new Map<number, RunningCandidate>();
+  readonly pending = new Set<number>();
+  readonly rejectedCandidates = new Map<number, string>();
+  /** The last stable change, with a reason if the application has rejected it afterwards. */
+  lastChange: { readonly keys: readonly string[]; reason?: string } = { keys: [] };
+  /** Whether `lastChange` is still on trial. */
+  isTryingStable = false;
+
+  #state = EMPTY_STATE;
+  #accepted: Configs = EMPTY_STATE.stable;
+  #acceptedRevision = 0;
+  #refused: { stable: Configs; reasons: Reasons } | undefined;
+  #candidateOnTrial: number | undefined;
+  #takesCandidates = true;
+  #hasNews = false;
+  #isClosed = false;
+  readonly #task = new SerialTask(() => this.#take(this.#state));
+
+  constructor(readonly log: Log) {
+    this.bindings = new Bindings(log);
+    this.signals = new Signals(log);
+  }
+
+  /** Resolves when this state or a newer one has been tried. */
+  offer(state: State): Promise<void> {
+    const isHeartbeat = state.stable === this.#state.stable && this.#takesCandidates;
+    if (!isHeartbeat) this.log.mask.learn(state);
+    this.#hasNews ||= !isHeartbeat;
+    this.#state = state;
+    this.#takesCandidates = true;
+    return this.#task.request();
+  }
+
+  /** Runs only stable configs until the next state. */
+  dropCandidates(): void {
+    this.#takesCandidates = false;
+    if (this.running.size + this.pending.size > 0) this.#reconsider();
+  }
+
+  /** It does not wait for a change that is under way, so that a callback may bind too. */
+  async bind(key: string, schema: Schema<unknown>): Promise<Cell> {
+    const current = () => this.bindings.configs.get(key)?.json;
+    for (;;) {
+      const json = current();
+      try {
+        const cell = { key, schema, json, value: await valueOf(schema, json) };
+        if (json !== current()) continue;
+        this.bindings.cells.add(cell);
+        return cell;
+      } catch (error) {
+        if (json !== current()) continue;
+        const unsent = json === undefined ? this.#state.errors.get(key) : undefined;
+        const reason = this.log.reason(`${key}: ${unsent ?? messageOf(error)}`);
+        const id = this.#candidateOf(key);
+        if (id === undefined || this.#isClosed) throw new GuardianError(reason);
+        this.rejectCandidate(id, reason);
+        await this.#task.done();
+      }
+    }
+  }
+
+  reject(text: string): void {
+    const reason = this.log.reason(text);
+    const id = this.#candidateOnTrial ?? [...this.running.keys()].at(-1);
+    if (id === undefined) {
+      if (this.lastChange.reason !== undefined) return;
+      this.lastChange.reason = reason;
+      this.log.warn(`rejected the last change, whose values stay: ${reason}`);
+      this.listener.changed?.();
+    } else {
+      this.rejectCandidate(id, reason);
+    }
+  }
+
+  rejectCandidate(id: number, reason: string): void {
+    if (!this.rejectedCandidates.has(id)) {
+      this.rejectedCandidates.set(id, reason);
+      this.log.warn(`rejected the candidate of change ${id}: ${reason}`);
+      this.listener.changed?.();
+    }
+    this.#reconsider();
+  }
+
+  /** The stable configs that the application refuses, or that the server cannot send. */
+  rejectedKeys(): Reasons {
+    const refused = [...(this.#refused?.reasons ?? [])].filter(([key]) => this.#candidateOf(key) === undefined);
+    const reasons = new Map(refused);
+    const { keys, reason } = this.lastChange;
+    if (reason !== undefined) for (const key of keys) if (!reasons.has(key)) reasons.set(key, reason);
+    for (const [key, detail] of this.#state.errors) reasons.set(key, oneLine(`${key}: ${detail}`));
+    return reasons;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  #reconsider(): void {
+    this.#hasNews = true;
+    void this.#task.request();
+  }
+
+  async #take(state: State): Promise<void> {
+    if (this.#isClosed) return;
+    const hasNews = this.#hasNews;
+    this.#hasNews = false;
+    if (hasNews) {
+      debug('taking revision %d with %d candidates', state.revision, state.candidates.size);
+      for (const id of this.rejectedCandidates.keys())
+        if (!state.candidates.has(id)) this.rejectedCandidates.delete(id);
+      for (const [id, { error }] of state.candidates) {
+        if (error && this.#wants(id)) this.rejectCandidate(id, this.log.reason(error));
+      }
+      this.isTryingStable = true;
+      await this.#takeStable(state);
+      this.isTryingStable = false;
+      this.appliedRevision ??= state.revision;
+      for (const [id, candidate] of state.candidates) await this.#takeCandidate(state, id, candidate);
+    }
+    this.appliedRevision = state.revision;
+    if (hasNews) this.listener.changed?.();
+  }
+
+  async #takeStable(state: State): Promise<void> {
+    const { stable, revision } = state;
+    const ended = [...this.running.keys()].filter((id) => !this.#wants(id));
+    const layers = this.#layersExcept(ended);
+    const keys = changedKeys(this.#accepted, stable);
+    if (this.#refused && changedKeys(this.#refused.stable, stable).length > 0) this.#refused = undefined;
+
+    if (!this.#refused) {
+      const previous = this.lastChange;
+      // It is set first, because a callback may call `reject`.
+      if (keys.length > 0) this.lastChange = { keys };
+      const configs = overlay(stable, layers);
+      const reasons = await (keys.length > 0
+        ? this.bindings.attempt(configs, revision)
+        : this.bindings.restore(configs, revision));
+      if (reasons.size === 0) {
+        this.#accept(state, layers);
+      } else {
+        this.lastChange = previous;
+        this.#refused = { stable, reasons };
+        this.log.warn(`rejected revision ${revision}: ${[...reasons.values()].join('; ')}`);
+      }
+    }
+    if (this.#refused && ended.length > 0) {
+      await this.bindings.restore(overlay(this.#accepted, layers), this.#acceptedRevision);
+    }
+    for (const id of ended) this.running.delete(id);
+  }
+
+  async #takeCandidate(state: State, id: number, { changes }: Candidate): Promise<void> {
+    const running = this.running.get(id);
+    if (!this.#wants(id) || (running && changedKeys(running.changes, changes).length === 0)) return;
+    this.pending.add(id);
+    await this.listener.announce?.();
+    if (this.#wants(id)) {
+      const layers = [...this.#layersExcept([id]), changes];
+      this.#candidateOnTrial = id;
+      const [reason] = (await this.bindings.attempt(overlay(state.stable, layers), state.revision)).values();
+      this.#candidateOnTrial = undefined;
+      if (reason === undefined) {
+        this.running.set(id, { changes, takenAt: performance.now() });
+        this.#accept(state, layers);
+      } else {
+        this.rejectCandidate(id, reason);
+      }
+    }
+    this.pending.delete(id);
+  }
+
+  /** A stable config beneath a candidate was not tried, so its accepted predecessor stays. */
+  #accept({ stable, revision }: State, layers: Changes[]): void {
+    const previous = this.#accepted;
+    const untried = layers.map((layer) => new Map([...layer.keys()].map((key) => [key, previous.get(key)])));
+    this.#accepted = overlay(stable, untried);
+    this.#acceptedRevision = revision;
+    this.listener.accepted?.(this.#accepted, revision);
+  }
+
+  #wants(id: number): boolean {
+    const isOffered = this.#takesCandidates && this.#state.candidates.has(id);
+    return isOffered && !this.rejectedCandidates.has(id) && !this.#isClosed;
+  }
+
+  #layersExcept(ids: number[]): Changes[] {
+    return [...this.running].filter(([id]) => !ids.includes(id)).map(([, { changes }]) => changes);
+  }
+
+  #candidateOf(key: string): number | undefined {
+    return [...this.running].find(([, { changes }]) => changes.has(key))?.[0];
+  }
+}

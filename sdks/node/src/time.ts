@@ -1,0 +1,80 @@
+/** Pauses and deadlines. Only `keepAlive` keeps the process running. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+
+export const TIMER_MAX_MS = 2 ** 31 - 1;
+/** The time for the application's validators, for its callbacks, and for its health function. */
+export const APPLICATION_MS = 10_000;
+
+export class DeadlineError extends Error {}
+
+/** Waits for the time, or until the signal aborts. */
+export async function pause(ms: number, signal: AbortSignal): Promise<void> {
+  await sleep(ms, undefined, { ref: false, signal }).catch(() => undefined);
+}
+
+/** The pause after so many earlier failures in a row. */
+export function backoffMs(failures: number): number {
+  return Math.min(100 * 2 ** failures, 2000) * (0.5 + Math.random() / 2);
+}
+
+/** Runs a task. If it takes too long, this fails with a `DeadlineError`, and the task's signal aborts. */
+export async function within<T>(ms: number, task: (signal: AbortSignal) => T | PromiseLike<T>): Promise<T> {
+  const controller = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  const deadline = new Promise<never>((_, reject) => {
+    timer = setTimeout(
+      () => {
+        const error = new DeadlineError(`timed out after ${Math.round(ms / 100) / 10} s`);
+        reject(error);
+        controller.abort(error);
+      },
+      Math.max(ms, 1),
+    ).unref();
+  });
+  try {
+    return await Promise.race([task(controller.signal), deadline]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Waits for a promise whose outcome does not matter. */
+export async function atMost(ms: number, promise: Promise<unknown> | undefined): Promise<void> {
+  await within(ms, () => promise).catch(() => undefined);
+}
+
+/** Keeps the process from exiting while the application awaits the promise. */
+export async function keepAlive<T>(promise: Promise<T>): Promise<T> {
+  const timer = setTimeout(() => undefined, TIMER_MAX_MS);
+  try {
+    return await promise;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Runs a task that never fails, one run at a time. All requests that arrive during a run share the next one. */
+export class SerialTask {
+  #last: Promise<void> = Promise.resolve();
+  #isQueued = false;
+
+  constructor(private readonly task: () => Promise<void>) {}
+
+  /** Resolves after a run that began after this call. */
+  request(): Promise<void> {
+    if (!this.#isQueued) {
+      this.#isQueued = true;
+      this.#last = this.#last.then(() => {
+        this.#isQueued = false;
+        return this.task();
+      });
+    }
+    return this.#last;
+  }
+
+  /** Resolves after the runs that were requested so far. */
+  done(): Promise<void> {
+    return this.#last;
+  }
+}
