@@ -1,0 +1,36 @@
+// An application that prove.mjs compiles and runs against the installed package, as ESM and as CommonJS.
+
+import { createServer } from 'node:http';
+import { OpenFeature } from '@openfeature/server-sdk';
+import express from 'express';
+import { type Binding, contract, fakeGuardian, type Guardian } from 'guardian-config-sdk';
+import { GuardianProvider } from 'guardian-config-sdk/openfeature';
+import * as v from 'valibot';
+import { z } from 'zod';
+
+const Limits = z.object({ max: z.int(), tags: z.array(z.string()).default([]) });
+
+export async function mistakes(guardian: Guardian) {
+  const limits = (await guardian.bind('a', Limits)).get();
+  // @ts-expect-error: a value is frozen
+  limits.tags.push('new');
+  // @ts-expect-error: the schema has no such member
+  return limits.min;
+}
+
+async function main() {
+  const guardian = await fakeGuardian({ a: { max: 1 }, flag: true });
+  const bindings = [
+    await guardian.bind('a', Limits),
+    await guardian.bind('a', v.object({ max: v.number() })),
+    await guardian.bind('a', async (document) => Limits.parseAsync(document)),
+  ];
+  const typed: Binding<{ max: number }>[] = bindings;
+  express().use(guardian.middleware());
+  createServer(guardian.wrap((request, response) => response.end(request.url)));
+  await OpenFeature.setProviderAndWait(new GuardianProvider(guardian));
+  const flag = await OpenFeature.getClient().getBooleanValue('flag', false);
+  console.log([...typed.map((binding) => binding.get().max), contract(Limits).type, flag].join());
+}
+
+void main();

@@ -1,0 +1,73 @@
+// The start, the end and the slots of a client.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { getEventListeners } from 'node:events';
+import fs from 'node:fs';
+import { test } from 'node:test';
+import { inspect, promisify } from 'node:util';
+import { openGuardian } from 'guardian-config-sdk';
+import { claimSlot } from '../dist/slot.js';
+import { optionsFor, serve, standIn, until } from './support.mjs';
+
+const node = (...words) => promisify(execFile)(process.execPath, words, { cwd: import.meta.dirname, timeout: 120_000 });
+
+test('the process lives while it awaits open and close', async (t) => {
+  const { options } = await standIn(t);
+  const program = `require('guardian-config-sdk').openGuardian(${JSON.stringify(options)})
+    .then((guardian) => guardian.close()).then(() => console.log('closed'))`;
+  assert.equal((await node('--eval', program)).stdout, 'closed\n');
+});
+
+test('the workers of a cluster have their own slots, exit by themselves, and say goodbye', async (t) => {
+  const { options, goodbyes } = await standIn(t);
+  await node('worker.mjs', JSON.stringify(options));
+  await until(() => goodbyes.length >= 3);
+  assert.deepEqual(goodbyes.map((path) => /:(\w+)\?boot_id=/.exec(path)[1]).sort(), ['0', '1', '2']);
+});
+
+test('a signal cancels the start', async (t) => {
+  const controller = new AbortController();
+  const { url } = await serve(t, () => controller.abort());
+  for (const signal of [AbortSignal.abort(), controller.signal]) {
+    await assert.rejects(openGuardian({ ...optionsFor(url), signal }), { name: 'AbortError' });
+  }
+});
+
+test('a closed client leaves no connection, listener or slot', async (t) => {
+  const { options, server } = await standIn(t);
+  const { signal } = new AbortController();
+  const listeners = process.listenerCount('beforeExit');
+  await (await openGuardian({ ...options, signal })).close();
+  await until(async () => (await promisify(server.getConnections).call(server)) === 0);
+  assert.equal(process.listenerCount('beforeExit'), listeners);
+  assert.deepEqual(getEventListeners(signal, 'abort'), []);
+  assert.match((await claimSlot(options.service)).instanceId, /:0$/);
+});
+
+test('the status shows an outage and a rejection, and printing a client shows no token', async (t) => {
+  const { options, server } = await standIn(t);
+  const quiet = { ...options, logger: { warn: () => undefined } };
+  const first = await openGuardian(quiet);
+  assert.deepEqual([first.status().fromCache, first.status().connectionError], [false, undefined]);
+  await until(() => fs.readdirSync(options.cacheDir).some((name) => name.endsWith('.json')));
+  await first.close();
+  server.removeAllListeners('request');
+  const guardian = await openGuardian({ ...quiet, timeoutMs: 1 });
+  guardian.reject(new Error('no'));
+  const { connectionError, ...status } = guardian.status();
+  assert.ok(connectionError.includes(options.servers[0]));
+  assert.deepEqual(status, { revision: 1, fromCache: true, rejectedKeys: { count: 'no' }, rejectedCandidates: {} });
+  assert.ok(!inspect(guardian, { depth: null }).includes(options.token));
+  await guardian.close();
+});
+
+test('on macOS, a slot is the first file whose lock is free, or else the process id', async (t) => {
+  const codes = ['EAGAIN', undefined, 'EROFS'];
+  t.mock.method(fs, 'openSync', () => {
+    const code = codes.shift();
+    if (code) throw Object.assign(new Error(code), { code });
+  });
+  assert.match((await claimSlot('a b', 'darwin')).instanceId, /:a-b:1$/);
+  assert.ok((await claimSlot('a b', 'darwin')).instanceId.endsWith(`:p${process.pid}`));
+});

@@ -1,0 +1,60 @@
+// A stand-in for a node, and other things that several tests need.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+export const folder = mkdtempSync(join(tmpdir(), 'guardian-node-'));
+process.on('exit', () => rmSync(folder, { recursive: true }));
+
+export async function until(condition) {
+  const deadline = performance.now() + 120_000;
+  while (!(await condition())) {
+    assert.ok(performance.now() < deadline, `never true: ${condition}`);
+    await sleep(10);
+  }
+}
+
+/** A promise with a method that resolves it. */
+export function gate() {
+  let open;
+  const promise = new Promise((resolve) => (open = resolve));
+  return Object.assign(promise, { open });
+}
+
+export async function serve(t, handler) {
+  const server = createServer({ keepAliveTimeout: 0 }, handler).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return { server, url: `http://127.0.0.1:${server.address().port}` };
+}
+
+/** Each stream has one config, `count`, whose document is the number of streams so far. */
+export async function standIn(t) {
+  const goodbyes = [];
+  let streams = 0;
+  const { server, url } = await serve(t, (request, response) => {
+    if (request.method === 'DELETE') goodbyes.push(request.url);
+    if (request.method !== 'GET') return response.writeHead(204).end();
+    const state = { revision: ++streams, full: true, put: [{ key: 'count', content: streams }] };
+    response.writeHead(200, { 'Content-Type': 'text/event-stream' });
+    response.write(`event: state\ndata: ${JSON.stringify(state)}\nid: ${streams}\n\n`);
+  });
+  return { server, goodbyes, options: optionsFor(url) };
+}
+
+export function optionsFor(url) {
+  const service = `test-${new URL(url).port}`;
+  return {
+    servers: [url],
+    project: 'shop',
+    token: 'gdn_test',
+    service,
+    cacheDir: mkdtempSync(join(folder, 'cache-')),
+    timeoutMs: 600_000,
+  };
+}

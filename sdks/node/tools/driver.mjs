@@ -1,0 +1,135 @@
+// The driver for the conformance suite (sdks/conformance/README.md).
+
+import { createInterface } from 'node:readline';
+import { fakeGuardian, openGuardian } from 'guardian-config-sdk';
+import { z } from 'zod';
+// Only for the driver's own lines, whose documents may have large integers.
+import { parseJson, stringifyJson } from '../dist/json.js';
+
+const Limits = z.object({
+  max: z.union([z.int(), z.int64()]).refine((max) => max >= 0, 'must not be negative'),
+  note: z.string().default(''),
+});
+const FLAG_TYPES = {
+  boolean: { method: 'getBooleanDetails', fallback: false },
+  string: { method: 'getStringDetails', fallback: '' },
+  integer: { method: 'getNumberDetails', fallback: 0 },
+  float: { method: 'getNumberDetails', fallback: 0 },
+  object: { method: 'getObjectDetails', fallback: {} },
+};
+
+const show = ({ max, note }) => ({ max: String(max), note });
+
+/** One client of the runner, with a method for each `op`. */
+class Application {
+  #guardian;
+  #flags;
+  #sickness;
+  #bindings = new Map();
+  #calls = [];
+  #hanging = [];
+
+  async open({ timeout_ms, cache_dir, cache_secrets, max_age_ms, health, ...options }) {
+    this.#guardian = await openGuardian({
+      ...options,
+      timeoutMs: timeout_ms,
+      cacheDir: cache_dir,
+      cacheSecrets: cache_secrets,
+      maxAgeMs: max_age_ms,
+      health: health ? () => this.#check() : undefined,
+    });
+  }
+
+  async fake({ documents }) {
+    this.#guardian = await fakeGuardian(documents);
+  }
+
+  set({ key, document }) {
+    return this.#guardian.set(key, document);
+  }
+
+  async bind({ key }) {
+    const binding = await this.#guardian.bind(key, Limits);
+    this.#bindings.set(key, binding);
+    binding.onChange(async ({ max, note }) => {
+      this.#calls.push([key, String(max)]);
+      if (note.startsWith('refuse')) throw new Error(note);
+      if (note === 'throw') throw new TypeError('thrown');
+      if (note === 'hang') await new Promise((resolve) => this.#hanging.push(resolve));
+      if (note === 'crash') process.exit(1);
+    });
+  }
+
+  async get({ key }) {
+    await this.#guardian.refresh();
+    return show(this.#bindings.get(key).get());
+  }
+
+  async snapshot() {
+    await this.#guardian.refresh();
+    const snapshot = this.#guardian.snapshot();
+    const values = [...this.#bindings].map(([key, binding]) => [key, show(snapshot.get(binding))]);
+    return { revision: snapshot.revision, values: Object.fromEntries(values) };
+  }
+
+  calls() {
+    return this.#calls;
+  }
+
+  release() {
+    for (const resolve of this.#hanging.splice(0)) resolve();
+  }
+
+  health({ error }) {
+    this.#sickness = error;
+  }
+
+  reject({ reason }) {
+    this.#guardian.reject(reason);
+  }
+
+  observe({ name, ok, count = 1 }) {
+    for (let done = 0; done < count; done++) this.#guardian.observe(name, ok);
+  }
+
+  async flags({ client, evaluations }) {
+    const flags = await (this.#flags ??= this.#openFlags(String(client)));
+    const results = evaluations.map(async ({ key, type, context }) => {
+      const { method, fallback } = FLAG_TYPES[type];
+      const { value, variant = null, reason, errorCode = null } = await flags[method](key, fallback, context);
+      return { value, variant, reason, error: errorCode };
+    });
+    return Promise.all(results);
+  }
+
+  contract({ key }) {
+    return this.#bindings.get(key).contract();
+  }
+
+  close() {
+    return this.#guardian?.close();
+  }
+
+  async #openFlags(domain) {
+    const { OpenFeature } = await import('@openfeature/server-sdk');
+    const { GuardianProvider } = await import('guardian-config-sdk/openfeature');
+    await OpenFeature.setProviderAndWait(domain, new GuardianProvider(this.#guardian));
+    return OpenFeature.getClient(domain);
+  }
+
+  #check() {
+    if (this.#sickness) throw new Error(this.#sickness);
+    if ([...this.#bindings.values()].some((binding) => binding.get().note === 'sick')) throw new Error('sick');
+  }
+}
+
+const applications = new Map();
+createInterface({ input: process.stdin }).on('line', async (line) => {
+  const { id, op, ...command } = parseJson(line);
+  if (!applications.has(command.client)) applications.set(command.client, new Application());
+  try {
+    console.log(stringifyJson({ id, value: (await applications.get(command.client)[op](command)) ?? null }));
+  } catch (error) {
+    console.log(stringifyJson({ id, error: error.message }));
+  }
+});
