@@ -1,0 +1,207 @@
+"""The objects that an application holds."""
+
+import json
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar, overload
+
+from ._callbacks import BoundKey
+from ._calls import require_plain
+from ._engine import Engine, RunningConfigs
+from ._errors import ConfigError, log
+from ._parsers import contract, parser_for
+from ._source import Source
+from ._state import Document, State
+
+T = TypeVar("T")
+R = TypeVar("R")
+G = TypeVar("G", bound="Guardian")
+
+
+class Binding(Generic[T]):
+    """A config as a typed value that is always current. `Guardian.bind` creates it."""
+
+    __slots__ = ("_before_read", "_bound", "_engine", "_model")
+
+    def __init__(self, source: Source, bound: BoundKey, model: Callable[..., T]) -> None:
+        self._engine = source.engine
+        self._before_read = source.before_read
+        self._bound = bound
+        self._model = model
+
+    def __repr__(self) -> str:
+        return f"<Binding {self.key!r}>"
+
+    @property
+    def key(self) -> str:
+        """The key of the config."""
+        return self._bound.key
+
+    def get(self) -> T:
+        """Return the current value, without a lock or I/O. All callers share it, so do not change it."""
+        if self._before_read is not None:
+            self._before_read()
+        value: T = self._engine.running.values[self._bound]
+        return value
+
+    def on_change(self, callback: Callable[[T], R]) -> Callable[[T], R]:
+        """Call a plain function with each new value, before `get` returns that. It also works as a decorator.
+
+        An exception rejects the change, and the callbacks that ran then get the old value again. They run on another
+        thread in the order of their registration, and may take 10 s together.
+
+        Raises:
+            TypeError: The callback is a coroutine function.
+        """
+        require_plain("callback", callback)
+        self._engine.listen(self._bound, callback)
+        return callback
+
+    def contract(self) -> dict[str, Any]:
+        """Return the JSON Schema of the bound type, like `guardian_config.contract`."""
+        return contract(self._model)
+
+
+class Snapshot:
+    """The values of all bindings at one revision, as `snapshot[binding]`. `Guardian.snapshot` creates it."""
+
+    __slots__ = ("_running",)
+
+    def __init__(self, running: RunningConfigs) -> None:
+        self._running = running
+
+    @property
+    def revision(self) -> int:
+        """The revision of the stable configs."""
+        return self._running.revision
+
+    def __getitem__(self, binding: Binding[T]) -> T:
+        if binding._bound not in self._running.values:
+            raise KeyError(f"{binding.key} was bound after this snapshot, or by another client")
+        value: T = self._running.values[binding._bound]
+        return value
+
+
+@dataclass(frozen=True, kw_only=True)
+class Status:
+    """The condition of a client, for a health endpoint. `dataclasses.asdict` makes it fit for JSON.
+
+    Attributes:
+        revision: The revision of the running configs.
+        from_cache: Whether they come from the cache file.
+        connection_error: Why the client gets no changes, or None while it does.
+        rejected_keys: The reasons against stable configs, by key.
+        rejected_changes: The reasons against candidates, by the number of their change request.
+    """
+
+    revision: int
+    from_cache: bool
+    connection_error: str | None
+    rejected_keys: Mapping[str, str]
+    rejected_changes: Mapping[int, str]
+
+
+class Guardian:
+    """A client, which `open_guardian` creates. All threads may share it. As a context manager, it closes itself."""
+
+    def __init__(self, source: Source) -> None:
+        self._source = source
+        self._engine = source.engine
+
+    def __enter__(self: G) -> G:
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    @overload
+    def bind(self, key: str, model: type[T]) -> Binding[T]: ...
+    @overload
+    def bind(self, key: str, model: Callable[[Any], T]) -> Binding[T]: ...
+    def bind(self, key: str, model: Callable[..., T]) -> Binding[T]:
+        """Bind a config for the life of the client. From now on, a change that does not fit is rejected.
+
+        Args:
+            key: The key of the config.
+            model: A pydantic model, a dataclass, a type such as `list[str]`, or a function that takes the decoded
+                JSON and returns the value or raises an exception.
+
+        Raises:
+            ConfigError: The config is missing, or does not fit.
+            TypeError: The model has a type that the SDK cannot check.
+            RuntimeError: The caller is a callback.
+        """
+        bound = BoundKey(key, parser_for(model))
+        if not self._source.selects(key):
+            raise ConfigError(f"{key}: the key is outside the selection; add it to keys or prefixes")
+        self._running()
+        try:
+            self._engine.bind(bound)
+        finally:
+            self._source.reconsider()
+        return Binding(self._source, bound, model)
+
+    def snapshot(self) -> Snapshot:
+        """Return the current values, to read several bindings with no change between them."""
+        return Snapshot(self._running())
+
+    def status(self) -> Status:
+        """Return the condition of the client, without I/O."""
+        running = self._engine.running
+        return Status(
+            revision=running.revision,
+            from_cache=running.accepted.from_cache,
+            connection_error=self._source.connection_error(),
+            rejected_keys=self._engine.ledger.rejected_keys(),
+            rejected_changes=self._engine.ledger.rejected_changes(),
+        )
+
+    def observe(self, name: str, ok: bool) -> None:
+        """Count an event as good or bad. A rollout aborts if its candidate raises the share of bad ones.
+
+        There are at most 8 names, of lower-case letters, digits and `._-`. Others are dropped with one warning.
+        """
+        self._source.observe(name, ok)
+
+    def reject(self, reason: str) -> None:
+        """Reject the newest running candidate. The stable values return in the background, even without a node.
+
+        If no candidate runs, the last change is reported as rejected, and its values stay. In a callback, this refuses
+        the change that the callback handles.
+        """
+        reason = self._engine.mask.reason(str(reason))
+        if call := self._engine.callbacks.current():
+            call.failure = reason
+            return
+        log.warning("the application rejects the newest change: %s", reason)
+        self._engine.ledger.reject_newest(reason)
+        self._source.reconsider()
+
+    def close(self) -> None:
+        """Say goodbye and stop, within 2 s. Values stay readable. It may be repeated, and happens at a normal exit."""
+        self._source.close()
+
+    def _running(self) -> RunningConfigs:
+        if self._source.before_read is not None:
+            self._source.before_read()
+        return self._engine.running
+
+
+class FakeGuardian(Guardian):
+    """A client for tests, with the logic of the real one and no server. It takes decoded JSON documents by key."""
+
+    def __init__(self, documents: Mapping[str, object] | None = None) -> None:
+        super().__init__(Source(Engine()))
+        stable = {key: Document(json.dumps(document)) for key, document in (documents or {}).items()}
+        self._engine.take(State(1, stable))
+
+    def set(self, key: str, document: object) -> None:
+        """Change a document, and return after the callbacks have run.
+
+        Raises:
+            ConfigError: The application refuses the change, so the old document stays.
+        """
+        with self._engine.turn():
+            stable = {**self._engine.running.documents, key: Document(json.dumps(document))}
+            if refused := self._engine.take(State(self._engine.state.revision + 1, stable)):
+                raise ConfigError("; ".join(refused.values()))

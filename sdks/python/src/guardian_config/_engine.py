@@ -1,0 +1,196 @@
+"""Decides which documents the application runs. It does no I/O, and is the same in the fake.
+
+Readers load `Engine.running` without a lock. Writers take turns, and hold the turn while callbacks run.
+"""
+
+import threading
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from ._callbacks import BoundKey, Callback, Callbacks, Values
+from ._errors import ConfigError, describe, log
+from ._ledger import Ledger
+from ._mask import SecretMask
+from ._state import Candidate, Documents, State, differing_keys, overlay
+
+Candidates = Mapping[int, Candidate]
+
+
+@dataclass(frozen=True, repr=False)
+class RunningConfigs:
+    revision: int = 0
+    documents: Documents = field(default_factory=dict)
+    values: Values = field(default_factory=dict)
+    candidates: Candidates = field(default_factory=dict)
+    #: The state whose stable configs were accepted last.
+    accepted: State = field(default_factory=State)
+
+
+@dataclass(frozen=True)
+class Refusal:
+    stable: Documents
+    reasons: Mapping[str, str]
+
+
+class Engine:
+    def __init__(self, *, has_check: bool = False) -> None:
+        self.running = RunningConfigs()
+        self.state = State()
+        self.mask = SecretMask()
+        self.ledger = Ledger(has_check=has_check)
+        self.callbacks = Callbacks(self._settle)
+        #: Each gets the changed keys after a swap, and must neither block nor fail.
+        self.observers: list[Callable[[list[str]], None]] = []
+        #: Reports a pending candidate, and waits for the response.
+        self.announce: Callable[[], None] = lambda: None
+        self.is_closed = False
+        self._refusal: Refusal | None = None
+        self._turn = threading.RLock()
+
+    def forked(self) -> None:
+        self._turn = threading.RLock()
+        self.ledger.restart()
+        self.callbacks.forked()
+
+    def turn(self) -> "threading.RLock":
+        if self.callbacks.current():
+            raise RuntimeError("a callback cannot bind or set a key, because the change that it handles waits for it")
+        return self._turn
+
+    def bind(self, bound: BoundKey) -> None:
+        with self.turn():
+            values, failures = self._parse([bound], self.running.documents)
+            for change, candidate in self.running.candidates.items():
+                if failures and bound.key in candidate.changes:
+                    self._reject(change, failures)
+                    self.take(self.state)
+                    values, failures = self._parse([bound], self.running.documents)
+            if failures:
+                raise ConfigError(self._reasons(failures)[bound.key])
+            self.running = replace(self.running, values={**self.running.values, **values})
+
+    def listen(self, bound: BoundKey, function: Callable[[Any], object]) -> None:
+        with self.ledger.lock:  # No swap comes between the two steps.
+            self.callbacks.registered.append(Callback(bound, function, self.running.documents[bound.key]))
+
+    def take(self, state: State) -> Mapping[str, str]:
+        """Run as much of a state as the application accepts. Return the reasons against its stable configs."""
+        with self._turn:
+            if state.stable is not self.state.stable:
+                self.mask.learn(state)
+            self.state = state
+            self._take_stable(state)
+            self.ledger.offered(state.candidates)
+            for change, candidate in state.candidates.items():
+                is_new = change not in self.running.candidates and change not in self.ledger.rejected_changes()
+                if is_new and not self.is_closed:
+                    self._take_candidate(state, change, candidate)
+            refused = self._refused(state, self.running.candidates)
+            errors = {} if state.from_cache else self._reasons(state.errors)
+            self.ledger.processed(None if state.from_cache else state.revision, refused | errors)
+            return refused
+
+    def _take_stable(self, state: State) -> None:
+        rejected = self.ledger.rejected_changes()
+        kept = {
+            change: candidate
+            for change, candidate in self.running.candidates.items()
+            if state.candidates.get(change) == candidate and change not in rejected
+        }
+        if not self._refused(state, kept):
+            failures = self._try(state, kept)
+            if not failures:
+                return
+            self._refusal = Refusal(state.stable, self._reasons(failures))
+            log.warning("revision %d is rejected: %s", state.revision, "; ".join(self._refusal.reasons.values()))
+        self._return_to_accepted(kept)
+
+    def _take_candidate(self, state: State, change: int, candidate: Candidate) -> None:
+        if candidate.errors:
+            self._reject(change, candidate.errors)
+            return
+        self.ledger.pending = change
+        if self.ledger.revision is None:
+            self.ledger.revision = state.revision
+        self.announce()
+        if not self.is_closed and (failures := self._try(state, {**self.running.candidates, change: candidate})):
+            self._reject(change, failures)
+        self.ledger.pending = None
+
+    def _refused(self, state: State, candidates: Candidates) -> dict[str, str]:
+        """Return the known reasons against these stable configs, except those that a candidate repairs."""
+        if self._refusal is None or self._refusal.stable != state.stable:
+            return {}
+        hidden = _keys(candidates)
+        return {key: reason for key, reason in self._refusal.reasons.items() if key not in hidden}
+
+    def _try(self, state: State, candidates: Candidates) -> Mapping[str, str]:
+        documents = overlay(state.stable, candidates.values())
+        values, failures = self._parse(self._changed(documents), documents)
+        failures = failures or self.callbacks.offer(documents, values)
+        if not failures:
+            accepted = self.running.accepted
+            # A stable document that a candidate hides has not been tried, so it is nothing to return to.
+            if all(state.stable.get(key) == accepted.stable.get(key) for key in _keys(candidates)):
+                accepted, self._refusal = state, None
+            self._swap(
+                RunningConfigs(state.revision, documents, {**self.running.values, **values}, candidates, accepted)
+            )
+        self._settle()
+        return failures
+
+    def _return_to_accepted(self, candidates: Candidates) -> None:
+        old = self.running
+        documents = overlay(old.accepted.stable, candidates.values())
+        values, failures = self._parse(self._changed(documents), documents)
+        # A key that was bound on a candidate may have no usable stable document.
+        documents.update({key: old.documents[key] for key in failures})
+        values = {bound: value for bound, value in values.items() if bound.key not in failures}
+        self._swap(RunningConfigs(old.accepted.revision, documents, {**old.values, **values}, candidates, old.accepted))
+        self._settle()
+
+    def _changed(self, documents: Documents) -> list[BoundKey]:
+        return [bound for bound in self.running.values if documents.get(bound.key) != self.running.documents[bound.key]]
+
+    def _parse(self, bound_keys: Iterable[BoundKey], documents: Documents) -> tuple[Values, dict[str, str]]:
+        values, failures = {}, {}
+        for bound in bound_keys:
+            if bound.key not in documents:
+                failures[bound.key] = self.state.errors.get(bound.key, "the config is missing")
+                continue
+            try:
+                values[bound] = bound.parse(documents[bound.key].text)
+            except (Exception, SystemExit) as error:
+                failures[bound.key] = describe(error)
+        return values, failures
+
+    def _swap(self, new: RunningConfigs) -> None:
+        old = self.running
+        stable_keys = differing_keys(old.accepted.stable, new.accepted.stable)
+        # Whoever sees the new values, and calls `reject` or fails a check, must find them in the ledger.
+        with self.ledger.lock:
+            self.running = new
+            self.ledger.runs(new.candidates, stable_keys)
+        if keys := differing_keys(old.documents, new.documents):
+            log.debug("running revision %d, with the candidates %s", new.revision, list(new.candidates))
+            for observer in list(self.observers):
+                observer(keys)
+
+    def _settle(self) -> None:
+        with self._turn:
+            failures = self.callbacks.settle(self.running.documents, self.running.values)
+            for reason in self._reasons(failures).values():
+                log.error("a callback has failed with the running value: %s", reason)
+
+    def _reject(self, change: int, failures: Mapping[str, str]) -> None:
+        reason = self.mask.reason("; ".join(f"{key}: {failure}" for key, failure in failures.items()))
+        log.warning("the candidate of change %d is rejected: %s", change, reason)
+        self.ledger.reject(change, reason)
+
+    def _reasons(self, failures: Mapping[str, str]) -> dict[str, str]:
+        return {key: self.mask.reason(f"{key}: {failure}") for key, failure in failures.items()}
+
+
+def _keys(candidates: Candidates) -> set[str]:
+    return {key for candidate in candidates.values() for key in candidate.changes}

@@ -1,0 +1,137 @@
+"""The membership of a process in the fleet: its id, its reports and its goodbye, one request at a time."""
+
+import json
+import os
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+from ._calls import spawn
+from ._credential import Credential
+from ._errors import log
+from ._health import HealthMonitor
+from ._http import Channel, NodeError, Request, backoff, header_number
+from ._settings import SDK, Settings
+from ._slot import Slot
+
+INTERVAL_MS = 15_000
+INTERVAL_MS_MIN = 250
+REPORT_SECONDS = 5
+CHECK_WAIT_SECONDS = 1
+CLOSE_SECONDS = 1.9
+
+
+class Reporter:
+    def __init__(self, settings: Settings, credential: Credential, describe: Callable[[], dict[str, Any]]) -> None:
+        self.health: HealthMonitor | None = None
+        self._settings = settings
+        self._credential = credential
+        self._describe = describe
+        self._slot = Slot(settings.labels.get("service", "python"))
+        self._path = f"{settings.path}/instances/{self._slot.id}"
+        self._boot_id = os.urandom(16).hex()
+        self._channel = Channel()
+        self._stream_node = ""
+        self._node = ""
+        self._failures = 0
+        self._refusal = ""
+        #: The API key of the last report. It is None before the first.
+        self._api_key: str | None = None
+        self._wake = threading.Event()
+        self._next_response = threading.Event()
+        self._stopped = threading.Event()
+        self.thread = spawn("reports", self._run)
+
+    @property
+    def header(self) -> str:
+        """The value of `Guardian-Instance`. For printable ASCII, RFC 8941 has the strings of JSON."""
+        labels = "".join(f";{name}={json.dumps(value)}" for name, value in self._settings.labels.items())
+        return f'"{self._slot.id}"{labels}'
+
+    def report(self) -> threading.Event:
+        """Ask for a report now. The event is set when a node has responded to it."""
+        response = self._next_response
+        self._wake.set()
+        return response
+
+    def follow(self, node: str) -> None:
+        """Report to the node of a new stream, without waiting for the old one, which may hang."""
+        self._stream_node, self._failures = node, 0
+        if node != self._node and not self._stopped.is_set():
+            self._channel.interrupt()
+        self._wake.set()
+
+    def stop(self) -> None:
+        """Make the thread say goodbye and end."""
+        self._stopped.set()
+        self._wake.set()
+        if self.health:
+            self.health.stop()
+
+    def _run(self) -> None:
+        pause = None
+        while not self._stopped.is_set():
+            if not self._wake.wait(pause) and self.health and not self._failures:
+                self.health.check().wait(CHECK_WAIT_SECONDS)
+            self._wake.clear()
+            response, self._next_response = self._next_response, threading.Event()
+            body = self._describe()
+            if self._stream_node and body["applied_revision"] is not None and not self._stopped.is_set():
+                pause = self._send(body)
+            if not self._failures:
+                response.set()
+        if self._api_key is not None:
+            self._say_goodbye()
+        self._slot.release()
+
+    def _send(self, body: dict[str, Any]) -> float:
+        """Send a report, and return the time until the next."""
+        settings, stream_node = self._settings, self._stream_node
+        body.update(boot_id=self._boot_id, sdk=SDK, labels=settings.labels)
+        body.update(keys=settings.keys, prefixes=settings.prefixes, consumers=settings.consumers)
+        self._node = self._node_after(self._failures)
+        try:
+            # Each API key has its own instances, so the one of a replaced key would look lost.
+            api_key = self._credential.api_key()
+            if self._api_key not in (None, api_key):
+                self._say_goodbye()
+            self._api_key = api_key
+            request = Request(self._node, "PUT", self._path, REPORT_SECONDS, body)
+            with self._credential.send(self._channel, request) as response:
+                if response.status != 204:
+                    raise NodeError(f"the response has the status {response.status}, and is not from Guardian")
+                after_ms = header_number(response, "Guardian-Report-After-Ms", INTERVAL_MS)
+            self._refusal = ""
+        except NodeError as error:
+            if error.retry != "never":
+                log.debug("a report to %s has failed: %s", self._node, error.detail)
+                self._failures = self._failures + 1 if stream_node == self._stream_node else 0
+                return backoff(self._failures) + (error.retry_after if error.retry == "later" else 0)
+            # The stream tells of a credential that is no longer valid.
+            if error.code != self._refusal and error.status != 401:
+                log.warning("the instance cannot report, so it takes no part in rollouts: %s", error.detail)
+            self._refusal, after_ms = error.code, INTERVAL_MS
+        self._failures = 0
+        return max(INTERVAL_MS_MIN, min(after_ms, INTERVAL_MS)) / 1000
+
+    def _say_goodbye(self) -> None:
+        count = len(self._settings.servers)
+        deadline = time.monotonic() + CLOSE_SECONDS
+        for attempt in range(count):
+            timeout = min(deadline - time.monotonic(), CLOSE_SECONDS / min(count, 2))
+            if timeout <= 0:
+                return
+            node = self._node_after(self._failures + attempt)
+            request = Request(node, "DELETE", f"{self._path}?boot_id={self._boot_id}", timeout)
+            try:
+                with self._credential.send(self._channel, request, self._api_key):
+                    return
+            except NodeError as error:
+                log.debug("the goodbye to %s has failed: %s", node, error.detail)
+                if error.retry == "never":
+                    return
+
+    def _node_after(self, steps: int) -> str:
+        servers = self._settings.servers
+        return servers[(servers.index(self._stream_node) + steps) % len(servers)]

@@ -1,0 +1,132 @@
+"""Where the states of a client come from. `_live` has the usual source; those here have no threads."""
+
+import contextlib
+import threading
+import time
+from collections.abc import Callable
+
+from . import _process
+from ._cache import Cache
+from ._credential import Credential
+from ._engine import Engine
+from ._errors import StartError
+from ._http import Channel, NodeError
+from ._settings import Settings
+from ._signals import Signals
+from ._state import State
+from ._stream import Stream
+
+
+class Source:
+    """A source without a server, as the fake has it."""
+
+    def __init__(self, engine: Engine) -> None:
+        self.engine = engine
+        self.signals = Signals()
+        self.has_middleware = False
+        self.before_read: Callable[[], None] | None = None
+
+    def selects(self, key: str) -> bool:
+        return True
+
+    def connection_error(self) -> str | None:
+        return None
+
+    def observe(self, name: str, ok: bool) -> None:
+        self.signals.observe(name, ok)
+
+    def reconsider(self) -> None:
+        """Act on a change in the ledger, without blocking."""
+
+    def close(self) -> None:
+        """Release what the source holds."""
+
+
+class ClusterSource(Source):
+    """What the sources with a cluster and a cache share."""
+
+    def __init__(self, engine: Engine, settings: Settings, credential: Credential, cache: Cache) -> None:
+        super().__init__(engine)
+        self._settings = settings
+        self._credential = credential
+        self._cache = cache
+        self._stream = Stream(settings, credential)
+
+    def selects(self, key: str) -> bool:
+        return self._settings.selects(key)
+
+    def connection_error(self) -> str | None:
+        return self._stream.failure if self._stream.error or self.engine.state.from_cache else None
+
+    def forked_parent(self, forker: str) -> None:
+        pass
+
+    def forked_child(self, forker: str) -> None:
+        self.engine.forked()
+        self.signals = Signals()
+        self._stream.channel = Channel()
+
+    def close(self) -> None:
+        self.engine.is_closed = True
+        self._stream.channel.close()
+        _process.clients.discard(self)
+
+    def _fall_back(self) -> State:
+        """Return the cached state for a start that has got none from a node."""
+        if (error := self._stream.error) and error.retry == "never":
+            raise StartError(error.detail)
+        failure = f"no configs within {self._settings.timeout:g} s: {self._stream.failure}"
+        self._stream.initial = self._cache.load(failure)
+        return self._stream.initial
+
+
+class OnDemandSource(ClusterSource):
+    """Revalidates old values when they are used."""
+
+    def start(self, max_age: float) -> None:
+        self._max_age = max_age
+        self._refreshing = threading.Lock()
+        if not self._fetch(is_start=True):
+            self._fall_back()
+        self._take()
+        self.before_read = self._refresh
+        _process.register(self)
+
+    def forked_child(self, forker: str) -> None:
+        super().forked_child(forker)
+        self._refreshing = threading.Lock()
+
+    def _refresh(self) -> None:
+        # The monotonic clock may stand still while a serverless process is frozen.
+        if abs(time.time() - self._checked_at) < self._max_age or self.engine.is_closed:
+            return
+        if not self.engine.callbacks.current() and self._refreshing.acquire(blocking=False):
+            try:
+                self._fetch(is_start=False)
+                self._take()
+            finally:
+                self._refreshing.release()
+
+    def _take(self) -> None:
+        self._checked_at = time.time()
+        self.engine.take(self._stream.state)
+        self._cache.save(self.engine.running.accepted)
+
+    def _fetch(self, *, is_start: bool) -> bool:
+        """Try to read one state: until the timeout at the start, and otherwise once from each node."""
+        deadline = time.monotonic() + self._settings.timeout
+        attempts, count = 0, len(self._settings.servers)
+        while (now := time.monotonic()) < deadline and (is_start or attempts < count):
+            share = (deadline - now) / max(count - attempts, 1)
+            attempts += 1
+            try:
+                with contextlib.closing(self._stream.states(now + share)) as states:
+                    next(states)
+                return True
+            except NodeError as error:
+                pause = self._stream.failed(error)
+                if error.retry == "never" or (error.retry == "later" and not is_start):
+                    break
+                if is_start:
+                    time.sleep(max(0, min(pause, deadline - time.monotonic())))
+        return False
