@@ -1,0 +1,84 @@
+"""What the middlewares count, and what they leave alone."""
+
+import asyncio
+import io
+import unittest
+from wsgiref.util import FileWrapper
+
+from guardian_config import ASGIMiddleware, FakeGuardian, WSGIMiddleware
+
+NEVER = float("inf")
+GOOD = [("http", True), ("http_slow", True)]
+BAD = [("http", False), ("http_slow", True)]
+SLOW = [("http", True), ("http_slow", False)]
+
+
+class Middleware(unittest.TestCase):
+    def guardian(self):
+        guardian, self.events = FakeGuardian(), []
+        guardian.observe = lambda name, ok: self.events.append((name, ok))
+        guardian.close = lambda: self.events.append("closed")
+        return guardian
+
+    def wsgi(self, status, body, slow_after=NEVER):
+        def app(environ, start_response):
+            start_response(status, [])
+            return body()
+
+        middleware = WSGIMiddleware(app, self.guardian(), slow_after=slow_after)
+        return middleware({"wsgi.file_wrapper": FileWrapper}, lambda *_: None)
+
+    def asgi(self, kind, app, slow_after=NEVER):
+        async def receive():
+            return {}
+
+        async def send(message):
+            self.events.append(message["type"])
+
+        asyncio.run(ASGIMiddleware(app, self.guardian(), slow_after=slow_after)({"type": kind}, receive, send))
+
+    def test_errors_and_slow_responses_are_bad(self):
+        for status, slow_after, expected in ((499, NEVER, GOOD), (500, NEVER, BAD), (200, -1, SLOW)):
+            self.wsgi(f"{status} Status", list, slow_after)
+            self.assertEqual(self.events, expected)
+            start = {"type": "http.response.start", "status": status}
+            self.asgi("http", lambda scope, receive, send, start=start: send(start), slow_after)
+            self.assertEqual(self.events, ["http.response.start", *expected])
+
+    def test_exceptions_are_bad_and_pass(self):
+        self.assertRaises(ZeroDivisionError, self.wsgi, "200 OK", lambda: 1 / 0)
+        self.assertEqual(self.events, BAD)
+        self.assertRaises(ZeroDivisionError, self.asgi, "http", lambda *_: 1 / 0)
+        self.assertEqual(self.events, BAD)
+
+    def test_a_stream_is_not_buffered_and_may_fail_late(self):
+        body = self.wsgi("200 OK", lambda: (bytes(1 // n) for n in (1, 0)))
+        chunks = iter(body)
+        self.assertEqual((next(chunks), self.events), (b"\0", []))
+        self.assertRaises(ZeroDivisionError, next, chunks)
+        body.close()
+        self.assertEqual(self.events, BAD)
+
+    def test_an_unread_body_is_closed_and_a_file_stays_a_file(self):
+        file = io.BytesIO()
+        self.assertIsInstance(self.wsgi("200 OK", lambda: FileWrapper(file)), FileWrapper)
+        self.wsgi("200 OK", lambda: file).close()
+        self.assertEqual((file.closed, self.events), (True, GOOD))
+
+    def test_a_websocket_passes_uncounted(self):
+        self.asgi("websocket", lambda scope, receive, send: send({"type": "websocket.accept"}))
+        self.assertEqual(self.events, ["websocket.accept"])
+
+    def test_the_lifespan_closes_the_client_even_if_the_application_has_none(self):
+        async def with_lifespan(scope, receive, send):
+            for step in ("startup", "shutdown"):
+                await receive()
+                await send({"type": f"lifespan.{step}.complete"})
+
+        for app in (
+            with_lifespan,
+            lambda *_: 1 / 0,
+            lambda scope, receive, send: send({"type": "http.response.start"}),
+        ):
+            self.asgi("lifespan", app)
+            self.assertEqual(self.events, ["lifespan.startup.complete", "closed", "lifespan.shutdown.complete"])

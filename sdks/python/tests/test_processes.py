@@ -1,0 +1,196 @@
+"""Forks and leaks. Each test runs a program against a small stand-in for a node."""
+
+import contextlib
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import textwrap
+import threading
+import unittest
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from unittest import mock
+
+from support import PATIENCE_SECONDS, eventually
+
+from guardian_config._slot import Slot
+
+PRELUDE = """
+import multiprocessing, os, sys, threading
+from support import eventually
+from guardian_config import *
+from guardian_config import _calls, _live, _process, _reporter
+_calls.CALL_SECONDS = _live.CLOSE_SECONDS = _reporter.CLOSE_SECONDS = 120
+def start(**options):
+    guardian = open_guardian(servers=sys.argv[1], project="p", token="t", service=f"s{os.getpid()}", timeout=120,
+                             cache_dir=sys.argv[2], **options)
+    return guardian, guardian.bind("k", int)
+"""
+
+
+class Node(BaseHTTPRequestHandler):
+    """The config `k` is the number of streams so far."""
+
+    def do_GET(self):
+        self.server.streams.append(self.headers["Guardian-Instance"])
+        count = len(self.server.streams)
+        state = {"revision": count, "full": True, "put": [{"key": "k", "content": count}], "heartbeat_ms": 600_000}
+        self.send_response(200)
+        self.send_header("Content-Type", "text/event-stream")
+        with contextlib.suppress(OSError):
+            self.end_headers()
+            self.wfile.write(f"event: state\ndata: {json.dumps(state)}\nid: {count}\n\n".encode())
+            self.rfile.read()
+
+    def do_PUT(self):
+        report = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.fleet[report["boot_id"]] = {**report, "slot": self.path.rpartition(":")[2]}
+        self.send_error(204)
+
+    def do_DELETE(self):
+        self.server.fleet.pop(self.path.rpartition("=")[2], None)
+        self.send_error(204)
+
+    def log_message(self, *arguments):
+        pass
+
+
+class Processes(unittest.TestCase):
+    @contextlib.contextmanager
+    def running(self, program):
+        """Run a program, which must succeed after its input has ended, and leave no instance behind."""
+        with ThreadingHTTPServer(("127.0.0.1", 0), Node) as node, tempfile.TemporaryDirectory() as cache:
+            node.streams, node.fleet = self.streams, self.fleet = [], {}
+            threading.Thread(target=node.serve_forever, args=(0.05,), daemon=True).start()
+            url = f"http://127.0.0.1:{node.server_port}"
+            command = [sys.executable, "-c", PRELUDE + textwrap.dedent(program), url, cache]
+            process = subprocess.Popen(
+                command, cwd=Path(__file__).parent, stdin=subprocess.PIPE, bufsize=0, start_new_session=True
+            )
+            try:
+                yield lambda: process.stdin.write(b"\n")
+                process.stdin.close()
+                self.assertEqual((process.wait(PATIENCE_SECONDS), self.fleet), (0, {}))
+            finally:
+                if process.poll() is None:
+                    os.killpg(process.pid, signal.SIGKILL)
+                node.shutdown()
+
+    def reported(self, member):
+        return [report[member] for report in list(self.fleet.values())]
+
+    def test_close_leaves_no_thread_descriptor_or_client(self):
+        with self.running("""
+            before = os.listdir("/dev/fd")
+            guardian, _ = start(health=lambda: True)
+            sys.stdin.read()
+            guardian.close()
+            eventually(lambda: (threading.active_count(), os.listdir("/dev/fd"), _process.clients), (1, before, set()))
+        """):
+            eventually(lambda: self.reported("health"), [{"state": "ok"}])
+
+    def test_a_callback_can_close(self):
+        with self.running("""
+            guardian, k = start()
+            k.on_change(lambda _: guardian.close())
+            guardian._source._stream.channel.interrupt()
+            eventually(lambda: (k.get() > 1, threading.active_count()), (True, 1))
+        """):
+            pass
+
+    def test_a_health_function_that_returns_a_coroutine_or_false_never_passes(self):
+        for result, words in (("check()", "plain function"), ("False", "returned False")):
+            with self.running(f"async def check(): pass\nstart(health=lambda: {result})\nsys.stdin.read()"):
+                eventually(lambda words=words: words in str(self.reported("health")), True)
+
+    def test_a_child_of_multiprocessing_follows_and_is_no_instance(self):
+        with self.running("""
+            guardian, k = start()
+            WSGIMiddleware(None, guardian)
+            child = multiprocessing.get_context("fork").Process(target=eventually, args=(k.get, k.get() + 1))
+            child.start()
+            child.join()
+            assert child.exitcode == 0
+        """):
+            pass
+        self.assertEqual([bool(instance) for instance in self.streams[-2:]], [True, False])
+
+    def test_a_client_that_a_child_of_multiprocessing_opens_says_goodbye(self):
+        with self.running("""
+            lines = os.dup(0)
+            multiprocessing.get_context("fork").Process(target=lambda: (start(), os.read(lines, 1))).start()
+        """):
+            eventually(lambda: self.reported("slot"), ["0"])
+
+    def test_a_short_lived_child_has_no_socket_slot_or_held_lock_of_its_parent(self):
+        with self.running("""
+            _live.CHILD_DELAY_SECONDS = 600
+            before = os.listdir("/dev/fd")
+            guardian, k = start()
+            sys.stdin.read()
+            held, done = threading.Event(), threading.Event()
+            def hold():
+                with guardian._engine._turn, guardian._engine.ledger.lock, guardian._source.signals._lock:
+                    held.set()
+                    done.wait()
+            threading.Thread(target=hold).start()
+            held.wait()
+            eventually(lambda: len(os.listdir("/dev/fd")), len(before) + 2)
+            inherited = {str(resource.fileno()) for resource in _process.private} - {"-1"}
+            if os.fork() == 0:
+                guardian.observe("x", True)
+                assert guardian.bind("k", int).get() == guardian.status().revision
+                assert inherited and not any(os.path.exists(f"/dev/fd/{number}") for number in inherited)
+                os._exit(0)
+            done.set()
+            assert os.wait()[1] == 0 and guardian.status().connection_error is None
+        """):
+            eventually(lambda: self.reported("slot"), ["0"])
+
+    def test_a_fork_waits_for_the_locks_of_a_health_check(self):
+        with self.running("""
+            _process.FORK_WAIT_SECONDS = 120
+            lock, forking = threading.Lock(), threading.Event()
+            def check():
+                with lock:
+                    forking.wait()
+                    threading.Event().wait(0.1)
+            start(health=check)
+            eventually(lock.locked, True)
+            os.register_at_fork(before=forking.set)
+            _live.CHILD_DELAY_SECONDS = 600
+            if os.fork() == 0:
+                os._exit(lock.locked())
+            assert os.wait()[1] == 0
+        """):
+            pass
+
+    def test_a_master_leaves_the_fleet_until_it_serves(self):
+        with self.running("""
+            _live.CHILD_DELAY_SECONDS = 600
+            guardian, _ = start()
+            WSGIMiddleware(None, guardian)
+            input()
+            os.fork() or os._exit(0)
+            input()
+            guardian.observe("x", True)
+            sys.stdin.read()
+        """) as proceed:
+            eventually(lambda: len(self.fleet), 1)
+            proceed()
+            eventually(lambda: (self.fleet, self.streams[-1]), ({}, None))
+            proceed()
+            eventually(lambda: self.reported("signals"), [{"x": {"total": 1, "bad": 0}}])
+
+    def test_slots_are_files_where_there_are_no_abstract_sockets(self):
+        with tempfile.TemporaryDirectory() as folder, mock.patch("tempfile.tempdir", folder):
+            with mock.patch("sys.platform", "darwin"):
+                slots = [Slot("s"), Slot("s")]
+                slots[0].release()
+                slots.append(Slot("s"))
+        for slot in slots:
+            slot.release()
+        self.assertEqual([slot.id[-2:] for slot in slots], [":0", ":1", ":0"])

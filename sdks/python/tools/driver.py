@@ -1,0 +1,157 @@
+"""The driver for the conformance suite. sdks/conformance/README.md describes its commands."""
+
+import json
+import logging
+import os
+import sys
+import threading
+from collections import defaultdict
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from guardian_config import Binding, FakeGuardian, Guardian, open_guardian
+
+FLAG_DEFAULTS = {"boolean": False, "string": "", "integer": 0, "float": 0.0, "object": {}}
+output = threading.Lock()
+
+
+@dataclass(frozen=True)
+class Limits:
+    max: int
+    note: str = ""
+
+    def __post_init__(self) -> None:
+        if self.max < 0:
+            raise ValueError("max must not be negative")
+        if self.max >= 2**63:
+            raise ValueError("max must fit into 64 bits")
+
+    def shown(self) -> dict[str, str]:
+        return {"max": str(self.max), "note": self.note}
+
+
+class Client:
+    """Each public method is a command."""
+
+    def __init__(self) -> None:
+        self._guardian: Guardian
+        self._bindings: dict[str, Binding[Limits]] = {}
+        self._calls: list[list[str]] = []
+        self._released = threading.Event()
+        self._sickness: str | None = None
+        self._flags: Any = None
+
+    def open(self, health: bool = False, **options: Any) -> None:
+        for name in ("timeout", "max_age"):
+            if f"{name}_ms" in options:
+                options[name] = options.pop(f"{name}_ms") / 1000
+        self._guardian = open_guardian(health=self._check if health else None, **options)
+
+    def fake(self, documents: dict[str, object]) -> None:
+        self._guardian = FakeGuardian(documents)
+
+    def set(self, key: str, document: object) -> None:
+        assert isinstance(self._guardian, FakeGuardian)
+        self._guardian.set(key, document)
+
+    def bind(self, key: str) -> None:
+        self._bindings[key] = self._guardian.bind(key, Limits)
+        self._bindings[key].on_change(partial(self._changed, key))
+
+    def get(self, key: str) -> object:
+        return self._bindings[key].get().shown()
+
+    def snapshot(self) -> object:
+        snapshot = self._guardian.snapshot()
+        values = {key: snapshot[binding].shown() for key, binding in self._bindings.items()}
+        return {"revision": snapshot.revision, "values": values}
+
+    def calls(self) -> object:
+        return list(self._calls)
+
+    def release(self) -> None:
+        self._released.set()
+
+    def health(self, error: str | None = None) -> None:
+        self._sickness = error
+
+    def reject(self, reason: str) -> None:
+        self._guardian.reject(reason)
+
+    def observe(self, name: str, ok: bool, count: int = 1) -> None:
+        for _ in range(count):
+            self._guardian.observe(name, ok)
+
+    def flags(self, evaluations: list[dict[str, Any]]) -> object:
+        from openfeature import api
+        from openfeature.evaluation_context import EvaluationContext
+
+        from guardian_config.flags import GuardianProvider
+
+        if self._flags is None:
+            api.set_provider_and_wait(GuardianProvider(self._guardian), str(id(self)))
+            self._flags = api.get_client(str(id(self)))
+        results = []
+        for item in evaluations:
+            attributes = item.get("context") or {}
+            context = EvaluationContext(attributes.pop("targetingKey", None), attributes)
+            got = getattr(self._flags, f"get_{item['type']}_details")(item["key"], FLAG_DEFAULTS[item["type"]], context)
+            error = got.error_code and got.error_code.value
+            results.append({"value": got.value, "variant": got.variant, "reason": got.reason, "error": error})
+        return results
+
+    def contract(self, key: str) -> object:
+        return self._bindings[key].contract()
+
+    def fork(self) -> None:
+        with output:
+            child = os.fork()
+        if child:
+            sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
+
+    def close(self) -> None:
+        self._guardian.close()
+
+    def _changed(self, key: str, limits: Limits) -> None:
+        self._calls.append([key, str(limits.max)])
+        if limits.note.startswith("refuse"):
+            raise ValueError(limits.note)
+        if limits.note == "throw":
+            raise SystemExit("thrown")
+        if limits.note == "hang":
+            self._released.wait()
+        if limits.note == "crash":
+            os._exit(1)
+
+    def _check(self) -> None:
+        if self._sickness is not None:
+            raise RuntimeError(self._sickness)
+        if any(binding.get().note == "sick" for binding in list(self._bindings.values())):
+            raise RuntimeError("sick")
+
+
+def answer(client: Client, command: dict[str, Any]) -> None:
+    reply = {"id": command.pop("id")}
+    try:
+        reply["value"] = getattr(client, command.pop("op"))(**command)
+    except Exception as error:
+        reply["error"] = str(error)
+    with output:
+        print(json.dumps(reply), flush=True)
+
+
+def main() -> None:
+    logging.basicConfig(level=logging.DEBUG)
+    clients: dict[str, Client] = defaultdict(Client)
+    for line in sys.stdin.buffer:
+        command = json.loads(line)
+        client = clients[command.pop("client")]
+        if command["op"] == "fork":
+            answer(client, command)
+        else:
+            threading.Thread(target=answer, args=(client, command)).start()
+
+
+if __name__ == "__main__":
+    main()
