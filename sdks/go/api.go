@@ -1,0 +1,196 @@
+// Single HTTP requests and their credential. Callers choose the node, set the deadline and retry.
+
+package guardian
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// The values of Guardian-Retry.
+	retryNextNode = "next-node"
+	retryLater    = "later"
+	retryNever    = "never"
+
+	codeUnknownParameter = "unknown_parameter"
+	codeBehind           = "behind"
+
+	maxResponseBytes = 1 << 20
+	dialTimeout      = 5 * time.Second
+	minPause         = 50 * time.Millisecond
+	maxPause         = 2 * time.Second
+	maxRetryAfter    = time.Minute
+)
+
+type api struct {
+	settings *settings
+	// transport follows no redirect. It speaks only HTTP/1, so a request that times out takes its connection with it.
+	transport  *http.Transport
+	credential atomic.Pointer[credential]
+}
+
+type credential struct {
+	token   string
+	renewAt time.Time // zero for an API key
+}
+
+type request struct {
+	method, url, token string
+	header             http.Header
+	body               any
+}
+
+func newAPI(s *settings) *api {
+	return &api{settings: s, transport: &http.Transport{
+		Proxy:               http.ProxyFromEnvironment,
+		DialContext:         (&net.Dialer{Timeout: dialTimeout}).DialContext,
+		TLSHandshakeTimeout: dialTimeout,
+		IdleConnTimeout:     2 * reportInterval,
+		DisableCompression:  true,
+		DisableKeepAlives:   s.maxAge > 0,
+	}}
+}
+
+func (a *api) server(node int) string { return a.settings.servers[node%len(a.settings.servers)] }
+
+func (a *api) environmentURL(node int) string {
+	return a.server(node) + "/api/v1/projects/" + url.PathEscape(a.settings.project) +
+		"/environments/" + url.PathEscape(a.settings.environment)
+}
+
+// send returns a response with a status of 2xx, whose body the caller must close.
+func (a *api) send(ctx context.Context, r request) (*http.Response, error) {
+	var body bytes.Buffer
+	header := http.Header{"Guardian-Client": {sdkName}}
+	maps.Copy(header, r.header)
+	if r.token != "" {
+		header.Set("Authorization", "Bearer "+r.token)
+	}
+	if r.body != nil {
+		header.Set("Content-Type", "application/json")
+		if err := encodeJSON(&body, r.body); err != nil {
+			return nil, err
+		}
+	}
+	outgoing, err := http.NewRequestWithContext(ctx, r.method, r.url, &body)
+	if err != nil {
+		return nil, err
+	}
+	outgoing.Header = header
+	response, err := a.transport.RoundTrip(outgoing)
+	if err != nil || response.StatusCode/100 == 2 {
+		return response, err
+	}
+	return nil, readRefusal(response)
+}
+
+// sendAuthorized adds the credential to a request. It renews a short-lived token once if the node refuses it.
+func (a *api) sendAuthorized(ctx context.Context, node int, r request) (response *http.Response, err error) {
+	for range 2 {
+		if r.token, err = a.token(ctx, node); err != nil {
+			return nil, err
+		}
+		if response, err = a.send(ctx, r); a.settings.trustRule == "" || !isFinal(err) {
+			break
+		}
+		a.credential.Store(nil)
+	}
+	return response, err
+}
+
+// reloadKey reads the API key again. Reports keep the key of the stream, because each key has its own instances.
+func (a *api) reloadKey() error {
+	if a.settings.trustRule != "" {
+		return nil
+	}
+	key, err := a.settings.readToken()
+	if err == nil {
+		a.credential.Store(&credential{token: key})
+	}
+	return err
+}
+
+func (a *api) token(ctx context.Context, node int) (string, error) {
+	if known := a.credential.Load(); known != nil && (known.renewAt.IsZero() || time.Now().Before(known.renewAt)) {
+		return known.token, nil
+	}
+	proof, err := a.settings.readToken()
+	if err != nil {
+		return "", err
+	}
+	response, err := a.send(ctx, request{
+		method: http.MethodPost,
+		url:    a.server(node) + "/api/v1/auth/exchange",
+		body:   map[string]string{"project": a.settings.project, "rule": a.settings.trustRule, "token": proof},
+	})
+	if err != nil {
+		return "", err
+	}
+	var grant struct {
+		Token   string `json:"access_token"`
+		Seconds int64  `json:"expires_in"`
+	}
+	if readJSON(response, &grant) != nil || grant.Token == "" {
+		return "", errors.New("the response to the exchange has no token")
+	}
+	lifetime := time.Duration(grant.Seconds) * time.Second
+	a.credential.Store(&credential{token: grant.Token, renewAt: time.Now().Add(lifetime / 2)})
+	return grant.Token, nil
+}
+
+func readRefusal(response *http.Response) error {
+	var problem struct{ Code, Detail string }
+	err := readJSON(response, &problem)
+	refusal := &ServerError{
+		StatusCode: response.StatusCode,
+		Code:       problem.Code,
+		Detail:     oneLine(problem.Detail),
+		retry:      response.Header.Get("Guardian-Retry"),
+	}
+	switch {
+	case problem.Code == codeUnknownParameter:
+		refusal.retry = retryNextNode // the others may be upgraded
+	case err != nil || problem.Code == "":
+		return fmt.Errorf("unexpected response with the status %d", response.StatusCode)
+	case refusal.retry == retryLater:
+		refusal.retryAfter = min(headerDuration(response, "Retry-After", time.Second), maxRetryAfter)
+	}
+	return refusal
+}
+
+func readJSON(response *http.Response, target any) error {
+	defer response.Body.Close()
+	return json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes)).Decode(target)
+}
+
+// encodeJSON leaves the text of documents as it is, which json.Marshal does not.
+func encodeJSON(w io.Writer, value any) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(value)
+}
+
+// headerDuration returns zero if the header is no number.
+func headerDuration(response *http.Response, name string, unit time.Duration) time.Duration {
+	count, _ := strconv.ParseUint(response.Header.Get(name), 10, 32)
+	return time.Duration(count) * unit
+}
+
+// retryPause returns the pause after err, which followed so many other failures.
+func retryPause(failures int, err error) time.Duration {
+	pause := min(minPause<<min(failures, 10), maxPause)
+	return refusalOf(err).retryAfter + pause - rand.N(pause/2)
+}

@@ -1,0 +1,124 @@
+// The file from which a client starts while the cluster is down.
+
+package guardian
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+)
+
+var errNoCacheDir = errors.New("there is no cache folder: set GUARDIAN_CACHE_DIR")
+
+type cache struct {
+	settings *settings
+	owner    cacheOwner
+	path     string // empty if there is no folder
+
+	// Only the worker uses these.
+	written configSet
+	warned  bool
+}
+
+type cacheOwner struct {
+	Servers     []string `json:"servers"`
+	Project     string   `json:"project"`
+	Environment string   `json:"environment"`
+	Service     string   `json:"service"`
+	Keys        []string `json:"keys"`
+	Prefixes    []string `json:"prefixes"`
+}
+
+type cacheFile struct {
+	cacheOwner
+	Revision uint64    `json:"revision"`
+	Configs  configSet `json:"configs"`
+	Withheld []string  `json:"withheld,omitempty"` // the keys of configs with secret values
+}
+
+func newCache(s *settings) *cache {
+	c := &cache{settings: s, owner: cacheOwner{s.servers, s.project, s.environment, s.labels["service"], s.keys, s.prefixes}}
+	if dir := cmp.Or(s.cacheDir, os.Getenv("GUARDIAN_CACHE_DIR"), defaultCacheDir()); dir != "" {
+		c.path = filepath.Join(dir, fmt.Sprintf("%.16x.json", sha256.Sum256(fmt.Appendf(nil, "%q", c.owner))))
+	}
+	return c
+}
+
+func defaultCacheDir() string {
+	if base := os.Getenv("XDG_CACHE_HOME"); base != "" {
+		return filepath.Join(base, "guardian-sdk")
+	}
+	if home, err := os.UserHomeDir(); err == nil {
+		return filepath.Join(home, ".cache", "guardian-sdk")
+	}
+	return ""
+}
+
+func (c *cache) read() (*state, error) {
+	if c.path == "" {
+		return nil, errNoCacheDir
+	}
+	content, err := os.ReadFile(c.path)
+	if err != nil {
+		return nil, fmt.Errorf("there is no cache: %w", err)
+	}
+	var file cacheFile
+	intact := json.Unmarshal(content, &file) == nil && file.Configs != nil
+	for _, cached := range file.Configs {
+		intact = intact && cached.valid()
+	}
+	if !intact {
+		return nil, fmt.Errorf("the cache %s is damaged", c.path)
+	}
+	if !reflect.DeepEqual(file.cacheOwner, c.owner) {
+		return nil, fmt.Errorf("the cache %s belongs to another environment or selection", c.path)
+	}
+	s := &state{revision: file.Revision, stable: file.Configs, errors: map[string]string{}, fromCache: true}
+	for _, key := range file.Withheld {
+		s.errors[key] = "it has secret values, which the cache keeps only with the option CacheSecrets"
+	}
+	return s, nil
+}
+
+func (c *cache) write(s *state) {
+	if c.written != nil && c.written.equal(s.stable) {
+		return
+	}
+	file := cacheFile{cacheOwner: c.owner, Revision: s.revision, Configs: configSet{}}
+	for key, stable := range s.stable {
+		if len(stable.Secrets) == 0 || c.settings.cacheSecrets {
+			file.Configs[key] = stable
+		} else {
+			file.Withheld = append(file.Withheld, key)
+		}
+	}
+	if err := c.replace(&file); err == nil {
+		c.written = s.stable
+	} else if !c.warned {
+		c.warned = true
+		c.settings.log().Warn("guardian: cannot write the cache", "path", c.path, "error", err)
+	}
+}
+
+func (c *cache) replace(file *cacheFile) error {
+	if c.path == "" {
+		return errNoCacheDir
+	}
+	if err := os.MkdirAll(filepath.Dir(c.path), 0o700); err != nil {
+		return err
+	}
+	temporary, err := os.CreateTemp(filepath.Dir(c.path), ".*.tmp")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(temporary.Name())
+	if err := errors.Join(encodeJSON(temporary, file), temporary.Sync(), temporary.Close()); err != nil {
+		return err
+	}
+	return os.Rename(temporary.Name(), c.path)
+}

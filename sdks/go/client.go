@@ -1,0 +1,184 @@
+// Package guardian keeps typed configs of a Guardian cluster current, and takes part in their rollouts.
+//
+//	g, err := guardian.Open(ctx, guardian.Service("checkout"), guardian.Prefix("checkout."))
+//	...
+//	defer g.Close()
+//	limits, err := guardian.Bind[Limits](g, "checkout.limits")
+//	...
+//	n := limits.Get().MaxItems
+//
+// A change is taken only if every bound key parses and validates, and its callbacks succeed. Otherwise the old values
+// stay, and the cluster learns the reason. All types are safe for concurrent use.
+package guardian
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	sdkName = "go/0.3.0"
+	// closeTimeout leaves a margin to the two seconds that Close promises.
+	closeTimeout = 1800 * time.Millisecond
+)
+
+// A Client follows the configs of one environment, and reports as one instance. Create it with [Open] or [NewFake].
+type Client struct {
+	snapshot atomic.Pointer[Snapshot] // stored only under mu
+	poller   *poller                  // nil without MaxAge
+	api      *api                     // nil in a fake
+	cache    *cache                   // nil in a fake
+	instance *instance                // nil if the client does not report
+	settings settings
+	mask     mask
+	signals  signals
+
+	ctx        context.Context // ends at Close
+	cancel     context.CancelFunc
+	goroutines sync.WaitGroup
+	closeOnce  sync.Once
+
+	// mu guards the fields below. It is never held during I/O, logging, or code of the application.
+	mu            sync.Mutex
+	updated       chan struct{} // closed and replaced by update
+	bindings      []binding     // only grows
+	callbacks     []*callback   // only grows
+	connectionErr error
+	work          worklist
+	ledger        ledger
+	health        health
+	reports       reportQueue
+}
+
+// Open connects to the cluster, and returns when it has the configs. Options win over the GUARDIAN_* variables.
+//
+// If no node answers within the [Timeout] or the deadline of ctx, the client starts from its cache and goes on
+// connecting. Without a cache, the error is [ErrUnavailable]. A final refusal, such as that of a wrong API key, is a
+// [*ServerError]. ctx bounds only the start: the client runs until [Client.Close].
+func Open(ctx context.Context, options ...Option) (*Client, error) {
+	c := newClient(options)
+	if err := c.start(ctx); err != nil {
+		c.Close()
+		return nil, fmt.Errorf("guardian: %w", err)
+	}
+	return c, nil
+}
+
+// Close says goodbye to the cluster and ends the client's goroutines, within two seconds. It does not wait for a
+// callback, so a callback may call it. Values stay readable. Close may be repeated, and always returns nil.
+func (c *Client) Close() error {
+	c.closeOnce.Do(func() {
+		c.update(c.cancel)
+		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
+		defer cancel()
+		go func() {
+			c.goroutines.Wait()
+			cancel()
+		}()
+		<-ctx.Done()
+		if c.api != nil {
+			c.api.transport.CloseIdleConnections()
+		}
+		if c.instance != nil {
+			c.instance.release()
+		}
+	})
+	return nil
+}
+
+func newClient(options []Option) *Client {
+	c := &Client{settings: newSettings(options), updated: make(chan struct{})}
+	c.ctx, c.cancel = context.WithCancel(context.Background())
+	c.snapshot.Store(&Snapshot{client: c})
+	return c
+}
+
+func (c *Client) start(ctx context.Context) error {
+	if err := c.settings.complete(); err != nil {
+		return err
+	}
+	c.api, c.cache = newAPI(&c.settings), newCache(&c.settings)
+	stream := newStream(c)
+	limited, cancel := context.WithTimeout(ctx, c.settings.timeout)
+	defer cancel()
+	if c.settings.maxAge > 0 {
+		c.poller = &poller{stream: stream}
+		c.poller.poll(limited)
+	} else {
+		c.instance = newInstance(&c.settings)
+		c.goroutines.Go(func() { stream.follow(c.ctx) })
+		c.goroutines.Go(newReporter(c).run)
+		c.await(limited, func() bool { return c.work.state != nil || isFinal(c.connectionErr) })
+	}
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return ctx.Err()
+	}
+	if err := c.fallBackToCache(); err != nil {
+		return err
+	}
+	c.awaitWork(c.ctx)
+	c.startHealthChecks()
+	return nil
+}
+
+// fallBackToCache submits the cached state, unless a node has sent one.
+func (c *Client) fallBackToCache() error {
+	c.mu.Lock()
+	received, cause := c.work.state != nil, c.connectionErr
+	c.mu.Unlock()
+	if received {
+		return nil
+	}
+	if isFinal(cause) {
+		return cause
+	}
+	cached, err := c.cache.read()
+	if err != nil {
+		return fmt.Errorf("%w: %w; %w", ErrUnavailable, cause, err)
+	}
+	c.settings.log().Warn("guardian: starting from the cache", "revision", cached.revision, "error", cause)
+	c.update(func() {
+		if c.work.state == nil {
+			c.submitLocked(cached)
+		}
+	})
+	return nil
+}
+
+// update runs change under the lock, and makes all callers of await look again.
+func (c *Client) update(change func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	change()
+	close(c.updated)
+	c.updated = make(chan struct{})
+}
+
+// await waits for a condition, which it evaluates under the lock. It returns false if ctx or the client ends first.
+func (c *Client) await(ctx context.Context, condition func() bool) bool {
+	for {
+		c.mu.Lock()
+		holds, updated := condition(), c.updated
+		c.mu.Unlock()
+		if holds {
+			return true
+		}
+		select {
+		case <-updated:
+		case <-ctx.Done():
+			return false
+		case <-c.ctx.Done():
+			return false
+		}
+	}
+}
+
+func (c *Client) awaitFor(limit time.Duration, condition func() bool) bool {
+	ctx, cancel := context.WithTimeout(c.ctx, limit)
+	defer cancel()
+	return c.await(ctx, condition)
+}

@@ -1,0 +1,3 @@
+module guardian.example/guardian/contract
+
+go 1.25

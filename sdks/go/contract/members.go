@@ -1,0 +1,61 @@
+// Finds the members of a struct by the rules of encoding/json for tags and embedded structs.
+
+package contract
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+type member struct {
+	name string
+	kind reflect.Type
+	rank int // among fields of one name, the lowest wins: by depth, then a tag. After a tie, all are ignored
+}
+
+func members(t reflect.Type) []member {
+	all := fields([]reflect.Type{t})
+	var winners []member
+	for i, m := range all {
+		hides := func(other member) bool { return other.name == m.name && other.rank <= m.rank }
+		if !slices.ContainsFunc(all[:i], hides) && !slices.ContainsFunc(all[i+1:], hides) {
+			winners = append(winners, m)
+		}
+	}
+	return winners
+}
+
+// fields lists the fields of the last struct of a path, in which each embeds the next.
+func fields(path []reflect.Type) []member {
+	var found []member
+	t := path[len(path)-1]
+	for i := range t.NumField() {
+		field := t.Field(i)
+		kind, tag := field.Type, field.Tag.Get("json")
+		if kind.Kind() == reflect.Pointer {
+			kind = kind.Elem()
+		}
+		name, options, _ := strings.Cut(tag, ",")
+		embedded := field.Anonymous && kind.Kind() == reflect.Struct
+		switch {
+		case tag == "-", !field.IsExported() && !embedded:
+		case embedded && name == "":
+			if !slices.Contains(path, kind) {
+				found = append(found, fields(append(path, kind))...)
+			}
+		default:
+			m := member{name: cmp.Or(name, field.Name), kind: kind, rank: 2 * len(path)}
+			if name == "" {
+				m.rank++
+			}
+			isBoolOrNumber := kind.Kind() >= reflect.Bool && kind.Kind() <= reflect.Float64
+			if isBoolOrNumber && slices.Contains(strings.Split(options, ","), "string") {
+				m.kind = reflect.TypeFor[string]()
+			}
+			found = append(found, m)
+		}
+	}
+	return found
+}

@@ -1,0 +1,100 @@
+// Parses a document with encoding/json, without its two silent losses: null as a zero value, and rounded integers.
+
+package guardian
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+)
+
+// exactDigits is the length up to which even a float32 holds every integer.
+const exactDigits = 7
+
+func decode[T any](d document) (*T, error) {
+	t := reflect.TypeFor[T]()
+	if d == "null" && t.Kind() != reflect.Interface && t != reflect.TypeFor[json.RawMessage]() {
+		return nil, &json.UnmarshalTypeError{Value: "null", Type: t}
+	}
+	value := new(T)
+	if err := d.decoder().Decode(value); err != nil {
+		return nil, err
+	}
+	if search := newRoundingSearch(d); len(search.integers) > 0 {
+		if search.visit(reflect.ValueOf(value)); search.err != nil {
+			return nil, search.err
+		}
+	}
+	for _, receiver := range []any{value, *value} {
+		if validator, ok := receiver.(interface{ Validate() error }); ok {
+			return value, validator.Validate()
+		}
+	}
+	return value, nil
+}
+
+func (d document) decoder() *json.Decoder {
+	decoder := json.NewDecoder(strings.NewReader(string(d)))
+	decoder.UseNumber()
+	return decoder
+}
+
+// A roundingSearch looks for a float that is the rounded form of one of a document's integers. It compares values, so
+// it need not know how members are matched to fields.
+type roundingSearch struct {
+	integers map[sizedFloat]json.Number
+	seen     map[reflect.Value]bool // an UnmarshalJSON method may build cycles
+	err      error
+}
+
+type sizedFloat struct {
+	value float64
+	bits  int
+}
+
+func newRoundingSearch(d document) *roundingSearch {
+	s := &roundingSearch{integers: map[sizedFloat]json.Number{}, seen: map[reflect.Value]bool{}}
+	for tokens := d.decoder(); ; {
+		token, err := tokens.Token()
+		if err != nil {
+			return s
+		}
+		number, _ := token.(json.Number)
+		if len(number) <= exactDigits || strings.ContainsAny(string(number), ".eE") {
+			continue
+		}
+		for _, bits := range []int{32, 64} {
+			rounded, err := strconv.ParseFloat(string(number), bits)
+			if err == nil && strconv.FormatFloat(rounded, 'f', 0, 64) != string(number) {
+				s.integers[sizedFloat{rounded, bits}] = number
+			}
+		}
+	}
+}
+
+func (s *roundingSearch) visit(v reflect.Value) {
+	if s.seen[v] {
+		return
+	}
+	s.seen[v] = true
+	switch v.Kind() {
+	case reflect.Float32, reflect.Float64:
+		if number, ok := s.integers[sizedFloat{v.Float(), v.Type().Bits()}]; ok {
+			s.err = fmt.Errorf("a %s cannot hold the integer %s exactly", v.Kind(), number)
+		}
+	case reflect.Pointer, reflect.Interface:
+		s.visit(v.Elem())
+	case reflect.Slice, reflect.Array, reflect.Map:
+		for _, item := range v.Seq2() {
+			s.visit(item)
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if field := v.Type().Field(i); field.IsExported() || field.Anonymous {
+				s.visit(v.Field(i))
+			}
+		}
+	}
+}

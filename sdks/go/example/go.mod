@@ -1,0 +1,7 @@
+module guardian.example/checkout
+
+go 1.25
+
+require guardian.example/guardian v0.3.0
+
+replace guardian.example/guardian => ../

@@ -1,0 +1,3 @@
+module guardian.example/guardian
+
+go 1.25

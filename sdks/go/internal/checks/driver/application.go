@@ -1,0 +1,172 @@
+// One client of the driver, with its bindings, callback and health check.
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"guardian.example/guardian"
+	"guardian.example/guardian/contract"
+)
+
+type limits struct {
+	Max  int64  `json:"max"`
+	Note string `json:"note"`
+}
+
+func (l limits) Validate() error {
+	if l.Max < 0 {
+		return errors.New("max must not be negative")
+	}
+	return nil
+}
+
+func (l limits) describe() any { return map[string]string{"max": fmt.Sprint(l.Max), "note": l.Note} }
+
+type application struct {
+	executing   sync.Mutex // held during a command
+	client      *guardian.Client
+	fake        *guardian.Fake
+	hasProvider bool
+
+	mu       sync.Mutex // for what callbacks and the health check use
+	values   map[string]*guardian.Value[limits]
+	calls    [][2]string
+	released chan struct{}
+	sickness string
+}
+
+func newApplication() *application {
+	return &application{values: map[string]*guardian.Value[limits]{}, calls: [][2]string{}, released: make(chan struct{})}
+}
+
+func (a *application) execute(c *command) (value any, err error) {
+	a.executing.Lock()
+	defer a.executing.Unlock()
+	if a.client == nil && c.Op != "open" && c.Op != "fake" && c.Op != "health" {
+		return nil, errors.New("the client is not open")
+	}
+	switch c.Op {
+	case "open":
+		a.client, err = guardian.Open(context.Background(), a.options(c)...)
+	case "fake":
+		documents := map[string]any{}
+		for key, document := range c.Documents {
+			documents[key] = document
+		}
+		if a.fake, err = guardian.NewFake(documents); err == nil {
+			a.client = a.fake.Client
+		}
+	case "set":
+		err = a.fake.Set(c.Key, c.Document)
+	case "bind":
+		err = a.bind(c.Key)
+	case "get":
+		if a.values[c.Key] == nil {
+			return nil, errors.New("the key is not bound")
+		}
+		value = a.values[c.Key].Get().describe()
+	case "snapshot":
+		snapshot, values := a.client.Snapshot(), map[string]any{}
+		for key, bound := range a.values {
+			values[key] = bound.At(snapshot).describe()
+		}
+		value = map[string]any{"revision": snapshot.Revision(), "values": values}
+	case "calls":
+		a.locked(func() { value = a.calls })
+	case "release":
+		close(a.released)
+		a.locked(func() { a.released = make(chan struct{}) })
+	case "health":
+		a.locked(func() { a.sickness = c.Error })
+	case "reject":
+		a.client.Reject(c.Reason)
+	case "observe":
+		for range c.Count {
+			a.client.Observe(c.Name, c.OK)
+		}
+	case "flags":
+		value, err = a.evaluate(c)
+	case "contract":
+		value = contract.For[limits]()
+	case "close":
+		err = a.client.Close()
+	default:
+		err = fmt.Errorf("unknown op %q", c.Op)
+	}
+	return value, err
+}
+
+func (a *application) options(c *command) []guardian.Option {
+	options := []guardian.Option{
+		guardian.Servers(c.Servers...), guardian.Project(c.Project), guardian.Environment(c.Environment),
+		guardian.Token(c.Token), guardian.CacheDir(c.CacheDir),
+		guardian.Consumer(c.Consumers...), guardian.Key(c.Keys...), guardian.Prefix(c.Prefixes...),
+		guardian.Timeout(time.Duration(c.TimeoutMS) * time.Millisecond),
+		guardian.MaxAge(time.Duration(c.MaxAgeMS) * time.Millisecond),
+	}
+	for name, value := range c.Labels {
+		options = append(options, guardian.Label(name, value))
+	}
+	if c.Service != "" {
+		options = append(options, guardian.Service(c.Service))
+	}
+	if c.CacheSecrets {
+		options = append(options, guardian.CacheSecrets())
+	}
+	if c.Health {
+		options = append(options, guardian.Health(a.check))
+	}
+	return options
+}
+
+func (a *application) bind(key string) error {
+	bound, err := guardian.Bind[limits](a.client, key)
+	if err != nil {
+		return err
+	}
+	a.locked(func() { a.values[key] = bound })
+	bound.OnChange(func(next limits) error {
+		var released chan struct{}
+		a.locked(func() { a.calls, released = append(a.calls, [2]string{key, fmt.Sprint(next.Max)}), a.released })
+		switch {
+		case strings.HasPrefix(next.Note, "refuse"):
+			return errors.New(next.Note)
+		case next.Note == "throw":
+			panic("thrown")
+		case next.Note == "hang":
+			<-released
+		case next.Note == "crash":
+			os.Exit(1)
+		}
+		return nil
+	})
+	return nil
+}
+
+func (a *application) check(context.Context) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.sickness != "" {
+		return errors.New(a.sickness)
+	}
+	for bound := range maps.Values(a.values) {
+		if bound.Get().Note == "sick" {
+			return errors.New("sick")
+		}
+	}
+	return nil
+}
+
+func (a *application) locked(f func()) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	f()
+}

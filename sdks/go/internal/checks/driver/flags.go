@@ -1,0 +1,53 @@
+// The command "flags".
+
+package main
+
+import (
+	"context"
+
+	"github.com/open-feature/go-sdk/openfeature"
+
+	"guardian.example/guardian/flags"
+)
+
+type evaluation struct {
+	Key, Type string
+	Context   map[string]any
+}
+
+func (a *application) evaluate(c *command) ([]any, error) {
+	if !a.hasProvider {
+		if err := openfeature.SetNamedProviderAndWait(c.Client, flags.NewProvider(a.client)); err != nil {
+			return nil, err
+		}
+		a.hasProvider = true
+	}
+	ctx, client := context.Background(), openfeature.NewClient(c.Client)
+	results := make([]any, len(c.Evaluations))
+	for i, e := range c.Evaluations {
+		targetingKey, _ := e.Context[openfeature.TargetingKey].(string)
+		delete(e.Context, openfeature.TargetingKey)
+		user := openfeature.NewEvaluationContext(targetingKey, e.Context)
+		switch e.Type {
+		case "boolean":
+			results[i] = describe(client.BooleanValueDetails(ctx, e.Key, false, user))
+		case "string":
+			results[i] = describe(client.StringValueDetails(ctx, e.Key, "", user))
+		case "integer":
+			results[i] = describe(client.IntValueDetails(ctx, e.Key, 0, user))
+		case "float":
+			results[i] = describe(client.FloatValueDetails(ctx, e.Key, 0, user))
+		case "object":
+			results[i] = describe(client.ObjectValueDetails(ctx, e.Key, map[string]any{}, user))
+		}
+	}
+	return results, nil
+}
+
+func describe[T any](details openfeature.GenericEvaluationDetails[T], err error) any {
+	result := map[string]any{"value": details.Value, "variant": details.Variant, "reason": details.Reason, "error": nil}
+	if err != nil {
+		result["error"] = details.ErrorCode
+	}
+	return result
+}

@@ -1,0 +1,177 @@
+// Sends the reports, one at a time so that none overtakes another, and the goodbye after the last.
+
+package guardian
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"net/http"
+	"time"
+)
+
+const (
+	reportInterval    = 15 * time.Second
+	minReportInterval = 100 * time.Millisecond
+	reportTimeout     = 5 * time.Second
+	// From Close on, a report that is under way has the first of these times, and the goodbye ends by the second.
+	lastReportTimeout = 1200 * time.Millisecond
+	goodbyeTimeout    = closeTimeout - 100*time.Millisecond
+)
+
+type reportQueue struct {
+	enabled          bool   // from the first state of a node on
+	wanted, answered uint64 // wanted grows with each news
+	node             int    // that of the stream
+	abandon          context.CancelFunc
+}
+
+// moveTo follows the stream. A report to the node that it has left may hang, and is given up.
+func (q *reportQueue) moveTo(node int) {
+	if node != q.node && q.abandon != nil {
+		q.abandon()
+	}
+	q.node = node
+	q.wanted++
+}
+
+type reporter struct {
+	*Client
+	sent     uint64 // the value of wanted at the last attempt
+	node     int    // that of the last attempt
+	failures int
+	key      string // the API key of the last attempt, if it is from a file
+	refusal  string // the code that was logged last
+}
+
+func newReporter(c *Client) *reporter { return &reporter{Client: c} }
+
+func (r *reporter) run() {
+	reportCtx, cancelReport := outlast(r.ctx, lastReportTimeout)
+	defer cancelReport()
+	goodbyeCtx, cancelGoodbye := outlast(r.ctx, goodbyeTimeout)
+	defer cancelGoodbye()
+	r.await(r.ctx, func() bool { return r.reports.enabled })
+	for r.ctx.Err() == nil {
+		interval, err := r.send(reportCtx)
+		r.logRefusal(err)
+		switch {
+		case err == nil || isFinal(err):
+			r.failures = 0
+			r.update(func() { r.reports.answered = r.sent })
+			r.awaitNews(cmp.Or(interval, reportInterval))
+		case errors.Is(err, context.Canceled):
+			r.failures = 0
+		default:
+			mayHurry := refusalOf(err).retry != retryLater
+			r.awaitFor(retryPause(r.failures, err), func() bool { return mayHurry && r.reports.wanted > r.sent })
+			r.failures++
+		}
+	}
+	// A rejection just before Close must not look like a clean stop.
+	if status := r.Status(); len(status.RejectedCandidates) > 0 && r.hasUnsentNews() {
+		_, err := r.send(reportCtx)
+		r.logRefusal(err)
+	}
+	if r.sent > 0 {
+		r.sayGoodbye(goodbyeCtx)
+	}
+}
+
+func (r *reporter) hasUnsentNews() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.reports.wanted > r.reports.answered
+}
+
+// send returns the time after which the node wants the next report. After failures, it tries the other nodes in turn.
+func (r *reporter) send(ctx context.Context) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
+	defer cancel()
+	var body *report
+	r.update(func() {
+		body, r.sent = r.reportLocked(), r.reports.wanted
+		r.node, r.reports.abandon = r.reports.node+r.failures, cancel
+	})
+	r.retireKey(ctx)
+	response, err := r.api.sendAuthorized(ctx, r.node, request{method: http.MethodPut, url: r.url(), body: body})
+	if err != nil {
+		return 0, err
+	}
+	response.Body.Close()
+	return headerDuration(response, "Guardian-Report-After-Ms", time.Millisecond), nil
+}
+
+// awaitNews waits until there is news, or else for the interval and for a health check that begins after it.
+func (r *reporter) awaitNews(interval time.Duration) {
+	if interval >= reportInterval {
+		interval = reportInterval - rand.N(reportInterval/5)
+	}
+	hasNews := func() bool { return r.reports.wanted > r.sent }
+	if r.awaitFor(max(interval, minReportInterval), hasNews) || r.settings.check == nil {
+		return
+	}
+	due := time.Now()
+	r.update(func() { r.health.wanted = true })
+	r.awaitFor(checkInterval, func() bool { return hasNews() || !r.health.checkedAt.Before(due) })
+}
+
+// retireKey says goodbye under an API key that was replaced in its file. That key's instance would count as lost.
+func (r *reporter) retireKey(ctx context.Context) {
+	if r.settings.tokenFile == "" || r.settings.trustRule != "" {
+		return
+	}
+	goodbye := r.goodbye()
+	goodbye.token, r.key = r.key, r.api.credential.Load().token
+	if goodbye.token != "" && goodbye.token != r.key {
+		if response, err := r.api.send(ctx, goodbye); err == nil {
+			response.Body.Close()
+		}
+	}
+}
+
+func (r *reporter) sayGoodbye(ctx context.Context) {
+	for range r.settings.servers {
+		response, err := r.api.sendAuthorized(ctx, r.node, r.goodbye())
+		if err == nil {
+			response.Body.Close()
+			return
+		}
+		if isFinal(err) {
+			return
+		}
+		r.settings.log().Debug("guardian: the goodbye failed", "error", err)
+		r.node++
+	}
+}
+
+func (r *reporter) url() string { return r.api.environmentURL(r.node) + "/instances/" + r.instance.id }
+
+func (r *reporter) goodbye() request {
+	return request{method: http.MethodDelete, url: r.url() + "?boot_id=" + r.instance.bootID}
+}
+
+// logRefusal leaves a revoked credential to the stream, which logs it too.
+func (r *reporter) logRefusal(err error) {
+	refusal := refusalOf(err)
+	if err == nil {
+		r.refusal = ""
+	} else if isFinal(err) && refusal.Code != r.refusal && refusal.StatusCode != http.StatusUnauthorized {
+		r.refusal = refusal.Code
+		r.settings.log().Warn("guardian: cannot report, so the instance takes no part in rollouts", "error", err)
+	}
+}
+
+// outlast returns a context that ends some time after its parent.
+func outlast(parent context.Context, by time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
+	context.AfterFunc(parent, func() {
+		select {
+		case <-time.After(by):
+			cancel()
+		case <-ctx.Done():
+		}
+	})
+	return ctx, cancel
+}

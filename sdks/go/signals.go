@@ -1,0 +1,68 @@
+// Counts the good and bad events of the application, for its reports.
+
+package guardian
+
+import "sync/atomic"
+
+const maxSignals = 8
+
+// Observe counts one event of a signal. A rollout aborts if its candidate raises the share of events that are not ok.
+// Observe takes no lock and does no I/O.
+//
+// A name has up to 63 lower-case letters, digits and "._-", and begins with a letter. Other names, and those after the
+// eighth, are dropped with one warning.
+func (c *Client) Observe(name string, ok bool) {
+	switch counter := c.signals.counter(name); {
+	case counter == nil:
+		if !c.signals.warned.Swap(true) {
+			c.settings.log().Warn("guardian: dropped a signal with an invalid name, or a ninth one", "name", c.mask.apply(name))
+		}
+	case ok:
+		counter.good.Add(1)
+	default:
+		counter.bad.Add(1)
+	}
+}
+
+type signals struct {
+	slots  [maxSignals]atomic.Pointer[signalCounter]
+	warned atomic.Bool
+}
+
+// A signalCounter has no total, so that no report can see more bad events than events.
+type signalCounter struct {
+	name      string
+	good, bad atomic.Uint64
+}
+
+type signalCounts struct {
+	Total uint64 `json:"total"`
+	Bad   uint64 `json:"bad"`
+}
+
+func (s *signals) counter(name string) *signalCounter {
+	for i := range s.slots {
+		slot := &s.slots[i]
+		if slot.Load() == nil {
+			if !labelName.MatchString(name) {
+				return nil
+			}
+			slot.CompareAndSwap(nil, &signalCounter{name: name})
+		}
+		if counter := slot.Load(); counter.name == name {
+			return counter
+		}
+	}
+	return nil
+}
+
+func (s *signals) counts() map[string]signalCounts {
+	counts := map[string]signalCounts{}
+	for i := range s.slots {
+		if counter := s.slots[i].Load(); counter != nil {
+			bad := counter.bad.Load()
+			counts[counter.name] = signalCounts{Total: counter.good.Load() + bad, Bad: bad}
+		}
+	}
+	return counts
+}
