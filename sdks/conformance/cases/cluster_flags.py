@@ -1,0 +1,119 @@
+"""The OpenFeature provider, with the server's OFREP endpoint as the oracle. GUARDIAN_FLAGS_SEED chooses other rules."""
+import os
+import threading
+
+from flags.answers import Answer, Question, ask_provider, ask_server, failed, flag, write_flags
+from flags.comparison import Comparison
+from flags.rules import Generator
+from flags.samples import forms, rules
+from harness.checks import equal, eventually
+from harness.driver import Client
+from harness.trial import Trial, case
+from harness.wire import Gate
+
+CONTEXTS = 30
+FOR_STAFF = flag(targeting={"if": [{"var": "staff"}, "on"]})
+MATCH, OFF = Answer(True, "on", "TARGETING_MATCH"), Answer(False, "off", "STATIC")
+NOT_FOUND = failed("boolean", "FLAG_NOT_FOUND")
+
+comparisons: dict[int, Comparison] = {}
+preparing = threading.Lock()
+
+
+def comparison_for(t: Trial, seed: int) -> Comparison:
+    """All languages share the flags and the server's answers."""
+    with preparing:
+        if seed not in comparisons:
+            generator = Generator(seed)
+            contexts = [{}, *map(generator.context, range(CONTEXTS))]
+            comparisons[seed] = Comparison(t.project(), [*forms(), *rules(generator)], contexts)
+        return comparisons[seed]
+
+
+def evaluate(app: Client, key: str, kind: str = "boolean") -> Answer:
+    return ask_provider(app, [Question(key, kind, {"targetingKey": "ann", "staff": True})])[0]
+
+
+@case(needs="flags")
+def random_rules_give_the_answers_of_the_server(t: Trial) -> None:
+    comparison = comparison_for(t, int(os.environ.get("GUARDIAN_FLAGS_SEED", "1")))
+    reasons = [answer.reason for answers in comparison.expected for answer in answers]
+    equal("the server's reasons", set(reasons), {"STATIC", "DEFAULT", "TARGETING_MATCH", "DISABLED", "ERROR"})
+    equal("most rules choose a variant", reasons.count("TARGETING_MATCH") > len(reasons) / 2, True)
+    comparison.check(t.open(comparison.project))
+
+
+@case(needs="flags")
+def a_flag_is_created_changed_and_deleted(t: Trial) -> None:
+    project = t.project()
+    app = t.open(project)
+    equal("an unknown flag", evaluate(app, "cart"), NOT_FOUND)
+    write_flags(project, {"cart": flag()})
+    eventually("the new flag", lambda: evaluate(app, "cart"), OFF)
+    write_flags(project, {"cart": FOR_STAFF})
+    eventually("the changed flag", lambda: evaluate(app, "cart"), MATCH)
+    project.call("DELETE", "configs/cart", headers={"If-Match": '"2"'})
+    eventually("the deleted flag", lambda: evaluate(app, "cart"), NOT_FOUND)
+
+
+@case(needs="flags")
+def only_its_schema_makes_a_config_a_flag(t: Trial) -> None:
+    project, types = t.project(), {"cart": "object", "size": "integer"}
+    project.put("cart", FOR_STAFF)
+    project.put("size", 3)
+    app = t.open(project)
+    equal("plain configs", [evaluate(app, key, kind) for key, kind in types.items()], ask_server(project, types, {}))
+    write_flags(project, {"cart": FOR_STAFF})
+    eventually("the same document as a flag", lambda: evaluate(app, "cart"), MATCH)
+
+
+@case(needs="flags")
+def another_type_gives_the_default_of_the_code(t: Trial) -> None:
+    project = t.project()
+    values = {"boolean": True, "string": "1", "integer": 1, "float": 1.5, "object": {"a": 1}}
+    write_flags(project, {key: flag(value, value) for key, value in values.items()})
+    app = t.open(project)
+    # OpenFeature for JavaScript has one type of number.
+    convertible = [("integer", "float"), *([("float", "integer")] if t.language == "node" else [])]
+    for key, value in values.items():
+        for kind in values:
+            fits = kind == key or (key, kind) in convertible
+            equal(f"{value!r} as {kind}", evaluate(app, key, kind),
+                  Answer(value, "off", "STATIC") if fits else failed(kind, "TYPE_MISMATCH"))
+
+
+@case(needs="flags")
+def a_rollout_reaches_only_its_cohort_until_the_abort(t: Trial) -> None:
+    project = t.project()
+    write_flags(project, {"cart": flag(), "old": flag()})
+    member, other = (t.open(project, labels={"zone": zone}) for zone in "ab")
+
+    def answers(app: Client) -> list[Answer]:
+        return [evaluate(app, "cart"), evaluate(app, "old")]
+
+    equal("before the rollout", answers(member), [OFF, OFF])
+    plan = {"stages": [{"selector": {"zone": "a"}, "bake_seconds": 0, "manual": True}]}
+    rollout = project.roll_out({"cart": FOR_STAFF, "old": None}, plan)
+    eventually("in the cohort", lambda: answers(member), [MATCH, NOT_FOUND])
+    write_flags(project, {"later": flag()})
+    eventually("a later change", lambda: [evaluate(app, "later") for app in (member, other)], [OFF, OFF])
+    equal("in the cohort and outside", [answers(member), answers(other)], [[MATCH, NOT_FOUND], [OFF, OFF]])
+    project.abort(rollout)
+    eventually("after the abort", lambda: answers(member), [OFF, OFF])
+
+
+@case(needs="flags")
+def flags_work_in_an_outage_and_from_the_cache(t: Trial) -> None:
+    project, gate = t.project(), Gate(t.cluster().entry.port)
+    t.callback(gate.close)
+    write_flags(project, {"cart": FOR_STAFF})
+    project.put("hidden", flag("s3cr3t-on", "plain"), schema={"name": "guardian.flag"}, secrets=["/variants/on"])
+    gate.is_open = True
+    running = t.open(project, servers=[gate.url])
+    equal("a flag with a secret", evaluate(running, "hidden", "string"), Answer("plain", "off", "STATIC"))
+    eventually("the cache has the flag", lambda: "staff" in t.cached())
+    gate.close()
+    started = t.open(project, servers=[gate.url], timeout_ms=200)
+    equal("in the outage", evaluate(running, "cart"), MATCH)
+    equal("from the cache", evaluate(started, "cart"), MATCH)
+    equal("a flag that the cache leaves out", evaluate(started, "hidden", "string"), failed("string", "GENERAL"))

@@ -1,0 +1,1 @@
+"""Random flags, and the comparison of a provider with the server."""
