@@ -57,6 +57,7 @@ class ProofTest {
     }
   }
 
+  private static final Path LOG = Path.of("target/spring.log");
   private static final String PROJECT = System.getenv("GUARDIAN_PROJECT");
 
   @Test
@@ -105,6 +106,7 @@ class ProofTest {
         start(null, "--spring.config.import=guardian:web", "--guardian.server=" + server)) {
       assertEquals("3", get(context, "/"));
       JsonNode health = new ObjectMapper().readTree(get(context, "/actuator/health/guardian"));
+      assertTrue(Files.readString(LOG).contains("starting from the cache"));
       assertEquals("UP", health.get("status").asText());
       assertTrue(health.at("/details/fromCache").asBoolean());
       assertTrue(health.at("/details/connectionError").asText().contains(server));
@@ -118,6 +120,7 @@ class ProofTest {
     var fake = FakeGuardian.of(Map.of("web", "{\"limits.max-items\": 0}"));
     String imports = "--spring.config.import=guardian:web,optional:guardian:absent";
     assertThrows(RuntimeException.class, () -> start(fake, imports));
+    assertTrue(Files.readString(LOG).contains("skipping guardian:absent"));
     assertTrue(fake.status().rejectedKeys().get("web").contains("the start failed"));
     try (var context = start(fake, imports, "--limits.max-items=7")) {
       assertEquals("7", get(context, "/"));
@@ -180,11 +183,18 @@ class ProofTest {
     var application = new SpringApplication(Application.class, Endpoint.class);
     application.setDefaultProperties(
         Map.of(
-            "spring.application.name", "proof",
-            "server.address", "127.0.0.1",
-            "server.port", "0",
-            "logging.level.root", "warn",
-            "management.endpoint.health.show-details", "always"));
+            "spring.application.name",
+            "proof",
+            "server.address",
+            "127.0.0.1",
+            "server.port",
+            "0",
+            "logging.level.root",
+            "warn",
+            "logging.file.name",
+            LOG.toString(),
+            "management.endpoint.health.show-details",
+            "always"));
     if (fake != null) {
       application.addBootstrapRegistryInitializer(
           registry -> registry.register(Guardian.class, context -> fake));

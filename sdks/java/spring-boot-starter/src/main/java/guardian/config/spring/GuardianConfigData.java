@@ -1,8 +1,6 @@
 package guardian.config.spring;
 
-import guardian.config.Guardian;
 import guardian.config.GuardianException;
-import java.lang.System.Logger.Level;
 import java.util.List;
 import org.springframework.boot.ConfigurableBootstrapContext;
 import org.springframework.boot.context.config.ConfigData;
@@ -38,15 +36,14 @@ final class GuardianConfigData
 
   @Override
   public ConfigData load(ConfigDataLoaderContext context, Config config) {
+    Imports imports = context.getBootstrapContext().get(Imports.class);
     try {
-      Guardian guardian = context.getBootstrapContext().get(Imports.class).client();
-      return new ConfigData(List.of(new GuardianPropertySource(guardian, config.key)));
+      return new ConfigData(List.of(new GuardianPropertySource(imports.client(), config.key)));
     } catch (GuardianException e) {
       if (!config.isOptional) {
         throw e;
       }
-      System.getLogger("guardian.config")
-          .log(Level.WARNING, "skipping " + config + ": " + e.getMessage());
+      imports.warn("skipping " + config + ": " + e.getMessage());
       throw new ConfigDataResourceNotFoundException(config, e);
     }
   }

@@ -2,6 +2,7 @@ package guardian.config.spring;
 
 import guardian.config.Guardian;
 import guardian.config.GuardianException;
+import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.Set;
 import org.springframework.boot.ConfigurableBootstrapContext;
@@ -65,6 +66,9 @@ final class Imports {
             bootstrap.getOrElseSupply(
                 Guardian.class, builder.keys(keys.toArray(String[]::new))::open);
         bootstrap.addCloseListener(event -> handOver(event.getApplicationContext()));
+        if (guardian.status().fromCache()) {
+          warn("starting from the cache: " + guardian.status().connectionError().orElse(""));
+        }
       } catch (GuardianException e) {
         failure = e;
       }
@@ -73,6 +77,12 @@ final class Imports {
       throw failure;
     }
     return guardian;
+  }
+
+  /** Warns later, because Spring Boot discards what is logged while it loads its imports. */
+  void warn(String message) {
+    bootstrap.addCloseListener(
+        event -> System.getLogger("guardian.config").log(Level.WARNING, message));
   }
 
   private void handOver(ConfigurableApplicationContext context) {
