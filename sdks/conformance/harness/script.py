@@ -130,7 +130,8 @@ class Script(Source):
                 self.on_report(request)
             else:
                 self.exchanges.append(request)
-                token = {"access_token": f"access-{len(self.exchanges)}", "token_type": "Bearer", "expires_in": 900}
+                token = {"access_token": f"access-{len(self.exchanges)}", "expires_in": 900,
+                         "expires_at": "2100-01-01T00:00:00.000Z"}
                 request.respond(200, {"Content-Type": "application/json"}, json.dumps(token).encode())
 
 
