@@ -6,6 +6,7 @@ import socket
 import threading
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from .checks import eventually
@@ -136,7 +137,7 @@ class Script(Source):
 
 
 def report_faults(report: dict[str, Any]) -> Iterator[str]:
-    """The reasons for which a real node would refuse this report."""
+    """What a report must not have."""
     for name in report.keys() - REPORT_MEMBERS:
         yield f"a report has the unknown member {name}"
     for name, limit in {"rejected": 16, "changes": 16, "pending": 16, "signals": 8, "boot_id": 64}.items():
