@@ -134,7 +134,7 @@ func (c *Client) fallBackToCache() error {
 		return nil
 	}
 	if isFinal(cause) {
-		return cause
+		return fmt.Errorf("cannot read %s: %w", c.settings.origin(), cause)
 	}
 	cached, err := c.cache.read()
 	if err != nil {

@@ -86,6 +86,22 @@ func TestADeadlineLeadsToTheCacheAndACancellationDoesNot(t *testing.T) {
 	equal(t, errors.Is(err, context.Canceled), true)
 }
 
+func TestAMissingConfigNamesTheEnvironment(t *testing.T) {
+	c, err := Open(t.Context(), append(serve(t, oneState), Environment("prod"), MaxAge(time.Hour))...)
+	check(t, err)
+	_, err = Bind[count](c, "typo")
+	equal(t, errors.Is(err, ErrNotFound), true)
+	equal(t, err.Error(), "typo: the config is missing in environment prod of project shop")
+}
+
+func TestAPanicNamesItsPlace(t *testing.T) {
+	for _, bug := range []func(map[count]int){func(m map[count]int) { m[1]++ }, func(map[count]int) { panic("no") }} {
+		f := newFake(t)
+		mustBind(t, f.Client, "a").OnChange(func(count) error { bug(nil); return nil })
+		equal(t, strings.Contains(f.Set("a", 2).Error(), ", at client_test.go:"), true)
+	}
+}
+
 func TestARefusedStartLeavesNoGoroutine(t *testing.T) {
 	options := serve(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Guardian-Retry", "never")
@@ -95,5 +111,6 @@ func TestARefusedStartLeavesNoGoroutine(t *testing.T) {
 		_, err := Open(ctx, options...)
 		var refusal *ServerError
 		equal(t, errors.As(err, &refusal) && refusal.Code == "forbidden", true)
+		equal(t, strings.Contains(err.Error(), "of project shop"), true)
 	})
 }

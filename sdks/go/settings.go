@@ -144,6 +144,10 @@ func (s *settings) selects(key string) bool {
 		slices.ContainsFunc(s.prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
 }
 
+func (s *settings) origin() string {
+	return "environment " + s.environment + " of project " + s.project
+}
+
 func (s *settings) log() *slog.Logger { return cmp.Or(s.logger, slog.Default()) }
 
 func sortedSet(items []string) []string {

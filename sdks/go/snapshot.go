@@ -87,5 +87,8 @@ func (s *Snapshot) explainAbsence(key string) error {
 	if !s.client.settings.selects(key) {
 		return fmt.Errorf("%w: it is outside the selection of the options Key and Prefix", ErrNotFound)
 	}
+	if s.client.api != nil {
+		return fmt.Errorf("%w in %s", ErrNotFound, s.client.settings.origin())
+	}
 	return ErrNotFound
 }

@@ -6,6 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
+	"runtime"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -196,7 +199,7 @@ func callGuarded(ctx context.Context, f func() error) (late <-chan error, err er
 		err := errors.New("the call ended its goroutine")
 		defer func() {
 			if cause := recover(); cause != nil {
-				err = fmt.Errorf("panic: %v", cause)
+				err = fmt.Errorf("panic: %v, at %s", cause, panicPlace())
 			}
 			result <- err
 		}()
@@ -207,5 +210,18 @@ func callGuarded(ctx context.Context, f func() error) (late <-chan error, err er
 		return nil, err
 	case <-ctx.Done():
 		return result, context.Cause(ctx)
+	}
+}
+
+// panicPlace returns the file and line of a panic, to the deferred function that has recovered it.
+func panicPlace() string {
+	const skipped = 3 // Callers, this function and the deferred one
+	var callers [16]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(skipped, callers[:])])
+	for {
+		frame, more := frames.Next()
+		if !more || !strings.HasPrefix(frame.Function, "runtime.") && !strings.HasPrefix(frame.Function, "internal/") {
+			return fmt.Sprintf("%s:%d", path.Base(frame.File), frame.Line)
+		}
 	}
 }

@@ -71,7 +71,7 @@ func (v *Value[T]) At(s *Snapshot) T {
 // the change, and all callbacks that ran, this one too, are called again with the old values.
 //
 // Callbacks run one after the other in the order of their registration, and may take ten seconds together. They may
-// read values, and call [Client.Reject] and [Client.Close].
+// read values, and call [Client.Reject] and [Client.Close]. Registering does not call the callback.
 func (v *Value[T]) OnChange(apply func(next T) error) {
 	cb := &callback{key: v.key, binding: v.index, call: func(value any) error { return apply(*value.(*T)) }}
 	v.client.update(func() { v.client.callbacks = append(v.client.callbacks, cb) })
