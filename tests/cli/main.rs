@@ -34,6 +34,7 @@ mod production;
 mod proxies;
 mod rollouts;
 mod saved_files;
+mod schema_bundles;
 mod schema_warnings;
 mod secret_files;
 mod secret_values;

@@ -4,6 +4,7 @@
 
 mod batches;
 mod built_in;
+mod bundle;
 mod change;
 mod command;
 mod complete;

@@ -3,6 +3,7 @@
 use super::whole;
 use crate::batches::BatchArgs;
 use crate::built_in;
+use crate::bundle;
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::config::binding;
@@ -29,7 +30,7 @@ pub enum SchemaCommand {
     List,
     /// Print a schema
     #[command(after_help = "Example: guardian schema get limits@3")]
-    Get(SchemaNameArg),
+    Get(SchemaGetArgs),
     /// Create a schema, or a new version of it
     ///
     /// Documents that are bound to the schema without a pinned version are checked against the new version. If one of
@@ -78,6 +79,16 @@ impl SchemaNameArg {
             _ => ("", None),
         }
     }
+}
+
+/// `guardian schema get`.
+#[derive(Args, Debug)]
+pub struct SchemaGetArgs {
+    #[command(flatten)]
+    schema: SchemaNameArg,
+    /// Include the schemas that it refers to, for a code generator or another validator
+    #[arg(long)]
+    bundle: bool,
 }
 
 /// `guardian schema set`.
@@ -153,7 +164,7 @@ pub async fn run(invocation: &Invocation, command: SchemaCommand) -> Result {
             let table = versions("versions", "VERSION", |schema| schema.item.version.to_string());
             invocation.out.list(&call.pages().all().await?, &table)
         }
-        SchemaCommand::Get(schema) => get(invocation, &project()?, &schema).await,
+        SchemaCommand::Get(args) => get(invocation, &project()?, &args).await,
         SchemaCommand::Set(args) => set(invocation, &project()?, args).await,
         SchemaCommand::Bind(BindArgs { schema, configs }) => bind(invocation, schema.schema, configs).await,
         SchemaCommand::Unbind(configs) => bind(invocation, BindingField::Null, configs).await,
@@ -199,13 +210,16 @@ fn versions(
         })
 }
 
-async fn get(invocation: &Invocation, project: &ProjectClient, schema: &SchemaNameArg) -> Result {
-    let (name, version) = schema.parts();
+async fn get(invocation: &Invocation, project: &ProjectClient, args: &SchemaGetArgs) -> Result {
+    let (name, version) = args.schema.parts();
     let call = match version {
         Some(version) => project.call(Method::GET, &["schemas", name, "versions", &version.to_string()]),
         None => project.call(Method::GET, &["schemas", name]),
     };
     let schema: SchemaVersionBody = call.json().await?;
+    if args.bundle {
+        return invocation.out.document(&bundle::of(project, schema).await?);
+    }
     match invocation.out.format() {
         Some(Format::Json | Format::Yaml) => invocation.out.details(&schema, name),
         _ => invocation.out.document(&schema.schema),
