@@ -23,9 +23,11 @@ test('a sick instance holds nothing up, and a guard undoes a change that fails l
 }) => {
   const { root, editor, items } = await createProject(demo, 'guarded');
   instances.failing.set('web-3', '<i>The disk</i> is full');
+  instances.sdks.set('web-3', 'go/0.3.0');
   await instances.start(demo, root, 3);
   await openAs(page, demo, ADMIN, `${root}/fleet`);
   await expect(page.getByRole('row', { name: /^web-/ })).toHaveText([/Healthy/, /Healthy/, /Failing<i>The disk/]);
+  await expect(page.getByRole('row', { name: /^web-3/ })).toContainText('go/0.3.0');
 
   await page.goto(`${demo.url}/ui${editor}`);
   await reviewItems(page, 20);

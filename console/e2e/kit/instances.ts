@@ -9,6 +9,8 @@ export class Instances {
   readonly served = new Map<string, number[]>();
   /** Why the health check of an instance fails, by its id. */
   readonly failing = new Map<string, string>();
+  /** The SDKs that instances name, by id. */
+  readonly sdks = new Map<string, string>();
   /** While this is set, the instances read nothing, and go on reporting what they run. */
   isStuck = false;
   private loops: Promise<void>[] = [];
@@ -73,6 +75,7 @@ export class Instances {
       const body = JSON.stringify({
         labels: { service: 'web', zone },
         boot_id: 'first',
+        sdk: this.sdks.get(id),
         keys: ['limits'],
         applied_revision: revision,
         health: { state: failure ? 'failing' : 'ok', reason: failure },

@@ -133,7 +133,8 @@ function Instances({
       columns={{
         Instance: ({ id, credential, enrolled, duplicate, sdk }) => (
           <div className="row">
-            <code title={`Reported by ${credential}${sdk ? ` with ${sdk}` : ''}`}>{id}</code>
+            <code title={`Reported by ${credential}`}>{id}</code>
+            {sdk && <small>{sdk}</small>}
             {enrolled && <Badge>enrolled</Badge>}
             {duplicate && <Badge tone="warn">two processes have this id</Badge>}
           </div>

@@ -81,7 +81,12 @@ async fn the_list_says_who_runs_which_version() {
     fleet.report("old", json!({"labels": {"zone": "a", "tier": "web"}})).await;
     shell.run_line("set web 2").ok();
     fleet.report("new", json!({"labels": {"zone": "a"}})).await;
-    fleet.report("db-1", json!({"keys": ["db"], "rejected": [{"key": "db", "reason": HOSTILE}]})).await;
+    fleet
+        .report(
+            "db-1",
+            json!({"sdk": "go/0.3.0", "keys": ["db"], "rejected": [{"key": "db", "reason": HOSTILE}]}),
+        )
+        .await;
 
     let list = shell.run_line("instance list --key web");
     assert!(list.err.contains("web: 1 on version 1, 1 on version 2."), "{list:?}");
@@ -101,7 +106,7 @@ async fn the_list_says_who_runs_which_version() {
     shell.run_line("instance list --label zone").fails(2);
     for line in ["instance list", "instance get db-1"] {
         let text = shell.run_line(line).ok();
-        assert!(text.contains(&format!("rejects db: {HARMLESS}")), "{text}");
+        assert!(text.contains(&format!("rejects db: {HARMLESS}")) && text.contains(" go/0.3.0"), "{text}");
     }
     assert_eq!(shell.run_line("instance delete old").ok(), "Forgot the instance old.");
     assert!(shell.run_line("instance delete nobody").fails(3).contains("guardian instance list"));

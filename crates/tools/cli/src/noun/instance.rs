@@ -106,6 +106,7 @@ fn table(has_key: bool) -> ListTable<InstanceBody> {
     table
         .column("HEALTH", health)
         .minor_column("CONTACT", |instance| format!("{} ago", span(instance.silent_ms / 1000)))
+        .minor_column("CLIENT", |instance| inert(instance.sdk.as_deref().unwrap_or_default()))
         .minor_column("LABELS", |instance| label_terms(&instance.labels).join(" "))
         .column("PROBLEM", |instance| problems(instance).join("; "))
 }
