@@ -195,7 +195,7 @@ fn is_on_this_machine(url: &str) -> bool {
 }
 
 /// The innermost cause, which is the most specific one.
-fn root(error: &dyn std::error::Error) -> String {
+pub(crate) fn root(error: &dyn std::error::Error) -> String {
     let mut cause = error;
     while let Some(next) = cause.source() {
         cause = next;

@@ -34,8 +34,8 @@ const JSON: &str = "application/json";
 #[derive(Clone, Debug)]
 #[must_use = "a call is made by `send`, `json`, `pages` or `download`"]
 pub struct Call {
-    transport: Arc<Transport>,
-    request: Request,
+    pub(crate) transport: Arc<Transport>,
+    pub(crate) request: Request,
 }
 
 impl Call {

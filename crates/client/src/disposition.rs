@@ -13,6 +13,8 @@ pub(crate) enum AttemptFailure {
         problem: Box<ProblemBody>,
         /// The pause that the server requests.
         retry_after: Option<Duration>,
+        /// What `Guardian-Retry` says.
+        advice: Option<Disposition>,
         /// A description of the proxy that passed the refusal on, if there was one.
         proxy: String,
     },
@@ -45,6 +47,18 @@ pub(crate) enum Disposition {
     Unknown,
 }
 
+impl Disposition {
+    /// Reads `Guardian-Retry`. Unlike a known code, `next-node` does not say whether a change was made.
+    pub(crate) fn advised(header: &str) -> Option<Self> {
+        match header {
+            "never" => Some(Self::Final),
+            "later" => Some(Self::Later),
+            "next-node" => Some(Self::Unknown),
+            _ => None,
+        }
+    }
+}
+
 impl AttemptFailure {
     /// Whether and where the request can be sent again.
     pub(crate) fn disposition(&self) -> Disposition {
@@ -52,7 +66,7 @@ impl AttemptFailure {
             Self::Refused { problem, .. } if is_watcher_quota(problem) => Disposition::Elsewhere,
             Self::Refused { problem, .. } => match problem.code {
                 ProblemCode::Known(code) => of_code(code),
-                ProblemCode::Unknown(_) => Disposition::Final,
+                ProblemCode::Unknown(_) => self.advice().unwrap_or(Disposition::Final),
             },
             Self::Foreign { status: 429, .. } => Disposition::Later,
             Self::Foreign { status: 500.., .. } | Self::Transport { sent: true, .. } => Disposition::Unknown,
@@ -64,6 +78,14 @@ impl AttemptFailure {
     /// Whether the node lacks a setting for the request. Another node may have it, but waiting does not help.
     pub(crate) fn is_unconfigured(&self) -> bool {
         matches!(self, Self::Refused { problem, .. } if problem.other.get("configured") == Some(&false.into()))
+    }
+
+    /// What the `Guardian-Retry` of a refusal says.
+    pub(crate) fn advice(&self) -> Option<Disposition> {
+        match self {
+            Self::Refused { advice, .. } => *advice,
+            _ => None,
+        }
     }
 
     /// The code of a refusal.

@@ -221,6 +221,7 @@ impl EnvironmentClient {
             stable: Some(self.selecting("configs", selection)),
             secrets: self.secrets,
             wants_state: false,
+            rounds: None,
         })
     }
 
@@ -230,6 +231,7 @@ impl EnvironmentClient {
             stable: None,
             secrets: self.secrets,
             wants_state: false,
+            rounds: None,
         }
     }
 

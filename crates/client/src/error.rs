@@ -79,6 +79,9 @@ pub enum Error {
     /// The change was not made: it was stored as this change request. See [`Call::as_proposal`](crate::Call::as_proposal).
     #[error("the change was not made; it is the change request {} of the project {}", .0.id, .0.project)]
     Proposed(Box<ChangeRequestBody>),
+    /// A [`Guardian`](crate::Guardian) got no configs in time, and has no usable cache. The text has both causes.
+    #[error("{0}")]
+    NotStarted(String),
 }
 
 impl Error {
@@ -121,7 +124,7 @@ impl Error {
     /// Whether retrying the same call later may succeed.
     pub fn is_temporary(&self) -> bool {
         match self {
-            Self::Unavailable { .. } | Self::OutcomeUnknown { .. } => true,
+            Self::Unavailable { .. } | Self::OutcomeUnknown { .. } | Self::NotStarted(_) => true,
             Self::Refused(problem) => {
                 problem.status >= 500
                     || is_watcher_quota(problem)

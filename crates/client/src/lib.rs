@@ -1,5 +1,6 @@
 //! The Rust client of Guardian, a distributed configuration service.
 //!
+//! - [`Guardian`]: typed configs for an application, which are always current and take part in rollouts.
 //! - [`Client`]: one credential, one or several nodes. Cheap to clone.
 //! - [`EnvironmentClient`]: reads and changes the configs of one environment, and evaluates its feature flags.
 //! - [`Watch`]: every change, once and in order, even across reconnections.
@@ -76,6 +77,9 @@ mod snapshot;
 mod transport;
 mod watch;
 
+/// The name of this client in requests and reports.
+const SDK: &str = concat!("rust/", env!("CARGO_PKG_VERSION"));
+
 pub use answer::{ApiResponse, Download};
 pub use attempt::Attempt;
 pub use builder::ClientBuilder;
@@ -89,8 +93,9 @@ pub use flag::{FLAG_SCHEMA, FlagEvaluation};
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
 pub use instance::{
-    HealthFinding, InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals,
-    InstanceSnapshot, InstanceStatus, SecretMask,
+    FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding, InstanceClient,
+    InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot, InstanceStatus,
+    LiveConfig, LiveSnapshot, SecretMask,
 };
 pub use pages::{PAGE_SIZE_MAX, Pages};
 pub use precondition::CallPrecondition;

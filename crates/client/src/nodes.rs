@@ -2,7 +2,7 @@
 
 use crate::answer::ApiResponse;
 use crate::attempt::{Attempt, AttemptHook};
-use crate::disposition::AttemptFailure;
+use crate::disposition::{AttemptFailure, Disposition};
 use crate::endpoints::Endpoints;
 use crate::request::Request;
 use crate::{flag, foreign, operation};
@@ -44,7 +44,7 @@ impl Nodes {
         let mut message = request
             .to(&self.http, endpoint)
             .header("X-Request-ID", extra.request_id)
-            .header(guardian_api::CLIENT_HEADER, env!("CARGO_PKG_VERSION"));
+            .header(guardian_api::CLIENT_HEADER, crate::SDK);
         if let Some(token) = extra.token {
             message = message.bearer_auth(token.expose());
         }
@@ -110,6 +110,7 @@ async fn refusal(response: Response, request: &Request, request_id: &str) -> Att
         return AttemptFailure::Refused {
             problem: Box::new(problem),
             retry_after: seconds.map(Duration::from_secs),
+            advice: answer.header(guardian_api::RETRY_HEADER).and_then(Disposition::advised),
             proxy: foreign::sender("a proxy", &answer),
         };
     }

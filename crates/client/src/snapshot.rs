@@ -182,7 +182,7 @@ impl Snapshot {
                     // A watch that is refused would never learn of an abort, so its candidates end.
                     (view.error, view.candidates) = (Some(Arc::new(error)), Arc::default());
                 });
-                sleep(pause).await;
+                sleep(calls.pause(pause)).await;
                 (watch, is_new) = (Watch::start(calls.clone()).await, true);
             }
         });

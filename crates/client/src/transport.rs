@@ -181,9 +181,9 @@ impl<'a> RetryState<'a> {
             AttemptFailure::Foreign { status, detail } => {
                 Some(AttemptFailure::Foreign { status: *status, detail: detail.clone() })
             }
-            AttemptFailure::Refused { problem, retry_after, proxy } => {
+            AttemptFailure::Refused { problem, retry_after, advice, proxy } => {
                 let (problem, proxy) = (problem.clone(), proxy.clone());
-                Some(AttemptFailure::Refused { problem, retry_after: *retry_after, proxy })
+                Some(AttemptFailure::Refused { problem, retry_after: *retry_after, advice: *advice, proxy })
             }
             AttemptFailure::Transport { .. } | AttemptFailure::DecodedSlash { .. } => None,
         };

@@ -10,7 +10,6 @@ use tokio::time::Instant;
 
 /// How long checks may go on failing after a candidate was rejected, before the next one is blamed.
 const RECOVERY_TIME: Duration = Duration::from_secs(5);
-const SDK: &str = concat!("rust/", env!("CARGO_PKG_VERSION"));
 
 /// The condition of the application behind an [`InstanceReporter`](crate::InstanceReporter). It is reported from the
 /// first call of [`Self::take`] on.
@@ -191,7 +190,7 @@ impl InstanceCondition {
         if self.stage == ProcessStage::Undescribed {
             return;
         }
-        body.sdk = Some(SDK.to_owned());
+        body.sdk = Some(crate::SDK.to_owned());
         body.stopping = self.is_stopping();
         body.reloads_by_restart = self.reloads_by_restart;
         body.restart_for = self.restart.map(|request| request.revision);

@@ -4,7 +4,7 @@ use super::condition::{HealthFinding, InstanceCondition};
 use super::mask::SecretMask;
 use super::status::InstanceStatus;
 use crate::snapshot::SnapshotState;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use tokio::time::Instant;
 
@@ -23,7 +23,7 @@ pub(super) struct ConfigOffer {
 #[derive(Debug, Default)]
 pub(super) struct OfferLedger {
     /// The newest state of the watch.
-    newest: Arc<SnapshotState>,
+    pub(super) newest: Arc<SnapshotState>,
     pub(super) offer: ConfigOffer,
     /// The number of the newest offer that was answered.
     answered: u64,
@@ -35,6 +35,8 @@ pub(super) struct OfferLedger {
     is_unproven: bool,
     /// The change request that a health check has blamed, until the application answers an offer without it.
     blamed: Option<u64>,
+    /// The stable configs that the application has left out of an accepted offer, with the reasons.
+    pub(super) refused: BTreeMap<String, String>,
     mask: SecretMask,
     status: InstanceStatus,
 }
@@ -67,6 +69,7 @@ impl OfferLedger {
 
     pub(super) fn status(&self) -> InstanceStatus {
         let mut status = self.status.clone();
+        status.rejected.extend(self.refused.clone());
         status
             .rejected
             .extend(self.newest.unreadable().map(|config| (config.key.clone(), config.detail.clone())));
@@ -158,7 +161,7 @@ impl OfferLedger {
         self.answer(offer);
     }
 
-    fn reject_candidate(&mut self, request: u64, reason: &str) {
+    pub(super) fn reject_candidate(&mut self, request: u64, reason: &str) {
         let blamed = self.newest.candidates().inseparable([request]);
         self.status.changes.extend(blamed.into_iter().map(|id| (id, Err(reason.to_owned()))));
         self.renew_offer();
@@ -183,7 +186,7 @@ impl OfferLedger {
         self.status.changes.get(&request).is_some_and(Result::is_err)
     }
 
-    fn has_rejected_candidate(&self, offer: &ConfigOffer) -> bool {
+    pub(super) fn has_rejected_candidate(&self, offer: &ConfigOffer) -> bool {
         offer.candidates.iter().any(|id| self.is_rejected(*id))
     }
 

@@ -4,6 +4,7 @@ mod body;
 mod condition;
 mod ledger;
 mod link;
+mod live;
 mod mask;
 mod options;
 mod reporter;
@@ -26,6 +27,7 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 pub use condition::{HealthFinding, InstanceCondition};
+pub use live::{FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot};
 pub use mask::SecretMask;
 pub use options::InstanceOptions;
 pub use reporter::InstanceReporter;

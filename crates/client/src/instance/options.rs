@@ -21,7 +21,7 @@ pub(super) type HealthFunction = Arc<dyn Fn() -> BoxFuture<'static, Result<(), S
 #[derive(Clone)]
 #[must_use]
 pub struct InstanceOptions {
-    id: String,
+    pub(super) id: String,
     pub(super) labels: BTreeMap<String, String>,
     pub(super) consumers: BTreeSet<String>,
     pub(super) health: Option<HealthFunction>,

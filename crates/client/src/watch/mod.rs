@@ -4,6 +4,7 @@ mod candidates;
 mod connection;
 mod delivered;
 mod origin;
+mod rounds;
 mod silence;
 mod state_link;
 mod state_parts;
@@ -27,6 +28,7 @@ use update::WatchExtras;
 
 pub use candidates::OfferedCandidates;
 pub use origin::ConfigOrigin;
+pub(crate) use rounds::NodeRounds;
 pub use update::{ConfigDeletion, WatchUpdate};
 
 /// Selects the configs that a watch follows, by key or by key prefix. At most 100 keys and prefixes are allowed in
@@ -85,6 +87,15 @@ pub(crate) struct WatchCalls {
     pub(crate) secrets: SecretReading,
     /// Whether to use the state stream at nodes that have it.
     pub(crate) wants_state: bool,
+    /// Present if the watch takes only a state stream, and tries the nodes until it gets one.
+    pub(crate) rounds: Option<NodeRounds>,
+}
+
+impl WatchCalls {
+    /// A pause before the next connection, shortened to what the rounds allow.
+    pub(crate) fn pause(&self, wanted: Duration) -> Duration {
+        if self.rounds.is_some() { wanted.min(NodeRounds::longest_pause()) } else { wanted }
+    }
 }
 
 impl Watch {

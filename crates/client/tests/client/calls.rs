@@ -59,6 +59,11 @@ fn scripted(node: &Nodes, request: &Request) -> Response {
     if let Some(seconds) = retry_after {
         response = response.header("Retry-After", seconds);
     }
+    if let Some(advice) =
+        ["later", "next-node", "never"].iter().find(|word| body.contains(&format!("new_{word}")))
+    {
+        response = response.header("Guardian-Retry", *advice);
+    }
     if status == 307 {
         response = response.header("Location", &body);
     }
@@ -343,4 +348,19 @@ async fn an_evaluation_is_retried_and_refused_like_a_read() {
         assert_eq!(error.code(), Some(code));
         assert_eq!(error.problem().expect("a problem").other["errorCode"], "GENERAL");
     }
+}
+
+#[tokio::test]
+async fn an_unknown_code_is_retried_as_the_server_advises() {
+    let new = |code| (503, None, refusal(Code::NoLeader).2.replace("no_leader", code));
+    check(Operation::User, [new("new_later"), done()], Ok(()), 2).await;
+    check(Operation::Config, [new("new_next-node"), done()], Ok(()), 2).await;
+    check(
+        Operation::User,
+        [new("new_next-node")],
+        Err(|error| matches!(error, Error::OutcomeUnknown { .. })),
+        1,
+    )
+    .await;
+    check(Operation::Read, [new("new_never")], Err(|error| error.problem().is_some()), 1).await;
 }

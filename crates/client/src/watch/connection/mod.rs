@@ -146,7 +146,7 @@ impl WatchConnection {
                 return Ok(event);
             }
             let Some(stream) = &mut self.stream else {
-                sleep(self.pauses.next().unwrap_or(PAUSE_MAX)).await;
+                sleep(self.calls.pause(self.pauses.next().unwrap_or(PAUSE_MAX))).await;
                 match self.connect().await {
                     // A proxy may show a page with the status 200 during maintenance.
                     Err(Error::InvalidAnswer { status: 200, .. }) => continue,
@@ -158,7 +158,9 @@ impl WatchConnection {
             let began = Instant::now();
             let Some(event) = next_event(stream, &self.arrival, limit).await else {
                 // The stream ended, the connection broke, or the idle timeout passed.
-                if self.arrival.elapsed().unwrap_or_else(|| began.elapsed()) >= limit {
+                let fails_again = self.calls.rounds.as_ref().is_some_and(|rounds| rounds.failure().is_some());
+                self.note_failure(Some("the stream has ended, or is silent"));
+                if fails_again || self.arrival.elapsed().unwrap_or_else(|| began.elapsed()) >= limit {
                     self.leave_node();
                 }
                 self.disconnect();
@@ -205,13 +207,23 @@ impl WatchConnection {
         };
         let id = event.id.as_ref().and_then(|id| id.parse().ok());
         self.silence.end(name == "bookmark");
-        self.pauses = pauses();
         if let Some(link) = &mut self.link {
-            if let Some(news) = link.receive(name, data).map_err(invalid)? {
-                self.receive_news(news, event.id.as_deref());
+            match link.receive(name, data) {
+                Ok(Some(news)) => {
+                    self.pauses = pauses();
+                    self.note_failure(None);
+                    self.receive_news(news, event.id.as_deref());
+                }
+                Ok(None) => {}
+                Err(error) if self.calls.rounds.is_none() => return Err(invalid(error)),
+                Err(_) => {
+                    self.note_failure(Some("an event of the stream is invalid"));
+                    self.leave_node();
+                }
             }
             return Ok(None);
         }
+        self.pauses = pauses();
         match (WatchEvent::parse(name, data).map_err(invalid)?, &mut self.mixed) {
             (Some(WatchEvent::Bookmark(_)), _) if name == "reset" => {
                 let requests =
@@ -297,6 +309,7 @@ mod tests {
             stable: None,
             secrets: SecretReading::OnDemand,
             wants_state: false,
+            rounds: None,
         };
         let mut connection = WatchConnection::new(calls, LastArrival::default());
         connection.attach(Response::from(axum::http::Response::new(body)));

@@ -1,11 +1,13 @@
 //! How a watch opens a state stream, and moves it between nodes.
 
 use super::WatchConnection;
+use crate::call::Call;
 use crate::error::Error;
 use crate::secrets::{REVEAL, SecretReading};
-use crate::watch::ConfigOrigin;
 use crate::watch::state_link::{StateLink, StateNews};
+use crate::watch::{ConfigOrigin, NodeRounds};
 use guardian_api::{Code, REPORT_AFTER_HEADER, UnreadableConfig};
+use reqwest::Response;
 use std::sync::atomic::Ordering;
 
 /// At least this many connections are tried before a node without a leader or the root key is accepted.
@@ -21,10 +23,11 @@ impl WatchConnection {
             .query(REVEAL, self.calls.secrets != SecretReading::Sealed);
         let resumed = self.state_id.iter().fold(call.clone(), |call, id| call.header("Last-Event-ID", id));
         let key = call.key_in_file();
-        let answer = resumed.download().await;
+        let rounds = self.calls.rounds.clone();
+        let answer = open(rounds.as_ref(), resumed, self.state_id.is_some()).await;
         // As in `connect_changes`.
         let is_restored = matches!(&answer, Err(error) if error.code() == Some(Code::Behind));
-        let response = if is_restored { call.download().await } else { answer }?.response;
+        let response = if is_restored { open(rounds.as_ref(), call, false).await } else { answer }?;
         let endpoints = self.calls.watch.endpoints();
         endpoints
             .takes_new_reports
@@ -41,6 +44,14 @@ impl WatchConnection {
         self.link = StateLink::of(&response, endpoints, key);
         self.attach(response);
         Ok(())
+    }
+
+    /// Records why the stream has failed, or that it works.
+    pub(super) fn note_failure(&self, cause: Option<&str>) {
+        if let Some(rounds) = &self.calls.rounds {
+            let (_, node) = self.calls.watch.endpoints().current();
+            rounds.set_failure(cause.map(|cause| format!("{node}: {cause}")));
+        }
     }
 
     /// Moves the whole client away from the node of the state stream.
@@ -81,5 +92,12 @@ impl WatchConnection {
             self.moves += 1;
             self.leave_node();
         }
+    }
+}
+
+async fn open(rounds: Option<&NodeRounds>, call: Call, resumes: bool) -> Result<Response, Error> {
+    match rounds {
+        Some(rounds) => Box::pin(rounds.open(call, resumes)).await,
+        None => Ok(call.download().await?.response),
     }
 }

@@ -1,0 +1,130 @@
+//! The file with the stable configs that were accepted last, for a start without a cluster.
+
+use super::lock::locked;
+use super::values::{DocumentSet, ReasonsByKey};
+use crate::instance::InstanceOptions;
+use crate::private_file;
+use aws_lc_rs::digest::{SHA256, digest};
+use guardian_api::Document;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, Once};
+use std::{fs, io};
+use tokio::task::JoinHandle;
+
+/// Orders the writes of this process, whose connections may share a file.
+static WRITING: Mutex<()> = Mutex::new(());
+
+pub(super) struct StableCache {
+    /// `None` if there is no folder for caches.
+    path: Option<PathBuf>,
+    /// The settings that decide which configs the file has.
+    owner: Value,
+    keeps_secrets: bool,
+    /// What the next write stores. A slow disk skips versions, and delays no change.
+    unwritten: Arc<Mutex<Option<CachedConfigs>>>,
+    last_write: Option<JoinHandle<()>>,
+    warning: Arc<Once>,
+}
+
+#[derive(Deserialize, Serialize)]
+pub(super) struct CachedConfigs {
+    owner: Value,
+    revision: u64,
+    /// `None` for a config whose secret values are not kept.
+    configs: BTreeMap<String, Option<CachedDocument>>,
+}
+
+#[derive(Deserialize, Serialize)]
+struct CachedDocument {
+    content: Document,
+    secrets: Vec<String>,
+}
+
+impl StableCache {
+    pub(super) fn new(folder: Option<PathBuf>, owner: Value, keeps_secrets: bool) -> Self {
+        let hash = digest(&SHA256, owner.to_string().as_bytes());
+        let name = hash.as_ref()[..16].iter().fold(0, |name, byte| (name << 8) | u128::from(*byte));
+        let path = folder.map(|folder| folder.join(format!("rust-{name:032x}.json")));
+        Self {
+            path,
+            owner,
+            keeps_secrets,
+            unwritten: Arc::default(),
+            last_write: None,
+            warning: Arc::new(Once::new()),
+        }
+    }
+
+    pub(super) fn read(&self) -> Result<CachedConfigs, String> {
+        let path = self.path.as_ref().ok_or("there is no cache, because GUARDIAN_CACHE_DIR is not set")?;
+        let file = path.display();
+        let text = fs::read(path).map_err(|error| format!("there is no cache in {file}: {error}"))?;
+        // The parser's words could quote a secret value.
+        let cached: CachedConfigs =
+            serde_json::from_slice(&text).map_err(|_| format!("the cache {file} is damaged"))?;
+        if cached.owner != self.owner {
+            return Err(format!("the cache {file} belongs to another environment, service or selection"));
+        }
+        Ok(cached)
+    }
+
+    /// Replaces the file in the background. The first failure is a notice.
+    pub(super) fn write(&mut self, stable: &DocumentSet, options: &InstanceOptions) {
+        let Some(path) = self.path.clone() else {
+            return self.warning.call_once(|| options.notify("no cache is written: set GUARDIAN_CACHE_DIR"));
+        };
+        let configs = stable.documents.iter().map(|(key, content)| {
+            let cached = CachedDocument { content: content.clone(), secrets: content.secrets().to_vec() };
+            (key.clone(), (self.keeps_secrets || cached.secrets.is_empty()).then_some(cached))
+        });
+        let cached = CachedConfigs {
+            owner: self.owner.clone(),
+            revision: stable.revision,
+            configs: configs.collect(),
+        };
+        if locked(&self.unwritten).replace(cached).is_some() {
+            return;
+        }
+        let (unwritten, warning, options) = (self.unwritten.clone(), self.warning.clone(), options.clone());
+        self.last_write = Some(tokio::task::spawn_blocking(move || {
+            let _turn = locked(&WRITING);
+            let cached = locked(&unwritten).take();
+            if let Some(Err(error)) = cached.map(|cached| cached.store(&path)) {
+                let text = format!("the cache {} cannot be written: {error}", path.display());
+                warning.call_once(|| options.notify(&text));
+            }
+        }));
+    }
+
+    pub(super) async fn flush(&mut self) {
+        if let Some(write) = self.last_write.take() {
+            // The write reports its own failure.
+            drop(write.await);
+        }
+    }
+}
+
+impl CachedConfigs {
+    pub(super) fn documents(&self) -> DocumentSet {
+        let documents = self.configs.iter().filter_map(|(key, cached)| {
+            let CachedDocument { content, secrets } = cached.as_ref()?;
+            Some((key.clone(), content.clone().with_secrets(secrets.clone())))
+        });
+        DocumentSet { revision: self.revision, documents: documents.collect() }
+    }
+
+    pub(super) fn withheld(&self) -> ReasonsByKey {
+        let cause =
+            "the config has secret values, which the cache keeps only with the option `cache_secrets`";
+        let missing = self.configs.iter().filter(|(_, cached)| cached.is_none());
+        missing.map(|(key, _)| (key.clone(), cause.to_owned())).collect()
+    }
+
+    fn store(&self, path: &Path) -> io::Result<()> {
+        path.parent().map_or(Ok(()), fs::create_dir_all)?;
+        private_file::replace(path, &serde_json::to_vec(self)?)
+    }
+}

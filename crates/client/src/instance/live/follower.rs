@@ -1,0 +1,219 @@
+//! The task that connects, passes the offers of an instance to the running configs, and answers them.
+
+use super::cache::StableCache;
+use super::lock::locked;
+use super::running::{CandidateDocuments, RunningConfigs};
+use super::slot::InstanceSlot;
+use super::values::{DocumentSet, ReasonsByKey};
+use super::{Guardian, GuardianStatus, LiveCore};
+use crate::environment::EnvironmentClient;
+use crate::error::Error;
+use crate::instance::link::InstanceLink;
+use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot};
+use crate::snapshot::Snapshot;
+use crate::watch::{NodeRounds, Selection, WatchCalls};
+use futures_util::FutureExt as _;
+use futures_util::future::BoxFuture;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+/// Leaves a margin within the 2 s of `close`.
+const GOODBYE_TIMEOUT: Duration = Duration::from_millis(1900);
+
+/// What the handles need of the instance.
+#[derive(Default)]
+pub(super) struct FleetLink {
+    instance: Weak<InstanceLink>,
+    rounds: NodeRounds,
+    from_cache: bool,
+    /// The offer that was answered last.
+    answered: Option<InstanceSnapshot>,
+    is_changing: bool,
+    /// A rejection that arrived during a change, and is meant for it.
+    deferred: Option<String>,
+}
+
+pub(super) struct OfferFollower {
+    pub(super) options: InstanceOptions,
+    pub(super) cache: StableCache,
+    pub(super) slot: InstanceSlot,
+}
+
+impl OfferFollower {
+    /// Takes the first state, or the cache after `limit`, and starts the task.
+    pub(super) async fn open(
+        mut self,
+        environment: EnvironmentClient,
+        selection: Selection,
+        limit: Duration,
+    ) -> Result<Guardian, Error> {
+        let rounds = NodeRounds::default();
+        let calls = environment.instance_calls(&self.options, &selection)?;
+        let calls = WatchCalls { wants_state: true, rounds: Some(rounds.clone()), ..calls };
+        let reporter = InstanceReporter::start(&self.options, &selection, move || environment.clone())?;
+        let (options, signals) = (self.options.clone(), reporter.signals());
+        let mut connecting = Snapshot::start(calls.clone(), |_| {}).boxed();
+        let guardian;
+        let instance = if let Ok(snapshot) = timeout(limit, &mut connecting).await {
+            let mut instance = InstanceClient::start(options.clone(), snapshot?, reporter);
+            guardian =
+                Guardian::new(RunningConfigs::new(options, selection, DocumentSet::default()), signals);
+            self.take(&guardian.core, instance.next().await).await;
+            std::future::ready(instance).boxed()
+        } else {
+            let node = calls.watch.endpoints().current().1;
+            let cause = rounds.failure().unwrap_or_else(|| format!("{node} has sent no state"));
+            let cause = format!("no configs have arrived from Guardian within {limit:?} ({cause})");
+            let cached =
+                self.cache.read().map_err(|fault| Error::NotStarted(format!("{cause}, and {fault}")))?;
+            options.notify(&format!("{cause}, so the application starts from the cache"));
+            let mut running = RunningConfigs::new(options.clone(), selection, cached.documents());
+            running.values.withheld = cached.withheld();
+            guardian = Guardian::new(running, signals);
+            locked(&guardian.core.fleet).from_cache = true;
+            connect(connecting, calls, options, reporter).boxed()
+        };
+        locked(&guardian.core.fleet).rounds = rounds;
+        tokio::spawn(self.run(guardian.core.clone(), instance, guardian.stop.subscribe()));
+        Ok(guardian)
+    }
+
+    async fn run(
+        mut self,
+        core: Arc<LiveCore>,
+        connecting: BoxFuture<'static, InstanceClient>,
+        mut stop: watch::Receiver<()>,
+    ) {
+        let mut connected = None;
+        let follow = async {
+            let instance = connected.insert(connecting.await);
+            loop {
+                self.take(&core, instance.next().await).await;
+            }
+        };
+        // In this order, an instance that has reported is never dropped without a goodbye.
+        tokio::select! { biased; () = follow => {}, _ = stop.changed() => {} }
+        if let Some(instance) = connected {
+            // Without the goodbye, the instance counts as lost later.
+            let _ = timeout(GOODBYE_TIMEOUT, async { tokio::join!(instance.goodbye(), self.cache.flush()) })
+                .await;
+        }
+        // Callbacks may hold handles, which hold the callbacks.
+        let callbacks = std::mem::take(&mut *locked(&core.published.callbacks));
+        drop(callbacks);
+        drop(self.slot);
+    }
+
+    async fn take(&mut self, core: &LiveCore, offer: InstanceSnapshot) {
+        let mut running = core.running.lock().await;
+        if !locked(&core.fleet).begin(&offer) {
+            return;
+        }
+        let stable = offer.stable();
+        let documents = stable.iter().map(|(key, item)| (key.to_owned(), item.content.clone())).collect();
+        let (candidates, earlier) = (candidates_of(&offer), running.refused.clone());
+        running.values.withheld.clear();
+        running.take_stable(DocumentSet { revision: stable.revision(), documents }, &candidates).await;
+        for reason in running.refused.values().filter(|_| running.refused != earlier) {
+            self.options.notify(&format!("the application rejects {reason}"));
+        }
+        self.cache.write(&running.accepted, &self.options);
+        for (request, documents) in candidates {
+            if let Err(reason) = running.take_candidate(request, documents).await {
+                self.options
+                    .notify(&format!("the application rejects the change request {request}: {reason}"));
+                locked(&core.fleet).reject_candidate(request, &reason);
+            }
+        }
+        let mut unrepaired = running.refused.clone();
+        unrepaired.retain(|key, _| running.candidate_with(key).is_none());
+        locked(&core.fleet).answer(offer, unrepaired);
+    }
+}
+
+impl FleetLink {
+    pub(super) fn reject(&mut self, reason: String) {
+        match &self.answered {
+            Some(offer) if !self.is_changing || !offer.candidates().is_empty() => offer.reject(reason),
+            _ if self.is_changing => self.deferred = Some(reason),
+            _ => {}
+        }
+    }
+
+    pub(super) fn reject_candidate(&self, request: u64, reason: &str) {
+        if let Some(instance) = self.instance.upgrade() {
+            instance.record(|ledger, _| ledger.reject_candidate(request, reason));
+        }
+    }
+
+    /// Why the cluster withholds documents; `None` without a connection.
+    pub(super) fn unreadable(&self) -> Option<ReasonsByKey> {
+        let state = self.instance.upgrade()?.ledger.borrow().newest.clone();
+        Some(state.unreadable().map(|config| (config.key.clone(), config.detail.clone())).collect())
+    }
+
+    pub(super) fn status(&self) -> GuardianStatus {
+        let status = self.instance.upgrade().map(|link| link.ledger.borrow().status()).unwrap_or_default();
+        let candidates = status.changes.into_iter().filter_map(|(id, verdict)| Some((id, verdict.err()?)));
+        GuardianStatus {
+            revision: status.revision,
+            from_cache: self.from_cache,
+            connection_error: self.rounds.failure(),
+            rejected: status.rejected,
+            rejected_candidates: candidates.collect(),
+        }
+    }
+
+    /// Returns false if a candidate of the offer was rejected meanwhile. Another offer follows then.
+    fn begin(&mut self, offer: &InstanceSnapshot) -> bool {
+        self.instance = offer.instance.clone();
+        self.from_cache = false;
+        self.is_changing = true;
+        self.instance.upgrade().is_some_and(|link| !link.ledger.borrow().has_rejected_candidate(&offer.offer))
+    }
+
+    fn answer(&mut self, offer: InstanceSnapshot, refused: ReasonsByKey) {
+        if let Some(instance) = self.instance.upgrade() {
+            instance.record(|ledger, condition| {
+                ledger.refused = refused;
+                ledger.accept(&offer.offer, condition);
+                if let Some(reason) = self.deferred.take() {
+                    ledger.reject(&offer.offer, &reason, condition);
+                }
+            });
+        }
+        self.answered = Some(offer);
+        self.is_changing = false;
+    }
+}
+
+/// Goes on connecting after a start from the cache, also after a refusal.
+async fn connect(
+    first: BoxFuture<'static, Result<Snapshot, Error>>,
+    calls: WatchCalls,
+    options: InstanceOptions,
+    reporter: InstanceReporter,
+) -> InstanceClient {
+    let mut result = first.await;
+    if let Err(error) = &result {
+        options.notify(&format!("the instance {} cannot follow configs: {error}", options.id()));
+    }
+    loop {
+        if let Ok(snapshot) = result {
+            return InstanceClient::start(options, snapshot, reporter);
+        }
+        sleep(NodeRounds::longest_pause()).await;
+        result = Snapshot::start(calls.clone(), |_| {}).await;
+    }
+}
+
+fn candidates_of(offer: &InstanceSnapshot) -> BTreeMap<u64, CandidateDocuments> {
+    let documents = |request| {
+        let configs = offer.stable().candidates().configs(request);
+        configs.map(|(key, put)| (key.to_owned(), put.map(|put| put.content.clone()))).collect()
+    };
+    offer.candidates().iter().map(|request| (*request, documents(*request))).collect()
+}

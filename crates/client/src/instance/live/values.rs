@@ -1,0 +1,223 @@
+//! Moves all bound values to other documents, or none of them. It knows no candidates and no cluster.
+
+use super::callback::{CALLBACKS_TIMEOUT, ChangeCallback, STILL_RUNNING, caught};
+use super::lock::locked;
+use crate::instance::body::one_line;
+use crate::instance::{InstanceOptions, SecretMask};
+use crate::watch::Selection;
+use guardian_api::Document;
+use serde::de::DeserializeOwned;
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::fmt::Display;
+use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
+use tokio::time::Instant;
+
+pub(super) type AnyValue = Arc<dyn Any + Send + Sync>;
+pub(super) type ReasonsByKey = BTreeMap<String, String>;
+type ValueParser = Arc<dyn Fn(&Document) -> Result<AnyValue, String> + Send + Sync>;
+
+#[derive(Clone, Default)]
+pub(super) struct DocumentSet {
+    pub(super) revision: u64,
+    pub(super) documents: BTreeMap<String, Document>,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct ValueSet {
+    pub(super) revision: u64,
+    /// In the order of the bindings.
+    pub(super) values: Vec<AnyValue>,
+}
+
+/// What the application can use during a change.
+#[derive(Default)]
+pub(super) struct PublishedValues {
+    /// A writer holds the lock only to swap the pointer.
+    current: RwLock<Arc<ValueSet>>,
+    pub(super) callbacks: Mutex<Vec<Arc<ChangeCallback>>>,
+}
+
+#[derive(Clone)]
+pub(super) struct BoundType {
+    pub(super) key: String,
+    parser: ValueParser,
+}
+
+#[derive(Clone, Copy, Eq, PartialEq)]
+pub(super) enum SwitchKind {
+    /// Any failure keeps the old values.
+    Trial,
+    /// A failed callback is only logged, and a key that does not parse keeps its value.
+    Return,
+}
+
+pub(super) struct BoundValues {
+    pub(super) published: Arc<PublishedValues>,
+    /// Why configs that exist have no document.
+    pub(super) withheld: ReasonsByKey,
+    bindings: Vec<BoundType>,
+    documents: BTreeMap<String, Document>,
+    mask: SecretMask,
+    options: InstanceOptions,
+    selection: Selection,
+}
+
+impl PublishedValues {
+    pub(super) fn current(&self) -> RwLockReadGuard<'_, Arc<ValueSet>> {
+        self.current.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn replace(&self, set: ValueSet) {
+        let mut set = Arc::new(set);
+        std::mem::swap(&mut *self.current.write().unwrap_or_else(PoisonError::into_inner), &mut set);
+    }
+
+    /// The callback at a position. After the last one, publishes the set in the same step, so that a callback that is
+    /// registered meanwhile misses no change.
+    fn callback_or_publish(&self, at: usize, set: &ValueSet) -> Option<Arc<ChangeCallback>> {
+        let callbacks = locked(&self.callbacks);
+        if at >= callbacks.len() {
+            self.replace(set.clone());
+        }
+        callbacks.get(at).cloned()
+    }
+}
+
+impl BoundType {
+    pub(super) fn new<T: DeserializeOwned + Send + Sync + 'static, E: Display>(
+        key: &str,
+        check: impl Fn(&T) -> Result<(), E> + Send + Sync + 'static,
+    ) -> Self {
+        let parser = move |document: &Document| {
+            let value: T = document.parse().map_err(|error| {
+                let text = error.to_string();
+                match text.rsplit_once(" at line ") {
+                    // The position would tell the length of a secret value.
+                    Some((cause, _)) if !document.secrets().is_empty() => cause.to_owned(),
+                    _ => text,
+                }
+            })?;
+            check(&value).map_err(|error| format!("{error:#}"))?;
+            Ok(Arc::new(value) as AnyValue)
+        };
+        Self { key: key.to_owned(), parser: Arc::new(parser) }
+    }
+}
+
+impl BoundValues {
+    pub(super) fn new(options: InstanceOptions, selection: Selection, first: DocumentSet) -> Self {
+        let published = Arc::<PublishedValues>::default();
+        published.replace(ValueSet { revision: first.revision, values: Vec::new() });
+        let mut mask = SecretMask::default();
+        mask.learn_all(first.documents.iter().map(|(key, document)| (key.as_str(), document)));
+        Self {
+            published,
+            withheld: BTreeMap::new(),
+            bindings: Vec::new(),
+            documents: first.documents,
+            mask,
+            options,
+            selection,
+        }
+    }
+
+    /// Adds a binding, and returns its index.
+    pub(super) fn bind(&mut self, bound: &BoundType) -> Result<usize, String> {
+        let mut set = ValueSet::clone(&self.published.current());
+        set.values.push(self.parse(bound, self.documents.get(&bound.key))?);
+        self.bindings.push(bound.clone());
+        self.published.replace(set);
+        Ok(self.bindings.len() - 1)
+    }
+
+    /// Parses the documents that differ, calls their callbacks, and publishes the values. Returns the failures.
+    pub(super) async fn switch(&mut self, mut target: DocumentSet, kind: SwitchKind) -> ReasonsByKey {
+        self.mask.learn_all(target.documents.iter().map(|(key, document)| (key.as_str(), document)));
+        let old = self.published.current().clone();
+        let mut new = ValueSet { revision: target.revision, values: old.values.clone() };
+        let mut failures = ReasonsByKey::new();
+        for (bound, value) in self.bindings.iter().zip(&mut new.values) {
+            let document = target.documents.get(&bound.key);
+            if document.map(Document::as_str) != self.documents.get(&bound.key).map(Document::as_str) {
+                match self.parse(bound, document) {
+                    Ok(parsed) => *value = parsed,
+                    Err(reason) => failures.extend([(bound.key.clone(), reason)]),
+                }
+            }
+        }
+        for (index, BoundType { key, .. }) in self.bindings.iter().enumerate() {
+            if failures.contains_key(key) {
+                if kind == SwitchKind::Trial {
+                    return failures;
+                }
+                new.values[index] = old.values[index].clone();
+                target.documents.insert(key.clone(), self.documents[key].clone());
+            }
+        }
+        match self.deliver(&old, &new, kind).await {
+            Ok(()) => self.documents = target.documents,
+            Err(refused) => failures = refused,
+        }
+        failures
+    }
+
+    async fn deliver(&self, old: &ValueSet, new: &ValueSet, kind: SwitchKind) -> Result<(), ReasonsByKey> {
+        let deadline = Instant::now() + CALLBACKS_TIMEOUT;
+        let mut called = Vec::new();
+        for callback in (0..usize::MAX).map_while(|at| self.published.callback_or_publish(at, new)) {
+            let (index, key) = (callback.binding, &self.bindings[callback.binding].key);
+            if Arc::ptr_eq(&old.values[index], &new.values[index]) {
+                continue;
+            }
+            if kind == SwitchKind::Return {
+                self.restore(callback, new, deadline).await;
+                continue;
+            }
+            let result = if callback.is_running() {
+                Err(STILL_RUNNING.to_owned())
+            } else {
+                called.push(callback.clone());
+                callback.call(new.values[index].clone(), deadline).await
+            };
+            if let Err(cause) = result {
+                let deadline = Instant::now() + CALLBACKS_TIMEOUT;
+                for callback in called {
+                    self.restore(callback, old, deadline).await;
+                }
+                return Err([(key.clone(), self.reason(key, &cause))].into());
+            }
+        }
+        Ok(())
+    }
+
+    async fn restore(&self, callback: Arc<ChangeCallback>, set: &ValueSet, deadline: Instant) {
+        let index = callback.binding;
+        if let Err(cause) = callback.call(set.values[index].clone(), deadline).await {
+            let reason = self.reason(&self.bindings[index].key, &cause);
+            self.options.notify(&format!("a callback has not returned to the earlier value of {reason}"));
+        }
+    }
+
+    fn parse(&self, bound: &BoundType, document: Option<&Document>) -> Result<AnyValue, String> {
+        let key = &bound.key;
+        let document = document.ok_or_else(|| format!("{key}: {}", self.why_missing(key)))?;
+        caught(|| (bound.parser)(document)).map_err(|cause| self.reason(key, &cause))
+    }
+
+    fn why_missing(&self, key: &String) -> &str {
+        let Selection { keys, prefixes } = &self.selection;
+        let is_selected = (keys.is_empty() && prefixes.is_empty())
+            || keys.contains(key)
+            || prefixes.iter().any(|prefix| key.starts_with(prefix));
+        match self.withheld.get(key) {
+            Some(cause) => cause,
+            None if is_selected => "the config is missing, or the credential may not read it",
+            None => "the key is outside the selection of keys and prefixes",
+        }
+    }
+
+    fn reason(&self, key: &str, cause: &str) -> String {
+        one_line(&format!("{key}: {}", self.mask.apply(cause)))
+    }
+}

@@ -1,0 +1,114 @@
+//! Opens a state stream at one node after another, for as long as it takes. Unlike a call, it has no deadline, and only
+//! `Guardian-Retry: never` ends it: any other response is a failure of its node.
+
+use crate::builder::root;
+use crate::call::Call;
+use crate::disposition::{AttemptFailure, Disposition};
+use crate::error::Error;
+use crate::nodes::Extra;
+use crate::transport::Transport;
+use backon::{BackoffBuilder as _, ExponentialBuilder};
+use guardian_api::{Code, HEARTBEAT_HEADER};
+use reqwest::Response;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+use tokio::time::sleep;
+use uuid::Uuid;
+
+/// The pauses between two rounds. Jitter makes them up to twice as long.
+const PAUSE_MIN: Duration = Duration::from_millis(50);
+const PAUSE_MAX: Duration = Duration::from_secs(1);
+const RETRY_AFTER_MAX: Duration = Duration::from_mins(1);
+/// The first node of several must not use up the time of a start.
+const FIRST_TIMEOUT: Duration = Duration::from_secs(2);
+/// Longer than a node waits before it answers `behind`.
+const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(8);
+
+/// Remembers the last failure of a stream. Clones share it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NodeRounds(Arc<Mutex<Option<String>>>);
+
+impl NodeRounds {
+    /// `None` if a state or a heartbeat has arrived since.
+    pub(crate) fn failure(&self) -> Option<String> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(crate) fn longest_pause() -> Duration {
+        PAUSE_MAX.mul_f64(1.0 + f64::from(Uuid::now_v7().as_bytes()[15]) / 255.0)
+    }
+
+    pub(super) fn set_failure(&self, failure: Option<String>) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = failure;
+    }
+
+    /// Also fails if every node is too old, or is behind the id with which the call `resumes`.
+    pub(super) async fn open(&self, call: Call, resumes: bool) -> Result<Response, Error> {
+        call.request.check_head()?;
+        let endpoints = call.endpoints();
+        let pauses = ExponentialBuilder::new().with_min_delay(PAUSE_MIN).with_max_delay(PAUSE_MAX);
+        let mut pauses = pauses.with_jitter().without_max_times().build();
+        let mut limit = if resumes || endpoints.len() == 1 { ATTEMPT_TIMEOUT } else { FIRST_TIMEOUT };
+        let mut codes = vec![None; endpoints.len()];
+        loop {
+            for _ in 0..endpoints.len() {
+                let (at, node) = endpoints.current();
+                let failure = match attempt(&call, std::mem::replace(&mut limit, ATTEMPT_TIMEOUT)).await {
+                    Ok(Ok(response)) => return Ok(response),
+                    Ok(Err(failure)) => failure,
+                    Err(error) if error.is_temporary() || matches!(error, Error::InvalidAnswer { .. }) => {
+                        AttemptFailure::Transport { source: error.into(), sent: false }
+                    }
+                    Err(error) => {
+                        self.set_failure(Some(error.to_string()));
+                        return Err(error);
+                    }
+                };
+                let (advice, wait) = (failure.advice(), failure.retry_after().unwrap_or(PAUSE_MAX));
+                codes[at] = failure.code();
+                let error = failure.into_error(node.to_owned(), String::new());
+                self.set_failure(Some(format!("{node}: {}", root(&error))));
+                let is_unanimous = codes.iter().all(|code| *code == codes[at]);
+                match (codes[at], advice) {
+                    (Some(Code::UnknownParameter), _) if is_unanimous => {
+                        return Err(Error::Invalid(format!(
+                            "{node} is too old: this client needs Guardian 0.3 or later"
+                        )));
+                    }
+                    (Some(Code::Behind), _) if is_unanimous && resumes => return Err(error),
+                    (code, Some(Disposition::Final)) if code != Some(Code::UnknownParameter) => {
+                        return Err(error);
+                    }
+                    (_, Some(Disposition::Later)) => {
+                        sleep(wait.min(RETRY_AFTER_MAX)).await;
+                        break;
+                    }
+                    _ => endpoints.leave(at),
+                }
+            }
+            sleep(pauses.next().unwrap_or(PAUSE_MAX)).await;
+        }
+    }
+}
+
+/// Asks the node in use, and once more if a refused token can be renewed. The outer error is that of the credential.
+async fn attempt(call: &Call, limit: Duration) -> Result<Result<Response, AttemptFailure>, Error> {
+    let Transport { nodes, credential, .. } = &*call.transport;
+    let (request_id, mut may_renew) = (Uuid::now_v7().to_string(), true);
+    loop {
+        let token = credential.token(nodes).await?;
+        let extra = Extra { request_id: &request_id, token: token.as_ref(), body: None, limit };
+        let failure = match nodes.attempt(&call.request, extra, &async |response| Ok(response)).await {
+            Ok(response) if response.headers().contains_key(HEARTBEAT_HEADER) => return Ok(Ok(response)),
+            Ok(response) => {
+                let detail = "the response is not a state stream".to_owned();
+                AttemptFailure::Foreign { status: response.status().as_u16(), detail }
+            }
+            Err(failure) => failure,
+        };
+        match token.filter(|_| may_renew && failure.code() == Some(Code::Unauthenticated)) {
+            Some(token) if credential.renew(nodes, &token).await? => may_renew = false,
+            _ => return Ok(Err(failure)),
+        }
+    }
+}
