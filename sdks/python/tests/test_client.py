@@ -54,6 +54,9 @@ class Client(unittest.TestCase):
 
         asyncio.run(main())
 
+    def test_a_bug_in_a_callback_names_its_place(self):
+        self.check_refusal(lambda _: {}["pool"], "KeyError: 'pool', at test_client.py:")
+
     def test_a_callback_can_reject(self):
         self.check_refusal(lambda _: self.guardian.reject("too many"), "too many")
 

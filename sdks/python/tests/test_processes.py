@@ -35,6 +35,12 @@ class Node(BaseHTTPRequestHandler):
     """The config `k` is the number of streams so far."""
 
     def do_GET(self):
+        if "/environments/forbidden/" in self.path:
+            self.send_response(403)
+            self.send_header("Guardian-Retry", "never")
+            self.end_headers()
+            self.wfile.write(b'{"code": "forbidden", "detail": "no"}')
+            return
         self.server.streams.append(self.headers["Guardian-Instance"])
         count = len(self.server.streams)
         state = {"revision": count, "full": True, "put": [{"key": "k", "content": count}], "heartbeat_ms": 600_000}
@@ -91,6 +97,16 @@ class Processes(unittest.TestCase):
             eventually(lambda: (threading.active_count(), os.listdir("/dev/fd"), _process.clients), (1, before, set()))
         """):
             eventually(lambda: self.reported("health"), [{"state": "ok"}])
+
+    def test_errors_name_the_project_and_the_environment(self):
+        with self.running("""
+            from unittest import TestCase
+            raises = TestCase().assertRaisesRegex
+            raises(StartError, "cannot read environment forbidden of project p: ", start, environment="forbidden")
+            guardian, _ = start(max_age=600)
+            raises(ConfigError, "missing in environment default of project p", guardian.bind, "typo", int)
+        """):
+            pass
 
     def test_a_callback_can_close(self):
         with self.running("""

@@ -44,6 +44,8 @@ class Engine:
         self.observers: list[Callable[[list[str]], None]] = []
         #: Reports a pending candidate, and waits for the response.
         self.announce: Callable[[], None] = lambda: None
+        #: Where the configs come from, for messages.
+        self.origin = "the fake"
         self.is_closed = False
         self._refusal: Refusal | None = None
         self._turn = threading.RLock()
@@ -157,7 +159,7 @@ class Engine:
         values, failures = {}, {}
         for bound in bound_keys:
             if bound.key not in documents:
-                failures[bound.key] = self.state.errors.get(bound.key, "the config is missing")
+                failures[bound.key] = self.state.errors.get(bound.key, f"the config is missing in {self.origin}")
                 continue
             try:
                 values[bound] = bound.parse(documents[bound.key].text)

@@ -47,6 +47,7 @@ class ClusterSource(Source):
 
     def __init__(self, engine: Engine, settings: Settings, credential: Credential, cache: Cache) -> None:
         super().__init__(engine)
+        engine.origin = f"environment {settings.environment} of project {settings.project}"
         self._settings = settings
         self._credential = credential
         self._cache = cache
@@ -74,7 +75,7 @@ class ClusterSource(Source):
     def _fall_back(self) -> State:
         """Return the cached state for a start that has got none from a node."""
         if (error := self._stream.error) and error.retry == "never":
-            raise StartError(error.detail)
+            raise StartError(f"cannot read {self.engine.origin}: {error.detail}")
         failure = f"no configs within {self._settings.timeout:g} s: {self._stream.failure}"
         self._stream.initial = self._cache.load(failure)
         return self._stream.initial
