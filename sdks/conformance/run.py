@@ -17,7 +17,8 @@ from harness.driver import PROGRAMS, Driver
 from harness.live import LiveCluster
 from harness.trial import CASES, Case, Trial
 
-CONCURRENT_CASES = 20
+# Cases that run at the same time. Those on the cluster share one leader, so each lengthens the waits of the others.
+SCRIPTED_CASES_MAX, CLUSTER_CASES_MAX = 12, 6
 # Each failure may take a whole deadline, so a broken SDK would otherwise hold the run for a long time.
 FAILURES_MAX = 20
 
@@ -36,12 +37,15 @@ class Run(contextlib.ExitStack):
 
     def play_all(self, cases: list[Case], languages: list[str]) -> None:
         self._drivers = {language: self.enter_context(Driver(language, self.home)) for language in languages}
-        pool = ThreadPoolExecutor(CONCURRENT_CASES)
-        self.callback(pool.shutdown, cancel_futures=True)
-        plays = [pool.submit(self._play, case, [language]) for case in cases for language in languages
-                 if not case.is_outage and case.applies_to(language)]
-        for play in plays:
-            play.result()
+        scripted, live = ThreadPoolExecutor(SCRIPTED_CASES_MAX), ThreadPoolExecutor(CLUSTER_CASES_MAX)
+        try:
+            plays = [(scripted if case.name.startswith("scripted") else live).submit(self._play, case, [language])
+                     for case in cases for language in languages if not case.is_outage and case.applies_to(language)]
+            for play in plays:
+                play.result()
+        finally:
+            scripted.shutdown(wait=False, cancel_futures=True)
+            live.shutdown(cancel_futures=True)
         for case in cases:
             if case.is_outage:
                 self._play(case, languages)
