@@ -45,12 +45,34 @@ export interface GuardianOptions {
   signal?: AbortSignal | undefined;
 }
 
+const OPTION_NAMES = Object.keys({
+  servers: true,
+  project: true,
+  environment: true,
+  token: true,
+  service: true,
+  labels: true,
+  consumers: true,
+  keys: true,
+  prefixes: true,
+  timeoutMs: true,
+  cacheDir: true,
+  cacheSecrets: true,
+  health: true,
+  maxAgeMs: true,
+  logger: true,
+  signal: true,
+} satisfies Record<keyof GuardianOptions, true>);
+
 /** A token or its file. With a trust rule, it is exchanged for a short-lived one. */
 export type CredentialSource = ({ token: string } | { file: string }) & { rule?: string };
 
 export type Settings = ReturnType<typeof resolveSettings>;
 
 export function resolveSettings(options: GuardianOptions) {
+  for (const name of Object.keys(options)) {
+    check(OPTION_NAMES.includes(name), `unknown option ${name}: the options are ${OPTION_NAMES.join(', ')}`);
+  }
   const servers = list(
     'servers',
     options.servers ??

@@ -9,6 +9,7 @@ import { type CredentialSource, SDK, type Settings } from './settings.js';
 
 const BODY_LENGTH_MAX = 64 * 1024;
 const RETRY_AFTER_MAX_MS = 60_000;
+const WRONG_PATH = 'there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers';
 
 export interface Call {
   method: 'GET' | 'PUT' | 'POST' | 'DELETE';
@@ -26,7 +27,8 @@ export class Refusal extends Error {
   readonly retryAfterMs: number;
 
   constructor({ statusCode, headers }: IncomingMessage, { code, detail }: Record<string, unknown>) {
-    super(typeof detail === 'string' ? `${detail} (${statusCode})` : `unexpected response with status ${statusCode}`);
+    const cause = code === 'route_not_found' ? WRONG_PATH : detail;
+    super(typeof cause === 'string' ? `${cause} (${statusCode})` : `unexpected response with status ${statusCode}`);
     this.status = statusCode;
     this.code = code;
     this.retry = typeof detail === 'string' ? headers['guardian-retry'] : undefined;

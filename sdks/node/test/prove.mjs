@@ -62,7 +62,8 @@ test('a generated type keeps the bounds of its schema, and the server enforces i
   shell(
     `guardian schema set limits '${JSON.stringify(limits)}'; ${block('quicktype')} ${TSC} --skipLibCheck limits.ts >&2`,
   );
-  const print = `JSON.stringify(require('guardian-config-sdk').contract(require('./limits.js').LimitsSchema))`;
+  const print = `const z = require('zod'), schema = require('./limits.json'), { LimitsSchema } = require('./limits.js');
+    JSON.stringify(require('guardian-config-sdk').contract(${/`(z\.fromJSONSchema.*?)`/.exec(readme)[1]}))`;
   shell(`node --print "${print}" | guardian contract set checkout.limits checkout-2.4 -`);
   shell(`guardian set checkout.limits '{"max_items": 1, "new": true}'`);
   assert.throws(() => shell(`guardian set checkout.limits '{"max_items": 0}'`), { stderr: /checkout-2\.4/ });

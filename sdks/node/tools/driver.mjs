@@ -92,7 +92,7 @@ class Application {
     for (let done = 0; done < count; done++) this.#guardian.observe(name, ok);
   }
 
-  async flags({ client, evaluations }) {
+  async flags({ evaluations }, client) {
     const flags = await (this.#flags ??= this.#openFlags(String(client)));
     const results = evaluations.map(async ({ key, type, context }) => {
       const { method, fallback } = FLAG_TYPES[type];
@@ -125,10 +125,10 @@ class Application {
 
 const applications = new Map();
 createInterface({ input: process.stdin }).on('line', async (line) => {
-  const { id, op, ...command } = parseJson(line);
-  if (!applications.has(command.client)) applications.set(command.client, new Application());
+  const { id, op, client, ...command } = parseJson(line);
+  if (!applications.has(client)) applications.set(client, new Application());
   try {
-    console.log(stringifyJson({ id, value: (await applications.get(command.client)[op](command)) ?? null }));
+    console.log(stringifyJson({ id, value: (await applications.get(client)[op](command, client)) ?? null }));
   } catch (error) {
     console.log(stringifyJson({ id, error: error.message }));
   }
