@@ -15,12 +15,18 @@ final class Problem extends IOException {
   private final String retry;
 
   Problem(int status, Response response, JsonNode body) {
-    super(body.path("detail").asText("unexpected response") + " (status " + status + ")");
+    super(detail(body) + " (status " + status + ")");
     this.status = status;
     code = body.path("code").asText();
     retry = response.header("Guardian-Retry");
     long seconds = isBusy() ? response.number("Retry-After", 1) : 0;
     retryAfter = Duration.ofSeconds(Math.min(seconds, PAUSE_SECONDS_MAX));
+  }
+
+  private static String detail(JsonNode body) {
+    return body.path("code").asText().equals("route_not_found")
+        ? "there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers"
+        : body.path("detail").asText("unexpected response");
   }
 
   boolean isFinal() {

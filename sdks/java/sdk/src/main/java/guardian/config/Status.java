@@ -1,15 +1,16 @@
 package guardian.config;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 import java.util.Optional;
 
-/** The status of a client at one moment. Its texts have no secret values. */
+/** The status of a client at one moment. It has no secret values, and Jackson can write it. */
 public final class Status {
-  private final long revision;
-  private final boolean fromCache;
-  private final String connectionError;
-  private final Map<String, String> rejectedKeys;
-  private final Map<Long, String> rejectedCandidates;
+  @JsonProperty private final long revision;
+  @JsonProperty private final boolean fromCache;
+  @JsonProperty private final String connectionError;
+  @JsonProperty private final Map<String, String> rejectedKeys;
+  @JsonProperty private final Map<Long, String> rejectedCandidates;
 
   Status(
       long revision,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -65,6 +66,39 @@ class LifecycleTest {
     assertEquals(1, snapshot.get(value));
     Live<Long> foreign = FakeGuardian.of(Map.of("a", "1")).bind("a", Long.class);
     assertThrows(IllegalArgumentException.class, () -> snapshot.get(foreign));
+  }
+
+  @Test
+  void aHealthEndpointCanReturnTheStatus() throws Exception {
+    var status = new Status(7, true, "down", Map.of("a", "bad"), Map.of(3L, "worse"));
+    assertEquals(
+        "{'revision':7,'fromCache':true,'connectionError':'down',"
+            + "'rejectedKeys':{'a':'bad'},'rejectedCandidates':{'3':'worse'}}",
+        new ObjectMapper().writeValueAsString(status).replace('"', '\''));
+  }
+
+  @Test
+  void aWrongPathNamesItsSetting(@TempDir Path cache) throws Exception {
+    HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    node.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().add("Content-Type", "application/problem+json");
+          exchange.getResponseHeaders().add("Guardian-Retry", "never");
+          exchange.sendResponseHeaders(404, 0);
+          exchange.getResponseBody().write("{\"code\":\"route_not_found\"}".getBytes(UTF_8));
+          exchange.close();
+        });
+    node.start();
+    try {
+      String url = "http://127.0.0.1:" + node.getAddress().getPort() + "/api/v1";
+      var builder = Guardian.builder().servers(url).project("p").token("t").cacheDir(cache);
+      builder.timeout(Duration.ofMinutes(1));
+      String message = assertThrows(GuardianException.class, builder::open).getMessage();
+      assertTrue(message.contains("the path in GUARDIAN_SERVER"), message);
+    } finally {
+      node.stop(0);
+    }
   }
 
   @Test
