@@ -26,6 +26,7 @@ const (
 	retryNever    = "never"
 
 	codeUnknownParameter = "unknown_parameter"
+	codeRouteNotFound    = "route_not_found"
 	codeBehind           = "behind"
 
 	maxResponseBytes = 1 << 20
@@ -163,6 +164,8 @@ func readRefusal(response *http.Response) error {
 	switch {
 	case problem.Code == codeUnknownParameter:
 		refusal.retry = retryNextNode // the others may be upgraded
+	case problem.Code == codeRouteNotFound:
+		refusal.Detail = "there is no API at this URL: check the path in GUARDIAN_SERVER or the option Servers"
 	case err != nil || problem.Code == "":
 		return fmt.Errorf("unexpected response with the status %d", response.StatusCode)
 	case refusal.retry == retryLater:

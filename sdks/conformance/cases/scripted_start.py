@@ -60,6 +60,26 @@ def variables_and_a_rotated_token_file(t: Trial) -> None:
 
 
 @case(races_sdk_limit=True)
+def a_replaced_key_says_goodbye(t: Trial) -> None:
+    script, file = t.script(), t.folder / "token"
+    file.write_text("gdn_first")
+    t.own_driver(GUARDIAN_TOKEN_FILE=str(file))
+    t.open(script, token=None)
+    script.hears()
+    file.write_text("gdn_second")
+    script.publish({"b": limits(2)})
+    script.hears()
+    until_passes(lambda: equal("the key of the reports is that of the stream",
+                               script.reports[-1].headers["Authorization"],
+                               script.streams[-1].headers["Authorization"]))
+    script.reconnects()
+    script.publish({"a": limits(2)})
+    eventually("the token of a report", lambda: script.reports[-1].headers["Authorization"], "Bearer gdn_second")
+    equal("the goodbyes", [(it.headers["Authorization"], it.path, it.query) for it in script.goodbyes],
+          [("Bearer gdn_first", script.reports[0].path, {"boot_id": [script.report()["boot_id"]]})])
+
+
+@case(races_sdk_limit=True)
 def the_token_of_a_pod_is_exchanged_and_renewed(t: Trial) -> None:
     script, file = t.script(), t.folder / "token"
     file.write_text("pod.token.first\n")
@@ -87,6 +107,27 @@ def a_missing_or_invalid_setting_is_named(t: Trial) -> None:
     invalid = script.urls[0].replace("http", "ftp")
     contains("the error", t.open_fails(script, timeout_ms=ENDLESS_MS, servers=[invalid]).lower(), "server")
     equal("requests", len(script.streams), 0)
+
+
+@case()
+def a_missing_config_names_its_place(t: Trial) -> None:
+    script = t.script()
+    error = t.open(script, environment="staging").fails("bind", key="typo")
+    contains("the error", error, "typo", f"environment staging of project {script.name}")
+
+
+@case()
+def a_refused_start_names_its_place(t: Trial) -> None:
+    script = t.script()
+    accept_only(script, "another")
+    contains("the error", t.open_fails(script, environment="staging"), f"environment staging of project {script.name}")
+
+
+@case()
+def a_wrong_path_names_its_variable(t: Trial) -> None:
+    script = t.script()
+    script.on_stream = lambda request: request.refuse(404, "route_not_found", "never")
+    contains("the error", t.open_fails(script), "GUARDIAN_SERVER")
 
 
 @case()

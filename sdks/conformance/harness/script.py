@@ -3,6 +3,7 @@ import json
 import re
 import secrets
 import socket
+import ssl
 import threading
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
@@ -19,7 +20,7 @@ REPORT_MEMBERS = {"boot_id", "applied_revision", "keys", "prefixes", "labels", "
 
 
 class Script(Source):
-    def __init__(self, configs: Configs, nodes: int) -> None:
+    def __init__(self, configs: Configs, nodes: int, tls: ssl.SSLContext | None = None) -> None:
         self.name, self.token, self.revision = f"shop-{secrets.token_hex(4)}", f"gdn_{secrets.token_hex(16)}", 10
         self.report_after_ms = 60000
         # How the nodes answer. `next_streams` go before `on_stream`, each once.
@@ -39,7 +40,7 @@ class Script(Source):
         self._interruptions: deque[Action] = deque()
         self._changed = threading.Condition()
         self._is_closed = False
-        self._listeners = [Listener(self._serve) for _ in range(nodes)]
+        self._listeners = [Listener(self._serve, tls) for _ in range(nodes)]
         self.urls = [listener.url for listener in self._listeners]
 
     def close(self) -> None:

@@ -1,6 +1,7 @@
 """How a case is declared, and what it has while it runs for one language."""
 import contextlib
 import secrets
+import ssl
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
@@ -33,9 +34,9 @@ class Trial(contextlib.ExitStack):
         self.folder.mkdir()
         self.cache = self.folder / "cache"
 
-    def script(self, configs: Configs | None = None, nodes: int = 1) -> Script:
+    def script(self, configs: Configs | None = None, nodes: int = 1, tls: ssl.SSLContext | None = None) -> Script:
         """By default, the nodes have the keys `a` and `b`, whose `max` is 1."""
-        script = Script(configs or {"a": limits(1), "b": limits(1)}, nodes)
+        script = Script(configs or {"a": limits(1), "b": limits(1)}, nodes, tls)
         self.callback(lambda: equal("faults in requests", script.faults, set()))
         self.callback(script.close)
         return script

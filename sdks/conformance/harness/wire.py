@@ -4,6 +4,7 @@ import http.client
 import json
 import select
 import socket
+import ssl
 import threading
 import time
 import urllib.parse
@@ -15,10 +16,11 @@ from .checks import DEADLINE_S
 class Listener:
     """Calls `serve` in a thread for each connection to a free local port."""
 
-    def __init__(self, serve: Callable[[socket.socket], None]) -> None:
+    def __init__(self, serve: Callable[[socket.socket], None], tls: ssl.SSLContext | None = None) -> None:
         self._serve, self._socket = serve, socket.create_server(("127.0.0.1", 0))
+        self._tls = tls
         self._connections: set[socket.socket] = set()
-        self.url = f"http://127.0.0.1:{self._socket.getsockname()[1]}"
+        self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self._socket.getsockname()[1]}"
         threading.Thread(target=self._accept, daemon=True).start()
 
     def close(self) -> None:
@@ -36,7 +38,9 @@ class Listener:
     def _run(self, connection: socket.socket) -> None:
         with connection, contextlib.suppress(OSError):
             connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            self._serve(connection)
+            # TLS takes a socket over, and `close` needs this one.
+            with self._tls.wrap_socket(connection.dup(), server_side=True) if self._tls else connection as ready:
+                self._serve(ready)
         self._connections.discard(connection)
 
 

@@ -31,6 +31,8 @@ interface Trial {
 }
 
 export class Bindings {
+  /** Where the configs are from, in words. */
+  origin = 'the fake';
   revision = 0;
   configs: Configs = new Map();
   /** Whether the application may have a part of a change. */
@@ -43,6 +45,11 @@ export class Bindings {
   readonly #subscriptions = new Set<Subscription>();
 
   constructor(private readonly log: Log) {}
+
+  async read(schema: Schema<unknown>, json: string | undefined): Promise<unknown> {
+    if (json === undefined) throw new Error(`the config is missing in ${this.origin}`);
+    return within(APPLICATION_MS, () => validate(schema, json));
+  }
 
   subscribe(cell: Cell, callback: Callback<unknown>): () => void {
     const subscription = { cell, callback, isHanging: false };
@@ -96,7 +103,7 @@ export class Bindings {
   async #parse(trial: Trial): Promise<void> {
     const parsed = this.#unparsed(trial).map(async (cell) => {
       try {
-        trial.values.set(cell, await valueOf(cell.schema, trial.configs.get(cell.key)?.json));
+        trial.values.set(cell, await this.read(cell.schema, trial.configs.get(cell.key)?.json));
       } catch (error) {
         this.#refuse(trial, cell, error);
       }
@@ -165,9 +172,4 @@ export class Bindings {
   #warn({ key }: Cell, error: unknown): void {
     this.log.warn(`${key}: a callback failed on the return to the earlier value: ${messageOf(error)}`);
   }
-}
-
-export async function valueOf(schema: Schema<unknown>, json: string | undefined): Promise<unknown> {
-  if (json === undefined) throw new Error('the config is missing');
-  return within(APPLICATION_MS, () => validate(schema, json));
 }

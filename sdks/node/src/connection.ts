@@ -30,6 +30,7 @@ export abstract class Connection {
     this.transport = new Transport(settings);
     this.stream = new StateStream(settings, this.transport, instance.log, instanceId);
     this.#cache = new Cache(settings, instance.log);
+    instance.bindings.origin = `environment ${settings.environment} of project ${settings.project}`;
     instance.listener.accepted = (configs, revision) => {
       if (!this.isFromCache) this.#cache.save(configs, revision);
     };
@@ -39,12 +40,13 @@ export abstract class Connection {
   async start(signal?: AbortSignal): Promise<void> {
     await this.transport.loadCredential();
     signal?.throwIfAborted();
+    const { origin } = this.instance.bindings;
     let cancel: () => void = () => undefined;
     const first = new Promise<void>((resolve, reject) => {
       cancel = resolve;
       this.connect({
         state: () => resolve(),
-        failed: (isFinal) => isFinal && reject(new GuardianError(this.stream.lastError)),
+        failed: (isFinal) => isFinal && reject(new GuardianError(`cannot read ${origin}: ${this.stream.lastError}`)),
       });
     });
     signal?.addEventListener('abort', cancel);

@@ -1,6 +1,6 @@
 /** Decides which stable configs and candidates the application runs, and keeps its verdicts. It does no I/O. */
 
-import { Bindings, type Cell, type Reasons, valueOf } from './bindings.js';
+import { Bindings, type Cell, type Reasons } from './bindings.js';
 import { debug, GuardianError, type Log, messageOf, oneLine } from './log.js';
 import type { Schema } from './schema.js';
 import { Signals } from './signals.js';
@@ -73,7 +73,7 @@ export class Instance {
     for (;;) {
       const json = current();
       try {
-        const cell = { key, schema, json, value: await valueOf(schema, json) };
+        const cell = { key, schema, json, value: await this.bindings.read(schema, json) };
         if (json !== current()) continue;
         this.bindings.cells.add(cell);
         return cell;

@@ -28,19 +28,20 @@ class Credential:
         if not self._secret and not self._file:
             raise SettingsError(f"no credential: pass token, or set {self._name} or {self._name}_FILE")
         try:
-            self._read()
+            self.reload()
         except NodeError as error:
             raise SettingsError(error.detail) from None
 
-    def api_key(self) -> str:
-        """Return the present API key, which is empty with a trust rule."""
-        return "" if self._rule else self._read()
+    def reload(self) -> None:
+        """Read the API key for a new stream. Reports keep it, because each key has its own instances."""
+        token = self._read()
+        self.api_key = "" if self._rule else token
 
     @contextlib.contextmanager
     def send(self, channel: Channel, request: Request, api_key: str | None = None) -> Iterator[HTTPResponse]:
         """Send a request with the token. A short-lived one that is refused is renewed once."""
         with contextlib.ExitStack() as stack:
-            token = api_key or self.api_key() or self._exchange(channel, request)
+            token = api_key or self.api_key or self._exchange(channel, request)
             try:
                 response = stack.enter_context(channel.send(request, token))
             except NodeError as error:

@@ -115,6 +115,8 @@ def _refusal(response: HTTPResponse) -> NodeError:
         code = str(problem["code"])
     except (ValueError, KeyError, TypeError):
         return NodeError(f"the response has the status {response.status}, and is not from Guardian")
+    if code == "route_not_found":
+        problem["detail"] = "there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers"
     return NodeError(
         f"{problem.get('detail', 'refused')} ({response.status} {code})",
         retry=response.getheader("Guardian-Retry", "next-node"),

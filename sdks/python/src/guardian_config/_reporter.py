@@ -93,12 +93,12 @@ class Reporter:
         self._node = self._node_after(self._failures)
         try:
             # Each API key has its own instances, so the one of a replaced key would look lost.
-            api_key = self._credential.api_key()
+            api_key = self._credential.api_key
             if self._api_key not in (None, api_key):
                 self._say_goodbye()
             self._api_key = api_key
             request = Request(self._node, "PUT", self._path, REPORT_SECONDS, body)
-            with self._credential.send(self._channel, request) as response:
+            with self._credential.send(self._channel, request, api_key) as response:
                 if response.status != 204:
                     raise NodeError(f"the response has the status {response.status}, and is not from Guardian")
                 after_ms = header_number(response, "Guardian-Report-After-Ms", INTERVAL_MS)

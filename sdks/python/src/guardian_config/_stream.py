@@ -54,6 +54,7 @@ class Stream:
     def states(self, deadline: float = math.inf) -> Generator[State, None, None]:
         """Yield the state after each complete event of one connection. It ends with a `NodeError`."""
         instance = self.instance
+        self._credential.reload()
         with self._credential.send(self.channel, self._request(instance, deadline)) as response:
             if response.headers.get_content_type() != "text/event-stream":
                 raise NodeError(f"the response is {response.headers.get_content_type()}, and no event stream")

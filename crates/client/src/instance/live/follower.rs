@@ -14,6 +14,7 @@ use crate::snapshot::Snapshot;
 use crate::watch::{NodeRounds, Selection, WatchCalls};
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
+use guardian_api::Code;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -22,6 +23,8 @@ use tokio::time::{sleep, timeout};
 
 /// Leaves a margin within the 2 s of `close`.
 const GOODBYE_TIMEOUT: Duration = Duration::from_millis(1900);
+const WRONG_PATH: &str =
+    "there is no API at this URL: check the path in GUARDIAN_SERVER or the option `servers`";
 
 /// What the handles need of the instance.
 #[derive(Default)]
@@ -50,6 +53,7 @@ impl OfferFollower {
         selection: Selection,
         limit: Duration,
     ) -> Result<Guardian, Error> {
+        let origin = format!("environment {} of project {}", environment.name(), environment.project());
         let rounds = NodeRounds::default();
         let calls = environment.instance_calls(&self.options, &selection)?;
         let calls = WatchCalls { wants_state: true, rounds: Some(rounds.clone()), ..calls };
@@ -58,7 +62,8 @@ impl OfferFollower {
         let mut connecting = Snapshot::start(calls.clone(), |_| {}).boxed();
         let guardian;
         let instance = if let Ok(snapshot) = timeout(limit, &mut connecting).await {
-            let mut instance = InstanceClient::start(options.clone(), snapshot?, reporter);
+            let snapshot = snapshot.map_err(|error| refused_start(error, &origin))?;
+            let mut instance = InstanceClient::start(options.clone(), snapshot, reporter);
             guardian =
                 Guardian::new(RunningConfigs::new(options, selection, DocumentSet::default()), signals);
             self.take(&guardian.core, instance.next().await).await;
@@ -76,6 +81,7 @@ impl OfferFollower {
             locked(&guardian.core.fleet).from_cache = true;
             connect(connecting, calls, options, reporter).boxed()
         };
+        guardian.core.running.lock().await.values.origin = origin;
         locked(&guardian.core.fleet).rounds = rounds;
         tokio::spawn(self.run(guardian.core.clone(), instance, guardian.stop.subscribe()));
         Ok(guardian)
@@ -188,6 +194,15 @@ impl FleetLink {
         self.answered = Some(offer);
         self.is_changing = false;
     }
+}
+
+/// Makes a refusal name the settings that may be wrong.
+fn refused_start(mut error: Error, origin: &str) -> Error {
+    let hint = (error.code() == Some(Code::RouteNotFound)).then_some(WRONG_PATH);
+    if let Error::Refused(problem) = &mut error {
+        problem.detail = format!("cannot read {origin}: {}", hint.unwrap_or(problem.detail.as_str()));
+    }
+    error
 }
 
 /// Goes on connecting after a start from the cache, also after a refusal.

@@ -56,6 +56,8 @@ pub(super) struct BoundValues {
     pub(super) published: Arc<PublishedValues>,
     /// Why configs that exist have no document.
     pub(super) withheld: ReasonsByKey,
+    /// Where the configs are from, in words.
+    pub(super) origin: String,
     bindings: Vec<BoundType>,
     documents: BTreeMap<String, Document>,
     mask: SecretMask,
@@ -114,6 +116,7 @@ impl BoundValues {
         Self {
             published,
             withheld: BTreeMap::new(),
+            origin: "the fake".to_owned(),
             bindings: Vec::new(),
             documents: first.documents,
             mask,
@@ -205,15 +208,17 @@ impl BoundValues {
         caught(|| (bound.parser)(document)).map_err(|cause| self.reason(key, &cause))
     }
 
-    fn why_missing(&self, key: &String) -> &str {
+    fn why_missing(&self, key: &String) -> String {
         let Selection { keys, prefixes } = &self.selection;
         let is_selected = (keys.is_empty() && prefixes.is_empty())
             || keys.contains(key)
             || prefixes.iter().any(|prefix| key.starts_with(prefix));
         match self.withheld.get(key) {
-            Some(cause) => cause,
-            None if is_selected => "the config is missing, or the credential may not read it",
-            None => "the key is outside the selection of keys and prefixes",
+            Some(cause) => cause.clone(),
+            None if is_selected => {
+                format!("the config is missing in {}, or the credential may not read it", self.origin)
+            }
+            None => "the key is outside the selection of keys and prefixes".to_owned(),
         }
     }
 

@@ -15,11 +15,12 @@ record Binding(List<String> keys, Guardian.Parser<?> parser) {
   }
 
   /** Returns the validated value. A failure of the parser counts against the suspects. */
-  Object parse(Map<String, State.Config> configs, List<String> suspects) throws Refusal {
+  Object parse(Map<String, State.Config> configs, List<String> suspects, String origin)
+      throws Refusal {
     ObjectNode documents = Json.object();
     for (String key : keys) {
       if (!configs.containsKey(key)) {
-        throw new Refusal(List.of(key), "the config is missing");
+        throw new Refusal(List.of(key), "the config is missing in " + origin);
       }
       documents.set(key, content(configs, key).deepCopy());
     }

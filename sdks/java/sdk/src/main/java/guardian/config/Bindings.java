@@ -20,6 +20,9 @@ final class Bindings {
   /** Held by whoever replaces the snapshot. Readers and callbacks never wait for it. */
   final ReentrantLock turn = new ReentrantLock(true);
 
+  /** Where the configs are from, in words. It is set before the start. */
+  String origin = "the fake";
+
   private final SecretMask mask;
   private final List<Binding> bound = new ArrayList<>();
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -68,7 +71,7 @@ final class Bindings {
     }
     int index = bound.size();
     Object[] values = Arrays.copyOf(current.values, index + 1);
-    values[index] = binding.parse(current.configs, binding.keys());
+    values[index] = binding.parse(current.configs, binding.keys(), origin);
     bound.add(binding);
     current = new Snapshot(this, current.revision(), current.configs, values);
     return index;
@@ -125,7 +128,7 @@ final class Bindings {
       List<String> changed = bound.get(index).changedKeys(current.configs, configs);
       try {
         if (!changed.isEmpty()) {
-          values[index] = bound.get(index).parse(configs, changed);
+          values[index] = bound.get(index).parse(configs, changed, origin);
         }
       } catch (Refusal refusal) {
         causes.putAll(refusal.causes);

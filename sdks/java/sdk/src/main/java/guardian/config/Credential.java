@@ -17,6 +17,7 @@ final class Credential {
   private final String text;
   private final String file;
   private volatile Lease lease;
+  private volatile String apiKey;
 
   Credential(String token, String project, UnaryOperator<String> variables) {
     this.project = project;
@@ -30,16 +31,27 @@ final class Credential {
     Settings.require(
         text != null || file != null, "no token: set " + variable + " or " + variable + "_FILE");
     try {
-      read();
+      reload();
     } catch (IOException e) {
       throw new GuardianException(e.getMessage());
     }
   }
 
+  /** Reads the API key for a new stream. Reports keep it, because each key has its instances. */
+  void reload() throws IOException {
+    String token = read();
+    apiKey = rule == null ? token : null;
+  }
+
+  /** Returns null under a trust rule. */
+  String apiKey() {
+    return apiKey;
+  }
+
   String token(Transport transport, String node, Deadline deadline)
       throws IOException, InterruptedException {
     if (rule == null) {
-      return read();
+      return apiKey;
     }
     Lease held = lease;
     if (held == null || held.renewal().hasPassed()) {

@@ -230,6 +230,8 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
       var settings = new Settings(this, System::getenv);
       var cache = new CacheFile(settings);
       var changes = new Changes(new Ledger(health != null), cache::write);
+      changes.bindings.origin =
+          "environment " + settings.environment + " of project " + settings.project;
       var signals = new Signals();
       Link link =
           maxAge == null

@@ -27,6 +27,7 @@ final class Reporter {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private String streamNode;
   private String node;
+  private String apiKey;
   private boolean hasWarned;
 
   Reporter(
@@ -72,6 +73,12 @@ final class Reporter {
       streamNode = connected;
       node = connected;
     }
+    // Each API key has its own instances, so the one of a replaced key would count as lost.
+    String streamKey = settings.credential.apiKey();
+    if (apiKey != null && !apiKey.equals(streamKey)) {
+      sayGoodbye();
+    }
+    apiKey = streamKey;
     ObjectNode body = Json.object().put("boot_id", identity.bootId).put("sdk", Transport.CLIENT);
     settings.labels.forEach(body.putObject("labels")::put);
     settings.keys.forEach(body.putArray("keys")::add);
@@ -125,7 +132,7 @@ final class Reporter {
   private Duration put(JsonNode body) throws IOException, InterruptedException {
     var request = Transport.withBody(transport.request(node, path()), "PUT", body);
     Deadline deadline = Deadline.after(REQUEST_TIME);
-    try (Response response = transport.send(node, request, deadline)) {
+    try (Response response = transport.sendAs(apiKey, node, request, deadline)) {
       response.json(deadline); // The connection is reused only after the end of the body.
       long afterMs = response.number("Guardian-Report-After-Ms", INTERVAL.toMillis());
       return Duration.ofMillis(Math.max(INTERVAL_MS_MIN, Math.min(afterMs, INTERVAL.toMillis())));
@@ -136,7 +143,7 @@ final class Reporter {
     for (int attempt = 0; attempt < settings.servers.size(); attempt++) {
       var request = transport.request(node, path() + "?boot_id=" + identity.bootId).DELETE();
       try {
-        transport.send(node, request, Deadline.after(REQUEST_TIME)).close();
+        transport.sendAs(apiKey, node, request, Deadline.after(REQUEST_TIME)).close();
         return;
       } catch (IOException e) {
         Log.debug("cannot say goodbye to " + node);

@@ -69,7 +69,7 @@ final class StateStream {
     }
     String cause = Settings.first(failure, String.join(", ", settings.servers) + ": timed out");
     if (isRefused) {
-      throw new GuardianException(cause);
+      throw new GuardianException("cannot read " + changes.bindings.origin + ": " + cause);
     }
     try {
       publish(cache.read());
@@ -105,7 +105,8 @@ final class StateStream {
     return backoff.next();
   }
 
-  private HttpRequest.Builder request(String node) {
+  private HttpRequest.Builder request(String node) throws IOException {
+    settings.credential.reload();
     var path = new StringBuilder("/watch?form=state&reveal=true");
     settings.keys.forEach(key -> path.append("&key=").append(Transport.encode(key)));
     settings.prefixes.forEach(prefix -> path.append("&prefix=").append(Transport.encode(prefix)));

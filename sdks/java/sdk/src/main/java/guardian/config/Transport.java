@@ -49,6 +49,14 @@ final class Transport {
     }
   }
 
+  /** Sends with this API key, or with the credential if it is null. */
+  Response sendAs(String apiKey, String node, HttpRequest.Builder request, Deadline deadline)
+      throws IOException, InterruptedException {
+    return apiKey == null
+        ? send(node, request, deadline)
+        : call(request.setHeader("Authorization", "Bearer " + apiKey), deadline);
+  }
+
   JsonNode exchange(String node, JsonNode body, Deadline deadline)
       throws IOException, InterruptedException {
     var request = HttpRequest.newBuilder(URI.create(node + "/api/v1/auth/exchange"));

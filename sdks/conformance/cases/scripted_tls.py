@@ -1,0 +1,48 @@
+"""A node whose certificate is from a private authority."""
+import ssl
+import subprocess
+from pathlib import Path
+
+from harness.checks import DEADLINE_S, contains, equal, until_passes
+from harness.states import limits
+from harness.trial import Trial, case
+
+NEW_CERTIFICATE = "openssl req -x509 -config /dev/null -nodes -newkey ec -pkeyopt ec_paramgen_curve:prime256v1"
+
+
+def run(folder: Path, command: str) -> None:
+    subprocess.run(command.split(), cwd=folder, check=True, capture_output=True, timeout=DEADLINE_S)
+
+
+def certify(folder: Path) -> ssl.SSLContext:
+    """Leaves the authority in `ca.pem`."""
+    run(folder, f"{NEW_CERTIFICATE} -subj /CN=authority -keyout ca.key -out ca.pem -addext subjectKeyIdentifier=hash "
+                "-addext basicConstraints=critical,CA:TRUE -addext keyUsage=keyCertSign")
+    run(folder, f"{NEW_CERTIFICATE} -subj /CN=node -keyout node.key -out node.pem -CA ca.pem -CAkey ca.key "
+                "-addext subjectAltName=IP:127.0.0.1 -addext authorityKeyIdentifier=keyid")
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(folder / "node.pem", folder / "node.key")
+    return context
+
+
+def trust(t: Trial) -> dict[str, str]:
+    """The variable that docs/languages.md gives for the language."""
+    if t.language == "java":
+        run(t.folder, "keytool -importcert -noprompt -file ca.pem -keystore ca.p12 -storepass changeit")
+        option = "-Djavax.net.ssl.trustStore"
+        return {"JAVA_TOOL_OPTIONS": f"{option}={t.folder / 'ca.p12'} {option}Password=changeit"}
+    return {"NODE_EXTRA_CA_CERTS" if t.language == "node" else "SSL_CERT_FILE": str(t.folder / "ca.pem")}
+
+
+@case()
+def a_private_authority_is_refused_until_it_is_trusted(t: Trial) -> None:
+    script = t.script(tls=certify(t.folder))
+    cause = "certification path" if t.language == "java" else "certificate"
+    # On a slow machine, the timeout may come before the first failure.
+    until_passes(lambda: contains("the error", t.open_fails(script, timeout_ms=1000), cause))
+    equal("requests", len(script.streams), 0)
+    t.own_driver(**trust(t))
+    app = t.open(script).bind("a")
+    script.publish({"a": limits(2)})
+    script.hears()
+    app.runs("a", 2)
