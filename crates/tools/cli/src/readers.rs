@@ -3,7 +3,7 @@
 use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, counted, inert, note, span, tally};
 use guardian_client::api::{
     ChangeRequestBody, Code, EnvironmentBody, HealthStateBody, InstanceBody, InstanceListBody,
-    TransactionAnswer,
+    RejectedKeyBody, TransactionAnswer,
 };
 use guardian_client::{ApiResponse, Call, Error, Method, PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::advice::is_outage;
@@ -252,12 +252,18 @@ fn reads(instance: &InstanceBody, keys: Option<&BTreeSet<String>>) -> bool {
         || instance.prefixes.iter().any(has_prefix)
 }
 
+/// Names the key once, although the reason of an SDK begins with it.
+pub fn key_and_reason(rejected: &RejectedKeyBody) -> String {
+    let prefix = format!("{}: ", rejected.key);
+    format!("{prefix}{}", rejected.reason.strip_prefix(prefix.as_str()).unwrap_or(&rejected.reason))
+}
+
 impl ReaderAnswers {
     fn add(&mut self, one: &InstanceBody, place: &str, keys: Option<&BTreeSet<String>>, has_answered: bool) {
         let line = |text: &str| inert(&format!("{} in {place}: {text}", one.id));
         match one.rejected.iter().find(|rejected| keys.is_none_or(|keys| keys.contains(&rejected.key))) {
             Some(rejected) if has_answered => {
-                self.rejected.push(line(&format!("rejected {}: {}", rejected.key, rejected.reason)));
+                self.rejected.push(line(&format!("rejected {}", key_and_reason(rejected))));
             }
             None if has_answered => self.applied += 1,
             _ if one.state == "lost" => self.lost.push(line("lost")),
@@ -299,5 +305,17 @@ impl ReaderAnswers {
             .take(INSTANCES_SHOWN_MAX)
             .fold(failure, Failure::detail)
             .detail(format!("in all: {counts}")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rejected_key_is_named_once() {
+        let text = |reason: &str| key_and_reason(&RejectedKeyBody::new("db", reason));
+        assert_eq!(text("db: no host"), "db: no host");
+        assert_eq!(text("db.pool: too small"), "db: db.pool: too small");
     }
 }

@@ -3,7 +3,7 @@
 use crate::complete;
 use crate::invocation::Invocation;
 use crate::output::{INSTANCES_SHOWN_MAX, ListTable, ago, counted, inert, label_terms, note, span, tally};
-use crate::readers::list_instances;
+use crate::readers::{key_and_reason, list_instances};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
@@ -179,7 +179,7 @@ fn health(instance: &InstanceBody) -> String {
 }
 
 fn problems(instance: &InstanceBody) -> Vec<String> {
-    let configs = instance.rejected.iter().map(|one| format!("rejects {}: {}", one.key, one.reason));
+    let configs = instance.rejected.iter().map(|one| format!("rejects {}", key_and_reason(one)));
     let candidates = instance.changes.iter().filter(|one| one.state == CandidateStateBody::Rejected);
     let candidates = candidates.map(|one| {
         format!("rejects change request {}: {}", one.id, one.reason.as_deref().unwrap_or("no reason"))
