@@ -85,8 +85,8 @@ final class StateStream {
     String node = settings.servers.get(position);
     // A node that hangs must leave time for the others.
     boolean isHurried = tried.add(node) && state == State.EMPTY || instanceHeader == null;
-    Duration patience =
-        isHurried ? settings.timeout.dividedBy(settings.servers.size()) : ANSWER_TIME;
+    Duration share = settings.timeout.dividedBy(settings.servers.size());
+    Duration patience = isHurried && share.compareTo(ANSWER_TIME) < 0 ? share : ANSWER_TIME;
     try (Response response = transport.send(node, request(node), end.within(patience))) {
       read(node, response, end);
       return Duration.ZERO;
