@@ -28,6 +28,7 @@ export const PAGES: Record<string, [path: string, text: string]> = {
   invitations: [`${SHOP}/access?tab=invitations`, 'Open invitations'],
   'api-keys': [`${SHOP}/access?tab=api-keys`, 'deploy pipeline'],
   enrolment: [`${SHOP}/access?tab=enrolment`, 'No instance is enrolled'],
+  rights: [`${SHOP}/access?tab=rights&env=prod&permission=config:document:write`, 'ben@example.com'],
   quotas: [`${SHOP}/access?tab=quotas`, 'Versions in the history'],
   audit: [`${SHOP}/audit?action=schema.*`, 'schema.register'],
   users: ['/access', 'chen@example.com'],

@@ -8,20 +8,25 @@ import { Invitations } from './Invitations';
 import { Members } from './Members';
 import { Organisations } from './Organisations';
 import { Quotas } from './Quotas';
+import { Rights } from './Rights';
 import { Roles } from './Roles';
+import { SuspensionButton } from './suspension';
 import { Users } from './Users';
 
 export default function AccessPage({ project }: { project?: string }): ReactElement {
   if (project) {
     return (
       <>
-        <PageHead title="Access" summary={`The users and programs that may read or change ${project}.`} />
+        <PageHead title="Access" summary={`The users and programs that may read or change ${project}.`}>
+          <SuspensionButton project={project} />
+        </PageHead>
         <Tabs
           tabs={{
             Members: <Members scope={{ project }} />,
             Invitations: <Invitations project={project} />,
             'API keys': <ApiKeys project={project} />,
             Enrolment: <Enrolment project={project} />,
+            Rights: <Rights project={project} />,
             Quotas: <Quotas project={project} />,
           }}
         />
@@ -42,6 +47,7 @@ export default function AccessPage({ project }: { project?: string }): ReactElem
           Organisations: <Organisations />,
           Roles: <Roles />,
           'Platform roles': <Members scope={{}} />,
+          Rights: <Rights />,
         }}
       />
     </>

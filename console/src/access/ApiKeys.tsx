@@ -8,7 +8,16 @@ import { ask, tell } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty, Notice } from '../ui/states';
 import { Confirmed } from './confirm';
-import { KEY_PERMISSIONS, PermissionFields, ScopeFields, permissionsOf, scopeOf, scopeText } from './fields';
+import {
+  KEY_PERMISSIONS,
+  NetworksField,
+  PermissionFields,
+  ScopeFields,
+  networksOf,
+  permissionsOf,
+  scopeOf,
+  scopeText,
+} from './fields';
 
 const KEYS = '/projects/{project}/api-keys';
 const DAY_MS = 86_400_000;
@@ -58,6 +67,7 @@ function create(project: string): void {
         <Field label="Name" name="name" required hint="The program that uses it." />
         <KeyPermissions />
         <ScopeFields />
+        <NetworksField />
         <Select
           label="Expires"
           name="days"
@@ -73,7 +83,13 @@ function create(project: string): void {
     action: async (values) => {
       const days = Number(values.text('days'));
       const expires_at = days ? new Date(Date.now() + days * DAY_MS).toISOString() : undefined;
-      const body = { name: values.text('name'), permissions: permissionsOf(values), expires_at, ...scopeOf(values) };
+      const body = {
+        name: values.text('name'),
+        permissions: permissionsOf(values),
+        expires_at,
+        networks: networksOf(values),
+        ...scopeOf(values),
+      };
       showSecret((await send(request('post', KEYS, { path: { project }, body }))).body);
     },
   });

@@ -10,7 +10,16 @@ import { ask, tell, type FormValues } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty, Loading, Notice } from '../ui/states';
 import { Confirmed } from './confirm';
-import { KEY_PERMISSIONS, PermissionFields, ScopeFields, permissionsOf, scopeOf, scopeText } from './fields';
+import {
+  KEY_PERMISSIONS,
+  NetworksField,
+  PermissionFields,
+  ScopeFields,
+  networksOf,
+  permissionsOf,
+  scopeOf,
+  scopeText,
+} from './fields';
 
 const TOKENS = '/projects/{project}/join-tokens';
 const RULES = '/projects/{project}/trust-rules';
@@ -29,18 +38,20 @@ function AccessFields({ offered }: { offered: Permission[] }): ReactElement {
       />
       <PermissionFields all={offered} chosen={USUAL} />
       <ScopeFields />
+      <NetworksField />
     </>
   );
 }
 
 function accessOf(
   values: FormValues,
-): Pick<Schemas['NewTrustRule'], 'name' | 'labels' | 'permissions' | 'environments' | 'key_prefixes'> {
+): Pick<Schemas['NewTrustRule'], 'name' | 'labels' | 'permissions' | 'networks' | 'environments' | 'key_prefixes'> {
   const { text } = values;
   return {
     name: text('name'),
     labels: labelsOf(text('labels')),
     permissions: permissionsOf(values),
+    networks: networksOf(values),
     ...scopeOf(values),
   };
 }

@@ -1,12 +1,17 @@
 // The accounts of the platform, and help for users who cannot sign in.
 import type { ReactElement } from 'react';
-import { useAll, usePaged, useRefusals } from '../api/queries';
+import { useAll, usePaged, useRead, useRefusals } from '../api/queries';
 import { request, type ApiRequest, type Schemas } from '../api/request';
 import { send } from '../api/session';
+import { duration } from '../rollout/plan';
 import { Badge, Button, Copyable, Field, When } from '../ui/controls';
 import { announce, ask, closeDialog, tell } from '../ui/dialogs';
+import { counted } from '../ui/format';
 import { PagedTable, Section } from '../ui/layout';
-import { Empty } from '../ui/states';
+import { Empty, Loaded, Notice } from '../ui/states';
+import { PERSONAL_DATA, askToErase, askToExport } from './personalData';
+
+const DELAY = '/users/{user}/sign-in-delay';
 
 async function showResetLink({ id, email }: Schemas['User']): Promise<void> {
   const { token, expires_at } = (await send(request('post', '/users/{user}/password-reset', { path: { user: id } })))
@@ -39,14 +44,31 @@ function create(): void {
   });
 }
 
+function SignInDelay({ user }: { user: string }): ReactElement {
+  return (
+    <Loaded query={useRead(request('get', DELAY, { path: { user } }))}>
+      {({ body: { failures, delay_seconds } }) => (
+        <Notice tone={delay_seconds > 0 ? 'warn' : undefined}>
+          {counted(failures, 'failed sign-in')}.{' '}
+          {delay_seconds > 0
+            ? `The user must wait up to ${duration(delay_seconds)}. Lifting the delay also gives an attacker new guesses.`
+            : 'There is no delay.'}
+        </Notice>
+      )}
+    </Loaded>
+  );
+}
+
 function manage(user: Schemas['User'], isLocked: boolean): void {
   const path = { user: user.id };
   const update = (body: Schemas['UserChange']): ApiRequest => request('patch', '/users/{user}', { path, body });
-  const choices: Record<string, ApiRequest | undefined> = {
+  // A function opens the next dialog itself.
+  const choices: Record<string, ApiRequest | (() => unknown)> = {
     ...(isLocked && {
       'Unlock: the rights of the user are correct': request('post', '/users/{user}/confirm', { path }),
     }),
-    'Make a link that sets a new password': undefined,
+    'Make a link that sets a new password': () => showResetLink(user),
+    'Lift the sign-in delay': request('delete', DELAY, { path }),
     'Remove the second factor': request('delete', '/users/{user}/second-factor', { path }),
     'End all sessions': request('delete', '/users/{user}/sessions', { path }),
     [user.second_factor_required ? 'Stop requiring a second factor' : 'Require a second factor']: update({
@@ -61,24 +83,29 @@ function manage(user: Schemas['User'], isLocked: boolean): void {
           }),
         }
       : { Activate: update({ status: 'active' }) }),
+    'Export the personal data…': () => askToExport(user, request('get', PERSONAL_DATA, { path })),
+    'Erase the personal data…': () => askToErase(user),
   };
   ask({
     title: user.email,
     submit: 'Apply',
     content: (
-      <fieldset>
-        <legend className="unseen">Action</legend>
-        {Object.keys(choices).map((name) => (
-          <label key={name} className="choice">
-            <input type="radio" name="action" value={name} required />
-            {name}
-          </label>
-        ))}
-      </fieldset>
+      <>
+        <fieldset>
+          <legend className="unseen">Action</legend>
+          {Object.keys(choices).map((name) => (
+            <label key={name} className="choice">
+              <input type="radio" name="action" value={name} required />
+              {name}
+            </label>
+          ))}
+        </fieldset>
+        <SignInDelay user={user.id} />
+      </>
     ),
     action: async ({ text }) => {
       const call = choices[text('action')];
-      if (!call) return showResetLink(user);
+      if (typeof call !== 'object') return call?.();
       await send(call);
       closeDialog();
       announce(`${user.email} is changed.`);

@@ -37,6 +37,7 @@ export const KEY_PERMISSIONS: Permission[] = [
 export interface Limits {
   environments?: string[] | null;
   key_prefixes?: string[] | null;
+  networks?: string[] | null;
 }
 
 export function ScopeFields({ limits = {} }: { limits?: Limits }): ReactElement {
@@ -62,6 +63,18 @@ export function scopeOf({ text }: FormValues): { environments?: string[]; key_pr
   return { environments: listed(text('environments')), key_prefixes: listed(text('prefixes')) };
 }
 
+export function NetworksField(): ReactElement {
+  return (
+    <Field
+      label="Only from these networks"
+      name="networks"
+      hint="Such as 10.0.0.0/8, fd00::/8. Empty for all. They cannot be changed later."
+    />
+  );
+}
+
+export const networksOf = ({ text }: FormValues): string[] | undefined => listed(text('networks'));
+
 /** Refuses a misspelled environment, which would take away access without a word. */
 export async function checkEnvironments(project: string, names: string[] = []): Promise<void> {
   for (const environment of names) {
@@ -69,10 +82,11 @@ export async function checkEnvironments(project: string, names: string[] = []): 
   }
 }
 
-export function scopeText({ environments, key_prefixes }: Limits): string {
+export function scopeText({ environments, key_prefixes, networks }: Limits): string {
   return [
     environments?.join(', ') ?? 'All environments',
     key_prefixes && `keys ${key_prefixes.map((one) => `${one}*`).join(', ')}`,
+    networks && `from ${networks.join(', ')}`,
   ]
     .filter(Boolean)
     .join('; ');

@@ -2,6 +2,7 @@
 import type { ReactElement } from 'react';
 import { Confirmed } from '../access/confirm';
 import { scopeText } from '../access/fields';
+import { askToExport } from '../access/personalData';
 import { usePaged } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send, useSession } from '../api/session';
@@ -142,6 +143,11 @@ export default function AccountPage(): ReactElement | null {
   return (
     <>
       <PageHead title="Account" summary={`${caller.user.name} · ${caller.user.email} · id ${caller.user.id}`}>
+        {!mustEnrol && (
+          <Button onClick={() => askToExport(caller.user, request('get', '/auth/personal-data'))}>
+            Export your data
+          </Button>
+        )}
         {!mustEnrol && <Button onClick={changePassword}>Change password</Button>}
       </PageHead>
       {mustEnrol && <Notice tone="warn">Your account needs a second factor. Set one up to continue.</Notice>}

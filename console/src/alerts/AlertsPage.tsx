@@ -45,6 +45,10 @@ function headingOf({ project, alert }: Props): [title: string, path: string] | u
     instances_rejecting: ['Instances reject a config', fleetHref(project, { env, state: 'rejected' })],
     instances_lost: ['Instances are lost', fleetHref(project, { env, state: 'lost' })],
     instances_behind: ['Instances are behind', fleetHref(project, { env, state: 'behind' })],
+    instances_restarting: ['Instances keep restarting', fleetHref(project, { env })],
+    quota_nearly_used: ['A quota is nearly used', href(`${root}/access`, { tab: 'quotas' })],
+    api_key_expiring: ['An API key in use expires soon', href(`${root}/access`, { tab: 'api-keys' })],
+    secrets_overdue: ['Secret values are overdue', `${root}/policies`],
   };
   return headings[kind];
 }
@@ -113,7 +117,8 @@ export default function AlertsPage({ project }: { project: string }): ReactEleme
         empty={
           <Empty title={state ? `No alert is ${state}` : 'This project has no alerts'}>
             An emergency change opens an alert, and so do an aborted rollout, failing instances, a suspended contract, a
-            reused join token and a disabled webhook.
+            reused join token and a disabled webhook. Alerts also warn of quotas, old secret values and expiring API
+            keys.
           </Empty>
         }
         columns={{

@@ -11,6 +11,7 @@ import { useQueryString } from '../shell/links';
 import { Badge, Button, Copyable, Field, Select, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { tell } from '../ui/dialogs';
+import { saveFile } from '../ui/download';
 import { author, counted, localTime } from '../ui/format';
 import { Facts, PageHead, PagedTable } from '../ui/layout';
 import { Empty, Failure, Notice } from '../ui/states';
@@ -20,12 +21,7 @@ const EXPORT_MS_MAX = 10 * 60_000;
 
 async function download(call: ApiRequest, type: string, name: string): Promise<void> {
   const response = await open({ ...call, headers: { Accept: type } }, AbortSignal.timeout(EXPORT_MS_MAX));
-  const link = Object.assign(document.createElement('a'), {
-    href: URL.createObjectURL(await response.blob()),
-    download: name,
-  });
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+  saveFile(await response.blob(), name);
 }
 
 function showRecord(record: Schemas['AuditRecord']): void {

@@ -9,6 +9,7 @@ import { ask } from '../ui/dialogs';
 import { Facts, PageHead, Table } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
 import { Jobs } from './Jobs';
+import { Limited } from './Limited';
 import { NodeHealth } from './NodeHealth';
 import { RootKey } from './RootKey';
 import './cluster.css';
@@ -111,6 +112,7 @@ export default function ClusterPage(): ReactElement {
       </PageHead>
       <Loaded query={cluster}>{({ body }) => <Members cluster={body} refusal={refusal} />}</Loaded>
       {state && <Jobs />}
+      {state && <Limited />}
       {state && <RootKey refusal={refusal} />}
       {state && <NodeHealth name={state.members.find(({ id }) => id === state.node_id)?.name} />}
     </>

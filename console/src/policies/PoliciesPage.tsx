@@ -10,6 +10,8 @@ import { PageHead, Table } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
 import { POLICY, askForPolicy, removePolicy } from './edit';
 import { demandText, matchText } from './exceptions';
+import { SecretAge } from './SecretAge';
+import { weeklyText } from './weekly';
 import './policies.css';
 
 interface Row {
@@ -34,7 +36,7 @@ function rowsOf(environments: Schemas['Environment'][], policies: Schemas['Polic
 function Freezes({ policy }: Row): ReactNode {
   if (!policy) return null;
   const coming = policy.freezes.filter(({ until }) => new Date(until) > new Date());
-  if (coming.length === 0) return <span className="muted">None</span>;
+  if (coming.length === 0 && !policy.weekly_freezes?.length) return <span className="muted">None</span>;
   return coming.map(({ from, until, reason }, at) => (
     <div key={at}>
       {new Date(from) <= new Date() && <Badge tone="warn">in force</Badge>} {reason}
@@ -43,6 +45,29 @@ function Freezes({ policy }: Row): ReactNode {
       </small>
     </div>
   ));
+}
+
+function WeeklyFreezes({ policy }: Row): ReactNode {
+  const next = policy?.next_weekly_freeze;
+  return (
+    <>
+      {policy?.weekly_freezes?.map((freeze, at) => (
+        <div key={at}>
+          {freeze.reason} <small>Every {weeklyText(freeze)}</small>
+        </div>
+      ))}
+      {next &&
+        (new Date(next.from) <= new Date() ? (
+          <small>
+            <Badge tone="warn">in force</Badge> {next.reason}, until <At time={next.until} />
+          </small>
+        ) : (
+          <small>
+            Next weekly freeze: <At time={next.from} />
+          </small>
+        ))}
+    </>
+  );
 }
 
 function MinPlan({ policy }: Row): ReactNode {
@@ -133,7 +158,12 @@ export default function PoliciesPage({ project }: { project: string }): ReactEle
                   'Any user who may approve'),
               Rollout: (row) => <MinPlan {...row} />,
               Exceptions: (row) => <Exceptions project={project} {...row} />,
-              Freezes: (row) => <Freezes {...row} />,
+              Freezes: (row) => (
+                <>
+                  <Freezes {...row} />
+                  <WeeklyFreezes {...row} />
+                </>
+              ),
               Changed: ({ policy }) =>
                 policy && (
                   <>
@@ -146,6 +176,7 @@ export default function PoliciesPage({ project }: { project: string }): ReactEle
           />
         )}
       </Loaded>
+      <SecretAge project={project} />
     </>
   );
 }

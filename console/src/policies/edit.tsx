@@ -11,6 +11,7 @@ import { Button, Checkbox, Field } from '../ui/controls';
 import { ask, type FormValues } from '../ui/dialogs';
 import { absolute, actorName, listed, localTime, utcTime } from '../ui/format';
 import { ExceptionFields, exceptionLines, matchText, type Exception } from './exceptions';
+import { WeeklyFields, weeklyOf, weeklyText } from './weekly';
 
 export const POLICY = '/projects/{project}/environments/{environment}/policy';
 
@@ -113,6 +114,7 @@ function diffOf(before: Rules | undefined, after: Rules | undefined, nameOf: (id
           ...(rules.freezes ?? []).map(
             ({ from, until, reason }) => `freeze: ${absolute(from)} to ${absolute(until)}: ${reason}`,
           ),
+          ...(rules.weekly_freezes ?? []).map((freeze) => `weekly freeze: ${weeklyText(freeze)}: ${freeze.reason}`),
           ...(rules.min_plan ? planLines(rules.min_plan).map((line) => `rollout ${line}`) : []),
           ...exceptionLines(rules.exceptions ?? []),
         ];
@@ -144,6 +146,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         <MinPlanFields first={policy?.min_plan} />
         <ExceptionFields exceptions={policy?.exceptions ?? []} />
         <FreezeFields freezes={policy?.freezes ?? []} />
+        <WeeklyFields freezes={policy?.weekly_freezes ?? []} />
       </>
     ),
     action: async (values) => {
@@ -154,6 +157,7 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         approvals: Number(values.text('approvals')),
         approvers: approvers.length > 0 ? approvers : undefined,
         freezes: freezesOf(values),
+        weekly_freezes: weeklyOf(values, policy?.weekly_freezes),
         min_plan: values.text('min_plan') ? (JSON.parse(values.text('min_plan')) as Plan) : undefined,
         // Without this member, the server would keep what was removed from the plan.
         exceptions: values.all('exceptions').map((text) => JSON.parse(text) as Exception),

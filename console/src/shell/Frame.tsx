@@ -1,6 +1,7 @@
 // What surrounds every page: the bar with search and account, and the navigation.
 import { useEffect, useRef, useState, type ReactElement, type ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
+import { SuspensionNotice } from '../access/suspension';
 import { useLive } from '../api/events';
 import { CHECKING, POLL_MS, useInbox, usePolicies, useProjects, useRead, useRefusals } from '../api/queries';
 import { request } from '../api/request';
@@ -140,6 +141,7 @@ export function Frame({ project, children }: { project?: string; children: React
         <Links title="Platform" pages={PLATFORM_PAGES} />
       </div>
       <main ref={main} tabIndex={0}>
+        {project && <SuspensionNotice project={project} />}
         <ProtectedEnvironments value={policies.map(({ environment }) => environment)}>{children}</ProtectedEnvironments>
       </main>
     </div>

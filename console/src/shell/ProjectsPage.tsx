@@ -4,7 +4,7 @@ import { Link, useLocation } from 'wouter';
 import { useProjects, useRefusals } from '../api/queries';
 import { request } from '../api/request';
 import { send } from '../api/session';
-import { Button, Field, When } from '../ui/controls';
+import { Badge, Button, Field, When } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { PageHead } from '../ui/layout';
 import { Empty, Loaded } from '../ui/states';
@@ -50,10 +50,12 @@ export function ProjectsPage(): ReactElement {
             </Empty>
           ) : (
             <ul className="cards">
-              {all.map(({ name, display_name, created_at }) => (
+              {all.map(({ name, display_name, created_at, suspension }) => (
                 <li key={name}>
                   <Link className="panel" href={`/projects/${name}`}>
-                    <strong>{display_name || name}</strong>
+                    <strong>
+                      {display_name || name} {suspension && <Badge tone="warn">suspended</Badge>}
+                    </strong>
                     <span className="muted">
                       <code>{name}</code> · created <When at={created_at} />
                     </span>

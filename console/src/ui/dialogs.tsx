@@ -81,6 +81,9 @@ interface FormProps {
   children?: ReactNode;
 }
 
+/** In a long form, a failure appears below the visible part. */
+const scrollTo = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'center' });
+
 /** A form that shows the failure of its action, and keeps what was typed. */
 export function Form({ submit, tone, action, beside, children }: FormProps): ReactElement {
   const sending = useMutation({ mutationFn: action });
@@ -95,7 +98,11 @@ export function Form({ submit, tone, action, beside, children }: FormProps): Rea
       }}
     >
       {children}
-      {sending.error && <Failure error={sending.error} />}
+      {sending.error && (
+        <div ref={scrollTo}>
+          <Failure error={sending.error} />
+        </div>
+      )}
       <footer className="row">
         {beside}
         <Button type="submit" tone={tone ?? 'primary'} aria-busy={sending.isPending}>

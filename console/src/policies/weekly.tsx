@@ -1,0 +1,68 @@
+// The weekly freezes of a policy: their form, and their times in words.
+import { useState, type ReactElement } from 'react';
+import type { Schemas } from '../api/request';
+import { Button, Field, Select } from '../ui/controls';
+import type { FormValues } from '../ui/dialogs';
+
+type Weekly = Schemas['WeeklyFreeze'];
+
+const WEEKLY_FREEZES_MAX = 14;
+const WEEK_TIME = {
+  required: true,
+  pattern: '(mon|tue|wed|thu|fri|sat|sun) ([01]\\d|2[0-3]):[0-5]\\d',
+  title: 'A day from mon to sun and a time, such as fri 16:00',
+};
+
+export const weeklyText = ({ from, until, time_zone }: Weekly): string => `${from} to ${until}, ${time_zone}`;
+
+export function WeeklyFields({ freezes }: { freezes: Weekly[] }): ReactElement {
+  const [rows, setRows] = useState(freezes.map((freeze, id) => ({ id, ...freeze })));
+  const add = (): void => {
+    const time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    setRows([
+      ...rows,
+      { id: (rows.at(-1)?.id ?? 0) + 1, from: 'fri 16:00', until: 'mon 08:00', time_zone, reason: '' },
+    ]);
+  };
+  // The browser may know a stored zone by another name.
+  const zones = [
+    ...new Set(['UTC', ...rows.map((row) => row.time_zone), ...Intl.supportedValuesOf('timeZone')]),
+  ].sort();
+  return (
+    <fieldset className="rules">
+      <legend>Weekly freezes</legend>
+      {rows.map(({ id, from, until, time_zone, reason }, at) => (
+        <div key={id} className="panel" role="group" aria-label={`Weekly freeze ${at + 1}`}>
+          <Field label="From" name="weekly-from" defaultValue={from} {...WEEK_TIME} />
+          <Field label="Until" name="weekly-until" defaultValue={until} {...WEEK_TIME} />
+          <Select label="Time zone" name="weekly-zone" defaultValue={time_zone} options={zones} />
+          <div className="row">
+            <Field label="Reason" name="weekly-reason" required maxLength={1000} defaultValue={reason} />
+            <Button aria-label={`Remove weekly freeze ${at + 1}`} onClick={() => setRows(rows.toSpliced(at, 1))}>
+              Remove
+            </Button>
+          </div>
+        </div>
+      ))}
+      <div className="row">
+        <Button
+          icon="plus"
+          refusal={rows.length >= WEEKLY_FREEZES_MAX && `A policy has at most ${WEEKLY_FREEZES_MAX} weekly freezes.`}
+          onClick={add}
+        >
+          Add a weekly freeze
+        </Button>
+        <small>It follows daylight saving time.</small>
+      </div>
+    </fieldset>
+  );
+}
+
+/** Nothing if the policy neither has nor gets one, because a node of an older release refuses the member. */
+export function weeklyOf({ all }: FormValues, before: Weekly[] = []): Weekly[] | undefined {
+  const freezes = all('weekly-reason').map((reason, at) => {
+    const typed = (name: string): string => all(`weekly-${name}`)[at] ?? '';
+    return { from: typed('from'), until: typed('until'), time_zone: typed('zone'), reason };
+  });
+  return freezes.length + before.length > 0 ? freezes : undefined;
+}
