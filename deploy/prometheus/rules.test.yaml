@@ -517,6 +517,21 @@ tests:
       - {eval_time: 1h50m, alertname: GuardianWebhookFailing, exp_alerts: []}
       - {eval_time: 2h30m, alertname: GuardianWebhookDisabled, exp_alerts: []}
 
+  - name: the endpoint of the security webhook is down for a quarter of an hour
+    interval: 1m
+    input_series:
+      - {series: 'guardian_job_failing{job="guardian", instance="a", name="security_webhook"}', values: 1x15 0x5}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: GuardianSecurityWebhookFailing, exp_alerts: []}
+      - eval_time: 12m
+        alertname: GuardianSecurityWebhookFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian cannot deliver its security events
+              runbook: docs/alerts.md#guardiansecuritywebhookfailing
+      - {eval_time: 18m, alertname: GuardianSecurityWebhookFailing, exp_alerts: []}
+
   - name: a guard undoes a change, another fails to, and a rollout stays paused
     interval: 1m
     input_series:

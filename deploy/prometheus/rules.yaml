@@ -293,6 +293,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has had failing webhooks for an hour"
           runbook: docs/alerts.md#guardianwebhookfailing
+      - alert: GuardianSecurityWebhookFailing
+        expr: max by (job) (guardian_job_failing{name="security_webhook"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} cannot deliver its security events"
+          runbook: docs/alerts.md#guardiansecuritywebhookfailing
       - alert: GuardianWebhookDisabled
         expr: max by (job) (guardian_alerts_open{kind="webhook"}) > 0
         labels: {severity: warning}

@@ -1,8 +1,14 @@
-//! Traces reach an OTLP receiver over HTTP and gRPC. A change sent to a follower produces one trace that covers all
-//! members.
+//! Traces and metrics reach an OTLP receiver over HTTP and gRPC. A change sent to a follower produces one trace that
+//! covers all members.
 
 use axum::body::Bytes;
 use axum::routing::post;
+use opentelemetry_proto::tonic::collector::metrics::v1::metrics_service_server::{
+    MetricsService, MetricsServiceServer,
+};
+use opentelemetry_proto::tonic::collector::metrics::v1::{
+    ExportMetricsServiceRequest, ExportMetricsServiceResponse,
+};
 use opentelemetry_proto::tonic::collector::trace::v1::trace_service_server::{
     TraceService, TraceServiceServer,
 };
@@ -10,11 +16,12 @@ use opentelemetry_proto::tonic::collector::trace::v1::{
     ExportTraceServiceRequest, ExportTraceServiceResponse,
 };
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
+use opentelemetry_proto::tonic::metrics::v1::{ResourceMetrics, metric, number_data_point};
 use opentelemetry_proto::tonic::resource::v1::Resource;
 use prost::Message as _;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use testkit::{Options, Project, TestCluster, within};
+use testkit::{Options, Project, TestCluster, until, within};
 use tokio::net::TcpListener;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
@@ -159,4 +166,56 @@ async fn a_change_through_a_follower_is_one_trace() {
     let read = project.client.get("/api/v1/projects").header("traceparent", &traceparent(READ));
     read.send().await.is(200);
     receiver.trace(READ, &[(follower, "GET /api/v1/projects"), (follower, "list_projects")]).await;
+}
+
+/// An OTLP receiver that stores the last export of metrics.
+#[derive(Clone, Debug, Default)]
+struct MetricsReceiver(Arc<Mutex<Vec<ResourceMetrics>>>);
+
+#[tonic::async_trait]
+impl MetricsService for MetricsReceiver {
+    async fn export(
+        &self,
+        request: Request<ExportMetricsServiceRequest>,
+    ) -> Result<Response<ExportMetricsServiceResponse>, Status> {
+        assert_eq!(request.metadata().get("token").expect("the header"), "a b");
+        *self.0.lock().expect("no panics") = request.into_inner().resource_metrics;
+        Ok(Response::new(ExportMetricsServiceResponse::default()))
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn metrics_are_exported_without_a_scrape() {
+    for protocol in ["http/protobuf", "grpc"] {
+        let receiver = MetricsReceiver::default();
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let url = format!("http://{}", listener.local_addr().expect("an address"));
+        let http = receiver.clone();
+        let receive = move |headers: axum::http::HeaderMap, body: Bytes| async move {
+            assert_eq!(headers["token"], "a b");
+            *http.0.lock().expect("no panics") =
+                ExportMetricsServiceRequest::decode(body).expect("OTLP").resource_metrics;
+        };
+        let grpc = Routes::new(MetricsServiceServer::new(receiver.clone())).into_axum_router();
+        tokio::spawn(axum::serve(listener, grpc.route("/v1/metrics", post(receive))).into_future());
+        let env = [
+            ("OTEL_METRICS_EXPORTER", "otlp"),
+            ("OTEL_TRACES_EXPORTER", "none"),
+            ("OTEL_EXPORTER_OTLP_ENDPOINT", &url),
+            ("OTEL_EXPORTER_OTLP_PROTOCOL", protocol),
+            ("OTEL_EXPORTER_OTLP_HEADERS", "token=a%20b"),
+            ("OTEL_METRIC_EXPORT_INTERVAL", "200"),
+        ];
+        let env = env.map(|(name, value)| (name, value.to_owned())).into();
+        let cluster = TestCluster::with(Options { nodes: 1, env, alone: false, ..Options::default() }).await;
+        until(protocol, EXPORTED_WITHIN, async || {
+            let export = receiver.0.lock().expect("no panics").pop()?;
+            assert_eq!(node_name(export.resource), cluster.node(0).name());
+            let found =
+                export.scope_metrics[0].metrics.iter().find(|one| one.name == "guardian_raft_has_leader")?;
+            let Some(metric::Data::Gauge(gauge)) = &found.data else { panic!("{found:?}") };
+            (gauge.data_points[0].value == Some(number_data_point::Value::AsDouble(1.0))).then_some(())
+        })
+        .await;
+    }
 }

@@ -317,7 +317,8 @@ fn only_one_crate_names_each_technology() {
         ("openraft", &["adapter-raft", "sim"][..]),
         ("redb", &["adapter-raft", "sim"]),
         ("raft-log", &["adapter-raft"]),
-        ("tonic", &["adapter-raft", "bench", "unify"]),
+        // adapter-telemetry: OTLP over gRPC.
+        ("tonic", &["adapter-raft", "adapter-telemetry", "bench", "unify"]),
         ("utoipa", &["adapter-http", "guardian-api"]),
         // The drop-in endpoints build responses of the HTTP server (ADR 0034).
         ("axum", &["adapter-compat", "adapter-http", "drop-in", "sim", "unify"]),

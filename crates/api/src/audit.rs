@@ -48,8 +48,23 @@ pub struct AuditRecordBody {
     /// Further details.
     #[cfg_attr(feature = "openapi", schema(value_type = Object))]
     pub detail: serde_json::Value,
-    /// SHA-256 of the previous `head` and this record.
+    /// SHA-256 of the previous `head` and this record as it is stored, with digests for the personal values of users.
     pub head: String,
+}
+
+/// Audit records in the order in which they were written.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
+    "items": [], "has_more": false,
+    "cursor": "318-9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab"
+})))]
+pub struct AuditEventsBody {
+    /// The matching records, the oldest first. May be empty although `has_more` is true.
+    pub items: Vec<AuditRecordBody>,
+    /// The `after` of the next request.
+    pub cursor: String,
+    /// Whether records follow the cursor already. If not, wait before the next request.
+    pub has_more: bool,
 }
 
 /// The result of verifying the hash chain.

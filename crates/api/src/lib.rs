@@ -9,6 +9,7 @@
 //! In these schemas, a value such as `pattern = "name"` is a placeholder; the server replaces it with the regular
 //! expression.
 
+mod access;
 mod account;
 mod alert;
 mod api_key;
@@ -31,11 +32,13 @@ mod instance;
 mod job;
 mod join_token;
 mod known_members;
+mod limited;
 mod list;
 mod member;
 mod members;
 mod overview;
 mod patch;
+mod personal_data;
 mod plan;
 mod policy;
 mod problem;
@@ -50,6 +53,7 @@ mod schema_warning;
 mod secret;
 mod secret_key;
 mod secret_members;
+mod secret_policy;
 mod security_key;
 mod transaction;
 mod transfer;
@@ -59,15 +63,17 @@ mod watch;
 mod watch_state;
 mod webhook;
 
+pub use access::{AccessGrantBody, AccessReportBody, BaseAccessBody, WithheldAccessBody};
 pub use account::{
     ApiKeyCallerBody, CallerBody, GrantBody, PasswordBody, PasswordResetBody, RevokedSessionsBody,
     SessionBody, UserCallerBody,
 };
 pub use alert::AlertBody;
 pub use api_key::{
-    ApiKeyBody, ApiKeyGrantBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody, PERMISSIONS,
+    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody,
+    PERMISSIONS,
 };
-pub use audit::{AuditRecordBody, AuditVerificationBody};
+pub use audit::{AuditEventsBody, AuditRecordBody, AuditVerificationBody};
 pub use audit_retention::{AuditRetentionBody, AuditRetentionChange, ChainAnchorBody};
 pub use auth::{
     BootstrapBody, EnrolmentBody, EnrolmentRequestBody, LoginBody, PasswordProofBody, ProviderBody,
@@ -110,6 +116,7 @@ pub use join_token::{
     SHORT_LIVED_TOKEN_PREFIX, ShortLivedTokenBody, TokenExchangeBody, TrustRuleBody,
 };
 pub use known_members::CLIENT_HEADER;
+pub use limited::{LimitedListBody, LimitedPrincipalBody, SignInDelayBody};
 pub use list::List;
 pub use member::{MemberPut, RoleMemberBody};
 pub use overview::{
@@ -117,14 +124,16 @@ pub use overview::{
     MatrixCellBody, MatrixColumnBody, MatrixRowBody, ProjectEventBody, SearchItem, SearchMatchBody,
 };
 pub use patch::{DiffBody, DiffOperation, JsonPatch, PatchOperation};
+pub use personal_data::{PersonalDataBody, PersonalFactBody};
 pub use plan::{NamedEnvironmentChange, PlanBody, PlanCheckBody, PlanStepBody};
 pub use policy::{
     FreezeBody, ImpactAnswer, ImpactBody, PolicyBody, PolicyDemandBody, PolicyExceptionBody, PolicyPut,
+    WeeklyFreezeBody,
 };
 pub use problem::{DocumentFailureBody, ProblemBody, ProblemType, ViolationBody};
 pub use project::{
     NewProject, ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange,
-    UsageBody,
+    SuspensionBody, SuspensionPut, UsageBody,
 };
 pub use promotion::{
     ComparedConfigBody, ConfigDifferenceBody, DifferenceList, DifferenceState, PromotionAnswer,
@@ -146,6 +155,7 @@ pub use secret::Secret;
 pub use secret_key::{
     DiscardSeedBody, KeyRotationBody, MemberKeysBody, RotateSecretKeyBody, SecretKeyBody, SeedBody,
 };
+pub use secret_policy::{OverdueSecretBody, SecretPolicyBody, SecretPolicyChange};
 pub use security_key::{
     AddedSecurityKeyBody, CodeLoginBody, KeyChallengeBody, KeyChallengeRequestBody, KeyOptionsBody,
     KeyResponseBody, NewSecurityKeyBody, SecondFactorsBody, SecurityKeyBody, SignInCodeBody,

@@ -54,6 +54,7 @@ mod rollouts;
 mod schemas;
 mod transactions;
 mod transfer;
+mod warnings;
 mod watch;
 mod webhooks;
 
@@ -78,8 +79,8 @@ pub use documents::{
 };
 pub use domain::{EffectAction, ResourceKind};
 pub use error::{
-    BrokenDocuments, ContractViolation, DocumentFailure, DocumentFault, Error, FAILURES_LISTED_MAX,
-    PromotionConflict, PromotionConflicts, SecretError, StepFailure,
+    AddressRefusal, BrokenDocuments, ContractViolation, DocumentFailure, DocumentFault, Error,
+    FAILURES_LISTED_MAX, PromotionConflict, PromotionConflicts, SecretError, StepFailure,
 };
 pub use housekeeping::{AuditCopy, Housekeeping, PurgeReport, PurgeSelection, Purges};
 pub use key_filter::KeyFilter;
@@ -116,8 +117,9 @@ pub use transfer::{
     IMPORT_PLANNED_BYTES_MAX, IMPORT_RETAINED_MAX, IMPORT_SCHEMA_VERSIONS_MAX, IMPORT_WINDOW_BYTES_MAX,
     Import, ImportFailure, ImportMode, ImportReport, ImportRequest, SchemaRecord, Totals, Transfer,
 };
+pub use warnings::{OverdueSecret, ProjectWarnings, SecretPolicy};
 pub use watch::{
     ActiveWatch, OpenWatch, StateEntries, StateEntry, StateMark, StatePart, StateWatch, WatchPart, Watches,
 };
-pub use webhooks::{ChangedWebhook, WebhookPorts, Webhooks};
+pub use webhooks::{ChangedWebhook, SecurityEndpoint, SecurityWebhook, WebhookPorts, Webhooks};
 pub use write::{ChangeSummary, WriteOutcome};

@@ -14,13 +14,14 @@ use adapter_raft::{NodeConfig, RaftNode};
 use adapter_schema::JsonSchemaEngine;
 use adapter_security::{ApiKeyMint, NodeKeyring};
 use adapter_system::{JobRunner, RandomIds, SystemClock};
-use adapter_telemetry::Metrics;
+use adapter_telemetry::{Metrics, OtlpExporter};
 use anyhow::Context as _;
 use application::backups::ScheduledBackups;
 use application::fleet::Fleet;
 use application::jobs::Job;
 use application::ports::{KeyReport, RootKeys as _};
 use application::{Application, Env, Housekeeping, OptionalPorts, Ports, WebhookPorts};
+use guardian_monitoring::metrics_export::export_job;
 use guardian_monitoring::metrics_page::{MetricSources, MetricsPage};
 use guardian_monitoring::observers::{HttpMetrics, ProcessLog, RaftMetrics, count_attempt};
 use guardian_monitoring::probes::NodeProbes;
@@ -61,6 +62,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     let checks = settings.metric_source();
     let origin = settings.link_origin();
     let values = settings.values;
+    let exporter = OtlpExporter::from_environment(&values.node.name)?;
     let unbound = || format!("{} (http.listen) cannot be bound", values.http.listen);
     let socket = server::bind(values.http.listen).with_context(unbound)?;
     let metrics = Arc::new(Metrics::new(env!("CARGO_PKG_VERSION"), COMMIT.unwrap_or_default())?);
@@ -94,12 +96,13 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         None => None,
     };
     let keyring = keyring(&settings.root_keys, &node);
+    let webhooks = webhook_ports(identity.as_deref(), &values, origin, metrics.clone());
     let optional = OptionalPorts {
         identity: identity.as_ref().map(|identity| identity.services.clone()),
         keyring: Some(keyring.clone()),
         root_keys: Some(keyring),
         metrics: Some(checks),
-        webhooks: Some(webhook_ports(identity.as_deref(), &values, origin, metrics.clone())),
+        webhooks: Some(webhooks.clone()),
         enrolment,
     };
     let app = Application::new(&ports, optional);
@@ -110,8 +113,9 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     let mut jobs = jobs(&node, &app, &values);
     jobs.extend(backups.iter().flat_map(ScheduledBackups::jobs));
     jobs.extend(identity.as_ref().map(|identity| identity.job(data_dir.clone())));
-    let jobs = JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &ports.env.clock);
-    node.jobs().wake(KeyReport::JOB);
+    if let Some((identity, endpoint)) = identity.as_ref().zip(settings.security_webhook) {
+        jobs.push(identity.security_job(endpoint, webhooks, node.clone()));
+    }
     let shares = ShareList::default();
     node.list_shares(&shares);
     let stopping = watch::Sender::new(false);
@@ -131,6 +135,10 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         shares: shares.clone(),
         data_dir,
     });
+    let page = Arc::new(page);
+    jobs.extend(exporter.map(|exporter| export_job(page.clone(), exporter)));
+    let jobs = JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &ports.env.clock);
+    node.jobs().wake(KeyReport::JOB);
     let reachable = identity.as_ref().map(|identity| identity.reachable());
     let ports = HttpPorts {
         probes: Arc::new(NodeProbes { node: node.clone(), identity: reachable }),

@@ -6,12 +6,13 @@ use adapter_security::{
     default_permits,
 };
 use adapter_sql::Database;
+use adapter_system::SystemClock;
 use adapter_telemetry::{DatabaseGauges, IdentityGauges, Metrics};
 use anyhow::Context as _;
-use application::Ports;
 use application::identity::{Identity, IdentityHost, IdentityPorts};
-use application::jobs::{Job, JobError};
+use application::jobs::{Job, JobError, Leadership};
 use application::ports::AttemptLog;
+use application::{Ports, SecurityEndpoint, SecurityWebhook, WebhookPorts};
 use domain::AuditAnchor;
 use guardian_admin::audit_anchor;
 use guardian_monitoring::database_watch::DatabaseWatch;
@@ -72,6 +73,7 @@ impl IdentityRuntime {
             locks: store.clone(),
             sessions: store.clone(),
             roles: store.clone(),
+            holders: store.clone(),
             groups: store.clone(),
             organisations: store.clone(),
             factors: store.clone(),
@@ -102,6 +104,17 @@ impl IdentityRuntime {
 
     pub(crate) fn webhook_attempts(&self) -> Arc<dyn AttemptLog> {
         Arc::new(self.database.clone())
+    }
+
+    pub(crate) fn security_job(
+        &self,
+        endpoint: SecurityEndpoint,
+        ports: WebhookPorts,
+        leadership: Arc<dyn Leadership>,
+    ) -> Box<dyn Job> {
+        let audit = self.services.audit.clone();
+        let cursors = Arc::new(self.database.clone());
+        SecurityWebhook { endpoint, audit, cursors, ports, clock: Arc::new(SystemClock), leadership }.job()
     }
 
     pub(crate) fn job(&self, data_dir: PathBuf) -> Box<dyn Job> {

@@ -3,6 +3,7 @@
 mod changes;
 mod endpoint;
 mod faults;
+mod security;
 mod verifiers;
 
 use endpoint::{Endpoint, Received};

@@ -49,6 +49,11 @@ impl GuardedEgress {
         Self { guard: AddressGuard { allowed }, dialer, tls: OnceCell::new_with(tls) }
     }
 
+    /// Checks the form of a URL, without a name lookup.
+    pub fn check_form(url: &str) -> Result<(), EgressError> {
+        ParsedEndpoint::parse(url).map(drop)
+    }
+
     /// The same, with other CAs.
     pub(crate) fn trusting(&self, tls: TlsConnector) -> Self {
         Self::on(self.dialer.clone(), self.guard.allowed.clone(), Some(tls))

@@ -8,7 +8,6 @@ mod endpoint;
 mod exchange;
 mod guard;
 mod guarded_egress;
-mod ip_range;
 mod operator_files;
 mod prometheus;
 mod prometheus_access;
@@ -17,8 +16,9 @@ mod signature;
 mod tests;
 mod transit;
 
+pub use domain::IpRange;
 pub use guarded_egress::GuardedEgress;
-pub use ip_range::IpRange;
 pub use prometheus::{PrometheusServer, PrometheusSource};
 pub use prometheus_access::{PrometheusAccess, PrometheusCredential};
+pub use signature::parse_secret;
 pub use transit::{TransitEngine, TransitKey};

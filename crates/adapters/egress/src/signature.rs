@@ -15,6 +15,12 @@ pub(crate) fn new_secret() -> WebhookSecret {
     WebhookSecret::new(format!("{SECRET_PREFIX}{}", STANDARD.encode(key)))
 }
 
+/// Reads a secret that an operator made: `whsec_`, and 24 to 64 bytes in Base64.
+pub fn parse_secret(text: &str) -> Option<WebhookSecret> {
+    let key = STANDARD.decode(text.strip_prefix(SECRET_PREFIX)?).ok()?;
+    (24..=64).contains(&key.len()).then(|| WebhookSecret::new(text.to_owned()))
+}
+
 /// The three headers of a signed message; `None` if a secret is malformed.
 pub(crate) fn headers(message: &OutgoingMessage) -> Option<[(&'static str, String); 3]> {
     let seconds = message.at.0.div_euclid(1000);

@@ -1,10 +1,10 @@
-//! The log of attempts to deliver events to webhooks.
+//! The log of attempts to deliver events to webhooks, and the cursor of the security webhook.
 
 use crate::Database;
 use crate::error::SqlError;
 use crate::row::SqlRow;
 use crate::statement::{Statement, int, values};
-use application::ports::identity::IdentityError;
+use application::ports::identity::{IdentityError, StreamCursor, WebhookCursorStore};
 use application::ports::{
     ATTEMPT_LIFETIME_MS, ATTEMPTS_RETAINED_MAX, AttemptCause, AttemptLog, DeliveryAttempt,
 };
@@ -83,5 +83,22 @@ impl AttemptLog for Database {
             FROM webhook_attempts WHERE webhook = $1 AND id < $2 ORDER BY id DESC LIMIT $3";
         let rows = self.read(select, &values![int(webhook.0), before.map_or(i64::MAX, int), limit]).await?;
         Ok(rows.iter().map(attempt).collect::<Result<_, _>>()?)
+    }
+}
+
+#[async_trait]
+impl WebhookCursorStore for Database {
+    async fn webhook_cursor(&self) -> Result<Option<StreamCursor>, IdentityError> {
+        let row = self.read_one("SELECT webhook_cursor FROM audit_chain WHERE id = 1", &[]).await?;
+        let row = row.ok_or_else(|| SqlError::corrupt("audit_chain"))?;
+        Ok(row.parsed_option("webhook_cursor", |text| StreamCursor::parse(text).ok_or(()))?)
+    }
+
+    async fn store_webhook_cursor(&self, cursor: StreamCursor) -> Result<(), IdentityError> {
+        let update = "UPDATE audit_chain SET webhook_cursor = $1 WHERE id = 1";
+        let mut transaction = self.begin().await?;
+        transaction.execute(update, &values![cursor.to_string()]).await?;
+        transaction.commit().await?;
+        Ok(())
     }
 }

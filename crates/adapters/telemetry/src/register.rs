@@ -56,6 +56,11 @@ impl Registry {
         self.declared.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
+    /// The present values of all metrics.
+    pub(crate) fn gather(&self) -> Vec<prometheus::proto::MetricFamily> {
+        self.metrics.gather()
+    }
+
     /// All metrics in the Prometheus text format 0.0.4.
     pub(crate) fn text(&self) -> MetricsResult<String> {
         Ok(TextEncoder::new().encode_to_string(&self.metrics.gather())?)

@@ -48,24 +48,15 @@ pub struct Traces(Option<SdkTracerProvider>);
 impl Traces {
     /// Starts the export if an OTLP endpoint is configured. For gRPC, this must be called inside a Tokio runtime.
     pub(crate) fn from_environment(node: &str) -> Result<Self, ExporterBuildError> {
-        let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
         if !is_wanted(variable) {
             return Ok(Self(None));
         }
-        let named = variable("OTEL_SERVICE_NAME").is_some()
-            || variable("OTEL_RESOURCE_ATTRIBUTES").is_some_and(|all| all.contains("service.name="));
-        let resource = Resource::builder();
-        let resource = if named { resource } else { resource.with_service_name(SERVICE) };
-        let resource = resource.with_attributes([
-            KeyValue::new("service.instance.id", node.to_owned()),
-            KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
-        ]);
         if variable("OTEL_TRACES_SAMPLER").is_none() {
             LIMITS.get_or_init(RequestTraces::default);
         }
         let provider = SdkTracerProvider::builder()
             .with_batch_exporter(SpanExporter::builder().build()?)
-            .with_resource(resource.build())
+            .with_resource(resource(node))
             .build();
         Ok(Self(Some(provider)))
     }
@@ -83,6 +74,24 @@ impl Traces {
             tracing::warn!(%error, "last traces not exported");
         }
     }
+}
+
+/// An environment variable, unless it is empty.
+pub(crate) fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
+/// Describes this node in traces and metrics.
+pub(crate) fn resource(node: &str) -> Resource {
+    let named = variable("OTEL_SERVICE_NAME").is_some()
+        || variable("OTEL_RESOURCE_ATTRIBUTES").is_some_and(|all| all.contains("service.name="));
+    let resource = Resource::builder();
+    let resource = if named { resource } else { resource.with_service_name(SERVICE) };
+    let resource = resource.with_attributes([
+        KeyValue::new("service.instance.id", node.to_owned()),
+        KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
+    ]);
+    resource.build()
 }
 
 /// Whether the environment variables enable trace export.
@@ -199,7 +208,7 @@ fn export_step(tracer: &SdkTracer, traceparent: &str, name: &'static str, took: 
 }
 
 #[expect(clippy::disallowed_methods, reason = "spans contain the time of day")]
-fn now() -> SystemTime {
+pub(crate) fn now() -> SystemTime {
     SystemTime::now()
 }
 

@@ -1,10 +1,12 @@
 //! The errors of use cases: a closed set, mapped to responses in one place.
 
+mod address;
 mod documents;
 mod failures;
 mod from;
 mod secrets;
 
+pub use address::AddressRefusal;
 pub use documents::DocumentFault;
 pub use failures::{
     BrokenDocuments, ContractViolation, DocumentFailure, FAILURES_LISTED_MAX, PromotionConflict,
@@ -40,6 +42,8 @@ pub enum Error {
     /// The caller lacks a permission.
     #[error("{0}")]
     Forbidden(Denial),
+    #[error("{0}")]
+    NetworkNotAllowed(Box<AddressRefusal>),
     /// A named entity does not exist.
     #[error("{what} {name} does not exist")]
     NotFound { what: ResourceKind, name: String },
@@ -146,6 +150,10 @@ pub enum Error {
     /// The pages of an instance's list would not have the same candidates.
     #[error("a rollout has taken a step since the first page; start the list again")]
     CandidatesChanged,
+    #[error("the cursor is too old: the audit records up to number {through} were pruned")]
+    AuditCursorPruned { through: u64 },
+    #[error("the audit has no record with this cursor: its database was restored, or is another one")]
+    AuditCursorUnknown,
     /// A merge patch, or the document that it would apply to, is not an object.
     #[error("config {0}: a merge patch and the document that it applies to must be objects")]
     MergeNeedsObject(ConfigId),

@@ -58,10 +58,30 @@ impl Audit {
     pub async fn search(
         &self,
         ctx: &RequestContext,
-        mut query: AuditQuery,
+        query: AuditQuery,
         before: Option<AuditCursor>,
         size: u32,
     ) -> Result<UnversionedPage<AuditRecord, AuditCursor>, Error> {
+        let query = self.permitted(ctx, query).await?;
+        let log = self.trail.log.as_ref();
+        let mut found = log.search(&query, before, size.saturating_add(1)).await?;
+        if let Some(email) = query.resource.as_deref().filter(|text| text.contains('@'))
+            && let Some(invited) = log.invited(email).await?
+        {
+            let by_digest = AuditQuery { resource: Some(invited.digest().to_string()), ..query };
+            found.extend(log.search(&by_digest, before, size.saturating_add(1)).await?);
+            found.sort_by_key(|record| std::cmp::Reverse(record.number));
+        }
+        super::personal_values::fill(log, &mut found).await?;
+        Ok(UnversionedPage::take(found, size, |record| record.number))
+    }
+
+    /// Checks the permission, and narrows the query to what the caller may read.
+    pub(super) async fn permitted(
+        &self,
+        ctx: &RequestContext,
+        mut query: AuditQuery,
+    ) -> Result<AuditQuery, Error> {
         match query.project.as_deref().map(ProjectName::parse) {
             None => self.callers.require(ctx, Permission::AuditRead, Resource::Platform).await?,
             Some(Ok(project)) => {
@@ -84,8 +104,7 @@ impl Audit {
                 return Err(Error::Invalid { field: "project", message: fault.to_string() });
             }
         };
-        let found = self.trail.log.search(&query, before, size.saturating_add(1)).await?;
-        Ok(UnversionedPage::take(found, size, |record| record.number))
+        Ok(query)
     }
 
     /// Verifies the hash chain from its oldest record to its end. Requires `audit:record:read` on the
@@ -137,10 +156,11 @@ impl Audit {
         loop {
             let records = self.trail.queue.take(FLUSH_BATCH_MAX);
             if records.is_empty() {
+                self.trail.personal.flush().await?;
                 return Ok(written);
             }
             let count = records.len() as u64;
-            if let Err(error) = self.trail.log.append(&records).await {
+            if let Err(error) = self.trail.append(&records).await {
                 let dropped = self.trail.queue.put_back(records);
                 if dropped > 0 {
                     self.trail.observer.observe(Observation::AuditDropped(dropped));

@@ -11,6 +11,7 @@ mod anonymous;
 mod approvers;
 mod audit;
 mod audit_progress;
+mod audit_stream;
 mod audit_trail;
 mod build;
 mod cache;
@@ -27,6 +28,7 @@ mod factor_checks;
 mod factors;
 mod gap;
 mod groups;
+mod holders;
 mod invitations;
 mod issuer_rights;
 mod key_uses;
@@ -38,6 +40,8 @@ mod page;
 mod password;
 mod password_reset;
 mod pending_steps;
+mod personal_data;
+pub(crate) mod personal_values;
 mod ports;
 mod projector;
 mod prune;
@@ -50,6 +54,7 @@ mod roles;
 mod rules;
 mod security_keys;
 mod sign_in;
+mod sign_in_delays;
 mod sign_in_guard;
 mod throttle;
 mod upkeep;
@@ -60,6 +65,7 @@ pub use account::{Account, ChangePassword, Me, ResetPassword};
 pub use actions::AuditAction;
 pub use anonymous::AnonymousCaller;
 pub use audit::{Audit, BulkRead, RefusedRequest};
+pub use audit_stream::{AuditBatch, StreamStart};
 pub use chain::{ChainVerification, next_head, verify_audit};
 pub use created_keys::{CREATED_KEYS_MAX, CreatedKeys};
 pub use emails::Emails;
@@ -67,12 +73,14 @@ pub use epochs::Epochs;
 pub use external::{ExternalSignIn, FinishExternal, ProviderRedirect};
 pub use factors::{Enrolment, Factors, RecoveryCodes};
 pub use groups::{Groups, PutGroup};
+pub(crate) use holders::RoleHolders;
 pub use invitations::{CreateInvitation, CreatedInvitation, Invitations};
 pub use key_uses::KeyUses;
 pub use locks::UserLocks;
 pub use members::{Members, PutMember};
 pub use organisations::{Organisations, PutOrganisation};
 pub use page::UnversionedPage;
+pub use personal_data::PersonalData;
 pub use ports::IdentityPorts;
 pub use projector::Projector;
 pub use prune::{PruneCounts, Pruner};
@@ -84,8 +92,11 @@ pub use sign_in::{
     AnswerChallenge, AuthenticatedUser, Bootstrap, Challenge, FactorAnswer, KeyChallenge, Login,
     PendingLogin, Refresh, Register, SessionTokens, SignIn, SignInCode, SignInEmail, SignInResult,
 };
+pub use sign_in_delays::SignInDelays;
 pub use upkeep::IdentityHost;
 pub use users::{ChangedUser, CreateUser, PasswordReset, Users};
+
+use std::sync::Arc;
 
 /// Maximum number of users.
 pub const USERS_MAX: u64 = 100_000;
@@ -122,11 +133,13 @@ pub struct Identity {
     pub factors: Factors,
     /// Administration of users.
     pub users: Users,
+    pub delays: SignInDelays,
     /// Invitations to register.
     pub invitations: Invitations,
     /// Role bindings.
     pub members: Members,
     pub roles: Roles,
+    pub(crate) holders: Arc<RoleHolders>,
     pub groups: Groups,
     /// Organisations and the projects that they own.
     pub organisations: Organisations,

@@ -1,7 +1,7 @@
 //! Fake endpoints of webhooks, and a log of attempts in memory.
 
 use crate::debug::debug_by_name;
-use crate::ports::identity::IdentityError;
+use crate::ports::identity::{IdentityError, StreamCursor, WebhookCursorStore};
 use crate::ports::{
     AttemptLog, DeliveryAttempt, DetachedTask, Egress, EgressError, OutgoingMessage, PostReply,
 };
@@ -24,6 +24,7 @@ struct EndpointTables {
     tasks: Vec<DetachedTask>,
     attempts: Vec<(Revision, DeliveryAttempt)>,
     secrets: u32,
+    cursor: Option<StreamCursor>,
     retry_after: Option<Duration>,
 }
 
@@ -107,5 +108,17 @@ impl AttemptLog for FakeEndpoints {
         let placed = tables.attempts.iter().enumerate().rev().map(|(at, found)| (at as u64, found));
         let own = placed.filter(|(at, (of, _))| *of == webhook && before.is_none_or(|before| *at < before));
         Ok(own.take(limit as usize).map(|(at, (_, attempt))| (at, attempt.clone())).collect())
+    }
+}
+
+#[async_trait]
+impl WebhookCursorStore for FakeEndpoints {
+    async fn webhook_cursor(&self) -> Result<Option<StreamCursor>, IdentityError> {
+        Ok(self.tables().cursor)
+    }
+
+    async fn store_webhook_cursor(&self, cursor: StreamCursor) -> Result<(), IdentityError> {
+        self.tables().cursor = Some(cursor);
+        Ok(())
     }
 }

@@ -13,11 +13,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 /// The deadline of one attempt.
-const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(15);
+pub(super) const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(15);
 /// The shortest time between two messages to a chat. A chat service may block a sender that is faster.
 const CHAT_PAUSE: Duration = Duration::from_secs(1);
 /// The longest pause that an endpoint can ask for.
-const ASKED_PAUSE_MAX: Duration = Duration::from_hours(1);
+pub(super) const ASKED_PAUSE_MAX: Duration = Duration::from_hours(1);
 /// Number of audit entries that are read before yielding to other tasks.
 pub(super) const ENTRIES_PER_READ: usize = 64;
 /// Maximum number of attempts of one endpoint that wait to be logged. A slow database must not slow deliveries.

@@ -14,8 +14,8 @@ use std::time::Duration;
 
 const INTERVAL: Duration = Duration::from_millis(500);
 /// The pause after the first failure. It doubles up to [`RETRY_PAUSE_MAX`].
-const RETRY_PAUSE_MIN: Duration = Duration::from_secs(1);
-const RETRY_PAUSE_MAX: Duration = Duration::from_mins(1);
+pub(super) const RETRY_PAUSE_MIN: Duration = Duration::from_secs(1);
+pub(super) const RETRY_PAUSE_MAX: Duration = Duration::from_mins(1);
 /// After failures for this long, in milliseconds, a webhook is disabled: three days.
 const FAILING_MS_MAX: i64 = 3 * 24 * 60 * 60 * 1000;
 /// The shortest time between two commits of cursors.

@@ -7,6 +7,9 @@ mod delivery;
 mod dispatch;
 mod events;
 mod sealing;
+mod security;
+
+pub use security::{SecurityEndpoint, SecurityWebhook};
 
 use crate::commit::{ChangeResult, CommitMode, Committer};
 use crate::debug::debug_by_name;

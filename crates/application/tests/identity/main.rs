@@ -1,9 +1,12 @@
 //! Tests of the identity use cases with fake ports: sign-in, rights, audit.
 
+mod access;
 mod admission;
 mod audit;
 mod audit_retention;
+mod audit_stream;
 mod backups;
+mod delays;
 mod emails;
 mod epochs;
 mod external;
@@ -13,6 +16,7 @@ mod guesses;
 mod issuers;
 mod members;
 mod older_database;
+mod personal_data;
 mod projector;
 mod recreated;
 mod rights;
@@ -36,6 +40,7 @@ async fn the_fakes_pass_the_contract_of_the_stores() {
             outbox: store.clone(),
             locks: store.clone(),
             roles: store.clone(),
+            holders: store.clone(),
             groups: store.clone(),
             organisations: store.clone(),
             sessions: store.clone(),

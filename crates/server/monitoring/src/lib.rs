@@ -2,6 +2,7 @@
 //! adapters, which do not know each other.
 
 pub mod database_watch;
+pub mod metrics_export;
 pub mod metrics_page;
 pub mod observers;
 pub mod probes;

@@ -65,8 +65,8 @@ impl MetricsPage {
         page
     }
 
-    /// Renders all metrics. After an error, logs it and returns an empty text.
-    pub fn render(&self, format: MetricsFormat) -> String {
+    /// Sets the gauges to their present values.
+    pub(crate) fn refresh(&self) -> &Metrics {
         let (metrics, stats) = (&self.of.metrics, self.of.node.stats());
         self.count();
         if let Some(identity) = &self.of.identity {
@@ -99,6 +99,12 @@ impl MetricsPage {
         for load in self.of.shares.loads() {
             metrics.limit(load.name, load.used, load.max, load.waiting);
         }
+        metrics
+    }
+
+    /// Renders all metrics. After an error, logs it and returns an empty text.
+    pub fn render(&self, format: MetricsFormat) -> String {
+        let metrics = self.refresh();
         let text = match format {
             MetricsFormat::Text => metrics.text(),
             MetricsFormat::OpenMetrics => metrics.openmetrics(),

@@ -15,6 +15,7 @@ use adapter_raft::network::{PeerIdentity, PeerTls};
 use adapter_raft::type_config::PeerInfo;
 use adapter_security::ClusterKeys;
 use adapter_telemetry::{LogFormat, check_log_filter};
+use application::SecurityEndpoint;
 use application::backups::BackupSchedule;
 use application::ports::MetricSource;
 use backup_files::Keys;
@@ -64,6 +65,8 @@ pub struct ServerSettings {
     pub backup_keys: Option<Arc<Keys>>,
     /// `egress.prometheus`.
     pub prometheus: Vec<PrometheusServer>,
+    /// `egress.security_webhook_url`, with its secrets.
+    pub security_webhook: Option<SecurityEndpoint>,
     /// `[secrets]`.
     pub root_keys: RootKeySettings,
 }
@@ -111,6 +114,11 @@ impl Settings {
             None => cluster_keys(self, folder, environment),
         };
         let prometheus = servers(&mut faults, &self.egress.prometheus, folder);
+        let security_webhook = self.egress.security_endpoint(&mut faults, folder);
+        // An identity database with a fault is reported by itself.
+        if security_webhook.is_some() && identity.is_none() && faults.0.is_empty() {
+            faults.add("egress.security_webhook_url", "needs identity.database");
+        }
         let root_keys = self.secrets.validate(&mut faults, folder, &self.identity.secrets_dir);
         let client_tls = client_tls(&mut faults, &self.http.tls, folder);
         let redirect_listen = self.http.redirect_listen.parse().ok();
@@ -148,6 +156,7 @@ impl Settings {
                     identity,
                     cluster_keys,
                     prometheus,
+                    security_webhook,
                     root_keys,
                 })
             }

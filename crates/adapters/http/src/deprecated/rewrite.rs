@@ -25,7 +25,8 @@ pub(crate) struct OldForms {
     parameters: &'static [Renaming],
     /// The renamed members of the response, or of its items.
     members: &'static [Renaming],
-    is_list: bool,
+    /// The member of the response that has the items.
+    list: Option<&'static str>,
     /// Whether the operation responds whatever `Accept` says.
     pub(crate) ignores_accept: bool,
 }
@@ -35,15 +36,18 @@ impl OldForms {
     pub(crate) fn of(operation: &Operation) -> Self {
         let id = operation.operation_id.as_deref().unwrap_or_default();
         let schema = response_schema(operation).unwrap_or_default();
-        let item = schema.strip_prefix("List_");
-        let name = item.unwrap_or(schema);
+        let (name, list) = match schema {
+            "AuditEventsBody" => ("AuditRecord", Some("items")),
+            "PersonalDataBody" => ("AuditRecord", Some("audit")),
+            _ => schema.strip_prefix("List_").map_or((schema, None), |item| (item, Some("items"))),
+        };
         let find = |table: &[(&str, &'static [Renaming])], name: &str| {
             table.iter().find(|(known, _)| *known == name).map(|(_, names)| *names).unwrap_or_default()
         };
         Self {
             parameters: find(&PARAMETERS, id),
             members: find(&RESPONSE_MEMBERS, name.strip_suffix("Body").unwrap_or(name)),
-            is_list: item.is_some(),
+            list,
             ignores_accept: IGNORING_ACCEPT.split_whitespace().any(|known| known == id),
         }
     }
@@ -85,7 +89,10 @@ impl OldForms {
         let is_large = body.len() > INLINE_BYTES_MAX;
         let extend = move || {
             let text = serde_json::from_slice::<&RawValue>(&body)?.get();
-            if self.is_list { extend_items(text, self.members) } else { extend_object(text, self.members) }
+            match self.list {
+                Some(list) => extend_items(text, list, self.members),
+                None => extend_object(text, self.members),
+            }
         };
         let extended = if is_large {
             tokio::task::spawn_blocking(extend).await.map_err(Problem::internal)?
@@ -124,10 +131,14 @@ fn extend_object(text: &str, names: &[Renaming]) -> serde_json::Result<String> {
     Ok(parts.concat())
 }
 
-/// Extends each item in the text of a list.
-fn extend_items(text: &str, names: &[Renaming]) -> serde_json::Result<String> {
-    let list: guardian_api::List<&RawValue> = serde_json::from_str(text)?;
-    let items = list.items.iter().map(|item| RawValue::from_string(extend_object(item.get(), names)?));
-    let items = items.collect::<Result<_, _>>()?;
-    serde_json::to_string(&guardian_api::List { items, next_page_token: list.next_page_token })
+/// Extends each item of the member `list` in the text of an object.
+fn extend_items(text: &str, list: &'static str, names: &[Renaming]) -> serde_json::Result<String> {
+    let mut members: BTreeMap<&str, &RawValue> = serde_json::from_str(text)?;
+    let items = members.get(list).ok_or_else(|| serde::de::Error::missing_field(list))?;
+    let items: Vec<&RawValue> = serde_json::from_str(items.get())?;
+    let items: Vec<_> =
+        items.iter().map(|item| extend_object(item.get(), names)).collect::<Result<_, _>>()?;
+    let items = RawValue::from_string(format!("[{}]", items.join(",")))?;
+    members.insert(list, &items);
+    serde_json::to_string(&members)
 }

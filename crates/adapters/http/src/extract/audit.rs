@@ -3,7 +3,8 @@
 use super::history::time;
 use super::query::parsed;
 use crate::problem::{Code, Problem};
-use application::ports::identity::{AuditOutcome, AuditQuery};
+use application::identity::StreamStart;
+use application::ports::identity::{AuditOutcome, AuditQuery, StreamCursor};
 use axum::extract::FromRequestParts;
 use domain::{ProjectName, Timestamp};
 use http::header::ACCEPT;
@@ -76,6 +77,28 @@ fn filter<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, 
 fn outcome<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<AuditOutcome>, D::Error> {
     parsed(deserializer, |text| {
         AuditOutcome::parse(text).map(Some).ok_or_else(|| "must be success, denied or failure".to_owned())
+    })
+}
+
+/// Where a forward read of the audit begins.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct AuditStart {
+    /// `start` for the oldest retained record, `now` for only new records, the `cursor` of a response, or the `number`
+    /// and `head` of a record, joined by `-`.
+    #[param(value_type = Option<String>, pattern = "^(start|now|[0-9]{1,19}-[0-9a-f]{64})$", default = "start")]
+    #[serde(deserialize_with = "start")]
+    pub(crate) after: StreamStart,
+}
+
+fn start<'de, D: Deserializer<'de>>(deserializer: D) -> Result<StreamStart, D::Error> {
+    parsed(deserializer, |text| match text {
+        "start" => Ok(StreamStart::Oldest),
+        "now" => Ok(StreamStart::Now),
+        _ => StreamCursor::parse(text)
+            .map(StreamStart::After)
+            .ok_or_else(|| "must be start, now, or a cursor of the form NUMBER-HEAD".to_owned()),
     })
 }
 

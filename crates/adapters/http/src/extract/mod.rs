@@ -1,6 +1,7 @@
 //! Extractors for handlers. They refuse invalid input with a problem document that locates the error.
 
 mod absent_parameters;
+mod access;
 mod api_keys;
 mod audit;
 mod auth;
@@ -27,8 +28,9 @@ mod review;
 mod secrets;
 mod watch;
 
+pub(crate) use access::AccessQuery;
 pub(crate) use api_keys::{CreatedByQuery, OverlapQuery};
-pub(crate) use audit::{AuditFormat, AuditSearch};
+pub(crate) use audit::{AuditFormat, AuditSearch, AuditStart};
 pub(crate) use auth::{
     CallbackQuery, ExceptCurrentQuery, ModeQuery, RedirectQuery, RequestHead, RevokeKeysQuery,
 };

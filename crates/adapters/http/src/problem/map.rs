@@ -18,6 +18,7 @@ impl From<Error> for Problem {
         match error {
             Error::Unauthenticated(_) => Self::new(Code::Unauthenticated, detail),
             Error::Forbidden(_) => Self::new(Code::Forbidden, detail),
+            Error::NetworkNotAllowed(_) => Self::new(Code::NetworkNotAllowed, detail),
             Error::NotFound { what, .. } => Self::new(not_found(what), detail),
             Error::ConfigDeleted(_) | Error::VersionIsDeletion { .. } => {
                 Self::new(Code::ConfigNotFound, detail)
@@ -56,6 +57,8 @@ impl From<Error> for Problem {
             Error::CandidateAbsent { number, .. } => {
                 Self::new(Code::ConfigNotFound, detail).with("change_request", number)
             }
+            Error::AuditCursorPruned { .. } => Self::new(Code::AuditCursorPruned, detail),
+            Error::AuditCursorUnknown => Self::new(Code::AuditCursorUnknown, detail),
             Error::CandidatesChanged => Self::new(Code::HistoryPruned, detail),
             Error::CheckTooExpensive { steps_max } => {
                 Self::new(Code::SchemaCheckTooExpensive, detail).with("limit", steps_max)
@@ -272,6 +275,7 @@ impl From<Rejection> for Problem {
             Rejection::Review(refusal) => return (*refusal).into(),
             Rejection::Enrolment(refusal) => return super::enrolment::refused(&refusal),
             Rejection::ReadOnly => Code::ReadOnly,
+            Rejection::ProjectSuspended(_) => Code::ProjectSuspended,
             Rejection::LimitReached { limit, max } => {
                 return Self::new(Code::QuotaExceeded, detail).with("limit", limit.name()).with("max", max);
             }

@@ -1,10 +1,10 @@
-//! The audit: paged search and file export.
+//! The audit: paged search, forward reads and file export.
 
 use super::actors::add_emails;
 use crate::convert::audit::{CSV_HEAD, audit_record_body, verified_body, write_csv};
 use crate::deprecated::audit_line;
 use crate::export_stream;
-use crate::extract::{AuditFormat, AuditSearch, Caller, PageQuery, ProjectPath, Query};
+use crate::extract::{AuditFormat, AuditSearch, AuditStart, Caller, PageQuery, ProjectPath, Query};
 use crate::openapi::{COMMON, IDENTITY, IN_PROJECT, LIST, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
@@ -12,14 +12,14 @@ use crate::reply::Reply;
 use crate::shares::ExportSlot;
 use crate::state::Api;
 use application::RequestContext;
-use application::identity::{Audit, BulkRead, UnversionedPage};
+use application::identity::{Audit, BulkRead, StreamStart, UnversionedPage};
 use application::ports::Freshness;
 use application::ports::identity::{AuditCursor, AuditQuery, AuditRecord};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use bytes::Bytes;
 use domain::ProjectName;
-use guardian_api::{AuditRecordBody, AuditVerificationBody, List};
+use guardian_api::{AuditEventsBody, AuditRecordBody, AuditVerificationBody, List};
 use http::header::CONTENT_DISPOSITION;
 use http::{HeaderValue, StatusCode, Uri};
 use std::fmt::Write as _;
@@ -36,12 +36,16 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::new()
         .routes(routes!(search_audit))
         .routes(routes!(search_project_audit))
+        .routes(routes!(list_audit_events))
+        .routes(routes!(list_project_audit_events))
         .routes(routes!(verify_audit))
 }
 
 refusals! {
     SearchRefusals: COMMON, IDENTITY, LIST, &[Code::NotAcceptable, Code::Overloaded];
     ProjectSearchRefusals: COMMON, IDENTITY, LIST, IN_PROJECT, &[Code::NotAcceptable, Code::Overloaded];
+    EventRefusals: COMMON, IDENTITY, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
+    ProjectEventRefusals: COMMON, IDENTITY, IN_PROJECT, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
     VerifyRefusals: COMMON, IDENTITY;
 }
 
@@ -83,6 +87,60 @@ async fn search_project_audit(
     Query(page): Query<PageQuery>,
 ) -> Result<Response, Problem> {
     answer(&api, ctx, &uri, form, &search, &page, Some(&path.project)).await
+}
+
+/// Read the audit forwards
+///
+/// Oldest first, without gaps or repetitions. One request examines at most 1000 records, and returns those that match.
+#[utoipa::path(get, path = "/api/v1/audit/events", tag = "audit", params(AuditStart, AuditSearch),
+    responses((status = 200, description = "The next records", body = AuditEventsBody), EventRefusals))]
+async fn list_audit_events(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    OriginalUri(uri): OriginalUri,
+    Query(start): Query<AuditStart>,
+    Query(search): Query<AuditSearch>,
+) -> Result<Response, Problem> {
+    events(&api, &ctx, &uri, start.after, &search, None).await
+}
+
+/// Read the audit of a project forwards
+///
+/// As `GET /api/v1/audit/events`, with the records of the project only.
+#[utoipa::path(get, path = "/api/v1/projects/{project}/audit/events", tag = "audit",
+    params(ProjectPath, AuditStart, AuditSearch),
+    responses((status = 200, description = "The next records", body = AuditEventsBody), ProjectEventRefusals))]
+async fn list_project_audit_events(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    OriginalUri(uri): OriginalUri,
+    path: ProjectPath,
+    Query(start): Query<AuditStart>,
+    Query(search): Query<AuditSearch>,
+) -> Result<Response, Problem> {
+    events(&api, &ctx, &uri, start.after, &search, Some(&path.project)).await
+}
+
+async fn events(
+    api: &Api,
+    ctx: &RequestContext,
+    uri: &Uri,
+    start: StreamStart,
+    search: &AuditSearch,
+    project: Option<&ProjectName>,
+) -> Result<Response, Problem> {
+    let audit = &api.app.identity()?.audit;
+    let batch = audit.events(ctx, search.query(project), start).await?;
+    // Only the beginning is audited. Otherwise each read would make the record for the next one.
+    if !matches!(start, StreamStart::After(_)) {
+        audit
+            .record_bulk_read(ctx, BulkRead::Audit(uri.query().unwrap_or_default().to_owned()), project)
+            .await;
+    }
+    let mut items: Vec<AuditRecordBody> = batch.records.iter().map(audit_record_body).collect();
+    add_emails(api, ctx, project, Freshness::LINEARIZABLE, &mut items).await;
+    let body = AuditEventsBody { items, cursor: batch.cursor.to_string(), has_more: batch.has_more };
+    Ok(Reply::json(StatusCode::OK, &body)?.compressible().done())
 }
 
 /// Verify the hash chain of the audit

@@ -82,6 +82,9 @@ pub fn case(operation: &str) -> Option<Case> {
         | "list_invitations"
         | "revoke_invitation" => PLAIN,
         "list_locked_users" | "confirm_user" => PLAIN,
+        "get_sign_in_delay" | "lift_sign_in_delay" | "list_limited_principals" => PLAIN,
+        "list_access" => Case { query: "?project=demo", ..PLAIN },
+        "export_own_data" | "export_user_data" | "erase_user" => PLAIN,
         "create_user" => body(r#"{"email":"cNUMBER@example.com","name":"C"}"#),
         "update_user" => body(r#"{"name":"Renamed"}"#),
         "invite" => body(r#"{"email":"jNUMBER@example.com","role":{"role":"viewer","project":"demo"}}"#),
@@ -102,6 +105,7 @@ pub fn case(operation: &str) -> Option<Case> {
         "list_organisation_members" | "get_organisation_member" | "remove_organisation_member" => PLAIN,
         "list_project_members" | "get_project_member" | "remove_project_member" => PLAIN,
         "put_organisation_member" | "put_project_member" => body(r#"{"role":"viewer"}"#),
+        "list_audit_events" | "list_project_audit_events" => PLAIN,
         "search_audit" | "search_project_audit" | "verify_audit" => PLAIN,
         // Cluster.
         "get_cluster"
@@ -123,13 +127,15 @@ pub fn case(operation: &str) -> Option<Case> {
         "update_member" => body(r#"{"api_url":"http://h9:8080"}"#),
         "add_member" => body(r#"{"id":"8","name":"n8","peer_addr":"h8:9080","api_url":"http://h8:8080"}"#),
         // Projects.
-        "list_projects" | "get_project" | "delete_project" | "list_environments" | "get_environment" => PLAIN,
+        "list_projects" | "get_project" | "resume_project" | "delete_project" | "list_environments"
+        | "get_environment" => PLAIN,
         "delete_environment" | "export_environment" | "export_project" | "list_api_keys" => PLAIN,
         "get_api_key" | "revoke_api_key" | "rotate_api_key" => PLAIN,
         "add_api_key_permissions" => body(r#"{"permissions":["config:document:read"]}"#),
         "create_project" => body(r#"{"name":"fresh"}"#),
-        "get_purge_policy" => PLAIN,
-        "purge_deleted" | "put_purge_policy" => body("{}"),
+        "get_purge_policy" | "get_secret_policy" => PLAIN,
+        "purge_deleted" | "put_purge_policy" | "put_secret_policy" => body("{}"),
+        "suspend_project" => body(r#"{"reason":"incident"}"#),
         "update_project" => body(r#"{"display_name":"Demo"}"#),
         "create_environment" => body(r#"{"name":"fresh"}"#),
         "update_environment" => guarded(r#"{"description":"Demo"}"#),

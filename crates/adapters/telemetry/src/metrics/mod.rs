@@ -22,7 +22,7 @@ use prometheus::IntGaugeVec;
 /// The metrics of one node.
 #[derive(Debug)]
 pub struct Metrics {
-    registry: Registry,
+    pub(crate) registry: Registry,
     http: Http,
     configs: ConfigMetrics,
     raft: Raft,

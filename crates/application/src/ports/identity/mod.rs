@@ -3,11 +3,13 @@
 //! may see those addresses.
 
 mod audit;
+mod audit_cursor;
 mod audit_names;
 mod directory;
 mod emails;
 mod factors;
 mod groups;
+mod holders;
 mod key_uses;
 mod limits;
 mod locks;
@@ -15,6 +17,7 @@ mod observer;
 mod organisations;
 mod passwords;
 mod pending_steps;
+mod personal_data;
 mod providers;
 mod roles;
 mod sealer;
@@ -28,11 +31,13 @@ pub use audit::{
     AuditCursor, AuditLog, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, NewAuditRecord,
     ProjectionProgress,
 };
+pub use audit_cursor::{StreamCursor, WebhookCursorStore};
 pub use audit_names::{ActionName, ActorName};
 pub use directory::{AdmissionStore, EpochOutbox, Invitation, NewInvitation, PendingEpoch, RegisterBy};
 pub use emails::{EmailStore, VisibleEmails};
 pub use factors::{SecondFactor, SecondFactorStore, Totp, TotpSecret};
 pub use groups::{Group, GroupChanges, GroupStore};
+pub use holders::{HolderStore, RoleHolder};
 pub use key_uses::KeyUseStore;
 pub use limits::{IdentityLimit, UniqueField};
 pub use locks::{LockStore, LockSummary, LostRightsChanges, UserStanding};
@@ -42,6 +47,7 @@ pub use passwords::{
     PasswordError, PasswordFault, PasswordHash, PasswordHasher, PasswordRules, PasswordVerdict,
 };
 pub use pending_steps::{PendingStep, PendingStepStore};
+pub use personal_data::{ErasedAccount, PersonalDataStore, PersonalFact, PersonalValue};
 pub use providers::{
     AUTHORIZATION_CODE_BYTES_MAX, EmailFault, ExternalIdentity, ExternalIdentityStore, ExternalProfile,
     IdentityProviders, PendingSignIn, ProviderError,
@@ -52,7 +58,7 @@ pub use security_keys::{Ceremony, KeyRemoval, RelyingParty, SecurityKey, Securit
 pub use sessions::{
     ClientInfo, NETWORKS_MAX, NewSession, PresentedCredentials, Rotate, Rotation, Session, SessionStore,
 };
-pub use throttle::{PENDING_MS_MAX, ThrottleRule, ThrottleStore, ThrottledAttempt};
+pub use throttle::{PENDING_MS_MAX, ThrottleRule, ThrottleStanding, ThrottleStore, ThrottledAttempt};
 pub use tokens::{AccessClaims, AccessTokens, OpaqueToken, OpaqueTokens, TokenFault, TokenKind};
 pub use users::{NewUser, SessionsOnPassword, User, UserChange, UserStatus, UserStore};
 

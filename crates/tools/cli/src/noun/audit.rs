@@ -1,22 +1,26 @@
 //! `guardian audit`: lists and verifies audit records.
 
 use crate::invocation::Invocation;
-use crate::output::{ListTable, ago};
+use crate::output::{Format, ListTable, ago, inert, json_text, note};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
-use guardian_client::Method;
-use guardian_client::api::{AuditRecordBody, AuditVerificationBody};
+use guardian_client::api::{AuditEventsBody, AuditRecordBody, AuditVerificationBody};
+use guardian_client::{Call, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
 use std::path::PathBuf;
+use std::time::Duration;
+
+/// The pause of `--follow` when it has read all records, and after a failure.
+const FOLLOW_PAUSE: Duration = Duration::from_secs(1);
 
 /// `guardian audit`.
 #[derive(Debug, Subcommand)]
 pub enum AuditCommand {
     /// List the records of the project, newest first
     #[command(after_help = "Example: guardian audit list --action config.put --from 2026-11-21T00:00:00Z")]
-    List(ListArgs),
+    List(Box<ListArgs>),
     /// Verify that no record was changed, removed or inserted
     ///
     /// By default, the cluster does the check. With --config, no running node is needed: the command reads the identity
@@ -53,6 +57,12 @@ pub struct ListArgs {
     /// Maximum number of records to list
     #[arg(long, value_name = "N", default_value_t = 100)]
     limit: usize,
+    /// List all records after a cursor, oldest first, one per line: start, now, or NUMBER-HEAD of a record
+    #[arg(long, value_name = "CURSOR", conflicts_with = "limit")]
+    after: Option<String>,
+    /// Keep printing new records. Begins now, unless --after or --from is given
+    #[arg(long, conflicts_with_all = ["limit", "until"])]
+    follow: bool,
 }
 
 /// `guardian audit verify`.
@@ -68,7 +78,7 @@ pub struct VerifyArgs {
 
 pub async fn run(invocation: &Invocation, command: AuditCommand) -> Result {
     match command {
-        AuditCommand::List(args) => list(invocation, args).await,
+        AuditCommand::List(args) => list(invocation, *args).await,
         AuditCommand::Verify(_) => {
             let verified: AuditVerificationBody =
                 invocation.call(Method::GET, &["audit", "verification"])?.json().await?;
@@ -83,15 +93,20 @@ pub async fn run(invocation: &Invocation, command: AuditCommand) -> Result {
 }
 
 async fn list(invocation: &Invocation, args: ListArgs) -> Result {
-    let ListArgs { platform, actor, action, resource, outcome, from, until, limit } = args;
+    let ListArgs { platform, actor, action, resource, outcome, from, until, limit, after, follow } = args;
+    let after = after.or_else(|| follow.then(|| if from.is_some() { "start" } else { "now" }.to_owned()));
+    let path: &[&str] = if after.is_some() { &["audit", "events"] } else { &["audit"] };
     let call = if platform {
-        invocation.call(Method::GET, &["audit"])?
+        invocation.call(Method::GET, path)?
     } else {
-        invocation.project()?.call(Method::GET, &["audit"])
+        invocation.project()?.call(Method::GET, path)
     };
     let call = call.query_if("actor", actor).query_if("action", action).query_if("resource", resource);
     let [from, until] = [&from, &until].map(|time| time.as_ref().map(GivenTime::announce));
     let call = call.query_if("outcome", outcome).query_if("from", from).query_if("until", until);
+    if let Some(cursor) = after {
+        return read_forwards(invocation, call, cursor, follow).await;
+    }
     let mut pages = call.query("page_size", limit.clamp(1, 1000)).pages::<AuditRecordBody>().take(limit);
     let mut records = Vec::new();
     while let Some(record) = pages.next().await {
@@ -104,4 +119,48 @@ async fn list(invocation: &Invocation, args: ListArgs) -> Result {
         .column("RESOURCE", |record| record.resource.clone())
         .column("REQUEST", |record| record.request_id.clone());
     invocation.out.list(&records, &table)
+}
+
+async fn read_forwards(invocation: &Invocation, call: Call, mut cursor: String, follow: bool) -> Result {
+    let mut has_begun = false;
+    let mut is_failing = false;
+    loop {
+        match call.clone().query("after", &cursor).json::<AuditEventsBody>().await {
+            Ok(batch) => {
+                for record in &batch.items {
+                    print_record(invocation, record)?;
+                }
+                cursor = batch.cursor;
+                has_begun = true;
+                is_failing = false;
+                if batch.has_more {
+                    continue;
+                }
+            }
+            Err(error) if follow && has_begun && error.is_temporary() => {
+                if !is_failing {
+                    note(&format!("Retrying: {error}"));
+                }
+                is_failing = true;
+            }
+            Err(error) => return Err(error.into()),
+        }
+        if !follow {
+            note(&format!("Continue with --after {cursor}"));
+            return Ok(());
+        }
+        tokio::time::sleep(FOLLOW_PAUSE).await;
+    }
+}
+
+fn print_record(invocation: &Invocation, record: &AuditRecordBody) -> Result {
+    match invocation.out.format() {
+        Some(Format::Json) => return invocation.out.text(&json_text(record)?),
+        Some(Format::Yaml) => invocation.out.text("---")?,
+        _ => {}
+    }
+    let AuditRecordBody { number, head, created_at, action, outcome, resource, .. } = record;
+    let actor = record.actor_email.as_ref().unwrap_or(&record.actor);
+    let line = || inert(&format!("{created_at}  {action}  {outcome}  {actor}  {resource}"));
+    invocation.out.value(record, &format!("{number}-{head}"), line)
 }

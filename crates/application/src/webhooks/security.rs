@@ -1,0 +1,169 @@
+//! The leader's job that posts sign-ins, refusals and suspicious activity to the operator's endpoint.
+//!
+//! The audit log is its outbox. Each run reads the cursor from the database, so a new leader needs nothing from the old
+//! one. Two nodes that both believe that they lead can only repeat events.
+
+use super::WebhookPorts;
+use super::delivery::{ASKED_PAUSE_MAX, ATTEMPT_TIMEOUT};
+use super::dispatch::{RETRY_PAUSE_MAX, RETRY_PAUSE_MIN};
+use crate::debug::debug_by_name;
+use crate::error::Error;
+use crate::identity::{Audit, AuditBatch, StreamStart};
+use crate::jobs::{Job, JobError, JobFuture, JobHandle, JobPlan, JobResult, JobTime, Leadership};
+use crate::ports::identity::{AuditOutcome, AuditRecord, StreamCursor, WebhookCursorStore};
+use crate::ports::{AttemptCause, Clock, DeliveryAttempt, OutgoingMessage};
+use async_trait::async_trait;
+use domain::{Timestamp, WebhookSecret};
+use serde_json::{Value, json};
+use std::sync::Arc;
+use std::time::Duration;
+
+const INTERVAL: Duration = Duration::from_millis(500);
+/// A run stores its cursor and ends after this time. A new leader repeats at most the events of one run.
+const RUN_TIME_MAX: Duration = Duration::from_secs(5);
+
+/// Where security events go. `Debug` hides it, because a URL may contain a token.
+#[derive(Clone)]
+pub struct SecurityEndpoint {
+    pub url: String,
+    /// Each message gets one signature for each.
+    pub secrets: Vec<WebhookSecret>,
+}
+debug_by_name!(SecurityEndpoint);
+
+/// The webhook of the platform.
+pub struct SecurityWebhook {
+    pub endpoint: SecurityEndpoint,
+    pub audit: Audit,
+    pub cursors: Arc<dyn WebhookCursorStore>,
+    pub ports: WebhookPorts,
+    pub clock: Arc<dyn Clock>,
+    pub leadership: Arc<dyn Leadership>,
+}
+debug_by_name!(SecurityWebhook);
+
+impl SecurityWebhook {
+    pub fn job(self) -> Box<dyn Job> {
+        Box::new(SecurityJob { own: self, pause: Duration::ZERO })
+    }
+}
+
+struct SecurityJob {
+    own: SecurityWebhook,
+    /// The pause after the last attempt; zero if it succeeded.
+    pause: Duration,
+}
+
+impl SecurityJob {
+    async fn deliver(&mut self, time: JobTime) -> JobResult {
+        let stored = self.own.cursors.webhook_cursor().await?;
+        let mut cursor = match stored {
+            Some(cursor) => cursor,
+            None => self.own.audit.read_forwards(StreamStart::Now).await?.cursor,
+        };
+        let result = self.advance(&mut cursor, time).await;
+        if stored != Some(cursor) {
+            self.own.cursors.store_webhook_cursor(cursor).await?;
+        }
+        result.map(|()| Some(format!("delivered up to audit record {}", cursor.0.number)))
+    }
+
+    /// Moves the cursor over each record that is delivered or is no security event.
+    async fn advance(&mut self, cursor: &mut StreamCursor, time: JobTime) -> Result<(), JobError> {
+        let deadline = self.own.clock.steady() + RUN_TIME_MAX;
+        loop {
+            let batch = self.read(*cursor).await?;
+            for one in &batch.records {
+                let next = StreamCursor::of(one);
+                if is_security_event(one) {
+                    self.post(format!("audit_{next}"), &one.record.action, one.record.at, data(one)).await?;
+                }
+                *cursor = next;
+                if self.own.clock.steady() >= deadline || self.own.leadership.term() != time.term {
+                    return Ok(());
+                }
+            }
+            *cursor = batch.cursor;
+            if !batch.has_more {
+                return Ok(());
+            }
+        }
+    }
+
+    /// The next records. If some are lost, the endpoint is told first.
+    async fn read(&mut self, cursor: StreamCursor) -> Result<AuditBatch, JobError> {
+        match self.own.audit.read_forwards(StreamStart::After(cursor)).await {
+            Err(error @ (Error::AuditCursorPruned { .. } | Error::AuditCursorUnknown)) => {
+                let data = json!({ "after_number": cursor.0.number, "message": error.to_string() });
+                self.post(format!("gap_{cursor}"), "webhook.gap", self.own.clock.now(), data).await?;
+                Ok(self.own.audit.read_forwards(StreamStart::Oldest).await?)
+            }
+            other => Ok(other?),
+        }
+    }
+
+    async fn post(&mut self, id: String, kind: &str, time: Timestamp, data: Value) -> Result<(), JobError> {
+        let SecurityWebhook { endpoint, ports, clock, .. } = &self.own;
+        let at = clock.now();
+        let body = json!({ "type": kind, "timestamp": time.to_string(), "data": data }).to_string();
+        let message =
+            OutgoingMessage { id, at, body, secrets: endpoint.secrets.clone(), timeout: ATTEMPT_TIMEOUT };
+        let reply = ports.egress.post(&endpoint.url, &message).await;
+        let asked = reply.as_ref().ok().and_then(|reply| reply.retry_after).unwrap_or_default();
+        let attempt = DeliveryAttempt {
+            event_id: message.id,
+            event_type: kind.to_owned(),
+            cause: AttemptCause::Event,
+            at,
+            duration_ms: clock.now().0.saturating_sub(at.0).try_into().unwrap_or(0),
+            result: reply.map(|reply| reply.status).map_err(|error| error.to_string()),
+        };
+        (ports.observe)(&attempt);
+        if attempt.is_delivered() {
+            self.pause = Duration::ZERO;
+            return Ok(());
+        }
+        self.pause = (self.pause * 2).clamp(RETRY_PAUSE_MIN, RETRY_PAUSE_MAX).max(asked.min(ASKED_PAUSE_MAX));
+        Err(format!("the endpoint responded with status {}", attempt.result?).into())
+    }
+}
+
+#[async_trait]
+impl Job for SecurityJob {
+    fn plan(&self) -> JobPlan {
+        JobPlan {
+            name: "security_webhook",
+            failure: "security events not delivered",
+            is_of_leader: true,
+            interval: INTERVAL,
+        }
+    }
+
+    async fn due(&self, time: JobTime) -> Option<Duration> {
+        Some(self.pause.saturating_sub(time.rested))
+    }
+
+    fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
+        Box::pin(self.deliver(time))
+    }
+}
+
+fn is_security_event(one: &AuditRecord) -> bool {
+    one.record.outcome != AuditOutcome::Success || one.record.action.starts_with("auth.")
+}
+
+/// The members have the names that the API gives them.
+fn data(one: &AuditRecord) -> Value {
+    let record = &one.record;
+    json!({
+        "number": one.number,
+        "actor": &*record.actor,
+        "address": record.address,
+        "user_agent": record.user_agent,
+        "resource": record.resource,
+        "project": record.project,
+        "outcome": record.outcome.as_str(),
+        "request_id": record.request_id,
+        "detail": serde_json::from_str::<Value>(&record.detail).unwrap_or_default(),
+    })
+}
