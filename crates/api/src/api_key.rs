@@ -59,8 +59,40 @@ const CONFIG_KEY_BYTES_MAX: usize = 255;
 /// Maximum number of environments, and of key prefixes, in a scope.
 #[cfg(feature = "openapi")]
 const SCOPES_MAX: usize = 64;
+#[cfg(feature = "openapi")]
+const NETWORKS_MAX: usize = 32;
 
 /// A new API key.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(as = NewApiKeyBody, example = json!({
+    "name": "checkout service", "permissions": ["config:document:read"],
+    "environments": ["production"], "key_prefixes": ["checkout."], "expires_at": "2027-11-21T00:00:00Z"
+})))]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ApiKeyRequestBody {
+    /// The display name, at most 100 bytes.
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 100, pattern = "text"))]
+    pub name: String,
+    /// The permissions, at most those of the creator.
+    #[cfg_attr(feature = "openapi", schema(schema_with = permission_list))]
+    pub permissions: Vec<String>,
+    /// The environments in scope. The default is all.
+    #[cfg_attr(feature = "openapi", schema(schema_with = environment_list))]
+    pub environments: Option<Vec<String>>,
+    /// The prefixes of config keys in scope. The default is all.
+    #[cfg_attr(feature = "openapi", schema(schema_with = prefix_list))]
+    pub key_prefixes: Option<Vec<String>>,
+    /// When the API key expires. The default is never.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub expires_at: Option<String>,
+    /// The networks from which the API key can be used. The default is all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(schema_with = network_list))]
+    pub networks: Option<Vec<String>>,
+}
+
+/// [`ApiKeyRequestBody`] without `networks`. Programs build it with a literal, so it gains no fields.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
     "name": "checkout service", "permissions": ["config:document:read"],
@@ -111,6 +143,11 @@ pub struct ApiKeyBody {
     /// The prefixes of config keys in scope; `null` for all.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub key_prefixes: Option<Vec<String>>,
+    /// The CIDR ranges from which the API key can be used. Absent if there is no such limit, and after a rotation
+    /// by a caller who may not read the key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub networks: Option<Vec<String>>,
     /// When the API key expires; `null` for never.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub expires_at: Option<String>,
@@ -174,6 +211,19 @@ pub(crate) fn environment_list() -> Array {
 pub(crate) fn prefix_list() -> Array {
     let description = "The prefixes of config keys in scope; all if left out.";
     names(description, KEY_PREFIX_PATTERN, CONFIG_KEY_BYTES_MAX)
+}
+
+#[cfg(feature = "openapi")]
+pub(crate) fn network_list() -> Array {
+    let description = "The client addresses that are accepted, as CIDR ranges such as `10.1.0.0/16` or as single \
+                       addresses; all if left out. A caller with networks must name the same or narrower ones.";
+    ArrayBuilder::new()
+        .schema_type(SchemaType::from_iter([Type::Array, Type::Null]))
+        .items(ObjectBuilder::new().schema_type(Type::String).build())
+        .min_items(Some(1))
+        .max_items(Some(NETWORKS_MAX))
+        .description(Some(description))
+        .build()
 }
 
 /// The schema of a list of names with this pattern, or `null`.

@@ -3,21 +3,21 @@
 //! The parameters of a constructor never change. A new field is optional, and goes after the `;`.
 
 use crate::{
-    AccessRolePut, ApiKeyGrantBody, AuditRetentionChange, BindingBody, BindingField, BindingsBody,
-    BootstrapBody, CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut, ContractPut,
-    DiscardSeedBody, Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange, EnvironmentRollback,
-    EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, HealthStateBody, InstanceAssertionBody,
-    InstanceHealthBody, InstanceReportBody, InvitationRole, KeyChallengeRequestBody, KeyResponseBody,
-    LogFilterChange, LoginBody, MemberChange, MemberPut, MetricCheckBody, NamedEnvironmentChange,
-    NewApiKeyBody, NewApprovalBody, NewChangeRequestBody, NewCommentBody, NewEnvironment, NewInvitationBody,
-    NewJoinTokenBody, NewMemberBody, NewProject, NewSchema, NewSecurityKeyBody, NewTrustRuleBody,
-    NewUserBody, NewWebhookBody, OrganisationPut, PasswordBody, PasswordProofBody, PasswordResetBody,
-    PlanBody, PlanStepBody, PolicyExceptionBody, PolicyPut, ProjectChange, PromotionBody, PurgeBody,
-    PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody,
-    RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody, RotateSecretKeyBody, SchemaChange,
-    SecondFactorBody, SecondFactorCodeBody, Secret, SignalCountsBody, StageBody, TokenExchangeBody,
-    TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody, UserChangeBody,
-    WebhookChangeBody,
+    AccessRolePut, ApiKeyGrantBody, ApiKeyRequestBody, AuditRetentionChange, BindingBody, BindingField,
+    BindingsBody, BootstrapBody, CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut,
+    ContractPut, DiscardSeedBody, Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange,
+    EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, HealthStateBody,
+    InstanceAssertionBody, InstanceHealthBody, InstanceReportBody, InvitationRole, KeyChallengeRequestBody,
+    KeyResponseBody, LogFilterChange, LoginBody, MemberChange, MemberPut, MetricCheckBody,
+    NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody, NewCommentBody,
+    NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody, NewProject, NewSchema,
+    NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OrganisationPut, PasswordBody,
+    PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyExceptionBody, PolicyPut,
+    ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody,
+    RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody,
+    RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret, SecretPolicyChange,
+    SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody, TransactionBody, TransactionOperationBody,
+    TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody, WeeklyFreezeBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -45,6 +45,7 @@ macro_rules! constructors {
 constructors! {
     AccessRolePut(permissions: Vec<String>; description)
     ApiKeyGrantBody(permissions: Vec<String>;)
+    ApiKeyRequestBody(name: String, permissions: Vec<String>; environments, key_prefixes, expires_at, networks)
     AuditRetentionChange(age_days: Option<u64>;)
     BindingBody(name: String; version)
     BindingsBody(schema: BindingField; keys, prefixes, message)
@@ -75,12 +76,12 @@ constructors! {
     NewCommentBody(text: String;)
     NewEnvironment(name: String; base, is_abstract, description)
     NewInvitationBody(email: String; role)
-    NewJoinTokenBody(name: String; permissions, environments, key_prefixes, labels, uses, expires_at, access_ends_at)
+    NewJoinTokenBody(name: String; permissions, environments, key_prefixes, labels, uses, expires_at, access_ends_at, networks)
     NewMemberBody(id: String, name: String, peer_addr: String, api_url: String; learner, replaces)
     NewProject(name: String; display_name)
     NewSchema(name: String, schema: Document; mode)
     NewSecurityKeyBody(name: String, credential: Document;)
-    NewTrustRuleBody(name: String, issuer: String, audience: String, claims: std::collections::BTreeMap<String, String>, permissions: Vec<String>; require_owner, keys, environments, key_prefixes, labels, access_ends_at)
+    NewTrustRuleBody(name: String, issuer: String, audience: String, claims: std::collections::BTreeMap<String, String>, permissions: Vec<String>; require_owner, keys, environments, key_prefixes, labels, access_ends_at, networks)
     NewUserBody(email: String, name: String; password, second_factor_required)
     NewWebhookBody(url: String; events, environments, format)
     OrganisationPut(display_name: String; second_factor_required)
@@ -109,6 +110,8 @@ constructors! {
     SchemaChange(schema: Document; mode)
     SecondFactorBody(challenge: Secret; code, recovery_code)
     SecondFactorCodeBody(code: Secret;)
+    SecretPolicyChange(; max_age_days)
+    SuspensionPut(reason: String;)
     TokenExchangeBody(project: String, rule: String, token: Secret;)
     TransactionBody(operations: Vec<TransactionOperationBody>; message)
     TransactionOperationBody(op: TransactionOperationKind, environment: String, key: String,
@@ -116,6 +119,7 @@ constructors! {
     TransferBody(; to)
     UserChangeBody(; email, name, status, second_factor_required, revoke_api_keys)
     WebhookChangeBody(; url, events, environments, format, enabled)
+    WeeklyFreezeBody(from: String, until: String, time_zone: String, reason: String;)
 }
 
 // These take a plain `u64`, so that a literal needs no suffix.
@@ -144,7 +148,14 @@ impl RollbackBody {
 impl PolicyPut {
     /// A body with the required field. The other fields are not set.
     pub fn new(approvals: u32) -> Self {
-        Self { approvals, approvers: None, freezes: Vec::new(), min_plan: None, exceptions: None }
+        Self {
+            approvals,
+            approvers: None,
+            freezes: Vec::new(),
+            min_plan: None,
+            exceptions: None,
+            weekly_freezes: None,
+        }
     }
 }
 

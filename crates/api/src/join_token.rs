@@ -1,7 +1,7 @@
 //! Bodies of enrolment: join tokens, trust rules, enrolled instances and their short-lived credentials.
 
 #[cfg(feature = "openapi")]
-use crate::api_key::{environment_list, permission_list, prefix_list};
+use crate::api_key::{environment_list, network_list, permission_list, prefix_list};
 use crate::{Document, Secret};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -38,6 +38,10 @@ pub struct NewJoinTokenBody {
     /// The labels of its instances, at most 16. They cannot claim others.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
+    /// The networks from which instances can enrol and make requests. The default is all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(schema_with = network_list))]
+    pub networks: Option<Vec<String>>,
     /// How many instances can enrol. Default: 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 20000))]
@@ -66,6 +70,10 @@ pub struct EntryAccessBody {
     /// The prefixes of config keys in scope; `null` for all.
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub key_prefixes: Option<Vec<String>>,
+    /// The CIDR ranges from which the credentials can be used. Absent if there is no such limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub networks: Option<Vec<String>>,
     /// The fixed labels.
     pub labels: BTreeMap<String, String>,
     /// When the access ends; `null` for never.
@@ -156,6 +164,10 @@ pub struct NewTrustRuleBody {
     /// The labels of its instances, at most 16. They cannot claim others.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
+    /// The networks from which tokens can be exchanged and used. The default is all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(schema_with = network_list))]
+    pub networks: Option<Vec<String>>,
     /// When the rule stops giving access. Default: never.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]

@@ -5,15 +5,16 @@ use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::{Freshness, KeyMint};
 use crate::replica::LocalReplica;
-use crate::request::{AtRevision, Page, PageRequest, RequestContext};
+use crate::request::{AtRevision, Page, PageRequest, RequestContext, check_networks};
 use domain::access::Denial;
 use domain::limits::API_KEY_SCOPES_MAX;
 use domain::{
     Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyExtension, KeyLabel, KeyRef, KeyRotation,
-    NewApiKey, Permission, ProjectName, Receipt, Resource, ResourceKind, Timestamp,
+    Networks, NewApiKey, Permission, ProjectName, Receipt, Resource, ResourceKind, Timestamp,
 };
 use std::collections::BTreeSet;
 use std::fmt;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// Use cases for API keys.
@@ -39,6 +40,8 @@ pub struct CreateApiKey {
     pub key_prefixes: Option<BTreeSet<String>>,
     /// The expiry time; `None` means that the key never expires.
     pub expires_at: Option<Timestamp>,
+    /// The networks from which it can be used; `None` means all.
+    pub networks: Option<Networks>,
 }
 
 /// A new or rotated API key with its secret.
@@ -60,7 +63,7 @@ impl fmt::Debug for CreatedApiKey {
 impl Access {
     /// Authenticates a secret; returns the actor and the secret's digest. This node may not have applied a new key yet,
     /// so an unknown key is looked up again with a linearizable read before it is refused.
-    pub async fn identify(&self, secret: &str) -> Result<(Actor, Digest), Error> {
+    pub async fn identify(&self, secret: &str, address: Option<IpAddr>) -> Result<(Actor, Digest), Error> {
         let refused = || Error::Unauthenticated("the API key is unknown or revoked".to_owned());
         let hash = self.mint.digest(secret).ok_or_else(refused)?;
         let now = self.replica.now();
@@ -70,6 +73,7 @@ impl Access {
                 if key.expires_at.is_some_and(|expiry| expiry <= now) {
                     return Err(Error::Unauthenticated("the API key has expired".to_owned()));
                 }
+                check_networks(key, address)?;
                 return Ok((Actor::ApiKey(key.key.clone()), hash));
             }
         }
@@ -78,7 +82,7 @@ impl Access {
 
     /// Authenticates the owner of a certificate that maps to this API key. As in [`Self::identify`], an unknown key is
     /// looked up again with a linearizable read.
-    pub async fn identify_key(&self, key: &KeyRef) -> Result<Actor, Error> {
+    pub async fn identify_key(&self, key: &KeyRef, address: Option<IpAddr>) -> Result<Actor, Error> {
         let now = self.replica.now();
         for freshness in [Freshness::STALE, Freshness::LINEARIZABLE] {
             let view = self.replica.view(freshness).await?;
@@ -86,6 +90,7 @@ impl Access {
                 if key.expires_at.is_some_and(|expiry| expiry <= now) {
                     return Err(Error::Unauthenticated("the API key has expired".to_owned()));
                 }
+                check_networks(key, address)?;
                 return Ok(Actor::ApiKey(key.key.clone()));
             }
         }
@@ -112,6 +117,7 @@ impl Access {
             environments: request.environments,
             key_prefixes: request.key_prefixes,
             expires_at: request.expires_at,
+            networks: request.networks,
         };
         let command = Command::CreateApiKey { project: Some(request.project), key };
         with_secret(self.commit(ctx, command).await?, minted.secret)

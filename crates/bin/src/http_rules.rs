@@ -2,6 +2,7 @@
 
 use adapter_http::server::{ConnectionRules, descriptor_limit};
 use adapter_http::{EdgeRules, LimitRules, NodeLog, RateLimit, ResponseBudgetRules, SiteRules};
+use domain::IpRange;
 use guardian_settings::{LimitsSection, Settings};
 use reqwest::Url;
 use std::time::Duration;
@@ -15,6 +16,9 @@ const REQUESTS_PER_CORE_MAX: usize = 256;
 pub(crate) fn edge_rules(settings: &Settings, log: NodeLog, shares: share::ShareList) -> EdgeRules {
     EdgeRules {
         trusted_proxies: settings.http.trusted_proxies,
+        admin_networks: Some(&settings.http.admin_networks)
+            .filter(|ranges| !ranges.is_empty())
+            .map(|ranges| ranges.iter().filter_map(|text| IpRange::parse(text)).collect()),
         cors_origins: settings.http.cors_origins.clone(),
         site: site_rules(settings),
         dialects: adapter_compat::dialects(),

@@ -150,7 +150,8 @@ fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> 
 }
 
 /// Whether the principal may issue the key `child`. The principal must have every permission of `child` in the whole
-/// scope of `child`, and must not expire before `child`. The permissions of a user may come from several roles.
+/// scope of `child`, must not expire before `child`, and must be usable in all networks of `child`.
+/// The permissions of a user may come from several roles.
 pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestamp) -> Result<bool, Denial> {
     Ok(match rights(state, who, at)? {
         EffectiveRights::All => true,
@@ -162,6 +163,7 @@ pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestam
             };
             child.permissions.is_subset(&parent.permissions)
                 && expires_within
+                && child.is_within_networks_of(parent)
                 && child.scope().is_within(parent.scope())
         }
         EffectiveRights::Grants(grants) => child.permissions.iter().all(|permission| {
@@ -174,7 +176,8 @@ pub fn may_grant(state: &State, who: Principal<'_>, child: &ApiKey, at: Timestam
 }
 
 /// Whether the principal permanently has all of these permissions in the whole scope. A principal needs this to grant a
-/// role. Always false for an API key that expires. Permissions that a built-in role has gained with a format version
+/// role. Always false for an API key that expires or has networks, because a user has neither limit.
+/// Permissions that a built-in role has gained with a format version
 /// are not demanded of principals from before that version.
 pub fn holds(
     state: &State,
@@ -188,6 +191,7 @@ pub fn holds(
         EffectiveRights::All => true,
         EffectiveRights::Key(key) => {
             key.expires_at.is_none()
+                && key.networks.is_none()
                 && may_hand_on(&key.permissions, permissions, active)
                 && scope.is_within(key.scope())
         }

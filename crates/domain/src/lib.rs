@@ -25,12 +25,14 @@ mod gaps;
 mod idempotency;
 mod ids;
 mod incarnation;
+mod ip_range;
 mod kept_fields;
 mod large_transaction;
 mod layer;
 pub mod limits;
 mod log_position;
 mod name;
+mod networks;
 mod number;
 mod outcome;
 mod parse_str;
@@ -67,7 +69,7 @@ pub use entities::config::write::{
     BindingChange, ConfigTombstone, ConfigWrite, DeferredUnseal, DeletionRequest, NewConfigVersion,
     Operation, Precondition, SealTerms,
 };
-pub use entities::config::{Binding, Config, DeletedConfig, LayerForm, SecretMarks};
+pub use entities::config::{Binding, Config, DeletedConfig, LayerForm, SecretDate, SecretDates, SecretMarks};
 pub use entities::contract::commands::{ContractCommand, ContractRegistration};
 pub use entities::contract::events::ContractEvent;
 pub use entities::contract::row::{Contract, ContractId, ContractVerdicts};
@@ -77,8 +79,11 @@ pub use entities::history::{PruneRange, PrunedVersions, PurgeMark, PurgeRequest,
 pub use entities::member::{
     Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
 };
-pub use entities::policy::{Freeze, Policy, PolicyCommand, PolicyEvent, PolicyException, PolicyRules};
-pub use entities::project::{Project, ProjectBounds, ProjectUpdate};
+pub use entities::policy::{
+    Freeze, Policy, PolicyCommand, PolicyEvent, PolicyException, PolicyRules, WeekTime, WeeklyFreeze,
+    ZoneOffset,
+};
+pub use entities::project::{Project, ProjectBounds, ProjectUpdate, Suspension, SuspensionChange};
 pub use entities::receipt::NewReceipt;
 pub use entities::rollout::cohort::{
     ChurnCounts, Cohort, CohortSeat, CohortTag, CohortWave, EventCounts, GroupBaseline, Sickness,
@@ -115,6 +120,7 @@ pub use ids::{
     AlertId, ChangeBodyId, ChangeRequestId, ConfigId, EnvironmentId, KeyRef, LastNumbers, SchemaId, WebhookId,
 };
 pub use incarnation::{Incarnation, IncarnationId};
+pub use ip_range::IpRange;
 pub use kept_fields::{KeptField, KeptFields};
 pub use large_transaction::LARGE_TRANSACTIONS_VERSION;
 pub use layer::{LayerMode, LayerTag, LayersHold};
@@ -124,6 +130,7 @@ pub use name::{
     LabelName, LabelValue, Labels, MemberAddress, MemberName, MetricServerName, NameError, OrganisationName,
     ProjectName, ProviderName, RequestId, RoleName, SchemaName, SessionId, TraceId, UserId,
 };
+pub use networks::Networks;
 pub use number::{Epoch, Revision, RightsVersion, SchemaVersion, Timestamp, Version};
 pub use outcome::{Outcome, Receipt, StoredReceipt, WriteReceipt};
 pub use planted::{is_cohort_ignored, is_silence_success};

@@ -45,7 +45,7 @@ async fn a_host_needs_only_the_token_and_curl_reads_with_its_certificate() {
     let url = node.url();
     admin.run_line("set web 1").ok();
     // `api` prints the token as the node has made it, and `join-token` pins what the command itself trusts.
-    admin.write("token.json", r#"{"name": "hosts"}"#);
+    admin.write("token.json", r#"{"name": "hosts", "networks": ["127.0.0.1"]}"#);
     let created = admin.run_line("api POST projects/demo/join-tokens -f token.json").ok();
     let token =
         serde_json::from_str::<Value>(&created).expect("JSON")["token"].as_str().expect("text").to_owned();
@@ -74,6 +74,7 @@ async fn a_host_needs_only_the_token_and_curl_reads_with_its_certificate() {
     );
     let read = || serde_json::from_str::<Value>(&output(&host, &curl).ok()).expect("JSON");
     assert_eq!(read()["content"], 1);
+    assert!(output(&host, &format!("{curl} --interface 127.0.0.2")).ok().contains("network_not_allowed"));
     admin.run_line("enrolment deregister web-1").ok();
     assert_eq!(read()["code"], "unauthenticated");
 }

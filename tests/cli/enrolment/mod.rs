@@ -3,6 +3,7 @@
 mod certificates;
 mod hosts;
 mod issuer;
+mod networks;
 mod protocol;
 mod trust;
 

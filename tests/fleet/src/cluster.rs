@@ -173,6 +173,7 @@ impl SimulatedCluster {
             environments: None,
             key_prefixes: None,
             expires_at: None,
+            networks: None,
         };
         let created =
             block_on(self.test.application.access.create(&self.test.admin, request)).expect("a key");

@@ -56,6 +56,7 @@ fn config(dir: &Path) -> NodeConfig {
             environments: None,
             key_prefixes: None,
             expires_at: None,
+            networks: None,
         },
         snapshot_every_entries: 1000,
         snapshot_every_bytes: 1 << 30,

@@ -105,6 +105,7 @@ impl Plan {
             environments: None,
             key_prefixes: None,
             expires_at: None,
+            networks: None,
         };
         let secret = key.secret;
         Ok(Self {

@@ -1,5 +1,6 @@
 //! The client address. Entries in forwarding headers are used only if a trusted proxy wrote them.
 
+use crate::ports::EdgeRules;
 use axum::extract::{ConnectInfo, Request};
 use domain::KeyRef;
 use http::{HeaderMap, HeaderName, HeaderValue};
@@ -26,6 +27,10 @@ pub(crate) struct ClientAddress {
 }
 
 impl ClientAddress {
+    pub(crate) fn is_outside_admin_networks(self, rules: &EdgeRules) -> bool {
+        rules.admin_networks.as_ref().is_some_and(|networks| !networks.contains(self.address))
+    }
+
     /// Determines the client behind `trusted_proxies` proxies, each of which appends the address that it saw. If there
     /// are fewer entries than proxies, the request bypassed the proxies, and the peer address is used.
     pub(crate) fn of(request: &Request, trusted_proxies: usize) -> Self {

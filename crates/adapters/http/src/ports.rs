@@ -158,6 +158,8 @@ pub struct ConsoleBundle {
 pub struct EdgeRules {
     /// The number of proxies in front, each of which appends to `X-Forwarded-For`.
     pub trusted_proxies: usize,
+    /// The networks from which platform and cluster operations are accepted; `None` means all.
+    pub admin_networks: Option<domain::Networks>,
     /// The origins whose pages may read responses, such as `https://console.example`; none by default.
     pub cors_origins: Vec<String>,
     /// How browsers reach the node, and its console.

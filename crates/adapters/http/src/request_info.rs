@@ -5,8 +5,8 @@ use crate::limit::{Class, LimitExcess, LimitState};
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::Problem;
 use crate::shares::{RequestSlot, Tenant};
-use application::Origin;
 use application::identity::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX};
+use application::{AddressRefusal, Error, Origin};
 use domain::{Actor, Digest, RequestId};
 use http::header::USER_AGENT;
 use http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method};
@@ -134,6 +134,16 @@ impl RequestInfo {
     pub(crate) fn rate_limited(&self, exceeded: LimitExcess) -> Problem {
         let _ = self.limit_state.set(exceeded.limit_state);
         exceeded.into()
+    }
+
+    /// The refusal of a credential. If only its address was wrong, the audit names its API key.
+    pub(crate) fn credential_refused(&self, error: Error) -> Problem {
+        if let Error::NetworkNotAllowed(refusal) = &error
+            && let AddressRefusal::Credential { key, .. } = &**refusal
+        {
+            let _ = self.actor.set(Actor::ApiKey(key.clone()));
+        }
+        error.into()
     }
 
     /// The context of an anonymous request.

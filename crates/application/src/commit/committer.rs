@@ -40,6 +40,7 @@ impl Committer {
         command: Command,
     ) -> CommitFuture<'a, ChangeResult<Receipt>> {
         Box::pin(async move {
+            ctx.check_network_of_command(&command)?;
             let bytes = checked_size(&command)?;
             let proposal = self.proposal(ctx, command).await?;
             if !ctx.dry_run {

@@ -6,11 +6,12 @@ use super::{EnrolledDetail, Enrolments, ForeignFault, Pass};
 use crate::error::Error;
 use crate::identity::AnonymousCaller;
 use crate::ports::Freshness;
-use crate::request::{EnrolledCaller, RequestContext};
+use crate::request::{EnrolledCaller, RequestContext, check_networks};
 use domain::{
-    Actor, Command, EnrolledId, EnrolmentCommand, EnrolmentRefusal, EnrolmentRule, InstanceName, ProjectName,
-    Rejection, State, Timestamp,
+    Actor, ApiKey, Command, EnrolledId, EnrolmentCommand, EnrolmentRefusal, EnrolmentRule, InstanceName,
+    ProjectName, Rejection, State, Timestamp,
 };
+use std::net::IpAddr;
 
 /// The lifetime of a token, in milliseconds.
 const TOKEN_LIFETIME_MS: i64 = 15 * 60 * 1000;
@@ -53,7 +54,9 @@ impl Enrolments {
             .ok_or_else(|| invalid("public_key", "must be an Ed25519 or P-256 public key in PEM"))?;
         let hash = self.ports.mint.join_digest(token).ok_or_else(unknown)?;
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
-        let key = view.state.api_key_by_hash(&hash).ok_or_else(unknown)?.key.clone();
+        let found = view.state.api_key_by_hash(&hash).ok_or_else(unknown)?;
+        check_networks(found, caller.origin.address.parse().ok())?;
+        let key = found.key.clone();
         let project = key.project.clone().ok_or_else(unknown)?;
         let id = EnrolledId { key: key.clone(), name: name.clone() };
         let ctx = context(caller, Actor::ApiKey(key));
@@ -94,21 +97,30 @@ impl Enrolments {
     }
 
     /// A token for the enrolled instance that has signed the assertion.
-    pub async fn token(&self, assertion: &str) -> Result<IssuedPass, Error> {
-        let (pass, _) = self.prove(assertion, TOKEN_LIFETIME_MS).await?;
+    pub async fn token(&self, assertion: &str, address: Option<IpAddr>) -> Result<IssuedPass, Error> {
+        let (pass, _) = self.prove(assertion, address, TOKEN_LIFETIME_MS).await?;
         Ok(self.issue(&pass))
     }
 
     /// A client certificate for the key that has signed the assertion; `None` if this node issues none.
-    pub async fn certificate(&self, assertion: &str) -> Result<Option<IssuedCertificate>, Error> {
-        let (pass, public_key) = self.prove(assertion, CERTIFICATE_LIFETIME_MS).await?;
+    pub async fn certificate(
+        &self,
+        assertion: &str,
+        address: Option<IpAddr>,
+    ) -> Result<Option<IssuedCertificate>, Error> {
+        let (pass, public_key) = self.prove(assertion, address, CERTIFICATE_LIFETIME_MS).await?;
         let Some(issuer) = &self.ports.certificates else { return Ok(None) };
         let certificate = issuer.issue(&pass, &public_key).map_err(Error::Internal)?;
         Ok(Some(IssuedCertificate { certificate, expires_at: pass.expires_at }))
     }
 
     /// The pass of the instance that has signed the assertion, and its public key.
-    async fn prove(&self, assertion: &str, lifetime_ms: i64) -> Result<(Pass, String), Error> {
+    async fn prove(
+        &self,
+        assertion: &str,
+        address: Option<IpAddr>,
+        lifetime_ms: i64,
+    ) -> Result<(Pass, String), Error> {
         let now = self.replica.now();
         let malformed =
             || refused("the assertion must be a signed JWT whose claim sub is the subject of an enrolment");
@@ -121,13 +133,13 @@ impl Enrolments {
         let id = EnrolledId { key: pass.key.clone(), name };
         let find = |state: &State| {
             let enrolled = state.enrolled(&id).filter(|one| one.revision == revision)?;
-            Some((enrolled.public_key.clone(), state.api_key(&id.key)?.expires_at))
+            Some((enrolled.public_key.clone(), state.api_key(&id.key)?.clone()))
         };
         let found = self.look_up(find).await?.filter(|(public_key, _)| assertion.is_signed_by(public_key));
-        let (public_key, access_ends_at) = found
+        let (public_key, key) = found
             .ok_or_else(|| refused("the instance is not enrolled with this key, or was deregistered"))?;
         check_assertion(assertion.claims(), now).map_err(Error::Unauthenticated)?;
-        check_access(access_ends_at, now)?;
+        check_access(&key, address, now)?;
         Ok((pass, public_key))
     }
 
@@ -137,21 +149,26 @@ impl Enrolments {
         project: &ProjectName,
         rule: &str,
         token: &str,
+        address: Option<IpAddr>,
     ) -> Result<IssuedPass, Error> {
         let find = |state: &State| {
             let (rule, key) = state.trust_rule(project, rule)?;
-            Some((rule.trust()?.clone(), key.key.clone(), key.expires_at))
+            Some((rule.trust()?.clone(), key.clone()))
         };
         let missing = || Error::Unauthenticated(format!("project {project} has no trust rule {rule}"));
-        let (terms, key, access_ends_at) = self.look_up(find).await?.ok_or_else(missing)?;
+        let (terms, key) = self.look_up(find).await?.ok_or_else(missing)?;
         let claims = self.ports.foreign.claims(&terms, token).await.map_err(|fault| match fault {
             ForeignFault::Refused(_) => Error::Unauthenticated(fault.to_string()),
             ForeignFault::Unavailable(_) => Error::ProviderUnavailable(Box::new(fault)),
         })?;
         let now = self.replica.now();
         check_foreign(&claims, &terms, now).map_err(Error::Unauthenticated)?;
-        check_access(access_ends_at, now)?;
-        Ok(self.issue(&Pass { key, instance: None, expires_at: Timestamp(now.0 + TOKEN_LIFETIME_MS) }))
+        check_access(&key, address, now)?;
+        Ok(self.issue(&Pass {
+            key: key.key,
+            instance: None,
+            expires_at: Timestamp(now.0 + TOKEN_LIFETIME_MS),
+        }))
     }
 
     fn issue(&self, pass: &Pass) -> IssuedPass {
@@ -165,12 +182,16 @@ impl Enrolments {
     }
 
     /// Authenticates the holder of a token or a certificate.
-    pub async fn identify(&self, pass: &Pass) -> Result<EnrolledCaller, Error> {
+    pub async fn identify(&self, pass: &Pass, address: Option<IpAddr>) -> Result<EnrolledCaller, Error> {
         if pass.expires_at <= self.replica.now() {
             return Err(refused("the short-lived credential has expired; get a new one"));
         }
-        let found = self.look_up(|state| pass.caller(state)).await?;
-        found.ok_or_else(|| refused("the instance was deregistered, or the trust rule was deleted"))
+        let find = |state: &State| {
+            let caller = pass.caller(state)?;
+            Some(check_networks(state.api_key(&pass.key)?, address).map(|()| caller))
+        };
+        let found = self.look_up(find).await?;
+        found.ok_or_else(|| refused("the instance was deregistered, or the trust rule was deleted"))?
     }
 
     /// Looks in this node's state, which needs no leader. The node may be behind, so a miss is confirmed.
@@ -194,9 +215,9 @@ fn refused(reason: &str) -> Error {
     Error::Unauthenticated(reason.to_owned())
 }
 
-fn check_access(ends_at: Option<Timestamp>, now: Timestamp) -> Result<(), Error> {
-    match ends_at.filter(|end| *end <= now) {
+fn check_access(key: &ApiKey, address: Option<IpAddr>, now: Timestamp) -> Result<(), Error> {
+    match key.expires_at.filter(|end| *end <= now) {
         Some(end) => Err(Error::Unauthenticated(format!("the access ended at {end}"))),
-        None => Ok(()),
+        None => check_networks(key, address),
     }
 }

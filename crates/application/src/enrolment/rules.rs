@@ -122,7 +122,8 @@ impl Enrolments {
         // The command names only the caller's key, and its secret may have been rotated since.
         self.managed(ctx, &key.project, Freshness::LINEARIZABLE).await?;
         let minted = self.ports.mint.join_token();
-        let CreateApiKey { project, name, permissions, environments, key_prefixes, expires_at } = key;
+        let CreateApiKey { project, name, permissions, environments, key_prefixes, expires_at, networks } =
+            key;
         let (id, hash, prefix) = (self.replica.env.ids.api_key_id(), minted.hash, String::new());
         let key = Box::new(NewApiKey {
             id,
@@ -133,6 +134,7 @@ impl Enrolments {
             environments,
             key_prefixes,
             expires_at,
+            networks,
         });
         let command =
             EnrolmentCommand::Create { project, key, labels: labels.clone(), terms: Box::new(terms.clone()) };

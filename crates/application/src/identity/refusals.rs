@@ -8,6 +8,7 @@
 //! Anonymous clients must not be able to fill the audit log. Their records cannot be pruned earlier than others,
 //! because all records form one chain and are pruned in order. Instead, the number of anonymous records is limited: at
 //! most 594 an hour on each node, whatever anonymous clients do.
+//! The same limit applies separately to principals outside their networks, because their credentials may have leaked.
 
 use crate::ports::identity::NewAuditRecord;
 use domain::Timestamp;
@@ -30,6 +31,8 @@ struct FoldRule {
 const PRINCIPALS: FoldRule = FoldRule { ms: 60_000, kinds_max: 16, callers_max: 256 };
 /// Refusals of anonymous requests, grouped by address.
 const ANONYMOUS: FoldRule = FoldRule { ms: 60 * 60_000, kinds_max: 8, callers_max: 32 };
+/// The error code for a principal outside its networks.
+const NETWORK_NOT_ALLOWED: &str = "network_not_allowed";
 /// The name of the group for everything beyond the limits.
 const ANY: &str = "*";
 
@@ -99,11 +102,16 @@ impl RefusalGroups {
 pub(super) struct Refusals {
     principals: Mutex<RefusalGroups>,
     anonymous: Mutex<RefusalGroups>,
+    outsiders: Mutex<RefusalGroups>,
 }
 
 impl Default for Refusals {
     fn default() -> Self {
-        Self { principals: RefusalGroups::new(PRINCIPALS), anonymous: RefusalGroups::new(ANONYMOUS) }
+        Self {
+            principals: RefusalGroups::new(PRINCIPALS),
+            anonymous: RefusalGroups::new(ANONYMOUS),
+            outsiders: RefusalGroups::new(ANONYMOUS),
+        }
     }
 }
 
@@ -117,6 +125,11 @@ impl Refusals {
         record: NewAuditRecord,
     ) -> Option<NewAuditRecord> {
         match principal {
+            Some(principal) if kind.code == NETWORK_NOT_ALLOWED => {
+                // Each new address is worth a record, and each new operation is not.
+                let kind = RefusalKind { operation: record.address.clone(), ..kind };
+                lock(&self.outsiders).add(principal, kind, record)
+            }
             Some(principal) => lock(&self.principals).add(principal, kind, record),
             None => lock(&self.anonymous).add(&record.address.clone(), kind, record),
         }
@@ -125,7 +138,7 @@ impl Refusals {
     /// Removes and returns the records of groups whose window has ended, or of all groups if `now` is `None`.
     pub(super) fn take(&self, now: Option<Timestamp>) -> Vec<NewAuditRecord> {
         let mut taken = Vec::new();
-        for groups in [&self.principals, &self.anonymous] {
+        for groups in [&self.principals, &self.anonymous, &self.outsiders] {
             lock(groups).take(now, &mut taken);
         }
         taken
@@ -209,6 +222,19 @@ mod tests {
         };
         let summarised: u64 = refusals.take(None).iter().map(counted).sum();
         assert_eq!(summarised + at_once as u64, 11_000, "nothing is lost");
+    }
+
+    #[test]
+    fn a_leaked_key_causes_few_records_outside_its_networks() {
+        let refusals = Refusals::default();
+        let mut written = 0;
+        for second in 0..3600 {
+            let kind = RefusalKind { code: NETWORK_NOT_ALLOWED.to_owned(), ..kind(&second.to_string()) };
+            let record = NewAuditRecord { address: (second % 100).to_string(), ..record(second * 1000) };
+            written += usize::from(refusals.add(Some("k"), kind, record).is_some());
+            written += refusals.take(Some(Timestamp(second * 1000))).len();
+        }
+        assert_eq!(written + refusals.take(None).len(), 18);
     }
 
     /// Whatever anonymous clients do for a day, they cause at most 594 records an hour and never suppress the records

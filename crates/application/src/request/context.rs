@@ -31,6 +31,7 @@ impl Origin {
     pub fn provenance(&self) -> Provenance {
         Provenance {
             address: self.address.parse().ok(),
+            address_digest: None,
             trace_id: TraceId::parse(&self.trace_id).ok(),
             message: self.message.clone(),
         }
@@ -50,6 +51,10 @@ pub struct RequestContext {
     /// The session of a user; `None` for other actors.
     pub session: Option<SessionId>,
     pub origin: Origin,
+    /// Where the address of a user is stored; `None` for other actors.
+    pub address_book: Option<Arc<dyn super::AddressBook>>,
+    /// Whether this node accepts no platform operations from the client's address.
+    pub is_outside_admin_networks: bool,
     /// The time at which the credential expires.
     pub expires_at: Option<Timestamp>,
     /// The digest of the presented secret. Once that secret is no longer valid, the request fails.
@@ -79,6 +84,8 @@ impl RequestContext {
             user_rights: None,
             session: None,
             origin: Origin::default(),
+            address_book: None,
+            is_outside_admin_networks: false,
             expires_at: None,
             credential: None,
             idempotency: None,
@@ -169,7 +176,8 @@ impl RequestContext {
         if needed > active {
             return Err(Error::VersionNotActive { needed, active });
         }
-        authorize(&view.state, self.principal(), permission, resource, now).map_err(Error::from)
+        authorize(&view.state, self.principal(), permission, resource, now)?;
+        self.check_network_of(permission, resource)
     }
 
     /// Checks in this view that the caller has `permission` on all keys of the set in the environment.

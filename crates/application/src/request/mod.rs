@@ -1,18 +1,22 @@
 //! What every use case is given and returns, whatever its area: the caller, the clock, pages and revisions.
 
+mod address_book;
 mod at_revision;
 mod context;
 mod env;
 mod instance;
+mod networks;
 mod paging;
 mod route;
 mod threads;
 mod yield_now;
 
+pub use address_book::AddressBook;
 pub use at_revision::AtRevision;
 pub use context::{Origin, RequestContext};
 pub use env::Env;
 pub use instance::{EnrolledCaller, InstanceIdentity};
+pub(crate) use networks::check_networks;
 pub use paging::{Page, PageRequest};
 pub use route::ChangeRoute;
 pub use threads::{BlockingThreads, DetachedWork, INLINE_BYTES_MAX};

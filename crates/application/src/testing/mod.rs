@@ -111,6 +111,7 @@ fn bootstrap(node: &SingleNode, clock: &dyn Clock, keys: &dyn KeyMint) -> (Strin
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     };
     let cluster_id = ClusterId::parse("test").expect("the constant is an id");
     node.apply(&Proposal {

@@ -139,6 +139,7 @@ impl Writer {
     ) -> CommitFuture<'a, WriteOutcome<Receipt>> {
         // The rare steps are boxed, so that the future of a plain write stays small.
         Box::pin(async move {
+            ctx.check_network_of_command(&command)?;
             let bytes = checked_size(&command)?;
             let command = with_digests(ctx, command).await?;
             if ctx.dry_run {

@@ -84,6 +84,7 @@ async fn an_invitation_of_an_api_key_ends_with_the_key() {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     };
     let key = access.create(&world.test.admin, request).await.expect("permitted").item.key.key;
     let ctx = RequestContext::new(Actor::ApiKey(key.clone()), request_id());
@@ -199,6 +200,7 @@ async fn revoking_an_api_key_needs_its_rights() {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     };
     let keys = [Permission::KeyRead, Permission::KeyWrite];
     let strong = request("strong", &BuiltInRole::Admin.permissions().into_iter().collect::<Vec<_>>());

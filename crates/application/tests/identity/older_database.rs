@@ -186,6 +186,7 @@ async fn failed_proposals_and_a_restore_of_the_cluster_lock_nobody() {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     };
     let (cluster_id, at) = (ClusterId::parse("restored").expect("an id"), world.now());
     world.test.node.restore(

@@ -106,6 +106,7 @@ async fn records_of_each_kind_of_change_name_their_project() {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     };
     app.access.create(&world.test.admin, key).await.expect("a key");
     let environment = domain::EnvironmentName::parse("dev").expect("a name");

@@ -36,6 +36,7 @@ impl World {
             environments: None,
             key_prefixes: None,
             expires_at: None,
+            networks: None,
         };
         assert_eq!(refused(app.access.create(ctx, request).await.map(drop)), "Rejected", "{what}");
     }
@@ -124,6 +125,7 @@ async fn members_of_a_lost_project_have_no_rights_in_a_later_one() {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     };
     let (cluster_id, at) = (ClusterId::parse("restored").expect("an id"), world.now());
     world.test.node.restore(

@@ -173,6 +173,7 @@ fn key_request(permissions: BTreeSet<Permission>) -> CreateApiKey {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     }
 }
 
@@ -186,13 +187,13 @@ async fn secrets_authenticate_until_they_expire() {
     let created = access.create(&world.test.admin, request).await.expect("permitted");
     assert!(!format!("{created:?}").contains(&created.item.secret));
     let actor = Actor::ApiKey(created.item.key.key.clone());
-    let identified = access.identify(&created.item.secret).await;
+    let identified = access.identify(&created.item.secret, None).await;
     assert_eq!(identified.ok().map(|(actor, _)| actor), Some(actor));
     world.test.clock.advance(1000);
-    let expired = access.identify(&created.item.secret).await;
+    let expired = access.identify(&created.item.secret, None).await;
     assert!(matches!(expired, Err(Error::Unauthenticated(message)) if message.contains("expired")));
     for secret in ["", "gdn_sk_test99", "nonsense"] {
-        assert!(matches!(access.identify(secret).await, Err(Error::Unauthenticated(_))));
+        assert!(matches!(access.identify(secret, None).await, Err(Error::Unauthenticated(_))));
     }
     let past = CreateApiKey { expires_at, ..key_request(BTreeSet::new()) };
     let refused = access.create(&world.test.admin, past).await;
@@ -207,10 +208,10 @@ async fn a_new_key_works_on_a_node_that_is_behind() {
     let access = &world.test.application.access;
     world.test.node.freeze_stale_views();
     let created = access.create(&world.test.admin, key_request(BTreeSet::new())).await.expect("allowed");
-    assert!(access.identify(&created.item.secret).await.is_ok());
+    assert!(access.identify(&created.item.secret, None).await.is_ok());
     world.test.node.set_fault(Some(InjectedFault::NoLeader));
-    assert!(matches!(access.identify(&created.item.secret).await, Err(Error::NoLeader)));
-    assert!(access.identify(&world.test.admin_secret).await.is_ok(), "known keys still work");
+    assert!(matches!(access.identify(&created.item.secret, None).await, Err(Error::NoLeader)));
+    assert!(access.identify(&world.test.admin_secret, None).await.is_ok(), "known keys still work");
 }
 
 #[tokio::test]

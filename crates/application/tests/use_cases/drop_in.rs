@@ -60,6 +60,7 @@ async fn a_scope_narrows_a_prefix_and_never_widens_it() {
         environments: None,
         key_prefixes: Some(["app/a".to_owned()].into()),
         expires_at: None,
+        networks: None,
     };
     let created = world.test.application.access.create(&world.test.admin, request).await;
     let narrow = context(Actor::ApiKey(created.expect("permitted").item.key.key));

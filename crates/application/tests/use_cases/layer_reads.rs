@@ -17,6 +17,7 @@ impl World {
             environments: Some(names).filter(|_| !environments.is_empty()),
             key_prefixes: None,
             expires_at: None,
+            networks: None,
         };
         let created = self.test.application.access.create(&self.test.admin, request).await;
         context(Actor::ApiKey(created.expect("permitted").item.key.key))

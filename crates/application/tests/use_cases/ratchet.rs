@@ -179,6 +179,7 @@ async fn failing_documents_that_the_caller_may_not_read_are_only_counted() {
         environments: None,
         key_prefixes: Some(["ol".to_owned()].into()),
         expires_at: None,
+        networks: None,
     };
     let created = world.test.application.access.create(&world.test.admin, request).await.expect("permitted");
     let narrow = context(Actor::ApiKey(created.item.key.key));

@@ -45,6 +45,7 @@ impl World {
             environments: None,
             key_prefixes: None,
             expires_at: None,
+            networks: None,
         };
         let (cluster_id, at) =
             (ClusterId::parse("restored").expect("an id"), self.test.ports.env.clock.now());

@@ -194,6 +194,7 @@ async fn key(world: &World, prefixes: Option<&[&str]>, expires_at: Option<Timest
         environments: Some([EnvironmentName::parse("default").expect("a name")].into()),
         key_prefixes: prefixes.map(|all| all.iter().map(|one| (*one).to_owned()).collect()),
         expires_at,
+        networks: None,
     };
     let created = world.test.application.access.create(&world.test.admin, request).await.expect("permitted");
     context(Actor::ApiKey(created.item.key.key))

@@ -51,7 +51,7 @@ pub(crate) struct AuditChange<'a> {
     #[serde(skip_serializing_if = "LayerMode::is_replace")]
     pub(crate) mode: LayerMode,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) policy: Option<&'a crate::PolicyRules>,
+    pub(crate) policy: Option<Box<crate::PolicyRules>>,
     /// How long after its deletion a config is purged; absent for never.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) purge_after_ms: Option<i64>,
@@ -66,6 +66,8 @@ pub(crate) struct AuditChange<'a> {
     pub(crate) root_key: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) schema: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) secret_max_age_ms: Option<i64>,
     /// The stage of a rollout, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) stage: Option<usize>,
@@ -107,6 +109,7 @@ impl AuditChange<'_> {
             resource: resource.to_string(),
             root_key: None,
             schema: None,
+            secret_max_age_ms: None,
             stage: None,
             unsealed: None,
             version: None,
@@ -183,6 +186,8 @@ pub(crate) struct GrantContent<'a> {
     expires_at: Option<i64>,
     key_prefixes: &'a Option<BTreeSet<String>>,
     name: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    networks: Option<&'a crate::Networks>,
     permissions: &'a BTreeSet<Permission>,
 }
 
@@ -193,6 +198,7 @@ impl<'a> GrantContent<'a> {
             expires_at: key.expires_at.map(|at| at.0),
             key_prefixes: &key.key_prefixes,
             name: key.name.as_str(),
+            networks: key.networks.as_ref(),
             permissions: &key.permissions,
         }
     }

@@ -20,7 +20,7 @@ pub enum Rejection {
     #[error("{0}")]
     Denied(Denial),
     /// The command would issue or control an API key with permissions that the principal does not have.
-    #[error("an API key cannot have more permissions than its creator")]
+    #[error("an API key cannot have more permissions than its creator, or wider networks")]
     GrantExceedsOwn,
     /// The cluster already has an id.
     #[error("the cluster is already bootstrapped")]
@@ -205,6 +205,8 @@ pub enum Rejection {
     /// A refusal that concerns a join token, a trust rule or an enrolled instance.
     #[error("{0}")]
     Enrolment(Box<crate::EnrolmentRefusal>),
+    #[error("project {0} is suspended, and takes no changes and no new credentials")]
+    ProjectSuspended(ProjectName),
 }
 
 fn missing_schema(id: &SchemaId, version: Option<SchemaVersion>) -> String {

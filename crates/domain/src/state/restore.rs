@@ -161,5 +161,6 @@ fn admin_key(new: &NewApiKey, revision: Revision, at: Timestamp) -> ApiKey {
         holders: BTreeSet::new(),
         revision,
         previous: None,
+        networks: None,
     }
 }

@@ -14,5 +14,6 @@ pub fn admin_key(hash: Digest) -> anyhow::Result<NewApiKey> {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     })
 }

@@ -10,7 +10,7 @@
 use super::backup::BackupSection;
 use super::egress::EgressSection;
 use super::formats::{
-    ADDRESS, CLIENT_KEY, HOST_AND_PORT, HTTP_URL, MEMBER_ID, NAME, ORIGIN, PATH, PUBLIC_URL, SHA256,
+    ADDRESS, CLIENT_KEY, HOST_AND_PORT, HTTP_URL, IP_RANGE, MEMBER_ID, NAME, ORIGIN, PATH, PUBLIC_URL, SHA256,
 };
 use super::limits::LimitsSection;
 use super::provider::ProviderEntry;
@@ -96,6 +96,11 @@ pub struct HttpSection {
     #[default = 0]
     #[schemars(range(max = 8))]
     pub trusted_proxies: usize,
+    /// The [networks](networks.md) from which this node accepts platform and cluster operations. Empty means all. Use
+    /// the same list on every member. In an environment variable or a flag, separate the ranges with commas.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 256), extend("default" = [], "items" = { "type": "string", "format": IP_RANGE }))]
+    pub admin_networks: Vec<String>,
     /// The origins whose pages may read responses (CORS).
     #[schemars(length(max = 32), extend("items" = { "type": "string", "format": ORIGIN }))]
     pub cors_origins: Vec<String>,

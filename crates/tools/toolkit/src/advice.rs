@@ -157,6 +157,9 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::Forbidden | Code::BeyondOwnRights | Code::GrantExceedsOwn => {
             "see what you may do: guardian whoami"
         }
+        Code::NetworkNotAllowed => {
+            "connect from an allowed network; if the address is a proxy's, check http.trusted_proxies"
+        }
         Code::UserLocked => "ask an administrator to run: guardian user confirm EMAIL",
         Code::SecondFactorRequired => "set up a second factor: guardian account second-factor enable",
         Code::VersionConflict => "see what changed with `guardian diff KEY`, then repeat your change",
@@ -179,6 +182,9 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::EnvironmentNotEmpty | Code::ProjectNotEmpty => "delete the configs first",
         Code::NoLeader => "check the members: guardian cluster status",
         Code::SecretShownOnce => "get a new secret: guardian api-key rotate ID",
+        Code::ProjectSuspended => {
+            "`guardian project get NAME` shows why; an administrator of the platform can resume it"
+        }
         Code::ReadOnly => "try again after the maintenance; it ends with `guardian cluster read-only off`",
         Code::RouteNotFound => {
             "the node may have an older release than this command: see `guardian cluster members`, upgrade all members, \

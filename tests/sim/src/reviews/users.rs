@@ -64,6 +64,7 @@ async fn serve(app: &Application, ctx: &RequestContext, body: &Value) -> Result<
                 environments: None,
                 key_prefixes: None,
                 expires_at: None,
+                networks: None,
             };
             json!({ "secret": app.access.create(ctx, key).await?.item.secret })
         }

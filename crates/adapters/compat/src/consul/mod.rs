@@ -90,7 +90,9 @@ impl DropInDialect for ConsulKv {
     fn refusal(&self, refusal: &DropInRefusal<'_>) -> Response {
         let (status, summary) = match refusal.code {
             Code::Unauthenticated => (StatusCode::FORBIDDEN, "ACL not found: "),
-            Code::Forbidden | Code::SecretNotInherited => (StatusCode::FORBIDDEN, "Permission denied: "),
+            Code::Forbidden | Code::NetworkNotAllowed | Code::SecretNotInherited => {
+                (StatusCode::FORBIDDEN, "Permission denied: ")
+            }
             // Not 400, after which a watch of the npm client ends. The environment may be created later.
             Code::EnvironmentNotFound | Code::ProjectNotFound => (StatusCode::FORBIDDEN, ""),
             Code::SecretLost => (StatusCode::FORBIDDEN, "Secret lost: "),

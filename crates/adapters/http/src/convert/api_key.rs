@@ -4,12 +4,14 @@ use super::invalid;
 use crate::problem::Problem;
 use crate::times::{NotATime, from_rfc3339, rfc3339};
 use application::{CreateApiKey, CreatedApiKey};
-use domain::{ApiKey, ConfigKey, EnvironmentName, KeyLabel, Permission, ProjectName, Timestamp};
-use guardian_api::{ApiKeyBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody};
+use domain::{
+    ApiKey, ConfigKey, EnvironmentName, IpRange, KeyLabel, Networks, Permission, ProjectName, Timestamp,
+};
+use guardian_api::{ApiKeyBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN};
 use std::collections::BTreeSet;
 
 pub(crate) fn create_api_key_request(
-    body: NewApiKeyBody,
+    body: ApiKeyRequestBody,
     project: ProjectName,
 ) -> Result<CreateApiKey, Problem> {
     Ok(CreateApiKey {
@@ -18,6 +20,7 @@ pub(crate) fn create_api_key_request(
         permissions: permissions(&body.permissions)?,
         environments: body.environments.as_deref().map(environments).transpose()?,
         key_prefixes: body.key_prefixes.map(prefixes).transpose()?,
+        networks: body.networks.as_deref().map(networks).transpose()?,
         expires_at: body.expires_at.as_deref().map(|text| timestamp("expires_at", text)).transpose()?,
     })
 }
@@ -46,6 +49,20 @@ pub(crate) fn prefixes(prefixes: Vec<String>) -> Result<BTreeSet<String>, Proble
     }
 }
 
+pub(crate) fn networks(texts: &[String]) -> Result<Networks, Problem> {
+    if !(1..=Networks::RANGES_MAX).contains(&texts.len()) {
+        let rule =
+            format!("must have 1 to {} ranges; leave it out to allow every address", Networks::RANGES_MAX);
+        return Err(invalid("networks", &rule));
+    }
+    let rule = "must be an IP address, or a range without host bits, such as 10.1.0.0/16 or fd00::/8; write IPv4 \
+                without ::ffff:";
+    let range = |(at, text): (usize, &String)| {
+        IpRange::parse(text).ok_or_else(|| invalid(format!("networks[{at}]"), rule))
+    };
+    texts.iter().enumerate().map(range).collect()
+}
+
 pub(crate) fn timestamp(field: &'static str, text: &str) -> Result<Timestamp, Problem> {
     from_rfc3339(text).map_err(|fault| match fault {
         NotATime::Form => invalid(field, "must be an RFC 3339 time such as 2027-01-31T00:00:00Z"),
@@ -62,6 +79,7 @@ pub(crate) fn api_key_body(key: &ApiKey) -> ApiKeyBody {
         permissions: key.permissions.iter().map(|permission| permission.as_str().to_owned()).collect(),
         environments: key.environments.as_ref().map(|all| all.iter().map(ToString::to_string).collect()),
         key_prefixes: key.key_prefixes.as_ref().map(|all| all.iter().cloned().collect()),
+        networks: key.networks.as_ref().map(|all| all.ranges().iter().map(ToString::to_string).collect()),
         expires_at: key.expires_at.map(rfc3339),
         created_at: rfc3339(key.created_at),
         created_by: key.created_by.to_string(),

@@ -1,6 +1,6 @@
 //! Bodies of join tokens, trust rules and enrolled instances.
 
-use super::api_key::{api_key_body, environments, permissions, prefixes, timestamp};
+use super::api_key::{api_key_body, environments, networks, permissions, prefixes, timestamp};
 use super::{invalid, label};
 use crate::extract::rule_name;
 use crate::problem::Problem;
@@ -27,6 +27,7 @@ pub(crate) fn join_token_request(
         permissions: body.permissions.as_deref().map(permissions).transpose()?.unwrap_or_else(default),
         environments: body.environments.as_deref().map(environments).transpose()?,
         key_prefixes: body.key_prefixes.map(prefixes).transpose()?,
+        networks: body.networks.as_deref().map(networks).transpose()?,
         expires_at: time("access_ends_at", body.access_ends_at.as_deref())?,
     };
     let request = CreateEnrolmentRule { key, labels: labels(&body.labels)? };
@@ -43,6 +44,7 @@ pub(crate) fn trust_rule_request(
         permissions: permissions(&body.permissions)?,
         environments: body.environments.as_deref().map(environments).transpose()?,
         key_prefixes: body.key_prefixes.map(prefixes).transpose()?,
+        networks: body.networks.as_deref().map(networks).transpose()?,
         expires_at: time("access_ends_at", body.access_ends_at.as_deref())?,
     };
     if body.require_owner
@@ -73,6 +75,7 @@ fn access_body(key: &ApiKey, labels: &Labels) -> EntryAccessBody {
         permissions: key.permissions,
         environments: key.environments,
         key_prefixes: key.key_prefixes,
+        networks: key.networks,
         labels: labels
             .iter()
             .map(|(name, value)| (name.as_str().to_owned(), value.as_str().to_owned()))

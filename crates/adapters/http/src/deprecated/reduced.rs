@@ -59,6 +59,7 @@ pub(crate) fn reduced_project(project: ProjectBody, change: &ProjectChange) -> R
             RetentionBody { versions: None, age_days: None }
         },
         usage: None,
+        suspension: None,
     };
     ReducedBody { body, withheld }
 }
@@ -79,6 +80,7 @@ pub(crate) fn reduced_api_key(rotated: CreatedApiKeyBody) -> ReducedBody<Created
         created_by: String::new(),
         previous_secret_expires_at,
         last_used_at: None,
+        networks: None,
         revision,
     };
     let withheld =

@@ -5,7 +5,7 @@ use crate::request_info::RequestInfo;
 use crate::state::Api;
 use application::identity::RefusedRequest;
 use axum::extract::Request;
-use domain::ProjectName;
+use domain::{Actor, ProjectName};
 use http::{Method, Uri};
 
 /// The prefix of project paths.
@@ -38,8 +38,8 @@ impl AuditedRequest {
                 | Code::RegistrationClosed
                 | Code::UserLocked
         );
-        let denied =
-            matches!(code.status(), 401 | 403) || matches!(code, Code::ApprovalRequired | Code::Frozen);
+        let denied = matches!(code.status(), 401 | 403)
+            || matches!(code, Code::ApprovalRequired | Code::Frozen | Code::ProjectSuspended);
         let Ok(identity) = api.app.identity() else { return };
         if !self.audited || noted || !denied || code == Code::QuotaExceeded {
             return;
@@ -49,7 +49,11 @@ impl AuditedRequest {
         let refusal = RefusedRequest {
             operation: operation.unwrap_or_else(|| self.method.to_string()),
             resource: path[..path.floor_char_boundary(PATH_BYTES_MAX)].to_owned(),
-            project: info.drop_in.as_ref().map_or_else(|| project(path), |route| route.plan.project.clone()),
+            project: match info.actor.get() {
+                // The owners of the key must learn of it, whatever the path is.
+                Some(Actor::ApiKey(key)) if code == Code::NetworkNotAllowed => key.project.clone(),
+                _ => info.drop_in.as_ref().map_or_else(|| project(path), |route| route.plan.project.clone()),
+            },
             code: code.as_str().to_owned(),
         };
         identity.audit.record_refusal(&info.anonymous_caller(), info.actor.get(), refusal);

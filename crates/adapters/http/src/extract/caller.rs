@@ -50,6 +50,7 @@ impl FromRequestParts<Api> for Caller {
             info.operation.map_or(Ok(()), |operation| check_parameters(operation, &parts.uri))?;
             info.operation.map_or(Ok(()), |operation| check_preconditions(operation, parts))?;
         }
+        ctx.is_outside_admin_networks = info.client.is_outside_admin_networks(&api.ports.edge);
         ctx.threads = Some(Arc::new(api.document_threads.of(tenant)));
         Ok(Self(ctx))
     }
@@ -85,7 +86,9 @@ async fn identify(api: &Api, info: &RequestInfo, parts: &Parts) -> Result<Reques
                 if let Some(key) = certificate_key(&parts.extensions) {
                     // Prevent CSRF: a browser sends its client certificate even with requests from another site.
                     cookie::check_origin(&parts.headers, &parts.uri, true)?;
-                    return Ok(key_context(api, info, api.app.access.identify_key(key).await?, None));
+                    let found = api.app.access.identify_key(key, info.client.address).await;
+                    let actor = found.map_err(|error| info.credential_refused(error))?;
+                    return Ok(key_context(api, info, actor, None));
                 }
                 let detail = "send an API key or an access token as 'Authorization: Bearer <…>', or an API \
                               key as 'X-API-Key: <key>'";
@@ -97,7 +100,7 @@ async fn identify(api: &Api, info: &RequestInfo, parts: &Parts) -> Result<Reques
             user_context(api, info, token).await
         }
     };
-    Ok(found?)
+    found.map_err(|error| info.credential_refused(error))
 }
 
 fn is_token(api: &Api, secret: &str) -> bool {
@@ -105,7 +108,7 @@ fn is_token(api: &Api, secret: &str) -> bool {
 }
 
 async fn api_key_context(api: &Api, info: &RequestInfo, secret: &str) -> Result<RequestContext, Error> {
-    let (actor, credential) = api.app.access.identify(secret).await?;
+    let (actor, credential) = api.app.access.identify(secret, info.client.address).await?;
     Ok(key_context(api, info, actor, Some(credential)))
 }
 
@@ -136,7 +139,8 @@ pub(crate) fn enrolments(api: &Api) -> Result<&Enrolments, Problem> {
 
 /// The context of a short-lived credential, which acts as the API key of its join token or trust rule.
 async fn pass_context(api: &Api, info: &RequestInfo, pass: &Pass) -> Result<RequestContext, Problem> {
-    let enrolled = Some(Arc::new(enrolments(api)?.identify(pass).await?));
+    let found = enrolments(api)?.identify(pass, info.client.address).await;
+    let enrolled = Some(Arc::new(found.map_err(|error| info.credential_refused(error))?));
     let ctx = RequestContext::new(Actor::ApiKey(pass.key.clone()), info.id.clone());
     Ok(RequestContext { enrolled, expires_at: Some(pass.expires_at), origin: info.origin(), ..ctx })
 }

@@ -16,6 +16,7 @@ pub(crate) const COMMON: &[Code] = &[
     Code::NotAcceptable,
     Code::Unauthenticated,
     Code::Forbidden,
+    Code::NetworkNotAllowed,
     Code::CsrfFailed,
     Code::SecondFactorRequired,
     Code::UriTooLong,
@@ -62,6 +63,7 @@ pub(crate) const CHANGE: &[Code] = &[
     Code::IdempotencyKeyReused,
     Code::DiskFull,
     Code::ReadOnly,
+    Code::ProjectSuspended,
     Code::UpgradeIncomplete,
     Code::OutcomeUnknown,
 ];

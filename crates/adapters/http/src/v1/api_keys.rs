@@ -17,7 +17,7 @@ use crate::state::Api;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ApiKey, ApiKeyId, KeyExtension, KeyRef, Timestamp};
-use guardian_api::{ApiKeyBody, ApiKeyGrantBody, CreatedApiKeyBody, List, NewApiKeyBody};
+use guardian_api::{ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, List};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -84,7 +84,7 @@ async fn list_api_keys(
 ///
 /// Only this response contains the secret, as `key`.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/api-keys", tag = "api-keys", params(ProjectPath),
-    request_body = NewApiKeyBody,
+    request_body = ApiKeyRequestBody,
     responses((status = 201, description = "The API key with its secret", body = CreatedApiKeyBody,
         headers(("Location" = String, description = "The URL of the new resource"))), CreateRefusals))]
 async fn create_api_key(
@@ -93,7 +93,7 @@ async fn create_api_key(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: NewApiKeyBody = bytes.parse().await?;
+    let body: ApiKeyRequestBody = bytes.parse().await?;
     let location = format!("/api/v1/projects/{}/api-keys", path.project);
     let changed =
         api.app.access.create(&change.with(&bytes), create_api_key_request(body, path.project)?).await?;

@@ -31,6 +31,7 @@ mod layers;
 mod lists;
 mod members;
 mod negotiation;
+mod networks;
 mod origins;
 mod patches;
 mod preconditions;

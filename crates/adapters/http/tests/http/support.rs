@@ -209,11 +209,15 @@ impl Server {
         let mut server = Self::ruled(|_| {}, Duration::from_secs(30), WatchRules::default(), edge.clone());
         let identity = identity(&server.test, rules);
         server.test.application = server.test.with_identity(identity.services.clone());
-        let ports = http_ports(&server.world, Duration::from_secs(30), WatchRules::default(), edge);
-        server.router = router(server.test.application.clone(), ports);
+        server.replace_edge(edge);
         server.identity = Some(identity);
         server.send("POST", "/api/v1/projects", &[], r#"{"name":"demo"}"#).await.is(201);
         server
+    }
+
+    pub fn replace_edge(&mut self, edge: EdgeRules) {
+        let ports = http_ports(&self.world, Duration::from_secs(30), WatchRules::default(), edge);
+        self.router = router(self.test.application.clone(), ports);
     }
 
     /// Replaces ports of the identity services.
@@ -263,6 +267,7 @@ impl Server {
             environments: None,
             key_prefixes: None,
             expires_at: None,
+            networks: None,
         };
         let made = self.test.node.apply(&Proposal {
             command: Command::CreateApiKey { project: None, key },

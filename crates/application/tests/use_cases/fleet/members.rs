@@ -199,6 +199,7 @@ impl FleetMembers {
             environments: None,
             key_prefixes: prefix.map(|prefix| [prefix.to_owned()].into()),
             expires_at: None,
+            networks: None,
         };
         let created =
             self.test.application.access.create(&self.test.admin, request).await.expect("permitted");

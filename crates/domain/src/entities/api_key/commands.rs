@@ -17,11 +17,9 @@ const CHAIN_KEYS_MAX: usize = 100;
 impl<'a> EntityCommand<'a> for ApiKeyCommands<'a> {
     fn properties(&self) -> CommandProperties<'a> {
         let (project, weight, version) = match *self {
-            Self::CreateApiKey { project, key } => (
-                project,
-                CommandWeight::Grows { content_bytes: 0 },
-                Permission::format_version_of(&key.permissions),
-            ),
+            Self::CreateApiKey { project, key } => {
+                (project, CommandWeight::Grows { content_bytes: 0 }, key.format_version())
+            }
             Self::RevokeApiKey { key } => (&key.project, CommandWeight::Upkeep, 1),
             Self::RotateApiKey(rotation) => (&rotation.key.project, CommandWeight::Steady, 1),
             Self::ExtendApiKey(KeyExtension { key, permissions }) => (
@@ -172,6 +170,7 @@ impl Decision<'_> {
             },
             revision: self.state.revision().next(),
             previous: None,
+            networks: new.networks.clone(),
         }
     }
 

@@ -6,7 +6,8 @@ mod table;
 
 use crate::access::Scope;
 use crate::{
-    Actor, ApiKeyId, Digest, EnvironmentName, KeyLabel, KeyRef, Permission, Revision, Timestamp, UserId,
+    Actor, ApiKeyId, Digest, EnvironmentName, KeyLabel, KeyRef, Networks, Permission, Revision, Timestamp,
+    UserId,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -42,6 +43,9 @@ pub struct ApiKey {
     /// The previous secret, which may still be valid.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous: Option<PreviousSecret>,
+    /// The networks from which it can be used; `None` means all. They never change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub networks: Option<Networks>,
 }
 
 /// A secret that was replaced by a rotation.
@@ -63,6 +67,14 @@ impl ApiKey {
     /// Whether the key was made together with a cluster, by its first start or by a restore.
     pub fn is_first_administrator(&self) -> bool {
         self.created_by == Actor::System && self.key.project.is_none()
+    }
+
+    /// Whether the key can be used only from where `parent` can.
+    pub(crate) fn is_within_networks_of(&self, parent: &Self) -> bool {
+        parent
+            .networks
+            .as_ref()
+            .is_none_or(|outer| self.networks.as_ref().is_some_and(|own| own.is_within(outer)))
     }
 
     /// The scope of its permissions.
@@ -92,9 +104,18 @@ pub struct NewApiKey {
     pub key_prefixes: Option<BTreeSet<String>>,
     /// The expiry time; `None` means that the key never expires.
     pub expires_at: Option<Timestamp>,
+    /// The networks from which it can be used; `None` means all. They never change.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub networks: Option<Networks>,
 }
 
 impl NewApiKey {
+    /// The oldest format version that can store the key.
+    pub(crate) fn format_version(&self) -> u32 {
+        let version = Permission::format_version_of(&self.permissions);
+        if self.networks.is_some() { version.max(Networks::FORMAT_VERSION) } else { version }
+    }
+
     /// The key without the permissions that are newer than the format version. Only for a first administrator key,
     /// which gains them when their version is activated.
     #[must_use]

@@ -93,9 +93,7 @@ impl<'a> EntityCommand<'a> for &'a EnrolmentCommand {
         use EnrolmentCommand as C;
         let grows = CommandWeight::Grows { content_bytes: 0 };
         let (project, weight, version) = match *self {
-            C::Create { project, key, .. } => {
-                (Some(project), grows, Permission::format_version_of(&key.permissions))
-            }
+            C::Create { project, key, .. } => (Some(project), grows, key.format_version()),
             C::Enrol { project, .. } => (Some(project), grows, REVIEW_FORMAT_VERSION),
             C::DeleteJoinToken { project, .. }
             | C::DeleteTrustRule { project, .. }

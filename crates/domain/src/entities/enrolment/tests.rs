@@ -32,6 +32,7 @@ fn new_key(id: &str) -> NewApiKey {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     }
 }
 

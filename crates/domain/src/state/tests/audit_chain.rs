@@ -17,6 +17,7 @@ fn started_with(active_version: u32) -> State {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     };
     let (mut state, cluster_id) = (State::default(), ClusterId::parse("c").expect("an id"));
     accept(&mut state, Command::Bootstrap(ClusterBootstrap { cluster_id, admin_key, active_version }));

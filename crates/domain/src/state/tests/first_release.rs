@@ -20,6 +20,7 @@ fn bootstrapped(at: i64) -> State {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     };
     let cluster_id = ClusterId::parse("c").expect("an id");
     let bootstrap = Command::Bootstrap(ClusterBootstrap { cluster_id, admin_key, active_version: 1 });

@@ -104,6 +104,7 @@ fn only_platform_keys_can_change_members() {
             environments: None,
             key_prefixes: None,
             expires_at: None,
+            networks: None,
         };
         accept(&mut state, Command::CreateApiKey { project: key.project.clone(), key: new });
         let activation = Command::ActivateVersion { version: 2 };

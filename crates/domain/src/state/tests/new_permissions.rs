@@ -20,6 +20,7 @@ fn new_key(id: &str, permissions: BTreeSet<Permission>) -> NewApiKey {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     }
 }
 

@@ -51,6 +51,7 @@ fn new_key(id: &str, secret: u8, environments: Option<&[&EnvironmentId]>) -> New
         environments: environments.map(|all| all.iter().map(|id| id.name.clone()).collect()),
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     }
 }
 

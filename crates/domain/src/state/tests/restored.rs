@@ -26,6 +26,7 @@ fn admin_key(secret: u8) -> NewApiKey {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     }
 }
 

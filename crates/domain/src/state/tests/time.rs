@@ -34,6 +34,7 @@ fn a_leader_with_a_wrong_clock_expires_nothing_permanently() {
         environments: None,
         key_prefixes: None,
         expires_at: Some(Timestamp(10_000)),
+        networks: None,
     };
     accept(&mut state, Command::CreateApiKey { project: Some(project("p")), key });
     let expiring = |until| state.api_keys_expiring(Timestamp(9000), Timestamp(until));

@@ -141,6 +141,7 @@ fn a_retry_with_a_revoked_key_is_denied() {
         environments: None,
         key_prefixes: None,
         expires_at: Some(Timestamp(100)),
+        networks: None,
     };
     accept(&mut state, Command::CreateApiKey { project: key.project.clone(), key: new });
     let request = |at| Proposal {

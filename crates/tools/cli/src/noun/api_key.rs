@@ -6,7 +6,7 @@ use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago};
 use clap::{Args, Subcommand};
-use guardian_client::api::{ApiKeyBody, ApiKeyGrantBody, CreatedApiKeyBody, NewApiKeyBody, NoBody};
+use guardian_client::api::{ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, NoBody};
 use guardian_client::{Call, Method};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::given_time::{GivenTime, seconds};
@@ -67,6 +67,9 @@ pub struct CreateArgs {
     /// Limit the API key to configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,
+    /// Accept requests only from this network, such as 10.1.0.0/16. May be repeated
+    #[arg(long = "only-network", value_name = "CIDR")]
+    networks: Vec<String>,
     /// Expiry time, such as 2027-01-31T00:00:00Z, 90d or 'in 2 hours'. Default: never
     #[arg(long, value_name = "TIME", value_parser = GivenTime::future)]
     expires_at: Option<GivenTime>,
@@ -131,13 +134,11 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
                 }
             }
             let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
-            let body = NewApiKeyBody {
-                name: args.name,
-                permissions: args.permissions,
-                environments: some(args.environments),
-                key_prefixes: some(args.key_prefixes),
-                expires_at: args.expires_at.map(|time| time.announce().to_owned()),
-            };
+            let mut body = ApiKeyRequestBody::new(args.name, args.permissions);
+            body.environments = some(args.environments);
+            body.key_prefixes = some(args.key_prefixes);
+            body.networks = some(args.networks);
+            body.expires_at = args.expires_at.map(|time| time.announce().to_owned());
             issue(invocation, project.call(Method::POST, &["api-keys"]).body(&body), &args.change.into())
                 .await
         }

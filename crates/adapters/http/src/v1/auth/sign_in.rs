@@ -12,6 +12,7 @@ use crate::reply::Reply;
 use crate::request_info::RequestInfo;
 use crate::state::Api;
 use application::identity::{Refresh, SessionTokens, SignInResult};
+use application::{AddressRefusal, Error};
 use axum::Extension;
 use axum::body::Body;
 use axum::extract::State;
@@ -38,9 +39,9 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 
 refusals! {
     BootstrapRefusals: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed, Code::SignInFailed,
-        Code::Taken,
+        Code::Taken, Code::NetworkNotAllowed,
         Code::Contended, Code::InvalidName];
-    RegisterRefusals: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed,
+    RegisterRefusals: ANONYMOUS, BODY, &[Code::Unauthenticated, Code::RegistrationClosed, Code::ProjectSuspended,
         Code::InvitationNotFound, Code::Taken,
         Code::QuotaExceeded, Code::InvalidName];
     LoginRefusals: ANONYMOUS, BODY, &[Code::SignInFailed, Code::CsrfFailed, Code::InvalidName, Code::UserLocked];
@@ -58,9 +59,13 @@ refusals! {
     responses((status = 201, description = "The user", body = UserBody), BootstrapRefusals))]
 async fn bootstrap(
     State(api): State<Api>,
+    Extension(info): Extension<Arc<RequestInfo>>,
     Anonymous(caller): Anonymous,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
+    if info.client.is_outside_admin_networks(&api.ports.edge) {
+        return Err(Error::from(AddressRefusal::Platform(info.client.address)).into());
+    }
     let request = bootstrap_request(bytes.parse().await?)?;
     let user = api.app.identity()?.sign_in.bootstrap(&caller, request).await?;
     Ok(Reply::json(StatusCode::CREATED, &user_body(&user))?.done())

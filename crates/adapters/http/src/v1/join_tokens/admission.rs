@@ -5,9 +5,11 @@ use crate::extract::{Anonymous, BoundedBody, enrolments, rule_name};
 use crate::openapi::{BODY, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::request_info::RequestInfo;
 use crate::state::Api;
 use crate::times::rfc3339;
 use application::Error;
+use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
 use domain::{InstanceName, ProjectName};
@@ -16,6 +18,7 @@ use guardian_api::{
     TokenExchangeBody,
 };
 use http::StatusCode;
+use std::sync::Arc;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -30,11 +33,12 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 /// A body of a caller that is not authenticated yet.
 type ProofBytes = BoundedBody<{ 32 * 1024 }, 1>;
 
-const PROOF: &[Code] = &[Code::Unauthenticated, Code::EnrolmentUnavailable, Code::Unavailable];
+const PROOF: &[Code] =
+    &[Code::Unauthenticated, Code::NetworkNotAllowed, Code::EnrolmentUnavailable, Code::Unavailable];
 
 refusals! {
     EnrolRefusals: crate::openapi::ANONYMOUS, BODY, PROOF, &[Code::InvalidName, Code::JoinTokenSpent,
-        Code::InstanceEnrolled, Code::QuotaExceeded, Code::DiskFull, Code::ReadOnly];
+        Code::InstanceEnrolled, Code::QuotaExceeded, Code::DiskFull, Code::ReadOnly, Code::ProjectSuspended];
     AssertionRefusals: crate::openapi::ANONYMOUS, BODY, PROOF;
     ExchangeRefusals: crate::openapi::ANONYMOUS, BODY, PROOF, &[Code::InvalidName, Code::ProviderUnavailable];
 }
@@ -48,12 +52,14 @@ refusals! {
     responses((status = 200, description = "The enrolment", body = EnrolledInstanceBody), EnrolRefusals))]
 async fn enrol_instance(
     State(api): State<Api>,
+    Extension(info): Extension<Arc<RequestInfo>>,
     Anonymous(caller): Anonymous,
     bytes: ProofBytes,
 ) -> Result<Response, Problem> {
     let body: EnrolBody = bytes.parse().await?;
     let name = InstanceName::parse(&body.instance)?;
-    let enrolled = enrolments(&api)?.enrol(&caller, body.token.expose(), name, &body.public_key).await?;
+    let enrolled = enrolments(&api)?.enrol(&caller, body.token.expose(), name, &body.public_key).await;
+    let enrolled = enrolled.map_err(|error| info.credential_refused(error))?;
     Ok(Reply::json(StatusCode::OK, &enrolled_instance_body(&enrolled))?.done())
 }
 
@@ -63,9 +69,14 @@ async fn enrol_instance(
 #[utoipa::path(post, path = "/api/v1/auth/instance-token", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = InstanceAssertionBody,
     responses((status = 200, description = "The token", body = ShortLivedTokenBody), AssertionRefusals))]
-async fn create_instance_token(State(api): State<Api>, bytes: ProofBytes) -> Result<Response, Problem> {
+async fn create_instance_token(
+    State(api): State<Api>,
+    Extension(info): Extension<Arc<RequestInfo>>,
+    bytes: ProofBytes,
+) -> Result<Response, Problem> {
     let body: InstanceAssertionBody = bytes.parse().await?;
-    let issued = enrolments(&api)?.token(body.assertion.expose()).await?;
+    let issued = enrolments(&api)?.token(body.assertion.expose(), info.client.address).await;
+    let issued = issued.map_err(|error| info.credential_refused(error))?;
     Ok(Reply::json(StatusCode::OK, &short_lived_token_body(issued))?.done())
 }
 
@@ -75,9 +86,14 @@ async fn create_instance_token(State(api): State<Api>, bytes: ProofBytes) -> Res
 #[utoipa::path(post, path = "/api/v1/auth/instance-certificate", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = InstanceAssertionBody,
     responses((status = 200, description = "The certificate", body = InstanceCertificateBody), AssertionRefusals))]
-async fn create_instance_certificate(State(api): State<Api>, bytes: ProofBytes) -> Result<Response, Problem> {
+async fn create_instance_certificate(
+    State(api): State<Api>,
+    Extension(info): Extension<Arc<RequestInfo>>,
+    bytes: ProofBytes,
+) -> Result<Response, Problem> {
     let body: InstanceAssertionBody = bytes.parse().await?;
-    let issued = enrolments(&api)?.certificate(body.assertion.expose()).await?.ok_or_else(|| {
+    let issued = enrolments(&api)?.certificate(body.assertion.expose(), info.client.address).await;
+    let issued = issued.map_err(|error| info.credential_refused(error))?.ok_or_else(|| {
         let detail =
             "this node issues no client certificates: set http.tls.instance_certificates on every node";
         Problem::new(Code::EnrolmentUnavailable, detail)
@@ -93,13 +109,18 @@ async fn create_instance_certificate(State(api): State<Api>, bytes: ProofBytes) 
 #[utoipa::path(post, path = "/api/v1/auth/exchange", tag = "auth", security(()),
     extensions(("x-handling" = json!("token"))), request_body = TokenExchangeBody,
     responses((status = 200, description = "The token", body = ShortLivedTokenBody), ExchangeRefusals))]
-async fn exchange_token(State(api): State<Api>, bytes: ProofBytes) -> Result<Response, Problem> {
+async fn exchange_token(
+    State(api): State<Api>,
+    Extension(info): Extension<Arc<RequestInfo>>,
+    bytes: ProofBytes,
+) -> Result<Response, Problem> {
     let body: TokenExchangeBody = bytes.parse().await?;
     let (project, rule) = (ProjectName::parse(&body.project)?, rule_name("rule", &body.rule)?);
-    let issued = enrolments(&api)?.exchange(&project, &rule, body.token.expose().trim()).await;
+    let issued =
+        enrolments(&api)?.exchange(&project, &rule, body.token.expose().trim(), info.client.address).await;
     let issued = issued.map_err(|error| match error {
         Error::ProviderUnavailable(cause) => Problem::new(Code::ProviderUnavailable, cause.to_string()),
-        other => other.into(),
+        other => info.credential_refused(other),
     })?;
     Ok(Reply::json(StatusCode::OK, &short_lived_token_body(issued))?.done())
 }

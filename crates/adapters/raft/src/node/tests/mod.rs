@@ -188,6 +188,7 @@ fn admin_key() -> NewApiKey {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     }
 }
 

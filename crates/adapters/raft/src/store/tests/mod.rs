@@ -69,6 +69,7 @@ fn new_key(id: u8) -> NewApiKey {
         environments: None,
         key_prefixes: None,
         expires_at: None,
+        networks: None,
     }
 }
 

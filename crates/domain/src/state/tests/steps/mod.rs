@@ -374,6 +374,7 @@ impl CommandRecipe {
             environments: None,
             key_prefixes: None,
             expires_at: (self.binding == 1).then_some(Timestamp(400)),
+            networks: None,
         }
     }
 }

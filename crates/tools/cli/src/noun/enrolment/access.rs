@@ -15,6 +15,9 @@ pub struct EntryAccessArgs {
     /// Limit the access to configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,
+    /// Accept requests only from this network, such as 10.1.0.0/16. May be repeated
+    #[arg(long = "only-network", value_name = "CIDR")]
+    pub networks: Vec<String>,
     /// Label that the instances get. May be repeated
     #[arg(long = "label", value_name = "NAME=VALUE", value_parser = pair)]
     pub labels: Vec<(String, String)>,

@@ -100,6 +100,7 @@ async fn create(invocation: &Invocation, args: NewJoinTokenArgs) -> Result {
     (body.uses, body.access_ends_at) = (args.uses, args.access.ends_at());
     body.expires_at = args.expires_at.map(|time| time.announce().to_owned());
     body.permissions = unless_empty(args.permissions);
+    body.networks = unless_empty(args.access.networks);
     body.labels = args.access.labels.into_iter().collect();
     let call = invocation.project()?.call(Method::POST, &["join-tokens"]).body(&body);
     let change: ChangeArgs = args.change.into();

@@ -1,6 +1,6 @@
 //! `guardian trust-rule`.
 
-use super::access::{EntryAccessArgs, environments, pair};
+use super::access::{EntryAccessArgs, environments, pair, unless_empty};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
@@ -124,6 +124,7 @@ async fn create(invocation: &Invocation, args: NewTrustRuleArgs) -> Result {
     }
     (body.environments, body.key_prefixes) = args.access.scope();
     body.access_ends_at = args.access.ends_at();
+    body.networks = unless_empty(args.access.networks);
     body.labels = args.access.labels.into_iter().collect();
     let call = invocation.project()?.call(Method::POST, &["trust-rules"]).body(&body);
     let done = |rule: &TrustRuleBody| {

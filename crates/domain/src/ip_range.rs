@@ -1,9 +1,12 @@
 //! Ranges of IP addresses in CIDR notation (RFC 4632).
 
+use serde::{Deserialize, Serialize};
+use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 /// The addresses of one family that share a prefix.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+#[derive(Clone, Copy, Debug, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
+#[serde(try_from = "String", into = "String")]
 pub struct IpRange {
     first: IpAddr,
     prefix_bits: u32,
@@ -11,14 +14,14 @@ pub struct IpRange {
 
 impl IpRange {
     /// All addresses of both families.
-    pub(crate) const ALL: [Self; 2] = [Self::v4([0; 4], 0), Self::v6([0; 2], 0)];
+    pub const ALL: [Self; 2] = [Self::v4([0; 4], 0), Self::v6([0; 2], 0)];
 
-    pub(crate) const fn v4([a, b, c, d]: [u8; 4], prefix_bits: u32) -> Self {
+    pub const fn v4([a, b, c, d]: [u8; 4], prefix_bits: u32) -> Self {
         Self { first: IpAddr::V4(Ipv4Addr::new(a, b, c, d)), prefix_bits }
     }
 
     /// A range whose first address begins with these two groups.
-    pub(crate) const fn v6([a, b]: [u16; 2], prefix_bits: u32) -> Self {
+    pub const fn v6([a, b]: [u16; 2], prefix_bits: u32) -> Self {
         Self { first: IpAddr::V6(Ipv6Addr::new(a, b, 0, 0, 0, 0, 0, 0)), prefix_bits }
     }
 
@@ -38,9 +41,33 @@ impl IpRange {
             .then_some(Self { first, prefix_bits })
     }
 
-    pub(crate) fn contains(self, address: IpAddr) -> bool {
+    pub fn contains(self, address: IpAddr) -> bool {
         let shared_bits = (left_aligned(self.first) ^ left_aligned(address)).leading_zeros();
         self.first.is_ipv4() == address.is_ipv4() && shared_bits >= self.prefix_bits
+    }
+
+    pub(crate) fn is_within(self, outer: Self) -> bool {
+        self.prefix_bits >= outer.prefix_bits && outer.contains(self.first)
+    }
+}
+
+impl fmt::Display for IpRange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.first, self.prefix_bits)
+    }
+}
+
+impl From<IpRange> for String {
+    fn from(range: IpRange) -> Self {
+        range.to_string()
+    }
+}
+
+impl TryFrom<String> for IpRange {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        Self::parse(&text).ok_or("not a range of IP addresses")
     }
 }
 
