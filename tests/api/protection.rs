@@ -24,7 +24,7 @@ const HARMLESS: &[(&str, &str)] = &[
          put_organisation_member put_platform_member put_project_member put_role remove_group_member \
          remove_group_person remove_organisation_member remove_organisation_project remove_platform_member \
          remove_project_member remove_user_second_factor reset_user_password revoke_api_key revoke_invitation \
-         revoke_session revoke_sessions rotate_api_key update_user add_api_key_permissions",
+         revoke_session revoke_sessions erase_user rotate_api_key update_user add_api_key_permissions lift_sign_in_delay",
     ),
     (
         "they run the cluster, and touch no project; the audit chain is not the history of configs",
@@ -37,6 +37,7 @@ const HARMLESS: &[(&str, &str)] = &[
         "they change no document, and only a seed that nobody can open is discarded",
         "discard_seed rotate_secret_key",
     ),
+    ("it only decides when an alert opens", "put_secret_policy"),
     ("it commits nothing", "check_plan"),
     (
         "they change a request or an alert, and apply nothing",
@@ -47,6 +48,7 @@ const HARMLESS: &[(&str, &str)] = &[
         "abort_change advance_change pause_change resume_change",
     ),
     ("a report can only pass or abort a stage of such a rollout", "delete_instance report_instance"),
+    ("a suspension only refuses changes", "resume_project suspend_project"),
     ("a contract only refuses changes", "delete_contract put_contract"),
     (
         "they give or take credentials, and no credential lifts a policy",

@@ -21,7 +21,7 @@ async fn sign_in(node: &TestClient, email: &str) -> (Value, TestClient) {
 }
 
 /// The first administrator, signed in.
-async fn root() -> TestClient {
+pub async fn root() -> TestClient {
     let node = admin().await;
     FIRST
         .get_or_init(async || {
@@ -86,7 +86,11 @@ async fn a_change_of_role_takes_effect_at_once_on_every_node() {
     })
     .await;
     assert_eq!(root.get("/api/v1/audit/verification").send().await.is(200).json()["intact"], true);
-    let of_project = root.get(&project.path("/audit?action=config.put")).send().await.is(200).json();
+    let of_project = until("the nodes to store the addresses", EVENTUALLY, async || {
+        let page = root.get(&project.path("/audit?action=config.put")).send().await.is(200).json();
+        page["items"].as_array()?.iter().all(|one| one["address"] != "").then_some(page)
+    })
+    .await;
     assert_eq!(of_project["items"].as_array().map(Vec::len), Some(2), "each change once: {of_project}");
     for record in of_project["items"].as_array().expect("records") {
         assert_eq!(record["address"], "127.0.0.1", "{record}");

@@ -38,6 +38,7 @@ CREATE TABLE audit_chain (
     pruned_number bigint NOT NULL,
     pruned_head bytea NOT NULL,
     projected bigint NOT NULL,
+    webhook_cursor text,
     CONSTRAINT audit_chain_id_check CHECK ((id = 1)),
     CONSTRAINT audit_chain_pkey PRIMARY KEY (id)
 );
@@ -129,6 +130,16 @@ CREATE TABLE pending_steps (
     CONSTRAINT pending_steps_pkey PRIMARY KEY (user_id, kind),
     CONSTRAINT pending_steps_user_id_fkey FOREIGN KEY (user_id) REFERENCES users(id) ON DELETE CASCADE
 );
+CREATE TABLE personal_values (
+    digest bytea NOT NULL,
+    owner text COLLATE "C" NOT NULL,
+    salt bytea NOT NULL,
+    value text NOT NULL,
+    used_at bigint NOT NULL,
+    CONSTRAINT personal_values_pkey PRIMARY KEY (digest)
+);
+CREATE INDEX personal_values_owner ON personal_values USING btree (owner);
+CREATE INDEX personal_values_used ON personal_values USING btree (used_at);
 CREATE TABLE recovery_codes (
     user_id text COLLATE "C" NOT NULL,
     digest bytea NOT NULL,
@@ -236,6 +247,7 @@ CREATE TABLE users (
     second_factor_required boolean NOT NULL,
     created_at bigint NOT NULL,
     updated_at bigint NOT NULL,
+    erased boolean NOT NULL DEFAULT false,
     CONSTRAINT users_email UNIQUE (email),
     CONSTRAINT users_pkey PRIMARY KEY (id)
 );

@@ -37,7 +37,7 @@ CREATE TABLE audit_chain (
     pruned_number BIGINT NOT NULL,
     pruned_head   BLOB NOT NULL,
     projected     BIGINT NOT NULL
-);
+, webhook_cursor TEXT);
 CREATE TABLE bindings (
     subject_kind TEXT NOT NULL CHECK (subject_kind IN ('user', 'group')),
     subject      TEXT NOT NULL,
@@ -112,6 +112,15 @@ CREATE TABLE pending_steps (
     content TEXT NOT NULL,
     PRIMARY KEY (user_id, kind)
 );
+CREATE TABLE personal_values (
+    digest  BLOB NOT NULL PRIMARY KEY,
+    owner   TEXT NOT NULL,
+    salt    BLOB NOT NULL,
+    value   TEXT NOT NULL,
+    used_at BIGINT NOT NULL
+);
+CREATE INDEX personal_values_owner ON personal_values (owner);
+CREATE INDEX personal_values_used ON personal_values (used_at);
 CREATE TABLE recovery_codes (
     user_id TEXT NOT NULL REFERENCES second_factors (user_id) ON DELETE CASCADE,
     digest  BLOB NOT NULL,
@@ -201,7 +210,7 @@ CREATE TABLE users (
     second_factor_required BOOLEAN NOT NULL,
     created_at             BIGINT NOT NULL,
     updated_at             BIGINT NOT NULL
-);
+, erased BOOLEAN NOT NULL DEFAULT FALSE);
 CREATE TABLE webhook_attempts (
     id          INTEGER PRIMARY KEY AUTOINCREMENT,
     webhook     BIGINT NOT NULL,

@@ -153,6 +153,10 @@ pub const REVIEW_FORMAT_VERSION: u32 = 3;
 pub const COHORT_FORMAT_VERSION: u32 = 4;
 /// The format version of changes to webhooks, projects and members that are merged when they are decided.
 pub const MERGE_FORMAT_VERSION: u32 = 4;
+/// The format version of the alerts on quotas, restarts, old secret values and expiring API keys.
+pub const WARNING_FORMAT_VERSION: u32 = 4;
+/// The format version from which the audit has digests in place of the personal values of users.
+pub const PERSONAL_FORMAT_VERSION: u32 = 4;
 /// The format version of sealed webhooks, and of skipped events.
 pub const SEALED_WEBHOOK_FORMAT_VERSION: u32 = 4;
 /// Maximum number of approvals that a policy demands.
@@ -161,6 +165,8 @@ pub const APPROVALS_MAX: usize = 10;
 pub const APPROVERS_MAX: usize = 100;
 /// Maximum number of freezes in a policy.
 pub const FREEZES_MAX: usize = 50;
+/// Maximum number of weekly freezes in a policy.
+pub const WEEKLY_FREEZES_MAX: usize = 14;
 /// Maximum number of open change requests in one project.
 pub const OPEN_CHANGES_PER_PROJECT_MAX: usize = 100;
 /// Maximum number of retained change requests in one project. Beyond it, the oldest ended ones are removed.

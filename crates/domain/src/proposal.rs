@@ -1,7 +1,7 @@
 //! A command with its actor, time and origin, as the log stores it.
 
 use crate::access::Principal;
-use crate::{Actor, Idempotency, Message, RequestId, Timestamp, TraceId, UserRights};
+use crate::{Actor, Digest, Idempotency, Message, RequestId, Timestamp, TraceId, UserRights};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -36,6 +36,9 @@ pub struct Provenance {
     /// The client's address, as reported by the trusted proxies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<IpAddr>,
+    /// The salted digest that replaces the address of a user, from format version 4 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address_digest: Option<Digest>,
     /// The id of the trace that the request belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trace_id: Option<TraceId>,

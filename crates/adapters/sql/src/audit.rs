@@ -4,7 +4,7 @@ use crate::audit_insert::{ROWS_MAX, insert};
 use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::{for_update, int, values};
-use crate::{Database, audit_search};
+use crate::{Database, audit_search, personal_data};
 use application::identity::next_head;
 use application::ports::identity::{
     ActionName, ActorName, AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition,
@@ -14,13 +14,13 @@ use async_trait::async_trait;
 use domain::{Digest, Revision};
 
 /// The end of the chain. `projected` is the revision up to which the cluster's changes are in the audit log.
-struct Chain {
+pub(crate) struct Chain {
     number: u64,
     head: Digest,
     projected: Revision,
 }
 
-async fn hold(transaction: &mut PooledConnection) -> Result<Chain, SqlError> {
+pub(crate) async fn hold(transaction: &mut PooledConnection) -> Result<Chain, SqlError> {
     let statement = for_update!("SELECT number, head, projected FROM audit_chain WHERE id = 1");
     let row = transaction.row(statement, &[]).await?.ok_or_else(|| SqlError::corrupt("audit_chain"))?;
     Ok(Chain {
@@ -153,6 +153,7 @@ impl AuditLog for Database {
         }
         let forget = "DELETE FROM audit WHERE number <= $1";
         let pruned = transaction.execute(forget, &values![int(through.number)]).await?;
+        transaction.execute(personal_data::PRUNE, &[]).await?;
         let update = "UPDATE audit_chain SET pruned_number = $1, pruned_head = $2 WHERE id = 1";
         transaction.execute(update, &place).await?;
         transaction.commit().await?;

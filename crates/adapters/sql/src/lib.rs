@@ -24,6 +24,7 @@ mod locks;
 mod migrations;
 mod organisations;
 mod pending_steps;
+mod personal_data;
 mod postgres_pool;
 mod query_observer;
 mod repair;

@@ -46,6 +46,14 @@ const MIGRATIONS: &[(i64, &str, Statement)] = &[
             sqlite: include_str!("../../../../migrations/sqlite/0004_format_3.sql"),
         },
     ),
+    (
+        5,
+        "format_4",
+        Statement {
+            postgres: include_str!("../../../../migrations/postgres/0005_format_4.sql"),
+            sqlite: include_str!("../../../../migrations/sqlite/0005_format_4.sql"),
+        },
+    ),
 ];
 
 /// The application name of the connection that migrates a server.

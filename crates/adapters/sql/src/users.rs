@@ -124,7 +124,7 @@ impl UserStore for Database {
         let deactivated = before.status == UserStatus::Active && after.status == UserStatus::Deactivated;
         let guard = AdministratorCheck::before(&mut transaction).await?;
         let update = "UPDATE users SET email = $2, name = $3, active = $4, second_factor_required = $5,
-                             updated_at = $6 WHERE id = $1";
+                             updated_at = $6 WHERE id = $1 AND NOT erased";
         let values = values![
             id.as_str(),
             after.email.as_str(),
@@ -134,6 +134,11 @@ impl UserStore for Database {
             after.updated_at,
         ];
         transaction.execute(update, &values).await.or_taken(UniqueField::Email)?;
+        if after.email != before.email {
+            // An erasure must find the invitations of a former address too.
+            let adopt = "UPDATE personal_values SET owner = $1 WHERE owner = $2";
+            transaction.execute(adopt, &values![id.as_str(), before.email.as_str()]).await?;
+        }
         if deactivated {
             guard.after(&mut transaction).await?;
             transaction.execute("DELETE FROM sessions WHERE user_id = $1", &values![id.as_str()]).await?;

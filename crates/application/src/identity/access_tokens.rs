@@ -11,6 +11,7 @@ use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::identity::{AccessClaims, AccessTokens, Session};
 use crate::replica::LocalReplica;
+use crate::request::AddressBook;
 use domain::{Timestamp, UserRights};
 use secrecy::SecretString;
 use std::sync::Arc;
@@ -22,6 +23,7 @@ pub(super) struct AccessTokenIssuer {
     pub(super) access: Arc<dyn AccessTokens>,
     pub(super) rights: Rights,
     pub(super) cache: Arc<GrantCache>,
+    pub(super) address_book: Arc<dyn AddressBook>,
     pub(super) rules: Arc<IdentityRules>,
 }
 
@@ -95,6 +97,7 @@ impl AccessTokenIssuer {
             user_rights
         };
         Ok(AuthenticatedUser {
+            address_book: self.address_book.clone(),
             user: claims.user.clone(),
             session: claims.session.clone(),
             user_rights,

@@ -1,11 +1,12 @@
 //! Writes audit records for actions that concern users.
 
+use super::personal_values::PersonalValues;
 use super::queue::AuditQueue;
 use super::{AnonymousCaller, AuditAction, CLIENT_TEXT_BYTES_MAX};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::identity::{
-    ActorName, AuditLog, AuditOutcome, IdentityObserver, NewAuditRecord, Observation,
+    ActorName, AuditLog, AuditOutcome, IdentityError, IdentityObserver, NewAuditRecord, Observation,
 };
 use crate::request::{Env, RequestContext};
 use domain::{Actor, ProjectName, UserId};
@@ -52,11 +53,17 @@ pub(super) struct AuditTrail {
     pub(super) log: Arc<dyn AuditLog>,
     pub(super) observer: Arc<dyn IdentityObserver>,
     pub(super) queue: Arc<AuditQueue>,
+    pub(super) personal: Arc<PersonalValues>,
 }
 
 debug_by_name!(AuditTrail);
 
 impl AuditTrail {
+    /// Writes records, with their personal values beside them.
+    pub(super) async fn append(&self, records: &[NewAuditRecord]) -> Result<(), IdentityError> {
+        self.log.append(&Box::pin(self.personal.detach(records)).await?).await
+    }
+
     /// Audits an action of the caller. A record that cannot be written is queued; the action is not undone.
     pub(super) async fn audit_action(&self, ctx: &RequestContext, act: AuditedAction) {
         let caller = AnonymousCaller { request_id: ctx.request_id.clone(), origin: ctx.origin.clone() };
@@ -72,12 +79,12 @@ impl AuditTrail {
         act: AuditedAction,
     ) -> Result<(), Error> {
         let record = self.record(caller, Some(&Actor::User(user.clone())), act);
-        Ok(self.log.append(&[record]).await?)
+        Ok(self.append(&[record]).await?)
     }
 
     /// Writes a record. If it cannot be written, it is queued. Returns whether it was written.
     pub(super) async fn append_or_enqueue(&self, record: NewAuditRecord) -> bool {
-        let written = self.log.append(std::slice::from_ref(&record)).await.is_ok();
+        let written = self.append(std::slice::from_ref(&record)).await.is_ok();
         if !written {
             self.enqueue(record);
         }

@@ -13,6 +13,7 @@ use super::issuer_rights::{IssuerRights, Registrations};
 use super::password::{Passwords, Reauthentication};
 use super::password_reset::PasswordResets;
 use super::pending_steps::PendingSteps;
+use super::personal_values::PersonalValues;
 use super::rights::Rights;
 use super::role_checks::RoleChecks;
 use super::sign_in::{SessionIssuer, SignInSteps};
@@ -20,7 +21,8 @@ use super::sign_in_guard::SignInGuard;
 use super::throttle::Throttling;
 use super::{
     Account, Audit, Emails, Epochs, ExternalSignIn, Factors, Groups, Identity, IdentityPorts, IdentityRules,
-    Invitations, KeyUses, Members, Organisations, Projector, Pruner, Roles, SignIn, UserLocks, Users,
+    Invitations, KeyUses, Members, Organisations, Projector, Pruner, RoleHolders, Roles, SignIn,
+    SignInDelays, UserLocks, Users,
 };
 use crate::commit::Committer;
 use crate::node_ports::Ports;
@@ -47,6 +49,11 @@ impl Parts {
             log: ports.audit.clone(),
             observer: ports.observer.clone(),
             queue: Arc::default(),
+            personal: Arc::new(PersonalValues::new(
+                replica.clone(),
+                ports.audit.clone(),
+                ports.opaque.clone(),
+            )),
         };
         let locks = UserLocks {
             replica: replica.clone(),
@@ -155,6 +162,7 @@ impl Parts {
             access: self.ports.access.clone(),
             rights: self.callers.rights.clone(),
             cache: Arc::default(),
+            address_book: self.changes.audit.personal.clone(),
             rules: self.rules.clone(),
         };
         let challenges = Challenges {
@@ -279,6 +287,8 @@ impl Identity {
                 changes: changes.clone(),
             },
             users: build.users(),
+            delays: SignInDelays { callers: callers.clone(), guard: build.guard.clone() },
+            holders: Arc::new(RoleHolders { callers: callers.clone(), store: build.ports.holders.clone() }),
             invitations: build.invitations(),
             members: Members {
                 checks: build.role_checks(),

@@ -2,6 +2,7 @@
 //!
 //! The anchor is a checkpoint of the chain's start and end in the replicated state. It reveals removed records.
 
+use super::personal_values::first_altered;
 use crate::ports::identity::{
     AuditLog, AuditRecord, ChainPage, ChainPosition, IdentityError, NewAuditRecord,
 };
@@ -77,10 +78,11 @@ pub async fn verify_audit(
                 return Ok(ChainVerification { records, first_bad: Some(missing), last });
             }
         }
+        let altered = first_altered(log, &page.records).await?;
         for record in &page.records {
             let other = anchor
                 .is_some_and(|anchor| record.number == anchor.end.number && record.head != anchor.end.head);
-            if other || !follows(last, record) {
+            if other || altered == Some(record.number) || !follows(last, record) {
                 return Ok(ChainVerification { records, first_bad: Some(last.number + 1), last });
             }
             last = ChainPosition { number: record.number, head: record.head };

@@ -63,7 +63,7 @@ impl Users {
     }
 
     /// The valid keys that a user created. Lists only the keys that the caller may read.
-    fn valid_keys(&self, caller: &AuthorizedCaller, user: &UserId) -> CreatedKeys {
+    pub(super) fn valid_keys(&self, caller: &AuthorizedCaller, user: &UserId) -> CreatedKeys {
         let now = self.callers.now();
         let mut found = CreatedKeys::default();
         for key in caller.view.state.api_keys_made_by(user) {

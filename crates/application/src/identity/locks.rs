@@ -169,7 +169,7 @@ impl UserLocks {
         for acts in acts.chunks(RECORDS_MAX) {
             let record = |act: &AuditedAction| self.audit.record(&caller, Some(&Actor::System), act.clone());
             let records: Vec<_> = acts.iter().map(record).collect();
-            if self.audit.log.append(&records).await.is_err() {
+            if self.audit.append(&records).await.is_err() {
                 for record in records {
                     self.audit.enqueue(record);
                 }

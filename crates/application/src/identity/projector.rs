@@ -8,6 +8,7 @@ use super::audit_progress::AuditProgress;
 use super::callers::AuthorizedCaller;
 use super::epochs::Epochs;
 use super::gap::AuditGaps;
+use super::personal_values::DIGESTS;
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::identity::{
@@ -178,6 +179,7 @@ struct ChainRecord {
     actor: String,
     #[serde(default)]
     address: String,
+    address_digest: Option<String>,
     at: i64,
     changes: Vec<Map<String, Value>>,
     #[serde(default)]
@@ -199,6 +201,9 @@ fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
         let (action, resource) = (text("action"), text("resource"));
         if let Some(message) = record.message.clone().filter(|_| !change.contains_key("message")) {
             change.insert("message".to_owned(), Value::String(message));
+        }
+        if let Some(digest) = &record.address_digest {
+            change.insert(DIGESTS.to_owned(), serde_json::json!({ "address": digest }));
         }
         NewAuditRecord {
             at: Timestamp(record.at),

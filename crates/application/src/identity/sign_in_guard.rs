@@ -48,6 +48,6 @@ impl SignInGuard {
         let record = self.audit.record(caller, Some(&Actor::System), act);
         self.audit.observer.observe(Observation::Suspicious);
         tracing::warn!(address, failures, "suspicious address: many failed sign-ins");
-        Ok(self.audit.log.append(&[record]).await?)
+        Ok(self.audit.append(&[record]).await?)
     }
 }

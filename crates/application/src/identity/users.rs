@@ -122,6 +122,9 @@ impl Users {
             let message = "you cannot deactivate your own account".to_owned();
             return Err(Error::Invalid { field: "status", message });
         }
+        if self.changes.audit.log.is_erased(user).await? {
+            return Err(Error::Invalid { field: "user", message: "is erased; create a new user".to_owned() });
+        }
         let changed = match self.store.change(user, &change, self.callers.now()).await {
             Err(IdentityError::Missing(ResourceKind::User)) => {
                 return Err(Error::not_found(ResourceKind::User, user));
@@ -226,7 +229,11 @@ impl Users {
     }
 
     /// Checks that the caller may change this user, and has all rights of the user.
-    async fn other(&self, ctx: &RequestContext, user: &UserId) -> Result<(AuthorizedCaller, User), Error> {
+    pub(super) async fn other(
+        &self,
+        ctx: &RequestContext,
+        user: &UserId,
+    ) -> Result<(AuthorizedCaller, User), Error> {
         let caller = self.callers.require_for_change(ctx, Permission::UserWrite, Resource::Platform).await?;
         let other = self.callers.user(user).await?;
         self.callers.check_holds_rights_of(&caller, &other).await?;

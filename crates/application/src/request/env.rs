@@ -3,7 +3,8 @@
 use super::context::RequestContext;
 use crate::debug::debug_by_name;
 use crate::ports::{Clock, IdGenerator};
-use domain::{Command, Proposal};
+use domain::limits::PERSONAL_FORMAT_VERSION;
+use domain::{Actor, Command, Proposal};
 use std::sync::Arc;
 
 /// The sources of time and ids for use cases.
@@ -30,14 +31,22 @@ impl Env {
         command: Command,
     ) -> Proposal<Command> {
         let user_rights = ctx.user_rights.as_ref().map(|all| Arc::new(all.about(&command).in_format(active)));
+        let at = self.clock.now();
+        let mut provenance = ctx.origin.provenance();
+        if let (Some(book), Actor::User(user)) = (&ctx.address_book, &ctx.actor)
+            && active >= PERSONAL_FORMAT_VERSION
+        {
+            provenance.address_digest =
+                provenance.address.take().map(|address| book.enter(user, address, at));
+        }
         Proposal {
             command,
             actor: ctx.actor.clone(),
             request_id: ctx.request_id.clone(),
-            at: self.clock.now(),
+            at,
             idempotency: ctx.idempotency.filter(|_| !ctx.dry_run),
             user_rights,
-            provenance: ctx.origin.provenance(),
+            provenance,
         }
     }
 }

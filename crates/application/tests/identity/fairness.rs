@@ -126,7 +126,7 @@ async fn invalid_refresh_tokens_do_not_delay_valid_ones() {
     let sign_in = &world.identity().sign_in;
     let mut throttled = 0;
     for n in 0..400 {
-        let made_up = if n % 2 == 0 { format!("refresh-{n}") } else { format!("junk {n}") };
+        let made_up = if n % 2 == 0 { format!("refresh-x{n}") } else { format!("junk {n}") };
         let answer = sign_in.refresh(&caller(), refresh(&made_up.as_str().into())).await;
         throttled += usize::from(refused(answer) == "TooManyAttempts");
     }

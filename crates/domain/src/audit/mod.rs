@@ -75,6 +75,8 @@ struct EntryContent<'a> {
     actor: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     address: Option<IpAddr>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    address_digest: Option<Digest>,
     at: i64,
     changes: Vec<AuditChange<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -89,6 +91,7 @@ fn canonical(committed: &Commit) -> String {
     let record = EntryContent {
         actor: committed.actor.to_string(),
         address: committed.provenance.address,
+        address_digest: committed.provenance.address_digest,
         at: committed.at.0,
         changes: committed.events.iter().filter_map(change).map(|one| one.under(committed.rules)).collect(),
         message: committed.provenance.message.as_ref().map(crate::Message::as_str),

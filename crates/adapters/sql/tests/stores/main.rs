@@ -6,6 +6,7 @@ mod databases;
 mod dumps;
 mod opening;
 mod outage;
+mod personal_data;
 mod repair;
 mod sharing;
 mod tampering;

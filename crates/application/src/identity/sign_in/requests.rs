@@ -105,6 +105,7 @@ pub struct AuthenticatedUser {
     pub session: SessionId,
     pub user_rights: Arc<UserRights>,
     pub expires_at: Timestamp,
+    pub(crate) address_book: Arc<dyn crate::request::AddressBook>,
 }
 
 impl AuthenticatedUser {
@@ -113,6 +114,7 @@ impl AuthenticatedUser {
         RequestContext {
             user_rights: Some(self.user_rights),
             session: Some(self.session),
+            address_book: Some(self.address_book),
             expires_at: Some(self.expires_at),
             origin,
             ..RequestContext::new(Actor::User(self.user), request_id)

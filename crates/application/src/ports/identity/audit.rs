@@ -4,7 +4,7 @@
 //! Sign-ins and other changes to users are recorded where they happen. All records form one hash chain in the order of
 //! their insertion.
 
-use super::{ActionName, ActorName, DeletedResource, IdentityError};
+use super::{ActionName, ActorName, DeletedResource, IdentityError, PersonalDataStore};
 use async_trait::async_trait;
 use domain::{AuditPosition, Digest, Revision, Timestamp};
 
@@ -112,9 +112,9 @@ pub struct ProjectionProgress {
     pub revision: Revision,
 }
 
-/// Stores the audit log.
+/// Stores the audit log. Its records have digests in place of the personal values of users.
 #[async_trait]
-pub trait AuditLog: Send + Sync {
+pub trait AuditLog: PersonalDataStore {
     /// Appends records in order, in one transaction.
     async fn append(&self, records: &[NewAuditRecord]) -> Result<(), IdentityError>;
 

@@ -78,6 +78,11 @@ pub trait OpaqueTokens: Send + Sync {
     /// Generates a token.
     fn mint(&self, kind: TokenKind) -> OpaqueToken;
 
+    /// Generates 256 random bits.
+    fn salt(&self) -> Digest {
+        self.mint(TokenKind::ProviderState).digest
+    }
+
     /// The digest of a token of this kind; `None` if it is malformed.
     fn digest(&self, kind: TokenKind, secret: &str) -> Option<Digest>;
 

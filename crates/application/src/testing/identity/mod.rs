@@ -2,8 +2,10 @@
 
 mod access;
 mod emails;
+mod holders;
 mod locks;
 mod log;
+mod personal_data;
 mod provider;
 mod secrets;
 mod security_keys;
@@ -49,6 +51,7 @@ pub fn identity(test: &TestApplication, rules: IdentityRules) -> TestIdentity {
         locks: store.clone(),
         sessions: store.clone(),
         roles: store.clone(),
+        holders: store.clone(),
         groups: store.clone(),
         organisations: store.clone(),
         factors: store.clone(),

@@ -79,6 +79,9 @@ pub(super) struct Tables {
     pub(super) failures: BTreeMap<String, Vec<Failure>>,
     pub(super) key_uses: BTreeMap<KeyRef, Timestamp>,
     pub(super) audit: Vec<AuditRecord>,
+    pub(super) personal: BTreeMap<Digest, crate::ports::identity::PersonalValue>,
+    /// The ids of the erased users.
+    pub(super) erased: BTreeSet<String>,
     pub(super) pruned: ChainPosition,
     pub(super) end: ChainPosition,
     pub(super) projected: ProjectionProgress,

@@ -37,6 +37,9 @@ pub enum AccountCommand {
     /// Print a code for `guardian login --code` on another machine. Needs a sign-in in the last ten minutes
     #[command(after_help = "Example: guardian account sign-in-code")]
     SignInCode,
+    /// Print what is stored about you, as JSON
+    #[command(after_help = "Example: guardian account export")]
+    Export,
 }
 
 /// `guardian account security-key`.
@@ -80,6 +83,7 @@ pub enum SecondFactorCommand {
 pub async fn run(invocation: &Invocation, command: AccountCommand) -> Result {
     let anonymous = || invocation.target.client_as(Credential::None);
     match command {
+        AccountCommand::Export => super::personal_data::export(invocation, &["auth", "personal-data"]).await,
         AccountCommand::Register(NewAccountArgs { email, name }) => {
             let invitation = prompt::secret("Invitation token")?;
             let password = new_password()?;

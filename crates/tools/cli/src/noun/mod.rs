@@ -1,5 +1,6 @@
 //! The commands for everything except configs: `guardian NOUN VERB`.
 
+pub mod access;
 pub mod account;
 pub mod alert;
 pub mod api;
@@ -19,11 +20,14 @@ mod import_secrets;
 pub mod instance;
 pub mod invitation;
 mod jobs;
+mod limited;
 pub mod login;
 pub mod member;
 pub mod organisation;
+mod personal_data;
 pub mod policy;
 mod policy_exception;
+mod policy_weekly;
 pub mod project;
 mod purge;
 pub mod role;
@@ -31,6 +35,7 @@ pub mod rollout;
 pub mod schema;
 mod scope;
 mod secret_key;
+mod secret_policy;
 pub mod session;
 mod state_advice;
 pub mod transfer;

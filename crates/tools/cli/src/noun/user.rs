@@ -1,5 +1,6 @@
 //! `guardian user`: the users of the platform.
 
+use super::personal_data::{self, EraseArgs};
 use super::whole;
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
@@ -33,6 +34,12 @@ pub enum UserCommand {
     /// Deactivate a user: all sessions end immediately
     #[command(after_help = "Example: guardian user deactivate ed@example.org --revoke-api-keys")]
     Deactivate(DeactivateArgs),
+    /// Print what is stored about a user, as JSON
+    #[command(after_help = "Example: guardian user export ed@example.org")]
+    Export(UserArg),
+    /// Erase the name, addresses and credentials of a user for good. The id stays
+    #[command(after_help = "Example: guardian user erase ed@example.org --revoke-api-keys")]
+    Erase(EraseArgs),
     /// List the users who are locked after a restore of the identity database
     #[command(after_help = "Example: guardian user locked")]
     Locked,
@@ -48,6 +55,15 @@ pub enum UserCommand {
     /// Remove the second factor of a user who has lost it
     #[command(after_help = "Example: guardian user remove-second-factor ed@example.org")]
     RemoveSecondFactor(UserArg),
+    /// Show or lift the delay after failed sign-ins
+    #[command(after_help = "Example: guardian user sign-in-delay ed@example.org --lift")]
+    SignInDelay {
+        /// E-mail address or id
+        user: String,
+        /// Reset the account's counters of failures
+        #[arg(long)]
+        lift: bool,
+    },
 }
 
 /// A user.
@@ -176,6 +192,13 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
                 format!("{user} is deactivated.{}", if left > 0 { format!(" {keys}") } else { String::new() })
             })
         }
+        UserCommand::Export(UserArg { user }) => {
+            personal_data::export(invocation, &["users", &id(invocation, &user).await?, "personal-data"])
+                .await
+        }
+        UserCommand::Erase(args) => {
+            personal_data::erase(invocation, &id(invocation, &args.user).await?, &args).await
+        }
         UserCommand::ApiKeys(UserArg { user }) => {
             let keys: UserApiKeysBody =
                 call(Method::GET, &[&id(invocation, &user).await?, "api-keys"]).json().await?;
@@ -190,6 +213,9 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
                     reset.token.expose()
                 )
             })
+        }
+        UserCommand::SignInDelay { user, lift } => {
+            super::limited::sign_in_delay(invocation, &user, &id(invocation, &user).await?, lift).await
         }
         UserCommand::RemoveSecondFactor(UserArg { user }) => {
             call(Method::DELETE, &[&id(invocation, &user).await?, "second-factor"]).send().await?;

@@ -173,7 +173,7 @@ fn effect(effect: &EffectBody) -> String {
     format!("would {action} {kind} {name}{version}\n{}", coloured(text)).trim_end().to_owned()
 }
 
-fn pretty_json<T: Serialize>(value: &T) -> Result<String> {
+pub fn pretty_json<T: Serialize>(value: &T) -> Result<String> {
     Ok(pretty(&json_text(value)?, console::colors_enabled()))
 }
 

@@ -4,6 +4,7 @@ mod groups;
 mod invitations;
 mod members;
 mod organisations;
+mod personal_data;
 mod roles;
 mod users;
 
@@ -13,6 +14,7 @@ use utoipa_axum::router::OpenApiRouter;
 pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::new()
         .merge(users::routes())
+        .merge(personal_data::routes())
         .merge(invitations::routes())
         .merge(members::routes())
         .merge(roles::routes())

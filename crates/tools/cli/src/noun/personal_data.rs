@@ -1,0 +1,53 @@
+//! `guardian user export`, `guardian account export` and `guardian user erase`.
+
+use super::whole;
+use crate::invocation::Invocation;
+use crate::output::pretty_json;
+use crate::prompt;
+use clap::Args;
+use guardian_client::Method;
+use guardian_client::api::{PersonalDataBody, UpdatedUserBody};
+use guardian_toolkit::failure::Result;
+
+/// `guardian user erase`.
+#[derive(Args, Debug)]
+pub struct EraseArgs {
+    /// E-mail address or id
+    pub(super) user: String,
+    /// Also revoke the API keys that the user created
+    #[arg(long)]
+    revoke_api_keys: bool,
+    /// Do not ask for confirmation
+    #[arg(short, long)]
+    yes: bool,
+}
+
+/// Prints all pages of an export as one document.
+pub async fn export(invocation: &Invocation, path: &[&str]) -> Result {
+    let call = || invocation.call(Method::GET, path).map(whole);
+    let mut all: PersonalDataBody = call()?.json().await?;
+    while !all.next_page_token.is_empty() {
+        let page: PersonalDataBody = call()?.query("page_token", &all.next_page_token).json().await?;
+        all.audit.extend(page.audit);
+        all.next_page_token = page.next_page_token;
+    }
+    let text = pretty_json(&all)?;
+    invocation.out.value(&all, &all.user.id, || text)
+}
+
+pub async fn erase(invocation: &Invocation, id: &str, args: &EraseArgs) -> Result {
+    let EraseArgs { user, revoke_api_keys, yes } = args;
+    prompt::confirm(&format!("Erase the name, addresses and credentials of {user} for good?"), *yes)?;
+    let call = invocation.call(Method::DELETE, &["users", id, "personal-data"])?;
+    let erased: UpdatedUserBody =
+        call.query_if("revoke_api_keys", revoke_api_keys.then_some(true)).json().await?;
+    invocation.out.value(&erased, id, || {
+        let done = format!("Erased {user}. The id stays: {id}");
+        match erased.api_keys.as_ref().map_or(0, |keys| keys.active.len() as u64 + keys.more) {
+            0 => done,
+            left => format!(
+                "{done}\nValid API keys that the user created: {left}. Revoke them: guardian user erase {id} --revoke-api-keys"
+            ),
+        }
+    })
+}
