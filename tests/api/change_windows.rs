@@ -136,3 +136,26 @@ async fn requests_expire_and_are_removed_after_ninety_days() {
     assert_eq!(history[0]["review"], json!({ "change_request": 1, "approved_by": [ann.actor()] }));
     assert_eq!(desk.propose("prod/e", &json!(1)).await["id"], 6, "no id is used twice");
 }
+
+#[tokio::test]
+async fn a_weekly_freeze_follows_the_clocks_into_summer_time() {
+    /// Saturday, 26 March 2050, 12:00 UTC, in seconds. Berlin changes its clocks that night.
+    const SATURDAY: u64 = 2_531_908_800;
+    let Some(clock) = ProcessClock::new("weekly freezes") else { return };
+    let node = start(Some(&clock)).await;
+    let desk = Desk::on(node.client(0)).await;
+    let weekend = json!({ "from": "fri 16:00", "until": "mon 08:00", "time_zone": "Europe/Berlin", "reason": "weekend" });
+    desk.policy("prod", &json!({ "approvals": 0, "weekly_freezes": [weekend] }), EMERGENCY).await.is(200);
+    let ahead = SATURDAY - std::time::UNIX_EPOCH.elapsed().expect("a time after 1970").as_secs();
+    clock.set(&format!("+{ahead}"));
+    let end = "2050-03-28T06:00:00.000Z";
+    assert_eq!(desk.put("prod/own", &json!(2), "").send().await.refused(409, "frozen")["until"], end);
+    let period = desk.get("/environments/prod/policy").await.json()["next_weekly_freeze"].take();
+    assert_eq!(period, json!({ "from": "2050-03-25T15:00:00.000Z", "until": end, "reason": "weekend" }));
+    let query = format!("{PROPOSE}&not_before=2050-03-27T12:00:00Z");
+    let request = desk.put("prod/own", &json!(2), &query).send().await.is(202).json();
+    clock.set(&format!("+{}", ahead + 41 * 3600));
+    desk.apply(&request).await.refused(409, "frozen");
+    clock.set(&format!("+{}", ahead + 42 * 3600));
+    applied(&desk, &request).await;
+}

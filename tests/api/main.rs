@@ -1,6 +1,7 @@
 //! End-to-end tests of the API on three real nodes. Every response is checked against `openapi.yaml`; every
 //! test has its own projects.
 
+mod access;
 mod api_keys;
 mod bad_imports;
 mod bad_input;
@@ -57,7 +58,9 @@ mod schema_references;
 mod schemas;
 mod scopes;
 mod secrets;
+mod suspension;
 mod transactions;
 mod users;
 mod waits;
+mod warnings;
 mod watch;

@@ -29,6 +29,10 @@ pub struct PolicyPut {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(max_items = 20))]
     pub exceptions: Option<Vec<PolicyExceptionBody>>,
+    /// The freezes that repeat every week. Default: those that the policy has. `[]` removes them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 14))]
+    pub weekly_freezes: Option<Vec<WeeklyFreezeBody>>,
 }
 
 /// A time in which an environment accepts only emergency changes.
@@ -43,6 +47,23 @@ pub struct FreezeBody {
     /// The end, exclusive.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub until: String,
+    /// Shown to those whose changes are refused. At most 1000 bytes.
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 1000, pattern = "text"))]
+    pub reason: String,
+}
+
+/// A freeze that is in force whenever the clocks of a time zone show a time from `from` until `until`.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct WeeklyFreezeBody {
+    /// The start, inclusive: a day from `mon` to `sun` and a time, such as `fri 16:00`.
+    pub from: String,
+    /// The end, exclusive, such as `mon 08:00`.
+    pub until: String,
+    /// The IANA name of the zone, such as `Europe/Berlin` or `UTC`.
+    pub time_zone: String,
     /// Shown to those whose changes are refused. At most 1000 bytes.
     #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 1000, pattern = "text"))]
     pub reason: String,
@@ -79,6 +100,13 @@ pub struct PolicyBody {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[serde(deserialize_with = "crate::known_members::deserialize")]
     pub exceptions: Vec<PolicyExceptionBody>,
+    /// The freezes that repeat every week.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "crate::known_members::deserialize")]
+    pub weekly_freezes: Vec<WeeklyFreezeBody>,
+    /// The period of a weekly freeze that is in force, or else the next one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_weekly_freeze: Option<FreezeBody>,
     /// The exceptions that match no config, and a lack of approvers. Absent in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,

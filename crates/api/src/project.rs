@@ -165,7 +165,7 @@ pub struct ProjectBody {
     pub name: String,
     /// The display name.
     pub display_name: String,
-    /// `active`; later releases may add states.
+    /// `active` or `suspended`; later releases may add states.
     pub status: String,
     /// When the project was created.
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
@@ -183,4 +183,29 @@ pub struct ProjectBody {
     /// The usage; only when one project is read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub usage: Option<UsageBody>,
+    /// Present while the project is suspended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub suspension: Option<SuspensionBody>,
+}
+
+/// A request to suspend a project.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"reason": "incident 4711"})))]
+#[non_exhaustive]
+#[serde(deny_unknown_fields)]
+pub struct SuspensionPut {
+    /// Shown to all who may read the project. At most 1000 bytes.
+    #[cfg_attr(feature = "openapi", schema(min_length = 1, max_length = 1000, pattern = "text"))]
+    pub reason: String,
+}
+
+/// The suspension of a project.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct SuspensionBody {
+    /// Why the project is suspended.
+    pub reason: String,
+    /// When the suspension began.
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub created_at: String,
 }

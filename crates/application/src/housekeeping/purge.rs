@@ -94,8 +94,10 @@ impl Purges {
     pub async fn expire(&self) -> Result<u64, Error> {
         let view = self.replica.view(Freshness::STALE).await?;
         let state = &view.state;
-        let chosen =
-            state.projects_after(None).filter_map(|one| Some((one.name.clone(), one.purge_after_ms?)));
+        let chosen = state
+            .projects_after(None)
+            .filter(|one| one.suspension.is_none())
+            .filter_map(|one| Some((one.name.clone(), one.purge_after_ms?)));
         let deleted = state.deleted_projects().map(|name| (name.clone(), DELETED_PROJECT_MS));
         let (policies, now): (Vec<_>, _) = (chosen.chain(deleted).collect(), self.replica.now());
         let mut purged = 0;

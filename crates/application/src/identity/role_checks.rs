@@ -79,7 +79,11 @@ impl RoleChecks {
         }
         let permissions = self.permissions(role).await?;
         let project = project_of(scope);
-        self.callers.check_holds(caller, &permissions, Scope { project, environments, key_prefixes })
+        self.callers.check_holds(caller, &permissions, Scope { project, environments, key_prefixes })?;
+        // Roles are not replicated, so `decide` cannot refuse them.
+        let suspended = project.filter(|name| caller.view.state.is_suspended(name));
+        suspended
+            .map_or(Ok(()), |name| Err(Error::Rejected(domain::Rejection::ProjectSuspended(name.clone()))))
     }
 
     /// Checks that the caller has all permissions of an existing role binding.

@@ -16,6 +16,25 @@ pub enum ActionTarget {
     Config(ConfigId),
 }
 
+impl ActionTarget {
+    pub(super) fn project(&self) -> Option<&ProjectName> {
+        match self {
+            Self::Platform => None,
+            Self::Project(project) => Some(project),
+            Self::Environment(id) => Some(&id.project),
+            Self::Config(id) => Some(&id.project),
+        }
+    }
+
+    pub(super) fn environment(&self) -> Option<EnvironmentId> {
+        match self {
+            Self::Platform | Self::Project(_) => None,
+            Self::Environment(id) => Some(id.clone()),
+            Self::Config(id) => Some(id.environment_id()),
+        }
+    }
+}
+
 /// One permission on a resource.
 #[derive(Clone, Debug)]
 pub struct AllowedAction {
@@ -26,7 +45,7 @@ pub struct AllowedAction {
 
 /// What a permission is checked against.
 #[derive(Clone, Copy, Eq, PartialEq)]
-enum Extent {
+pub(super) enum Extent {
     Platform,
     Project,
     Environment,
@@ -34,7 +53,7 @@ enum Extent {
 }
 
 /// The level of a permission, and whether its changes are refused while the cluster is read-only.
-fn nature(permission: Permission) -> (Extent, bool) {
+pub(super) fn nature(permission: Permission) -> (Extent, bool) {
     use Permission as P;
     match permission {
         P::DocumentRead | P::FlagEvaluate | P::SecretRead => (Extent::Document, false),
@@ -74,6 +93,15 @@ fn nature(permission: Permission) -> (Extent, bool) {
     }
 }
 
+/// Whether a permission to change something still has a use in a suspended project, such as a revocation.
+fn outlasts_suspension(permission: Permission) -> bool {
+    use Permission as P;
+    matches!(
+        permission,
+        P::ContractWrite | P::EnrolmentWrite | P::ProjectCreate | P::QuotaWrite | P::WebhookWrite
+    )
+}
+
 impl Overview {
     /// Every permission, checked against the target or against the part of the platform that contains it.
     pub async fn actions(
@@ -90,6 +118,7 @@ impl Overview {
             ActionTarget::Environment(id) => (Some(&id.project), Some(id.clone()), None),
             ActionTarget::Config(id) => (Some(&id.project), Some(id.environment_id()), Some(id)),
         };
+        let is_suspended = project.is_some_and(|name| view.state.is_suspended(name));
         let check = |&permission: &Permission| {
             let (level, is_change) = nature(permission);
             let (resource, place) = match (level, project, &environment, config) {
@@ -107,6 +136,9 @@ impl Overview {
             let refusal = match ctx.require(&view, permission, resource, now) {
                 Ok(()) if is_change && view.state.header().read_only => {
                     Some("The cluster is read-only for maintenance.".to_owned())
+                }
+                Ok(()) if is_change && is_suspended && !outlasts_suspension(permission) => {
+                    Some("The project is suspended.".to_owned())
                 }
                 Ok(()) => None,
                 Err(Error::Forbidden(Denial::OutOfScope)) => {

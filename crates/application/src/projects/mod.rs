@@ -14,7 +14,7 @@ use crate::write::{WriteOutcome, Writer};
 use domain::limits::MERGE_FORMAT_VERSION;
 use domain::{
     Actor, Command, DisplayName, KeyRef, Permission, Project, ProjectName, ProjectUpdate, Quotas, Receipt,
-    Resource, ResourceKind, Retention, Usage,
+    Resource, ResourceKind, Retention, SuspensionChange, Usage,
 };
 use std::sync::Arc;
 
@@ -95,6 +95,21 @@ impl Projects {
         let command = Command::ChangeProject(update);
         self.writer.commit(ctx, command).await?.map(|receipt| match receipt {
             Receipt::Project(project) => Ok(ChangedProject { project, is_readable }),
+            _ => Err(Error::unexpected_receipt()),
+        })
+    }
+
+    /// Suspends or resumes a project.
+    pub async fn set_suspension(
+        &self,
+        ctx: &RequestContext,
+        change: SuspensionChange,
+    ) -> Result<ChangeResult<Project>, Error> {
+        self.replica
+            .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::QuotaWrite, Resource::Platform)
+            .await?;
+        self.writer.commit(ctx, Command::Suspension(change)).await?.changed()?.map(|receipt| match receipt {
+            Receipt::Project(project) => Ok(project),
             _ => Err(Error::unexpected_receipt()),
         })
     }

@@ -196,7 +196,9 @@ pub(super) fn stale(id: &ChangeRequestId) -> Error {
 pub(crate) fn is_about_change(error: &Error) -> bool {
     match error {
         Error::Step { error, .. } => is_about_change(error),
-        Error::Rejected(rejection) | Error::Withheld(rejection) => *rejection != Rejection::ReadOnly,
+        Error::Rejected(rejection) | Error::Withheld(rejection) => {
+            !matches!(rejection, Rejection::ReadOnly | Rejection::ProjectSuspended(_))
+        }
         Error::ValidationFailed { .. }
         | Error::StepsInvalid(_)
         | Error::Secret(SecretError::Lost(_))

@@ -26,7 +26,8 @@ debug_by_name!(Policies);
 
 impl Policies {
     /// Sets a policy. `expected` is the revision of the present one, or 0 for none. The identity database is needed only
-    /// to add approvers. Rules without `exceptions` keep the members of format version 4 that they lack.
+    /// to add approvers. Rules without `exceptions` keep the members of format version 4 that they lack. Rules without
+    /// `weekly_freezes` keep those.
     pub async fn set(
         &self,
         ctx: &RequestContext,
@@ -40,6 +41,11 @@ impl Policies {
         }
         let is_conflict = |rejection: &Rejection| matches!(rejection, Rejection::Review(refusal) if matches!(**refusal, ReviewRefusal::PolicyConflict(_)));
         Attempts::repeat(&self.writer, ctx, attempt, is_conflict).await
+    }
+
+    /// The period of a weekly freeze that is in force now, or else the next one.
+    pub fn next_weekly_freeze(&self, policy: &Policy) -> Option<domain::Freeze> {
+        policy.rules.next_weekly_freeze(self.replica.now())
     }
 
     /// The numbers, from 1, of the exceptions that match no config. Empty unless the caller may read all configs there.
@@ -94,11 +100,15 @@ impl Policies {
         rules.plans().try_for_each(|plan| self.writer.check_plan(&id.project, Some(plan)))?;
         if view.state.header().active_version < COHORT_FORMAT_VERSION {
             rules.exceptions.take_if(|all| all.is_empty());
-        } else if rules.exceptions.is_none() {
+        } else if rules.exceptions.is_none() || rules.weekly_freezes.is_none() {
             let old = view.state.policy(&id);
-            rules.keep_members_of(old.map_or(&PolicyRules::default(), |old| &old.rules));
+            if rules.exceptions.is_none() {
+                rules.keep_members_of(old.map_or(&PolicyRules::default(), |old| &old.rules));
+            }
+            rules.weekly_freezes = rules.weekly_freezes.or_else(|| old?.rules.weekly_freezes.clone());
             expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
         }
+        rules.weekly_freezes.take_if(|all| all.is_empty());
         if let Some(fault) = rules.min_plan.as_ref().and_then(domain::RolloutPlan::fault) {
             return Err(Error::Invalid { field: "min_plan", message: format!("is refused: {fault}") });
         }

@@ -95,7 +95,7 @@ impl ScheduleJob {
         due.sort_by_cached_key(|request| {
             *turns.entry(&request.id.project).and_modify(|turn| *turn += 1).or_default()
         });
-        due.retain(|_| !state.header().read_only);
+        due.retain(|request| !state.header().read_only && !state.is_suspended(&request.id.project));
         due
     }
 

@@ -328,6 +328,8 @@ fn blocker(state: &State, moment: &RolloutMoment<'_>) -> Option<&'static str> {
     let impact = state.impact_of_change(moment.request, moment.time);
     if state.header().read_only {
         Some("The cluster is read-only; the rollout goes on when it accepts changes again.")
+    } else if state.is_suspended(&moment.request.id.project) {
+        Some("The project is suspended; the rollout goes on when the project is resumed.")
     } else if impact.demands.iter().any(|demand| demand.freeze.is_some()) {
         Some("An environment that it reaches is frozen; the rollout goes on after the freeze.")
     } else if impact.approvals_needed > 0 {

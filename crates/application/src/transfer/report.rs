@@ -98,7 +98,7 @@ fn is_outside(error: &Error) -> bool {
         | Error::Contended
         | Error::Secret(SecretError::KeyUnavailable(_))
         | Error::VersionNotActive { .. }
-        | Error::Rejected(Rejection::ReadOnly | Rejection::Review(_))
+        | Error::Rejected(Rejection::ReadOnly | Rejection::ProjectSuspended(_) | Rejection::Review(_))
         | Error::Withheld(Rejection::Review(_))
         | Error::Internal(_) => true,
         Error::Step { error, .. } => is_outside(error),

@@ -99,6 +99,9 @@ impl ChangeAction {
             | A::ProjectCreate
             | A::ProjectDelete
             | A::ProjectPurgePolicy
+            | A::ProjectResume
+            | A::ProjectSecretPolicy
+            | A::ProjectSuspend
             | A::ProjectUpdate
             | A::SeedCreate
             | A::SeedReplace

@@ -53,6 +53,7 @@ entity_enum! {
         Policy(policy::PolicyCommand),
         Rollout(rollout::commands::RolloutCommand),
         Seed(seed::SeedCommand),
+        Suspension(crate::SuspensionChange),
         Webhook(webhook::WebhookCommand),
     }
     ApiKeyCommands {
@@ -181,6 +182,7 @@ entity_enum! {
         Policy(policy::PolicyEvent),
         Rollout(Box<rollout::events::RolloutEvent>),
         Seed(seed::SeedEvent),
+        Suspension(crate::SuspensionChange),
         Webhook(webhook::WebhookEvent),
     }
     ApiKeyEvents {
@@ -335,6 +337,9 @@ change_actions! {
     ProjectCreate = "project.create",
     ProjectDelete = "project.delete",
     ProjectPurgePolicy = "project.purge_policy",
+    ProjectResume = "project.resume",
+    ProjectSecretPolicy = "project.secret_policy",
+    ProjectSuspend = "project.suspend",
     ProjectUpdate = "project.update",
     RightsVersion = "rights.version",
     RolloutAdmit = "rollout.admit",

@@ -24,6 +24,10 @@ pub(super) fn decide_as(
     let authority = preview.unwrap_or(Authority::Own);
     let decision = Decision { state, proposal, authority, checked: None, overwrites: None };
     let mut events = decision.events(&proposal.command)?;
+    // A granted preview only serves a review or a check, such as that of an undo against the contracts.
+    if authority != Authority::Granted {
+        state.require_unsuspended(proposal, &events)?;
+    }
     let is_request = matches!(review_outcome(&events), Some((_, ReviewOutcome::Request { .. })))
         || undone(&events).is_some();
     if state.header.active_version >= REBIND_RULE_VERSION && !is_request && authority != Authority::Granted {

@@ -91,7 +91,7 @@ impl State {
             required,
             given: u32::try_from(given).unwrap_or(u32::MAX),
             approvers: rules.approvers.clone(),
-            freeze: rules.freeze_at(at).cloned(),
+            freeze: rules.freeze_at(at),
             lacks_plan: is_of_documents && !minima.is_empty() && (case.plan.is_none() || shortfall.is_some()),
             shortfall,
             has_cohort_rules: case.has_cohort_rules,

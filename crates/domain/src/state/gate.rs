@@ -134,6 +134,7 @@ impl State {
             | Event::SchemaDeleted { .. }
             | Event::SchemaHeld { .. }
             | Event::Seed(_)
+            | Event::Suspension(_)
             | Event::VersionActivated { .. }
             | Event::Webhook(_) => None,
         }

@@ -27,6 +27,7 @@ pub(crate) mod purge;
 pub(crate) mod role;
 pub(crate) mod rollout;
 pub(crate) mod schema;
+pub(crate) mod secret_policy;
 mod settings_effect;
 pub(crate) mod transaction;
 pub(crate) mod transfer;
@@ -34,6 +35,7 @@ pub(crate) mod user;
 pub(crate) mod violation;
 pub(crate) mod watch;
 pub(crate) mod webhook;
+mod weekly_freeze;
 
 use crate::problem::{Code, Problem};
 use domain::{Content, Email, KeyLabel};

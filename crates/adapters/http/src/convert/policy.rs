@@ -3,6 +3,7 @@
 use super::api_key::timestamp;
 use super::invalid;
 use super::rollout::{readers_body, rollout_plan, rollout_plan_body, unchecked_plan};
+use super::weekly_freeze::{weekly_freeze_body, weekly_freezes};
 use crate::deprecated::has_strict_client;
 use crate::problem::Problem;
 use domain::{
@@ -34,6 +35,7 @@ pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
             .map(|all| all.iter().enumerate().map(user).collect())
             .transpose()?,
         freezes: body.freezes.iter().map(freeze).collect::<Result<_, _>>()?,
+        weekly_freezes: body.weekly_freezes.as_deref().map(weekly_freezes).transpose()?,
         // The use case checks it, once it has the members that it keeps.
         min_plan: body.min_plan.as_ref().map(|plan| unchecked_plan("min_plan", plan)).transpose()?,
     })
@@ -71,12 +73,15 @@ pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
         (rules.approvers.as_ref().map(ids), rules.freezes.iter().map(freeze_body).collect());
     body.exceptions =
         (!rules.exceptions().is_empty()).then(|| rules.exceptions().iter().map(exception_body).collect());
+    body.weekly_freezes =
+        rules.weekly_freezes.as_ref().map(|all| all.iter().map(weekly_freeze_body).collect());
     body.min_plan = rules.min_plan.as_ref().map(readable_plan);
     body
 }
 
-pub(crate) fn policy_body(policy: &Policy) -> PolicyBody {
-    let PolicyPut { approvals, approvers, freezes, min_plan, exceptions, .. } = rules_body(&policy.rules);
+pub(crate) fn policy_body(policy: &Policy, policies: &application::Policies) -> PolicyBody {
+    let PolicyPut { approvals, approvers, freezes, min_plan, exceptions, weekly_freezes, .. } =
+        rules_body(&policy.rules);
     PolicyBody {
         environment: policy.id.name.to_string(),
         approvals,
@@ -85,6 +90,8 @@ pub(crate) fn policy_body(policy: &Policy) -> PolicyBody {
         min_plan,
         version: policy.revision.0,
         exceptions: exceptions.unwrap_or_default(),
+        weekly_freezes: weekly_freezes.unwrap_or_default(),
+        next_weekly_freeze: policies.next_weekly_freeze(policy).as_ref().map(freeze_body),
         warnings: Vec::new(),
         updated_at: policy.updated_at.to_string(),
         updated_by: policy.updated_by.to_string(),

@@ -8,7 +8,8 @@ use application::{ChangeProject, ProjectDetail};
 use domain::limits::{QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX};
 use domain::{DisplayName, Project, ProjectName, Quotas, Retention};
 use guardian_api::{
-    ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange, UsageBody,
+    ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange, SuspensionBody,
+    UsageBody,
 };
 
 pub(super) const DAY_MS: i64 = 24 * 60 * 60 * 1000;
@@ -99,7 +100,11 @@ pub(crate) fn project_body(project: &Project, watchers: &Watchers) -> ProjectBod
     ProjectBody {
         name: project.name.to_string(),
         display_name: project.display_name.as_str().to_owned(),
-        status: "active".to_owned(),
+        status: if project.suspension.is_some() { "suspended" } else { "active" }.to_owned(),
+        suspension: project.suspension.as_ref().map(|one| SuspensionBody {
+            reason: one.reason.as_str().to_owned(),
+            created_at: rfc3339(one.created_at),
+        }),
         created_at: rfc3339(project.created_at),
         updated_at: rfc3339(project.updated_at),
         revision: project.revision.0,

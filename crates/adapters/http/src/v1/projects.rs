@@ -11,8 +11,8 @@ use crate::reply::Reply;
 use crate::state::Api;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
-use domain::{DisplayName, ProjectName};
-use guardian_api::{List, NewProject, ProjectBody, ProjectChange};
+use domain::{DisplayName, ProjectName, Reason, SuspensionChange};
+use guardian_api::{List, NewProject, ProjectBody, ProjectChange, SuspensionPut};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -33,11 +33,10 @@ const BOUNDS: &[&str] = &[
 ];
 
 pub(super) fn routes() -> OpenApiRouter<Api> {
-    OpenApiRouter::new().routes(routes!(list_projects, create_project)).routes(routes!(
-        get_project,
-        update_project,
-        delete_project
-    ))
+    OpenApiRouter::new()
+        .routes(routes!(list_projects, create_project))
+        .routes(routes!(get_project, update_project, delete_project))
+        .routes(routes!(suspend_project, resume_project))
 }
 
 refusals! {
@@ -45,6 +44,7 @@ refusals! {
     CreateRefusals: COMMON, CHANGE, BODY, &[Code::InvalidName, Code::ProjectExists, Code::QuotaExceeded];
     ReadRefusals: COMMON, READ, IN_PROJECT;
     UpdateRefusals: COMMON, CHANGE, BODY, IN_PROJECT;
+    ResumeRefusals: COMMON, CHANGE, IN_PROJECT;
     DeleteRefusals: COMMON, CHANGE, IN_PROJECT, &[Code::ProjectNotEmpty];
 }
 
@@ -148,4 +148,39 @@ async fn delete_project(
     path: ProjectPath,
 ) -> Result<Response, Problem> {
     respond(api.app.delete_project(&change.alone(), path.project).await?, gone)
+}
+
+/// Suspend a project
+///
+/// It then takes no changes and no new credentials. Reads, reports, revocations, aborts and the undo of a guard go on.
+/// Needs `platform:quota:write` on the platform, and the permission to read the project.
+#[utoipa::path(put, path = "/api/v1/projects/{project}/suspension", tag = "projects", params(ProjectPath),
+    request_body = SuspensionPut,
+    responses((status = 200, description = "The project", body = ProjectBody), UpdateRefusals))]
+async fn suspend_project(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ProjectPath,
+    bytes: JsonBody,
+) -> Result<Response, Problem> {
+    let body: SuspensionPut = bytes.parse().await?;
+    let request = SuspensionChange { project: path.project, reason: Some(Reason::parse(&body.reason)?) };
+    let changed = api.app.projects.set_suspension(&change.with(&bytes), request).await?;
+    Ok(Reply::changed(StatusCode::OK, &project_body(&changed.item, &api.watchers), &changed)?.done())
+}
+
+/// Resume a project
+///
+/// Ends its suspension, if it has one. Rollouts go on, and overdue change requests are applied. Needs the same
+/// permissions as the suspension.
+#[utoipa::path(delete, path = "/api/v1/projects/{project}/suspension", tag = "projects", params(ProjectPath),
+    responses((status = 200, description = "The project", body = ProjectBody), ResumeRefusals))]
+async fn resume_project(
+    State(api): State<Api>,
+    change: ChangeContext,
+    path: ProjectPath,
+) -> Result<Response, Problem> {
+    let request = SuspensionChange { project: path.project, reason: None };
+    let changed = api.app.projects.set_suspension(&change.alone(), request).await?;
+    Ok(Reply::changed(StatusCode::OK, &project_body(&changed.item, &api.watchers), &changed)?.done())
 }

@@ -121,6 +121,7 @@ impl AffectedEnvironments {
                 | Event::SchemaRegistered(_)
                 | Event::VersionActivated { .. }
                 | Event::Seed(_)
+                | Event::Suspension(_)
                 | Event::Webhook(_) => {}
             }
         }

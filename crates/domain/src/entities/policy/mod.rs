@@ -3,8 +3,10 @@
 
 mod exception;
 mod rules;
+mod weekly;
 
 pub use exception::PolicyException;
+pub use weekly::{WeekTime, WeeklyFreeze, ZoneOffset};
 
 use crate::entities::rollout::minimum::PlanPlace;
 use crate::{Actor, EnvironmentId, EnvironmentName, Reason, Revision, RolloutPlan, Timestamp, UserId};
@@ -38,6 +40,8 @@ pub struct PolicyRules {
     /// Changes to documents need a rollout whose plan is at least as careful.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_plan: Option<RolloutPlan>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub weekly_freezes: Option<Vec<WeeklyFreeze>>,
 }
 
 /// A time in which only emergency changes are accepted. The fields are in alphabetical order.
@@ -52,6 +56,10 @@ pub struct Freeze {
 impl PolicyRules {
     pub fn exceptions(&self) -> &[PolicyException] {
         self.exceptions.as_deref().unwrap_or_default()
+    }
+
+    pub fn weekly_freezes(&self) -> &[WeeklyFreeze] {
+        self.weekly_freezes.as_deref().unwrap_or_default()
     }
 
     /// The minimum plans of the policy and of its exceptions.
@@ -73,7 +81,18 @@ impl PolicyRules {
     }
 
     /// The freeze at this time; of several, the one that ends last.
-    pub fn freeze_at(&self, at: Timestamp) -> Option<&Freeze> {
+    pub fn freeze_at(&self, at: Timestamp) -> Option<Freeze> {
+        let weekly = self.next_weekly_freeze(at).filter(|one| one.from <= at);
+        weekly.into_iter().chain(self.dated_freeze_at(at).cloned()).max_by_key(|one| one.until)
+    }
+
+    /// The period of a weekly freeze that is in force and ends last, or else the next one.
+    pub fn next_weekly_freeze(&self, at: Timestamp) -> Option<Freeze> {
+        let periods = self.weekly_freezes().iter().filter_map(|weekly| weekly.period_from(at));
+        periods.min_by_key(|one| (one.from.max(at), std::cmp::Reverse(one.until)))
+    }
+
+    fn dated_freeze_at(&self, at: Timestamp) -> Option<&Freeze> {
         self.freezes.iter().filter(|one| (one.from..one.until).contains(&at)).max_by_key(|one| one.until)
     }
 
@@ -91,7 +110,7 @@ impl PolicyRules {
         };
         let stays_frozen = |freeze: &Freeze| {
             let ends =
-                std::iter::successors(Some(freeze.from.max(at)), |at| Some(self.freeze_at(*at)?.until));
+                std::iter::successors(Some(freeze.from.max(at)), |at| Some(self.dated_freeze_at(*at)?.until));
             ends.last() >= Some(freeze.until)
         };
         let keeps_plan = old
@@ -103,6 +122,10 @@ impl PolicyRules {
             && self.exceptions() == old.exceptions()
             && has_no_new_approver
             && old.freezes.iter().all(stays_frozen)
+            && old
+                .weekly_freezes()
+                .iter()
+                .all(|old| self.weekly_freezes().iter().any(|new| new.includes(old, at)))
     }
 }
 

@@ -41,7 +41,8 @@ impl PolicyRules {
     }
 
     fn format_version(&self) -> u32 {
-        let own = if self.exceptions.is_some() { COHORT_FORMAT_VERSION } else { REVIEW_FORMAT_VERSION };
+        let is_newer = self.exceptions.is_some() || self.weekly_freezes.is_some();
+        let own = if is_newer { COHORT_FORMAT_VERSION } else { REVIEW_FORMAT_VERSION };
         self.plans().map(RolloutPlan::format_version).fold(own, u32::max)
     }
 }
@@ -83,7 +84,12 @@ impl<'a> EntityEvent<'a> for &'a PolicyEvent {
 
     fn audit(&self) -> Option<AuditChange<'a>> {
         let action = if self.rules.is_some() { ChangeAction::PolicySet } else { ChangeAction::PolicyDelete };
-        Some(AuditChange { policy: self.rules.as_ref(), ..AuditChange::new(action, &self.id) })
+        // The record names the zones, and leaves out their long tables.
+        let mut policy = self.rules.clone();
+        for weekly in policy.iter_mut().filter_map(|rules| rules.weekly_freezes.as_mut()).flatten() {
+            weekly.offsets.clear();
+        }
+        Some(AuditChange { policy: policy.map(Box::new), ..AuditChange::new(action, &self.id) })
     }
 
     fn effect(&self, before: &State) -> Option<EventEffect<'a>> {

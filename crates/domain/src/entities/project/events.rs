@@ -87,7 +87,9 @@ fn create_project(state: &mut State, committed: &Commit, name: &ProjectName, dis
         retention: Retention::default(),
         layers_hold: None,
         purge_after_ms: None,
+        secret_max_age_ms: None,
         key_holds: BTreeMap::new(),
+        suspension: None,
     };
     state.projects.insert(name.clone(), project);
 }

@@ -3,11 +3,12 @@
 mod commands;
 mod events;
 mod quotas;
+mod suspension;
 pub(crate) mod usage;
 
 use crate::{
-    ConfigKey, DisplayName, KeptField, KeptFields, LayersHold, ProjectName, Quotas, Retention, Revision,
-    Timestamp,
+    ConfigKey, DisplayName, KeptField, KeptFields, LayersHold, ProjectName, Quotas, Reason, Retention,
+    Revision, Timestamp,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -36,9 +37,14 @@ pub struct Project {
     /// How long after its deletion a config is purged, in milliseconds; `None` means never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub purge_after_ms: Option<i64>,
+    /// The age at which a secret value opens an alert, in milliseconds; `None` means never.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret_max_age_ms: Option<i64>,
     /// The config keys to which one request blocks changes by all other requests, in every layered environment.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub key_holds: BTreeMap<ConfigKey, LayersHold>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub suspension: Option<Box<Suspension>>,
 }
 
 /// A change to a project. `None` leaves a value unchanged.
@@ -84,4 +90,18 @@ pub struct ProjectBounds {
     pub name: ProjectName,
     pub quotas: Quotas,
     pub retention: Retention,
+}
+
+/// Why and since when a project takes no changes.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct Suspension {
+    pub reason: Reason,
+    pub created_at: Timestamp,
+}
+
+/// Suspends a project, or resumes it if `reason` is `None`. It is both the command and its event.
+#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct SuspensionChange {
+    pub project: ProjectName,
+    pub reason: Option<Reason>,
 }

@@ -114,6 +114,7 @@ proptest! {
 fn a_policy_is_as_strict_only_if_it_refuses_all_that_the_old_one_would() {
     let rules = |approvals, approvers: Option<&[&str]>, freezes: &[(i64, i64)]| PolicyRules {
         exceptions: None,
+        weekly_freezes: None,
         approvals,
         min_plan: None,
         approvers: approvers.map(|all| all.iter().map(|id| UserId::parse(id).expect("an id")).collect()),

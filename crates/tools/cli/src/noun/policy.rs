@@ -4,6 +4,7 @@
 //! the same.
 
 use super::policy_exception::{self, ExceptionVerb};
+use super::policy_weekly::{self, WeeklyFreezeVerb};
 use super::whole;
 use crate::change::ChangeArgs;
 use crate::complete;
@@ -47,6 +48,9 @@ pub enum PolicyVerb {
     /// Lift a freeze. One that is in force needs --emergency
     #[command(after_help = "Example: guardian policy unfreeze prod --covering 2026-11-27 --propose")]
     Unfreeze(UnfreezeArgs),
+    /// Freezes that repeat every week
+    #[command(subcommand)]
+    WeeklyFreeze(WeeklyFreezeVerb),
     /// Remove the protection of an environment
     #[command(after_help = "Example: guardian policy delete prod --propose")]
     Delete(DeleteArgs),
@@ -106,7 +110,7 @@ pub struct UnfreezeArgs {
     /// Lift the freezes that include this time
     #[arg(long, value_name = "TIME", value_parser = GivenTime::future, default_value = "now")]
     covering: GivenTime,
-    /// Lift all freezes
+    /// Lift all freezes, except the weekly ones
     #[arg(long, conflicts_with = "covering")]
     all: bool,
     #[command(flatten)]
@@ -157,6 +161,7 @@ impl ProtectedArg {
                 let is_newer =
                     !policy.exceptions.is_empty() || body.min_plan.as_ref().is_some_and(has_format_4);
                 body.exceptions = is_newer.then_some(policy.exceptions);
+                body.weekly_freezes = Some(policy.weekly_freezes).filter(|all| !all.is_empty());
             }
             Err(error) if error.code() == Some(Code::PolicyNotFound) && approvals.is_some() => {}
             Err(error) => return Err(error.into()),
@@ -202,6 +207,7 @@ pub async fn run(invocation: &Invocation, command: PolicyVerb) -> Result {
         }
         PolicyVerb::Set(args) => set(invocation, &args).await,
         PolicyVerb::Exception(command) => policy_exception::run(invocation, &command).await,
+        PolicyVerb::WeeklyFreeze(command) => policy_weekly::run(invocation, &command).await,
         PolicyVerb::Freeze(args) => freeze(invocation, &args).await,
         PolicyVerb::Unfreeze(args) => unfreeze(invocation, &args).await,
         PolicyVerb::Delete(DeleteArgs { protected, change }) => {
@@ -283,6 +289,9 @@ async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
                 "warning: the freeze is in force, so it also holds the request to lift it; to lift it now, use --emergency REASON",
             );
         }
+        if policy.weekly_freezes.is_some() {
+            note("note: this ignores weekly freezes; see `guardian policy weekly-freeze remove --help`");
+        }
         if !lifted.is_empty() {
             return Ok(());
         }
@@ -345,6 +354,7 @@ fn next_freeze(policy: &PolicyBody) -> String {
     let next = policy
         .freezes
         .iter()
+        .chain(&policy.next_weekly_freeze)
         .filter(|freeze| !has_ended(freeze, now))
         .min_by_key(|freeze| parse_time(&freeze.from));
     match next {
@@ -384,6 +394,7 @@ fn describe(policy: &PolicyBody) -> String {
         .chain(facts)
         .chain(exceptions)
         .chain(freezes)
+        .chain(policy_weekly::describe(policy))
         .collect::<Vec<_>>()
         .join("\n")
 }

@@ -1,6 +1,6 @@
 //! `guardian project`.
 
-use super::{NameArg, keeping, purge, whole};
+use super::{NameArg, keeping, purge, secret_policy, whole};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::invocation::{Confirmation, Invocation};
 use crate::output::{ListTable, ago};
@@ -8,6 +8,7 @@ use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
     NewProject, NoBody, ProjectBody, ProjectChange, QuotasBody, QuotasChange, RetentionBody, RetentionChange,
+    SuspensionPut,
 };
 use guardian_toolkit::failure::{Failure, Result};
 use serde_json::{Value, json};
@@ -33,6 +34,28 @@ pub enum ProjectCommand {
     /// Show or set after how many days deleted configs are purged
     #[command(after_help = "Example: guardian project purge-policy shop --after-days 30")]
     PurgePolicy(purge::PurgePolicyArgs),
+    /// Show or set the maximum age of secret values, and list those that are older
+    #[command(after_help = "Example: guardian project secret-policy shop --max-age-days 90")]
+    SecretPolicy(secret_policy::SecretPolicyArgs),
+    /// Refuse changes and new credentials in a project. Its reads go on
+    #[command(after_help = "Example: guardian project suspend shop --reason 'incident 4711'")]
+    Suspend {
+        /// Name of the project
+        name: String,
+        /// Shown to all who may read the project
+        #[arg(long, value_name = "TEXT")]
+        reason: String,
+        #[command(flatten)]
+        change: DirectChangeArgs,
+    },
+    /// End the suspension of a project
+    #[command(after_help = "Example: guardian project resume shop")]
+    Resume {
+        /// Name of the project
+        name: String,
+        #[command(flatten)]
+        change: DirectChangeArgs,
+    },
     /// Delete a project that has no configs
     #[command(after_help = "Example: guardian project delete shop")]
     Delete(DeleteArgs),
@@ -109,9 +132,12 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
         ProjectCommand::List => {
             let projects =
                 whole(invocation.call(Method::GET, &["projects"])?).pages::<ProjectBody>().all().await?;
-            let table = ListTable::new("projects", "NAME", |project: &ProjectBody| project.name.clone())
+            let mut table = ListTable::new("projects", "NAME", |project: &ProjectBody| project.name.clone())
                 .column("DISPLAY NAME", |project| project.display_name.clone())
                 .column("CREATED", |project| ago(&project.created_at));
+            if projects.iter().any(|project| project.suspension.is_some()) {
+                table = table.column("STATUS", |project| project.status.clone());
+            }
             invocation.out.list(&projects, &table)
         }
         ProjectCommand::Get(NameArg { name }) => {
@@ -130,6 +156,18 @@ pub async fn run(invocation: &Invocation, command: ProjectCommand) -> Result {
         ProjectCommand::Update(args) => update(invocation, args).await,
         ProjectCommand::Purge(args) => purge::purge(invocation, args).await,
         ProjectCommand::PurgePolicy(args) => purge::policy(invocation, args).await,
+        ProjectCommand::SecretPolicy(args) => secret_policy::run(invocation, args).await,
+        ProjectCommand::Suspend { name, reason, change } => {
+            let call = invocation.call(Method::PUT, &["projects", &name, "suspension"])?;
+            let done =
+                |_: &ProjectBody| Confirmation::new(&name, format!("The project {name} is suspended."));
+            invocation.change(call.body(&SuspensionPut::new(reason)), &change.into(), done).await
+        }
+        ProjectCommand::Resume { name, change } => {
+            let call = invocation.call(Method::DELETE, &["projects", &name, "suspension"])?;
+            let done = |_: &ProjectBody| Confirmation::new(&name, format!("The project {name} is active."));
+            invocation.change(call, &change.into(), done).await
+        }
         ProjectCommand::Delete(DeleteArgs { name, change }) => {
             let call = invocation.call(Method::DELETE, &["projects", &name])?;
             let done = |_: &NoBody| Confirmation::new(&name, format!("Deleted the project {name}."));

@@ -35,7 +35,7 @@ refusals! {
     BeginRefusals: ANONYMOUS, &[Code::ProviderNotFound, Code::ProviderInvalid, Code::ProviderUnavailable];
     FinishRefusals: ANONYMOUS, &[Code::ProviderNotFound, Code::ProviderInvalid, Code::ProviderUnavailable,
         Code::ProviderRefused,
-        Code::RegistrationClosed, Code::SignInFailed, Code::Taken, Code::UserLocked];
+        Code::RegistrationClosed, Code::SignInFailed, Code::Taken, Code::UserLocked, Code::ProjectSuspended];
 }
 
 /// List identity providers

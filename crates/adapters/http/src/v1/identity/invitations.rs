@@ -21,7 +21,7 @@ refusals! {
     ListRefusals: COMMON, IDENTITY;
     CreateRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::RegistrationClosed, Code::Taken,
         Code::QuotaExceeded, Code::BeyondOwnRights, Code::RoleNotFound, Code::ProjectNotFound,
-        Code::OrganisationNotFound];
+        Code::OrganisationNotFound, Code::ProjectSuspended];
     RevokeRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::InvitationNotFound];
 }
 

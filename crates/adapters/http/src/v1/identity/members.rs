@@ -47,7 +47,7 @@ const CHANGED: &[Code] = &[
 refusals! {
     ProjectListRefusals: COMMON, IDENTITY, LIST, IN_PROJECT;
     ProjectRefusals: COMMON, IDENTITY, IN_PROJECT, &[Code::MemberNotFound];
-    ProjectPutRefusals: COMMON, IDENTITY, BODY, IN_PROJECT, CHANGED;
+    ProjectPutRefusals: COMMON, IDENTITY, BODY, IN_PROJECT, CHANGED, &[Code::ProjectSuspended];
     ProjectDeleteRefusals: COMMON, IDENTITY, IN_PROJECT, CHANGED;
     ListRefusals: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::OrganisationNotFound];
     ReadRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::OrganisationNotFound, Code::MemberNotFound];

@@ -6,7 +6,9 @@ mod guard;
 mod plans;
 mod schedules;
 mod steering;
+mod suspension;
 mod unsealing;
+mod weekly_freezes;
 
 use crate::support::{Answer, PROJECT, Server};
 use application::jobs::{Job, JobBoard, JobTime};

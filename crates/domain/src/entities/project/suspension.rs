@@ -1,0 +1,83 @@
+//! The suspension of a project, and the one check that enforces it on every command.
+
+use crate::audit::change::AuditChange;
+use crate::entities::rollout::guard::undone;
+use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
+use crate::limits::COHORT_FORMAT_VERSION;
+use crate::{
+    Actor, ChangeAction, Command, CommandProperties, CommandWeight, Commit, ContractCommand, EffectAction,
+    Event, EventEffect, Permission, ProjectName, Proposal, Reason, Receipt, Rejection, Resource,
+    ResourceKind, State, Suspension, SuspensionChange, WebhookCommand,
+};
+
+impl<'a> EntityCommand<'a> for &'a SuspensionChange {
+    fn properties(&self) -> CommandProperties<'a> {
+        CommandProperties::new(Some(&self.project), CommandWeight::Upkeep, COHORT_FORMAT_VERSION)
+    }
+
+    fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
+        decision.require(Permission::QuotaWrite, Resource::Platform)?;
+        // The receipt is the project.
+        decision.require(Permission::ProjectRead, Resource::Project(&self.project))?;
+        decision.existing_project(&self.project)?;
+        Ok(vec![Event::Suspension((*self).clone())])
+    }
+}
+
+impl<'a> EntityEvent<'a> for &'a SuspensionChange {
+    /// The project keeps its revision, so that its open change requests do not become stale.
+    fn evolve(&self, state: &mut State, committed: &Commit) {
+        if let Some(project) = state.projects.get_mut(&self.project) {
+            let created_at = project.suspension.as_ref().map_or(committed.at, |old| old.created_at);
+            project.suspension =
+                self.reason.clone().map(|reason| Box::new(Suspension { reason, created_at }));
+        }
+    }
+
+    fn audit(&self) -> Option<AuditChange<'a>> {
+        let reason = self.reason.as_ref().map(Reason::as_str);
+        let action =
+            if reason.is_some() { ChangeAction::ProjectSuspend } else { ChangeAction::ProjectResume };
+        Some(AuditChange { reason, ..AuditChange::new(action, &self.project) })
+    }
+
+    fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
+        Some(EventEffect::new(EffectAction::Update, ResourceKind::Project, &self.project, None))
+    }
+
+    fn receipt(&self, after: &State, _: &[Event]) -> Option<Receipt> {
+        after.project(&self.project).cloned().map(Receipt::Project)
+    }
+}
+
+impl State {
+    pub fn is_suspended(&self, project: &ProjectName) -> bool {
+        self.project(project).is_some_and(|project| project.suspension.is_some())
+    }
+
+    /// Refuses a command that changes a suspended project.
+    pub(crate) fn require_unsuspended(
+        &self,
+        proposal: &Proposal<Command>,
+        events: &[Event],
+    ) -> Result<(), Rejection> {
+        let CommandProperties { project, operations, .. } = proposal.command.properties();
+        let others = operations.iter().map(|one| &one.id().project).filter(|name| Some(*name) != project);
+        match project.into_iter().chain(others).find(|name| self.is_suspended(name)) {
+            Some(name) if !is_exempt(proposal, events) => Err(Rejection::ProjectSuspended(name.clone())),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Whether a suspended project accepts the command. A new command is refused unless it is upkeep.
+fn is_exempt(proposal: &Proposal<Command>, events: &[Event]) -> bool {
+    match &proposal.command {
+        // Applications register their contracts when they start. Seeds and sealing belong to the cluster.
+        Command::Contract(ContractCommand::Register(_) | ContractCommand::Resume { .. })
+        | Command::Seed(_)
+        | Command::Webhook(WebhookCommand::Seal(_)) => true,
+        Command::Contract(ContractCommand::Delete { .. }) => proposal.actor == Actor::System,
+        other => other.properties().weight == CommandWeight::Upkeep || undone(events).is_some(),
+    }
+}
