@@ -18,13 +18,13 @@ info:
     The response `default` stands for every refusal. It lists the codes of the operation by status.
     `/problems/<code>` explains a code. General codes are listed only here:
 
-    - every operation: `unknown_parameter`, `invalid_precondition`, `conflicting_credentials`, `invalid_host`, `not_acceptable`, `unauthenticated`, `forbidden`, `csrf_failed`, `second_factor_required`, `uri_too_long`, `headers_too_large`, `rate_limited`, `internal`, `no_leader`, `overloaded`, `invalid_parameter`, `behind`, `unavailable`
+    - every operation: `unknown_parameter`, `invalid_precondition`, `conflicting_credentials`, `invalid_host`, `not_acceptable`, `unauthenticated`, `forbidden`, `network_not_allowed`, `csrf_failed`, `second_factor_required`, `uri_too_long`, `headers_too_large`, `rate_limited`, `internal`, `no_leader`, `overloaded`, `invalid_parameter`, `behind`, `unavailable`
     - operations on users, sessions and the audit: `invalid_parameter`, `outcome_unknown`, `unavailable`, `behind`, `identity_unavailable`, `too_many_attempts`
     - operations with parameters in the path: `invalid_name`
     - operations with the parameter `project`: `project_not_found`
     - operations with the parameter `environment`: `environment_not_found`
     - operations with the parameter `page_token`: `invalid_page_token`
-    - operations with the header `Idempotency-Key`: `invalid_parameter`, `invalid_idempotency_key`, `idempotency_key_reused`, `disk_full`, `read_only`, `upgrade_incomplete`, `outcome_unknown`
+    - operations with the header `Idempotency-Key`: `invalid_parameter`, `invalid_idempotency_key`, `idempotency_key_reused`, `disk_full`, `read_only`, `project_suspended`, `upgrade_incomplete`, `outcome_unknown`
     - operations with a body: `invalid_json`, `request_timeout`, `body_too_large`, `unsupported_media_type`, `invalid_body`, `unknown_field`, `nesting_too_deep`
   license: {name: Apache-2.0, identifier: Apache-2.0}
   version: 0.3.0
@@ -52,6 +52,35 @@ paths:
                   x: 11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo
         default: {$ref: '#/components/responses/Refusal'}
       security: []
+  /api/v1/access:
+    get:
+      tags: [users]
+      summary: List who may do what
+      description: |-
+        The grants of users, API keys, join tokens and trust rules that reach a project, an environment or a config, also
+        through bases. Without `project`: the grants on the platform or, with `principal`, all its grants. Grants that the
+        caller may not read are counted in `withheld`.
+      operationId: list_access
+      parameters:
+      - $ref: '#/components/parameters/ProjectQuery'
+      - $ref: '#/components/parameters/EnvironmentQuery'
+      - $ref: '#/components/parameters/SingleKeyQuery'
+      - name: permission
+        in: query
+        description: Only this permission.
+        schema: {type: string, maxLength: 64}
+        example: config:document:write
+      - name: principal
+        in: query
+        description: 'Only this principal: `user:<id>` or `api-key:<id>`.'
+        schema: {type: string, maxLength: 128, pattern: '^(user|api-key):[a-z0-9_-]+$'}
+      responses:
+        '200':
+          description: The grants
+          content: {application/json: {schema: {$ref: '#/components/schemas/AccessReport'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 400 `invalid_name`; 404 `user_not_found`, `api_key_not_found`; 422 `invalid_body`
   /api/v1/audit:
     get:
       tags: [audit]
@@ -73,6 +102,25 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/AuditRecordListResponse'}
         default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/audit/events:
+    get:
+      tags: [audit]
+      summary: Read the audit forwards
+      description: Oldest first, without gaps or repetitions. One request examines at most 1000 records, and returns those that match.
+      operationId: list_audit_events
+      parameters:
+      - $ref: '#/components/parameters/AfterQuery'
+      - $ref: '#/components/parameters/ActorQuery'
+      - $ref: '#/components/parameters/ActionQuery'
+      - $ref: '#/components/parameters/ResourceQuery'
+      - $ref: '#/components/parameters/OutcomeQuery'
+      - $ref: '#/components/parameters/FromQuery'
+      - $ref: '#/components/parameters/UntilQuery'
+      responses:
+        '200': {$ref: '#/components/responses/AuditEventsResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 409 `audit_cursor_unknown`; 410 `audit_cursor_pruned`
   /api/v1/audit/verification:
     get:
       tags: [audit]
@@ -94,11 +142,7 @@ paths:
         not exist.
       operationId: list_actions
       parameters:
-      - name: project
-        in: query
-        description: The project. The default is the platform.
-        schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-        example: demo
+      - $ref: '#/components/parameters/ProjectQuery'
       - $ref: '#/components/parameters/EnvironmentQuery'
       - $ref: '#/components/parameters/SingleKeyQuery'
       - $ref: '#/components/parameters/ConsistencyQuery'
@@ -158,7 +202,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/EnrolledInstance'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_name`; 403 `quota_exceeded`; 409 `enrolment_unavailable`, `join_token_spent`, `instance_enrolled`; 503 `read_only`; 507 `disk_full`
+          description: 400 `invalid_name`; 403 `quota_exceeded`; 409 `enrolment_unavailable`, `join_token_spent`, `instance_enrolled`, `project_suspended`; 503 `read_only`; 507 `disk_full`
       security: []
   /api/v1/auth/exchange:
     post:
@@ -260,6 +304,16 @@ paths:
         '204': {$ref: '#/components/responses/NoContent', description: The password is set}
         default: {$ref: '#/components/responses/Refusal', description: '401 `sign_in_failed`, `session_over`'}
       security: []
+  /api/v1/auth/personal-data:
+    get:
+      tags: [auth]
+      summary: Export the caller's personal data
+      description: Only `audit` differs between the pages.
+      operationId: export_own_data
+      parameters: [{$ref: '#/components/parameters/PageSizeQuery'}, {$ref: '#/components/parameters/PageTokenQuery'}]
+      responses:
+        '200': {$ref: '#/components/responses/PersonalDataResponse'}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/auth/providers:
     get:
       tags: [auth]
@@ -317,7 +371,7 @@ paths:
         '303': {$ref: '#/components/responses/NoContent', description: The redirect to the console}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 401 `provider_refused`, `sign_in_failed`; 403 `registration_closed`, `user_locked`; 404 `provider_not_found`; 409 `taken`; 502 `provider_invalid`; 503 `provider_unavailable`
+          description: 401 `provider_refused`, `sign_in_failed`; 403 `registration_closed`, `user_locked`; 404 `provider_not_found`; 409 `taken`, `project_suspended`; 502 `provider_invalid`; 503 `provider_unavailable`
       security: []
   /api/v1/auth/refresh:
     post:
@@ -343,7 +397,7 @@ paths:
         '201': {$ref: '#/components/responses/UserCreated'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_name`; 403 `registration_closed`, `quota_exceeded`; 404 `invitation_not_found`; 409 `taken`
+          description: 400 `invalid_name`; 403 `registration_closed`, `quota_exceeded`; 404 `invitation_not_found`; 409 `project_suspended`, `taken`
       security: []
   /api/v1/auth/second-factor:
     post:
@@ -569,7 +623,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/ActiveVersion'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 409 `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`, `member_unreachable`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 409 `project_suspended`, `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`, `member_unreachable`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/audit-retention:
     get:
       tags: [cluster]
@@ -596,7 +650,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 409 `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 409 `project_suspended`, `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/backup:
     get:
       tags: [cluster]
@@ -655,7 +709,19 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Leader'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 404 `member_not_found`; 409 `upgrade_incomplete`, `contended`; 422 `idempotency_key_reused`; 503 `read_only`, `no_successor`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 404 `member_not_found`; 409 `project_suspended`, `upgrade_incomplete`, `contended`; 422 `idempotency_key_reused`; 503 `read_only`, `no_successor`; 504 `outcome_unknown`; 507 `disk_full`
+  /api/v1/cluster/limited-principals:
+    get:
+      tags: [cluster]
+      summary: List the principals that are limited most
+      description: Counts the requests that all members have refused at a rate limit, or at a limit of the node. Works without a leader.
+      operationId: list_limited_principals
+      responses:
+        '200':
+          description: The principals
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/LimitedList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/cluster/log-filter:
     get:
       tags: [cluster]
@@ -705,7 +771,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Member'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `member_not_found`; 409 `upgrade_incomplete`, `contended`, `member_exists`, `member_not_joining`, `member_removed`, `last_voter`, `quorum_at_risk`; 422 `idempotency_key_reused`; 503 `read_only`, `member_behind`, `member_unreachable`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `member_not_found`; 409 `project_suspended`, `upgrade_incomplete`, `contended`, `member_exists`, `member_not_joining`, `member_removed`, `last_voter`, `quorum_at_risk`; 422 `idempotency_key_reused`; 503 `read_only`, `member_behind`, `member_unreachable`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/members/{member}:
     delete:
       tags: [cluster]
@@ -719,7 +785,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Removed}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `member_not_found`; 409 `upgrade_incomplete`, `contended`, `last_voter`, `quorum_at_risk`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 403 `quota_exceeded`; 404 `member_not_found`; 409 `project_suspended`, `upgrade_incomplete`, `contended`, `last_voter`, `quorum_at_risk`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
     patch:
       tags: [cluster]
       summary: Change the addresses of a member
@@ -733,7 +799,7 @@ paths:
         '200': {$ref: '#/components/responses/MemberResponse', description: The member}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 404 `member_not_found`; 409 `upgrade_incomplete`, `contended`, `member_exists`, `member_not_joining`, `member_removed`; 422 `idempotency_key_reused`; 503 `read_only`, `member_unreachable`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 404 `member_not_found`; 409 `project_suspended`, `upgrade_incomplete`, `contended`, `member_exists`, `member_not_joining`, `member_removed`; 422 `idempotency_key_reused`; 503 `read_only`, `member_unreachable`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/read-only:
     put:
       tags: [cluster]
@@ -749,7 +815,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 409 `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 409 `project_suspended`, `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/secret-key:
     get:
       tags: [cluster]
@@ -777,7 +843,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Discarded}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 404 `project_not_found`; 409 `upgrade_incomplete`, `seed_change_refused`, `secrets_not_configured`; 422 `idempotency_key_reused`; 503 `read_only`, `secret_key_unavailable`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 404 `project_not_found`; 409 `project_suspended`, `upgrade_incomplete`, `seed_change_refused`, `secrets_not_configured`; 422 `idempotency_key_reused`; 503 `read_only`, `secret_key_unavailable`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/secret-key/rotate:
     post:
       tags: [cluster]
@@ -796,7 +862,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/KeyRotation'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_idempotency_key`; 409 `upgrade_incomplete`, `seed_change_refused`, `secrets_not_configured`; 422 `idempotency_key_reused`; 503 `read_only`, `secret_key_unavailable`; 504 `outcome_unknown`; 507 `disk_full`
+          description: 400 `invalid_idempotency_key`; 409 `project_suspended`, `upgrade_incomplete`, `seed_change_refused`, `secrets_not_configured`; 422 `idempotency_key_reused`; 503 `read_only`, `secret_key_unavailable`; 504 `outcome_unknown`; 507 `disk_full`
   /api/v1/cluster/snapshot:
     post:
       tags: [cluster]
@@ -945,7 +1011,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/CreatedInvitation'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `invalid_name`; 403 `registration_closed`, `quota_exceeded`, `beyond_own_rights`; 404 `role_not_found`, `project_not_found`, `organisation_not_found`; 409 `taken`
+          description: 400 `invalid_name`; 403 `registration_closed`, `quota_exceeded`, `beyond_own_rights`; 404 `role_not_found`, `project_not_found`, `organisation_not_found`; 409 `taken`, `project_suspended`
   /api/v1/invitations/{invitation}:
     delete:
       tags: [users]
@@ -1256,10 +1322,7 @@ paths:
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ProjectChange'}}}, required: true}
       responses:
-        '200':
-          description: The project
-          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
-          content: {application/json: {schema: {$ref: '#/components/schemas/ProjectResult'}}}
+        '200': {$ref: '#/components/responses/ProjectResultResponse'}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
@@ -1478,6 +1541,26 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/AuditRecordListResponse'}
         default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/projects/{project}/audit/events:
+    get:
+      tags: [audit]
+      summary: Read the audit of a project forwards
+      description: As `GET /api/v1/audit/events`, with the records of the project only.
+      operationId: list_project_audit_events
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/AfterQuery'
+      - $ref: '#/components/parameters/ActorQuery'
+      - $ref: '#/components/parameters/ActionQuery'
+      - $ref: '#/components/parameters/ResourceQuery'
+      - $ref: '#/components/parameters/OutcomeQuery'
+      - $ref: '#/components/parameters/FromQuery'
+      - $ref: '#/components/parameters/UntilQuery'
+      responses:
+        '200': {$ref: '#/components/responses/AuditEventsResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 409 `audit_cursor_unknown`; 410 `audit_cursor_pruned`
   /api/v1/projects/{project}/changes:
     get:
       tags: [changes]
@@ -3048,7 +3131,7 @@ paths:
         '200': {$ref: '#/components/responses/RoleMemberResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `beyond_own_rights`, `quota_exceeded`; 404 `user_not_found`, `group_not_found`, `role_not_found`, `organisation_not_found`, `member_not_found`; 409 `last_administrator`
+          description: 403 `beyond_own_rights`, `quota_exceeded`; 404 `user_not_found`, `group_not_found`, `role_not_found`, `organisation_not_found`, `member_not_found`; 409 `last_administrator`, `project_suspended`
     delete:
       tags: [users]
       summary: Revoke the role of a subject in a project
@@ -3471,6 +3554,73 @@ paths:
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/SearchItemList'}}}
         default: {$ref: '#/components/responses/Refusal', description: '410 `history_pruned`'}
+  /api/v1/projects/{project}/secret-policy:
+    get:
+      tags: [projects]
+      summary: Read the secret policy
+      description: The maximum age of secret values, and the values that are older. The list follows a change after about 20 seconds.
+      operationId: get_secret_policy
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The policy
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/SecretPolicy'}}}
+        default: {$ref: '#/components/responses/Refusal'}
+    put:
+      tags: [projects]
+      summary: Set the secret policy
+      description: A secret value past the maximum age opens an alert, and stays valid. Needs format version 4.
+      operationId: put_secret_policy
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/SecretPolicyChange'}}}
+        required: true
+      responses:
+        '200':
+          description: The policy
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/SecretPolicyResult'}}}
+        default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/projects/{project}/suspension:
+    put:
+      tags: [projects]
+      summary: Suspend a project
+      description: |-
+        It then takes no changes and no new credentials. Reads, reports, revocations, aborts and the undo of a guard go on.
+        Needs `platform:quota:write` on the platform, and the permission to read the project.
+      operationId: suspend_project
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/SuspensionPut'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/ProjectResultResponse'}
+        default: {$ref: '#/components/responses/Refusal'}
+    delete:
+      tags: [projects]
+      summary: Resume a project
+      description: |-
+        Ends its suspension, if it has one. Rollouts go on, and overdue change requests are applied. Needs the same
+        permissions as the suspension.
+      operationId: resume_project
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/ProjectResultResponse'}
+        default: {$ref: '#/components/responses/Refusal'}
   /api/v1/projects/{project}/transactions:
     post:
       tags: [configs]
@@ -3837,13 +3987,7 @@ paths:
         The record stays, because the history refers to it. API keys that the user created stay valid unless
         `revoke_api_keys` is `true`; the response lists them.
       operationId: deactivate_user
-      parameters:
-      - $ref: '#/components/parameters/UserPath'
-      - name: revoke_api_keys
-        in: query
-        description: '`true`: revoke the API keys that the user created, directly or through another API key.'
-        schema: {type: boolean}
-        example: true
+      parameters: [{$ref: '#/components/parameters/UserPath'}, {$ref: '#/components/parameters/RevokeApiKeysQuery'}]
       responses:
         '200': {$ref: '#/components/responses/UpdatedUserResponse'}
         default:
@@ -3903,6 +4047,32 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `beyond_own_rights`; 404 `user_not_found`, `session_not_found`, `second_factor_not_found`; 409 `last_administrator`; 422 `invalid_body`
+  /api/v1/users/{user}/personal-data:
+    get:
+      tags: [users]
+      summary: Export the personal data of a user
+      description: Needs the permissions to read users and the audit of the platform. Only `audit` differs between the pages.
+      operationId: export_user_data
+      parameters:
+      - $ref: '#/components/parameters/UserPath'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      responses:
+        '200': {$ref: '#/components/responses/PersonalDataResponse'}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `user_not_found`'}
+    delete:
+      tags: [users]
+      summary: Erase the personal data of a user
+      description: |-
+        Permanently removes the name, addresses, credentials and roles. The id stays, and the audit stays verifiable. API
+        keys that the user created stay valid unless `revoke_api_keys` is `true`; the response lists them.
+      operationId: erase_user
+      parameters: [{$ref: '#/components/parameters/UserPath'}, {$ref: '#/components/parameters/RevokeApiKeysQuery'}]
+      responses:
+        '200': {$ref: '#/components/responses/UpdatedUserResponse', description: What is left of the user}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `taken`, `last_administrator`, `upgrade_incomplete`; 422 `invalid_body`
   /api/v1/users/{user}/second-factor:
     delete:
       tags: [users]
@@ -3947,6 +4117,29 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `beyond_own_rights`; 404 `user_not_found`, `session_not_found`, `second_factor_not_found`; 409 `last_administrator`; 422 `invalid_body`
+  /api/v1/users/{user}/sign-in-delay:
+    get:
+      tags: [users]
+      summary: Read the sign-in delay of a user
+      description: Covers wrong passwords and second factors from all networks, but not the counter that a network has for all accounts.
+      operationId: get_sign_in_delay
+      parameters: [{$ref: '#/components/parameters/UserPath'}]
+      responses:
+        '200':
+          description: The delay
+          content: {application/json: {schema: {$ref: '#/components/schemas/SignInDelay'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `user_not_found`'}
+    delete:
+      tags: [users]
+      summary: Lift the sign-in delay of a user
+      description: Resets the account's counters of failures. The caller must have all rights of the user, and must not be that user.
+      operationId: lift_sign_in_delay
+      parameters: [{$ref: '#/components/parameters/UserPath'}]
+      responses:
+        '204': {$ref: '#/components/responses/NoContent', description: The delay is lifted}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `beyond_own_rights`; 404 `user_not_found`; 422 `invalid_body`
   /docs:
     get:
       tags: [operations]
@@ -4026,6 +4219,61 @@ paths:
       security: []
 components:
   schemas:
+    AccessGrant:
+      type: object
+      description: One grant of one principal.
+      required: [principal, kind, permissions, through_bases]
+      properties:
+        environments:
+          type: array
+          items: {type: string}
+          description: The environments of the grant; absent for all.
+        group: {type: string, description: 'The group that has the role. The user is in it, or in a group within it.'}
+        key_prefixes:
+          type: array
+          items: {type: string}
+          description: The prefixes of config keys of the grant; absent for all.
+        kind: {type: string, description: '`user`, `api_key`, `join_token` or `trust_rule`.'}
+        name:
+          type: string
+          description: The name of the key, or the email address of the user if the caller may see it.
+        organisation: {type: string, description: The organisation in which the role was granted.}
+        permissions:
+          type: array
+          items: {type: string}
+          description: What the grant allows on the resource, or on a part of it.
+        principal: {type: string, description: '`user:<id>` or `api-key:<id>`, as in the audit.'}
+        project: {type: string, description: 'The project; absent for the platform with all projects.'}
+        role: {type: string, description: The role of a user.}
+        through_bases:
+          type: array
+          items: {$ref: '#/components/schemas/BaseAccess'}
+          description: What it reaches only through inheritance.
+      example:
+        kind: user
+        name: ann@example.org
+        permissions: ['config:document:write']
+        principal: user:0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23
+        project: demo
+        role: editor
+        through_bases: []
+    AccessReport:
+      type: object
+      description: The grants that reach a resource.
+      required: [items, withheld, includes_users]
+      properties:
+        includes_users:
+          type: boolean
+          description: False if users are missing because the node has no identity database.
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/AccessGrant'}
+          description: The grants that the caller may read, sorted by name. A principal may have several.
+        withheld:
+          type: array
+          items: {$ref: '#/components/schemas/WithheldAccess'}
+          description: The other grants. Unless this is empty, `items` is not the whole answer.
+      example: {includes_users: true, items: [], withheld: []}
     AccessRole:
       type: object
       description: A role.
@@ -4203,8 +4451,8 @@ components:
           type: string
           description: |-
             `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
-            `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused` or
-            `schedule_missed`.
+            `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
+            `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue` or `api_key_expiring`.
             Later releases may add kinds.
         message: {type: string, description: 'What happened, such as the reason of the last emergency change.'}
         names:
@@ -4275,6 +4523,12 @@ components:
             When the API key was last used, to within five minutes. Only when a project's keys are read. Absent after 400
             days without use, or while the identity database is down.
         name: {type: string, description: The display name.}
+        networks:
+          type: array
+          items: {type: string}
+          description: |-
+            The CIDR ranges from which the API key can be used. Absent if there is no such limit, and after a rotation
+            by a caller who may not read the key.
         permissions: {type: array, items: {type: string}, description: What the key may do.}
         prefix: {type: string, description: The first characters of the secret.}
         previous_secret_expires_at:
@@ -4382,6 +4636,23 @@ components:
       properties:
         created_at: {type: string, format: date-time, description: When it was given.}
         created_by: {type: string, description: 'The user, as `user:<id>`.'}
+    AuditEvents:
+      type: object
+      description: Audit records in the order in which they were written.
+      required: [items, cursor, has_more]
+      properties:
+        cursor: {type: string, description: 'The `after` of the next request.'}
+        has_more:
+          type: boolean
+          description: Whether records follow the cursor already. If not, wait before the next request.
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/AuditRecord'}
+          description: The matching records, the oldest first. May be empty although `has_more` is true.
+      example:
+        cursor: 318-9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
+        has_more: false
+        items: []
     AuditRecord:
       type: object
       description: An audit record.
@@ -4408,7 +4679,9 @@ components:
         address: {type: string, description: The client address.}
         created_at: {type: string, format: date-time, description: When the action happened.}
         detail: {type: object, description: Further details.}
-        head: {type: string, description: 'SHA-256 of the previous `head` and this record.'}
+        head:
+          type: string
+          description: SHA-256 of the previous `head` and this record as it is stored, with digests for the personal values of users.
         number: {type: integer, format: int64, description: The position in the log., minimum: 0}
         outcome: {type: string, description: '`success`, `denied` or `failure`.'}
         project: {type: [string, 'null'], description: 'The project, if any.'}
@@ -4503,6 +4776,17 @@ components:
         head: 9c56cc51b374c3ba189210d5b6d4bf57790d351c96c47c02190ecf1e430635ab
         intact: true
         records: 318
+    BaseAccess:
+      type: object
+      description: A permission that reaches the values that an environment has from a base.
+      required: [permission, environment, base]
+      properties:
+        base:
+          type: string
+          description: The nearest such base. It is `environment` itself if the principal reads an environment above it.
+        environment: {type: string, description: An environment that the grant does not cover.}
+        permission: {type: string}
+      example: {base: common, environment: prod, permission: 'config:document:write'}
     Binding:
       type: object
       description: A schema to bind to.
@@ -5553,6 +5837,10 @@ components:
           description: The fixed labels.
           additionalProperties: {type: string}
           propertyNames: {type: string}
+        networks:
+          type: array
+          items: {type: string}
+          description: The CIDR ranges from which the credentials can be used. Absent if there is no such limit.
         permissions: {type: array, items: {type: string}}
         project: {type: string}
     Environment:
@@ -6395,6 +6683,41 @@ components:
       properties:
         leader_id: {type: string, description: The id of the leader. A decimal number as a string., example: '1'}
       example: {leader_id: '4611686018427387904'}
+    LimitedList:
+      type: object
+      description: The principals that are refused most.
+      required: [items, unreported_members]
+      properties:
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/LimitedPrincipal'}
+          description: At most 50, the most refusals first.
+        unreported_members:
+          type: integer
+          format: int64
+          description: 'The number of members whose refusals are missing: they do not respond, or run an older release.'
+          minimum: 0
+      example: {items: [], unreported_members: 0}
+    LimitedPrincipal:
+      type: object
+      description: The refusals of one principal at one limit.
+      required: [principal, limit, refused, last_refused_at]
+      properties:
+        last_refused_at: {type: string, format: date-time, description: When the last one was refused.}
+        limit: {type: string, description: 'The name of the limit, such as `read`, `write` or `requests`.'}
+        principal: {type: string, description: '`user:<id>` or `api-key:<id>`, as in the audit.'}
+        project: {type: string, description: The project of an API key.}
+        refused:
+          type: integer
+          format: int64
+          description: The number of refused requests. A node drops its count after an hour without one.
+          minimum: 0
+      example:
+        last_refused_at: 2026-11-20T08:00:00.000Z
+        limit: read
+        principal: api-key:0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23
+        project: demo
+        refused: 120
     LogFilter:
       type: object
       description: The log filter of a node.
@@ -6660,6 +6983,12 @@ components:
           maxLength: 100
           minLength: 1
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+        networks:
+          type: [array, 'null']
+          items: {type: string}
+          description: The client addresses that are accepted, as CIDR ranges such as `10.1.0.0/16` or as single addresses; all if left out. A caller with networks must name the same or narrower ones.
+          maxItems: 32
+          minItems: 1
         permissions:
           type: array
           items:
@@ -6854,6 +7183,12 @@ components:
           maxLength: 100
           minLength: 1
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+        networks:
+          type: [array, 'null']
+          items: {type: string}
+          description: The client addresses that are accepted, as CIDR ranges such as `10.1.0.0/16` or as single addresses; all if left out. A caller with networks must name the same or narrower ones.
+          maxItems: 32
+          minItems: 1
         permissions:
           type: [array, 'null']
           items: {type: string}
@@ -7001,6 +7336,12 @@ components:
           maxLength: 63
           minLength: 1
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        networks:
+          type: [array, 'null']
+          items: {type: string}
+          description: The client addresses that are accepted, as CIDR ranges such as `10.1.0.0/16` or as single addresses; all if left out. A caller with networks must name the same or narrower ones.
+          maxItems: 32
+          minItems: 1
         permissions:
           type: array
           items:
@@ -7149,6 +7490,15 @@ components:
       if: {required: [label]}
       then: {not: {required: [display_name]}}
       else: {required: [display_name]}
+    OverdueSecret:
+      type: object
+      description: A secret value that is past the maximum age.
+      required: [environment, key, pointer, written_at]
+      properties:
+        environment: {type: string, description: The environment whose layer has the value.}
+        key: {type: string, description: The config key.}
+        pointer: {type: string, description: The JSON Pointer of the value.}
+        written_at: {type: string, format: date-time, description: When the value was first written.}
     OwnedProject:
       type: object
       description: A project of an organisation.
@@ -7265,6 +7615,46 @@ components:
         op: {type: string, const: test}
         path: {type: string, description: 'The target, as a JSON Pointer.', pattern: '^(/([^/~]|~[01])*)*$'}
         value: {}
+    PersonalData:
+      type: object
+      description: What is stored about a user.
+      required: [user, stored, api_keys, audit, next_page_token]
+      properties:
+        api_keys: {$ref: '#/components/schemas/UserApiKeys', description: The API keys that the user created.}
+        audit:
+          type: array
+          items: {$ref: '#/components/schemas/AuditRecord'}
+          description: A page of the records whose actor or resource is the user, newest first.
+        next_page_token: {type: string, description: 'The token of the next page of `audit`; empty on the last page.'}
+        stored:
+          type: array
+          items: {$ref: '#/components/schemas/PersonalFact'}
+          description: The other data in the identity database, sorted by kind.
+        user: {$ref: '#/components/schemas/User', description: The account.}
+      example:
+        api_keys: {active: [], more: 0, revoked: 0}
+        audit: []
+        next_page_token: ''
+        stored: [{kind: group, value: payments}]
+        user:
+          created_at: 2026-11-21T09:30:00.125Z
+          email: ann@example.org
+          id: 0198c0de
+          name: Ann
+          second_factor_required: false
+          status: active
+          updated_at: 2026-11-21T09:30:00.125Z
+    PersonalFact:
+      type: object
+      description: Something that is stored about a user.
+      required: [kind, value]
+      properties:
+        kind:
+          type: string
+          description: What it is, such as `role`, `group`, `session`, `network`, `provider` or `audit_value`.
+        recorded_at: {type: string, format: date-time, description: 'When it was stored, if that is known.'}
+        value: {type: string, description: 'Text for a reader; empty for a secret.'}
+      example: {kind: group, value: payments}
     Plan:
       type: object
       description: Changes to a project that would be made one after the other.
@@ -7339,6 +7729,9 @@ components:
           description: Names of actors such as `user:<id>`, as far as the caller may see them.
           additionalProperties: {type: string}
           propertyNames: {type: string}
+        next_weekly_freeze:
+          $ref: '#/components/schemas/Freeze'
+          description: The period of a weekly freeze that is in force, or else the next one.
         updated_at: {type: string, format: date-time, description: When the policy last changed.}
         updated_by: {type: string, description: The actor of the last change.}
         version:
@@ -7350,6 +7743,10 @@ components:
           type: array
           items: {type: string}
           description: The exceptions that match no config, and a lack of approvers. Absent in lists.
+        weekly_freezes:
+          type: array
+          items: {$ref: '#/components/schemas/WeeklyFreeze'}
+          description: The freezes that repeat every week.
       example:
         approvals: 1
         environment: prod
@@ -7441,6 +7838,11 @@ components:
           - $ref: '#/components/schemas/RolloutPlan'
             description: Changes to documents need a rollout whose plan is at least as careful as this one.
           - type: 'null'
+        weekly_freezes:
+          type: [array, 'null']
+          items: {$ref: '#/components/schemas/WeeklyFreeze'}
+          description: 'The freezes that repeat every week. Default: those that the policy has. `[]` removes them.'
+          maxItems: 14
       additionalProperties: false
       example: {approvals: 1}
     PolicyResult: {allOf: [{$ref: '#/components/schemas/Policy'}, {$ref: '#/components/schemas/DryRun'}]}
@@ -7636,7 +8038,8 @@ components:
           $ref: '#/components/schemas/Retention'
           description: The retention of the history of each config; empty if the platform default applies.
         revision: {type: integer, format: int64, description: The revision that last changed the project., minimum: 0}
-        status: {type: string, description: '`active`; later releases may add states.'}
+        status: {type: string, description: '`active` or `suspended`; later releases may add states.'}
+        suspension: {$ref: '#/components/schemas/Suspension', description: Present while the project is suspended.}
         updated_at: {type: string, format: date-time, description: When the project was last changed.}
         usage: {$ref: '#/components/schemas/Usage', description: 'The usage; only when one project is read.'}
         withheld:
@@ -8557,6 +8960,36 @@ components:
       properties:
         key: {type: string, description: The config key.}
         pointer: {type: string, description: The JSON Pointer in its document.}
+    SecretPolicy:
+      type: object
+      description: The maximum age of the secret values of a project.
+      required: [max_age_days]
+      properties:
+        max_age_days:
+          type: [integer, 'null']
+          format: int64
+          description: The age at which a secret value opens an alert, in days; `null` for never.
+          minimum: 0
+        overdue:
+          type: array
+          items: {$ref: '#/components/schemas/OverdueSecret'}
+          description: |-
+            The oldest 1000 values past that age, in configs that the caller may read. Absent if there are none, and in the
+            response to a change.
+      example: {max_age_days: 90}
+    SecretPolicyChange:
+      type: object
+      description: A new maximum age of secret values.
+      properties:
+        max_age_days:
+          type: [integer, 'null']
+          format: int64
+          description: The age at which a secret value opens an alert, in days; `null` or absent for never.
+          maximum: 36500
+          minimum: 1
+      additionalProperties: false
+      example: {max_age_days: 90}
+    SecretPolicyResult: {allOf: [{$ref: '#/components/schemas/SecretPolicy'}, {$ref: '#/components/schemas/DryRun'}]}
     SecurityKey:
       type: object
       description: A security key or passkey of the caller.
@@ -8683,6 +9116,22 @@ components:
         code: {type: string, description: The code. It works once. Only this response contains it.}
         expires_in: {type: integer, format: int64, description: 'Its lifetime, in seconds.', minimum: 0}
       example: {code: AUhT8, expires_in: 600}
+    SignInDelay:
+      type: object
+      description: The delay after failed sign-ins to an account.
+      required: [failures, delay_seconds]
+      properties:
+        delay_seconds:
+          type: integer
+          format: int64
+          description: The longest remaining delay in any network; 0 if there is none.
+          minimum: 0
+        failures:
+          type: integer
+          format: int64
+          description: The most failures that one counter of the account has.
+          minimum: 0
+      example: {delay_seconds: 12, failures: 9}
     SignInResult:
       oneOf:
       - {$ref: '#/components/schemas/SignIn', description: The sign-in is complete.}
@@ -8766,6 +9215,26 @@ components:
           minimum: 0
         started_at: {type: string, format: date-time, description: When it began.}
         state: {type: string, description: '`pending`, `running`, `passed`, or `stopped` if the rollout ended in it.'}
+    Suspension:
+      type: object
+      description: The suspension of a project.
+      required: [reason, created_at]
+      properties:
+        created_at: {type: string, format: date-time, description: When the suspension began.}
+        reason: {type: string, description: Why the project is suspended.}
+    SuspensionPut:
+      type: object
+      description: A request to suspend a project.
+      required: [reason]
+      properties:
+        reason:
+          type: string
+          description: Shown to all who may read the project. At most 1000 bytes.
+          maxLength: 1000
+          minLength: 1
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+      additionalProperties: false
+      example: {reason: incident 4711}
     TokenExchange:
       type: object
       description: The exchange of another system's token.
@@ -9298,10 +9767,39 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/Webhook'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     WebhookResult: {allOf: [{$ref: '#/components/schemas/Webhook'}, {$ref: '#/components/schemas/DryRun'}]}
+    WeeklyFreeze:
+      type: object
+      description: A freeze that is in force whenever the clocks of a time zone show a time from `from` until `until`.
+      required: [from, until, time_zone, reason]
+      properties:
+        from:
+          type: string
+          description: 'The start, inclusive: a day from `mon` to `sun` and a time, such as `fri 16:00`.'
+        reason:
+          type: string
+          description: Shown to those whose changes are refused. At most 1000 bytes.
+          maxLength: 1000
+          minLength: 1
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+        time_zone: {type: string, description: 'The IANA name of the zone, such as `Europe/Berlin` or `UTC`.'}
+        until: {type: string, description: 'The end, exclusive, such as `mon 08:00`.'}
+      additionalProperties: false
+    WithheldAccess:
+      type: object
+      description: Grants that the caller may not read.
+      required: [source, principals, needs]
+      properties:
+        needs: {type: string, description: 'The permission that shows them, as a phrase.'}
+        principals: {type: integer, format: int64, description: The number of principals that have one., minimum: 0}
+        source: {type: string, description: 'The kind of the grants, as a phrase.'}
+      example: {needs: 'platform:group:read on the platform', principals: 4, source: groups}
   responses:
     AccessRoleResponse:
       description: The role
       content: {application/json: {schema: {$ref: '#/components/schemas/AccessRole'}}}
+    AuditEventsResponse:
+      description: The next records
+      content: {application/json: {schema: {$ref: '#/components/schemas/AuditEvents'}}}
     AuditRecordListResponse:
       description: A page of audit records, or a file
       content:
@@ -9372,6 +9870,13 @@ components:
       headers:
         ETag: {schema: {type: string}, description: The entity tag of the current version}
         Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+    PersonalDataResponse:
+      description: The data
+      content: {application/json: {schema: {$ref: '#/components/schemas/PersonalData'}}}
+    ProjectResultResponse:
+      description: The project
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ProjectResult'}}}
     RecoveryCodesResponse:
       description: The recovery codes
       content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryCodes'}}}
@@ -9454,6 +9959,13 @@ components:
         type: string
         maxLength: 255
         pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+    AfterQuery:
+      name: after
+      in: query
+      description: |-
+        `start` for the oldest retained record, `now` for only new records, the `cursor` of a response, or the `number`
+        and `head` of a record, joined by `-`.
+      schema: {type: string, default: start, pattern: '^(start|now|[0-9]{1,19}-[0-9a-f]{64})$'}
     AfterRevisionQuery:
       name: after_revision
       in: query
@@ -9698,6 +10210,12 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
       example: demo
+    ProjectQuery:
+      name: project
+      in: query
+      description: The project. The default is the platform.
+      schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+      example: demo
     ProposeQuery:
       name: propose
       in: query
@@ -9744,6 +10262,12 @@ components:
       description: Compare the state at this revision.
       schema: {type: integer, format: int64, minimum: 1}
       example: 1
+    RevokeApiKeysQuery:
+      name: revoke_api_keys
+      in: query
+      description: '`true`: revoke the API keys that the user created, directly or through another API key.'
+      schema: {type: boolean}
+      example: true
     RolePath:
       name: role
       in: path

@@ -3,11 +3,13 @@
 
 use crate::Database;
 use crate::error::SqlError;
+use crate::role_columns::read_scope;
 use crate::roles::{limits, permissions};
 use crate::row::SqlRow;
 use crate::statement::values;
-use application::ports::identity::{GrantHorizon, IdentityError};
-use domain::{BuiltInRole, Grant, ProjectName, RoleName, UserId};
+use application::ports::identity::{GrantHorizon, HolderStore, IdentityError, RoleHolder};
+use async_trait::async_trait;
+use domain::{BuiltInRole, Email, Grant, GroupName, ProjectName, RoleName, UserId};
 
 /// If `$2` is true, an organisation role applies to the organisation's current projects; otherwise to all projects.
 const GRANTS: &str = "
@@ -25,6 +27,48 @@ const GRANTS: &str = "
            OR (b.subject_kind = 'group' AND b.subject IN (SELECT name FROM mine)))
       AND (b.scope_kind <> 'organisation' OR o.project IS NOT NULL OR NOT $2)
       AND EXISTS (SELECT 1 FROM users u WHERE u.id = $1 AND u.active)";
+
+/// `$1` is a project and `$2` a user; each may be empty.
+const HOLDERS: &str = "
+    WITH RECURSIVE placed AS (
+        SELECT b.subject_kind, b.subject, b.scope_kind, b.scope, b.role, b.environments, b.key_prefixes,
+               CASE b.scope_kind WHEN 'project' THEN b.scope WHEN 'organisation' THEN o.project END AS project
+        FROM bindings b
+        LEFT JOIN organisation_projects o ON b.scope_kind = 'organisation' AND o.organisation = b.scope
+        WHERE $2 = '' OR b.subject_kind = 'group' OR b.subject = $2
+    ), wanted AS (
+        SELECT * FROM placed
+        WHERE scope_kind = 'platform' OR project = $1 OR ($1 = '' AND $2 <> '' AND project IS NOT NULL)
+    ), inner_groups (granted, name) AS (
+        SELECT subject, subject FROM wanted WHERE subject_kind = 'group'
+        UNION
+        SELECT i.granted, g.name FROM user_groups g JOIN inner_groups i ON g.parent = i.name
+    ), grouped AS (
+        SELECT DISTINCT i.granted, m.user_id FROM inner_groups i JOIN group_members m ON m.group_name = i.name
+        WHERE $2 = '' OR m.user_id = $2
+    )
+    SELECT u.id, u.email, g.granted, w.scope_kind, w.scope, w.role, w.environments, w.key_prefixes, w.project,
+           c.permissions
+    FROM wanted w
+    LEFT JOIN grouped g ON w.subject_kind = 'group' AND g.granted = w.subject
+    JOIN users u ON u.active AND u.id = CASE w.subject_kind WHEN 'user' THEN w.subject ELSE g.user_id END
+    LEFT JOIN custom_roles c ON c.name = w.role
+    LIMIT $3";
+
+#[async_trait]
+impl HolderStore for Database {
+    async fn holders(
+        &self,
+        project: Option<&ProjectName>,
+        user: Option<&UserId>,
+        limit: u32,
+    ) -> Result<Vec<RoleHolder>, IdentityError> {
+        let project = project.map_or("", ProjectName::as_str);
+        let user = user.map_or("", UserId::as_str);
+        let rows = self.read(HOLDERS, &values![project, user, limit]).await?;
+        Ok(rows.iter().map(holder).collect::<Result<_, _>>()?)
+    }
+}
 
 /// The grants of an active user, in order of project and role, without duplicates.
 pub(crate) async fn grants(
@@ -44,6 +88,16 @@ pub(crate) async fn grants(
     });
     grants.dedup();
     Ok(grants)
+}
+
+fn holder(row: &SqlRow) -> Result<RoleHolder, SqlError> {
+    Ok(RoleHolder {
+        user: row.parsed("id", UserId::parse)?,
+        email: row.parsed("email", Email::parse)?,
+        group: row.parsed_option("granted", GroupName::parse)?,
+        scope: read_scope(row)?.ok_or_else(|| SqlError::corrupt("scope_kind"))?,
+        grant: grant(row)?,
+    })
 }
 
 fn grant(row: &SqlRow) -> Result<Grant, SqlError> {

@@ -8,7 +8,7 @@ use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::{Statement, Value, values};
 use application::ports::identity::{
-    IdentityError, PENDING_MS_MAX, ThrottleRule, ThrottleStore, ThrottledAttempt,
+    IdentityError, PENDING_MS_MAX, ThrottleRule, ThrottleStanding, ThrottleStore, ThrottledAttempt,
 };
 use async_trait::async_trait;
 use domain::Timestamp;
@@ -183,6 +183,11 @@ impl Database {
     }
 }
 
+/// A text that sorts after all keys with this prefix. Keys consist of letters and digits.
+fn end_of(prefix: &str) -> String {
+    format!("{prefix}~")
+}
+
 fn in_order(attempt: &ThrottledAttempt) -> BTreeMap<&str, &ThrottleRule> {
     attempt.keys.iter().map(|(key, rule)| (key.as_str(), rule)).collect()
 }
@@ -217,6 +222,32 @@ impl ThrottleStore for Database {
 
     async fn withdraw(&self, attempt: &ThrottledAttempt) -> Result<(), IdentityError> {
         self.end(attempt, None, false).await
+    }
+
+    async fn standing(
+        &self,
+        prefix: &str,
+        rule: ThrottleRule,
+        at: Timestamp,
+    ) -> Result<ThrottleStanding, IdentityError> {
+        let counters = "SELECT COUNT(*) AS n, MAX(failed_at) AS newest FROM throttle_failures
+                        WHERE key >= $1 AND key < $2 AND failed_at > $3 GROUP BY key";
+        let since = at.0.saturating_sub(rule.window_ms);
+        let mut standing = ThrottleStanding::default();
+        for row in self.read(counters, &values![prefix, end_of(prefix).as_str(), since]).await? {
+            let failures = row.count("n")?;
+            let delay_ms = wait(failures, row.get("newest")?, &rule, at);
+            standing = standing.with(ThrottleStanding { failures, delay_ms });
+        }
+        Ok(standing)
+    }
+
+    async fn lift(&self, prefix: &str) -> Result<(), IdentityError> {
+        let mut transaction = Database::begin(self).await?;
+        let forget = "DELETE FROM throttle_failures WHERE key >= $1 AND key < $2";
+        transaction.execute(forget, &values![prefix, end_of(prefix).as_str()]).await?;
+        transaction.commit().await?;
+        Ok(())
     }
 
     async fn prune(&self, before: Timestamp, limit: u32) -> Result<u64, IdentityError> {

@@ -5,6 +5,7 @@ mod activation;
 use crate::commit::Committer;
 use crate::debug::debug_by_name;
 use crate::error::Error;
+use crate::exchange::{LimitedReport, MemberExchange};
 use crate::ports::{
     Backup, BackupSource, ClusterMember, ClusterStatus, ClusterView, Freshness, MemberFault, MemberRefusal,
     MemberRole, Membership, View,
@@ -34,6 +35,7 @@ pub struct Cluster {
     pub(crate) committer: Committer,
     pub(crate) members: Arc<dyn ClusterView>,
     pub(crate) membership: Arc<dyn Membership>,
+    pub(crate) exchange: Arc<MemberExchange>,
     pub(crate) backups: Arc<dyn BackupSource>,
 }
 
@@ -74,6 +76,20 @@ impl Cluster {
             .authorized_view(ctx, Freshness::STALE, Permission::ClusterRead, Resource::Platform)
             .await?;
         Ok((self.members.status().await, view))
+    }
+
+    /// Counts a request that this node has refused at a limit.
+    pub fn count_refusal(&self, actor: &domain::Actor, limit: &str) {
+        self.exchange.count_refusal(actor, limit, self.replica.now());
+    }
+
+    /// The principals that the members have refused most. Works without a leader.
+    pub async fn limited(&self, ctx: &RequestContext) -> Result<(LimitedReport, View), Error> {
+        let view = self
+            .replica
+            .authorized_view(ctx, Freshness::STALE, Permission::ClusterRead, Resource::Platform)
+            .await?;
+        Ok((self.exchange.limited(self.replica.now()), view))
     }
 
     /// Adds a node that is waiting to join the cluster. With `learner`, the node gets no vote. Without `learner`, the

@@ -4,6 +4,7 @@
 //! Times in a message are on the sender's steady clock, next to the time of sending, so they are ages. A report that
 //! only repeats the last one travels without its content.
 
+use super::limited::RefusalCounts;
 use super::notes::RolloutNotes;
 use super::usage::UsageBucket;
 use crate::fleet::{
@@ -29,6 +30,8 @@ pub struct ExchangePull {
     pub(super) wanted: Vec<InstanceKey>,
     /// Whether the peer misses a member, and so also needs the contacts that other nodes had.
     pub(super) relay: bool,
+    /// The edition of the refusal counts that the peer has; `None` if its release wants none.
+    pub(super) refusals: Option<u64>,
 }
 
 #[derive(Debug, Default, Deserialize, Serialize)]
@@ -45,6 +48,9 @@ pub(super) struct ExchangeNews {
     pub(super) watchers: Option<Vec<(EnvironmentId, u64)>>,
     pub(super) usage: Vec<(UsageBucket, u32)>,
     pub(super) readers: Vec<ReaderNews>,
+    /// `None` if unchanged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) refusals: Option<RefusalCounts>,
 }
 
 impl ExchangePull {

@@ -1,13 +1,14 @@
 //! One node's side of the exchange. Each node pulls from each other member in a loop: it sends its cursor, and the peer
-//! responds with what has changed since. Locks are taken in this order: peers, rows, then notes or usage.
-//! Subscribers are called without these locks, and must not call the exchange.
+//! responds with what has changed since. Locks are taken in this order: peers, rows, then notes, usage or
+//! refusals. Subscribers are called without these locks, and must not call the exchange.
 
+use super::limited::{LimitedReport, LimitedTable};
 use super::messages::{ExchangeNews, ExchangePull};
 use super::notes::{NOTE_BYTES_MAX, RolloutNotes};
 use super::usage::{UsageBucket, UsageLog};
 use crate::debug::debug_by_name;
 use crate::fleet::{FleetPeer, FleetTable, PullCursor, locked};
-use domain::ChangeRequestId;
+use domain::{Actor, ChangeRequestId, Timestamp};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
@@ -17,6 +18,7 @@ pub struct MemberExchange {
     table: Arc<FleetTable>,
     notes: Mutex<RolloutNotes>,
     usage: Mutex<UsageLog>,
+    limited: Mutex<LimitedTable>,
     usage_subscribers: Mutex<Vec<UsageSubscriber>>,
     has_peers: AtomicBool,
 }
@@ -39,6 +41,7 @@ impl MemberExchange {
             table,
             notes: Mutex::default(),
             usage: Mutex::default(),
+            limited: Mutex::default(),
             usage_subscribers: Mutex::default(),
             has_peers: AtomicBool::new(false),
         }
@@ -75,6 +78,17 @@ impl MemberExchange {
         }
     }
 
+    pub(crate) fn count_refusal(&self, actor: &Actor, limit: &str, now: Timestamp) {
+        locked(&self.limited).own.count(actor, limit, now);
+    }
+
+    pub(crate) fn limited(&self, now: Timestamp) -> LimitedReport {
+        let peers = locked(&self.table.peers);
+        let limited = locked(&self.limited);
+        let silent = peers.iter().filter(|(id, peer)| !peer.is_heard || !limited.peers.contains_key(*id));
+        LimitedReport { principals: limited.sums(now), unreported_members: silent.count() }
+    }
+
     /// Subscribes to the numbers of requests that other members have admitted.
     pub fn on_usage(&self, subscriber: impl Fn(UsageBucket, u32) + Send + 'static) {
         locked(&self.usage_subscribers).push(Box::new(subscriber));
@@ -89,6 +103,7 @@ impl MemberExchange {
     pub fn set_peers(&self, ids: &[u64]) {
         let mut peers = locked(&self.table.peers);
         peers.retain(|id, _| ids.contains(id));
+        locked(&self.limited).peers.retain(|id, _| ids.contains(id));
         for id in ids {
             peers.entry(*id).or_default();
         }
@@ -103,6 +118,7 @@ impl MemberExchange {
             cursor: own.cursor,
             wanted: std::mem::take(&mut own.wanted),
             relay,
+            refusals: Some(locked(&self.limited).peers.get(&peer).map_or(0, |counts| counts.edition)),
         });
         serde_json::to_vec(&pull)
     }
@@ -122,15 +138,21 @@ impl MemberExchange {
         {
             return PullReadiness::Now;
         }
+        let has_refusals = self.has_refusals_for(pull);
         let rows = locked(&self.table.rows);
         let usage = locked(&self.usage);
         if rows.urgent > cursor.position || usage.urgent > cursor.usage {
             PullReadiness::Now
-        } else if rows.position > cursor.position || usage.has_news(cursor.usage) {
+        } else if rows.position > cursor.position || usage.has_news(cursor.usage) || has_refusals {
             PullReadiness::Soon
         } else {
             PullReadiness::Idle
         }
+    }
+
+    fn has_refusals_for(&self, pull: &ExchangePull) -> bool {
+        let is_new = pull.cursor.origin != self.table.origin();
+        pull.refusals.is_some_and(|edition| is_new || edition != locked(&self.limited).own.edition)
     }
 
     /// The response to a pull, encoded.
@@ -142,6 +164,7 @@ impl MemberExchange {
         news.fill(&locked(&self.table.rows), &locked(&self.notes), pull);
         news.readers = locked(&self.table.readers).after(cursor.position);
         (news.usage, news.cursor.usage) = locked(&self.usage).read(cursor.usage, now);
+        news.refusals = self.has_refusals_for(pull).then(|| locked(&self.limited).own.news());
         news.sent = self.table.now();
         serde_json::to_vec(&news)
     }
@@ -154,6 +177,9 @@ impl MemberExchange {
         let has_more = news.cursor.complete < news.cursor.position;
         locked(&self.table.readers).merge(std::mem::take(&mut news.readers));
         let mut peers = locked(&self.table.peers);
+        if let Some(counts) = news.refusals.take().filter(|_| peers.contains_key(&peer)) {
+            locked(&self.limited).peers.insert(peer, counts);
+        }
         let Some(peer) = peers.get_mut(&peer) else { return Ok(false) };
         if peer.cursor.origin != news.cursor.origin {
             *peer = FleetPeer::default();

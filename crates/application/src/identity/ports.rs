@@ -20,6 +20,7 @@ pub struct IdentityPorts {
     pub sessions: Arc<dyn port::SessionStore>,
     /// Custom roles and role bindings.
     pub roles: Arc<dyn port::RoleStore>,
+    pub holders: Arc<dyn port::HolderStore>,
     pub groups: Arc<dyn port::GroupStore>,
     /// Organisations and the projects that they own.
     pub organisations: Arc<dyn port::OrganisationStore>,

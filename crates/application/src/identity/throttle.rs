@@ -38,6 +38,8 @@ const BEGIN: ThrottleRule =
     ThrottleRule { free: 300, delay_ms: SECOND_MS, delay_max_ms: SECOND_MS, window_ms: 15 * MINUTE_MS };
 /// How long a sign-in from a network counts as recent.
 const RECENT_NETWORK_MS: i64 = 30 * 24 * 60 * MINUTE_MS;
+/// Stands for all networks from which a user has not recently signed in.
+const ELSEWHERE: &str = "elsewhere";
 /// A placeholder id for looking up the networks of an unknown user.
 const UNKNOWN_USER: &str = "unknown";
 /// The window in which the failures of one address are counted for an alert. Also the shortest time between two alerts.
@@ -132,13 +134,27 @@ impl Throttling {
         address: &str,
     ) -> ThrottledAttempt {
         if let Some(network) = recent_network {
-            return self.attempt(key("sign-in", &[account, network]), ACCOUNT_FROM_NETWORK);
+            return self.attempt(sign_in_key(account, network), ACCOUNT_FROM_NETWORK);
         }
         let network = network(address);
-        let mut attempt = self.attempt(key("sign-in", &[account, &network]), ACCOUNT_FROM_NETWORK);
+        let mut attempt = self.attempt(sign_in_key(account, &network), ACCOUNT_FROM_NETWORK);
         attempt.keys.push((key("sign-in-account", &[account]), ACCOUNT));
         attempt.keys.push((key("sign-in-network", &[&network]), NETWORK));
         attempt
+    }
+
+    /// The prefixes of the keys that delay the sign-ins of this user and of no other, with their rules.
+    pub(super) async fn counters_of(&self, user: &User) -> Result<Vec<(String, ThrottleRule)>, Error> {
+        let account = user.email.as_str();
+        let mut counters = vec![
+            (key("sign-in", &[account]), ACCOUNT_FROM_NETWORK),
+            (key("sign-in-account", &[account]), ACCOUNT),
+        ];
+        let since = Timestamp(self.env.clock.now().0 - RECENT_NETWORK_MS);
+        let known = self.sessions.networks(&user.id, since).await?;
+        let networks = known.iter().map(String::as_str).chain([ELSEWHERE]);
+        counters.extend(networks.map(|network| (key("factor", &[user.id.as_str(), network]), FACTOR)));
+        Ok(counters)
     }
 
     /// An attempt with the bootstrap token. It is throttled like a password, because the token may be weak.
@@ -160,7 +176,7 @@ impl Throttling {
         address: &str,
     ) -> Result<ThrottledAttempt, Error> {
         let network = self.recent_network(Some(user), address).await?;
-        let network = network.as_deref().unwrap_or("elsewhere");
+        let network = network.as_deref().unwrap_or(ELSEWHERE);
         let mut attempt = self.attempt(key("factor", &[user.as_str(), network]), FACTOR);
         attempt.keys.push((key("challenge", &[challenge]), CHALLENGE));
         Ok(attempt)
@@ -272,6 +288,11 @@ pub(super) fn networks_of(address: &str) -> Vec<String> {
 
 fn session(ctx: &RequestContext) -> &str {
     ctx.session.as_ref().map_or("", SessionId::as_str)
+}
+
+/// The keys of one account have a common prefix, so that they can be found without their networks.
+fn sign_in_key(account: &str, network: &str) -> String {
+    key("sign-in", &[account]) + &key("sign-in", &[account, network])
 }
 
 /// The throttle key. It is a digest, so that the store does not contain names.

@@ -1,6 +1,8 @@
 //! Reads that show a project as a whole: its matrix, search, activity and changes, the origin of values, and what the
 //! caller may do. Each shows only what the caller may read, and ends a page early at a limit of work.
 
+mod access;
+mod access_probe;
 mod actions;
 mod activity;
 mod blame;
@@ -11,6 +13,10 @@ mod matrix;
 mod reach;
 mod search;
 
+pub use access::{
+    AccessGrant, AccessQuestion, AccessReport, AccessReports, AccessSource, PrincipalId, WithheldSource,
+};
+pub use access_probe::BaseAccess;
 pub use actions::{ActionTarget, AllowedAction};
 pub use activity::{Activity, ActivityPosition};
 pub use blame::{Blame, BlamedValue};

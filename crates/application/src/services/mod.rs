@@ -22,7 +22,7 @@ use crate::housekeeping::{Housekeeping, Purges};
 use crate::identity::Identity;
 use crate::jobs::Job;
 use crate::node_ports::Ports;
-use crate::overview::Overview;
+use crate::overview::{AccessReports, Overview};
 use crate::plans::Plans;
 use crate::ports::{Keyring, MetricSource, RootKeys};
 use crate::projects::Projects;
@@ -33,6 +33,7 @@ use crate::schemas::Schemas;
 use crate::secrets::{SecretKeys, SecretValues};
 use crate::transactions::Transactions;
 use crate::transfer::Transfer;
+use crate::warnings::ProjectWarnings;
 use crate::watch::Watches;
 use crate::webhooks::{WebhookPorts, Webhooks};
 use crate::write::Writer;
@@ -57,6 +58,7 @@ pub struct Application {
     /// The root keys of secret values.
     pub secret_keys: Box<SecretKeys>,
     pub alerts: Alerts,
+    pub warnings: Box<ProjectWarnings>,
     pub contracts: Box<Contracts>,
     /// The instances that report.
     pub fleet: Box<Fleet>,
@@ -74,6 +76,8 @@ pub struct Application {
     pub drop_in: Box<DropInReads>,
     /// Reads across the environments of a project.
     pub overview: Overview,
+    /// Who may do what.
+    pub access_reports: Box<AccessReports>,
     /// Exports and imports.
     pub transfer: Box<Transfer>,
     /// API keys and authentication.
@@ -169,6 +173,11 @@ impl Application {
                 roots: root_keys,
             }),
             alerts: Alerts { replica: replica.clone(), committer: committer.clone() },
+            warnings: Box::new(ProjectWarnings {
+                replica: replica.clone(),
+                committer: committer.clone(),
+                key_uses: identity.as_ref().map(|identity| identity.key_uses.clone()),
+            }),
             contracts: Box::new(Contracts {
                 replica: replica.clone(),
                 committer: committer.clone(),
@@ -208,6 +217,10 @@ impl Application {
             eviction: CandidateEviction { replica: replica.clone(), candidates },
             drop_in: Box::new(DropInReads { replica: replica.clone(), secrets: secrets.clone(), fleet }),
             overview: Overview { replica: replica.clone() },
+            access_reports: Box::new(AccessReports {
+                replica: replica.clone(),
+                holders: identity.as_ref().map(|identity| identity.holders.clone()),
+            }),
             transfer: Box::new(Transfer::new(writer, secrets.clone(), engine.clone())),
             access: Access {
                 replica: replica.clone(),
@@ -220,6 +233,7 @@ impl Application {
                 members: ports.cluster.clone(),
                 membership: ports.membership.clone(),
                 backups: ports.backups.clone(),
+                exchange: exchange.clone(),
             },
             schemas,
             transactions,
@@ -237,6 +251,7 @@ impl Application {
             self.rollouts.job(),
             self.contracts.job(),
             self.fleet.job(),
+            self.warnings.job(),
             Box::new(self.eviction.clone()),
         ]
     }

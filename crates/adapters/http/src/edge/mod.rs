@@ -18,7 +18,7 @@ use crate::client_address::{ClientAddress, is_forwarded};
 use crate::compress::{self, Coding};
 use crate::deprecated::{is_strict_client, serve_strict_client};
 use crate::extract::asked_wait;
-use crate::problem::Problem;
+use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::shares::{ResponseBudget, ResponseReservation};
 use crate::state::Api;
@@ -119,6 +119,7 @@ where
             let problem = response.extensions().get::<Problem>().map(Problem::code);
             if let Some(code) = problem {
                 audited.refused(&api, &info, code);
+                count_limited(&api, &info, &response);
             }
             let code = response.extensions().get::<Problem>().map(|problem| problem.code().as_str());
             let mut response = finish(response, &info, observer, is_private);
@@ -142,6 +143,18 @@ where
 fn limiter_deadline(api: &Api, info: &RequestInfo, uri: &http::Uri) -> Option<Instant> {
     let wait = || info.wait(|| asked_wait(uri)) + api.ports.request_timeout * 3 / 4;
     info.handling().timeout().is_none().then(|| Instant::now() + wait())
+}
+
+/// Counts a refusal at a limit for the caller.
+fn count_limited(api: &Api, info: &RequestInfo, response: &Response) {
+    if let Some(problem) = response.extensions().get::<Problem>()
+        && let Some(actor) = info.actor.get()
+        && let code @ (Code::RateLimited | Code::Overloaded | Code::TooManyWatchers | Code::SchemaChecksBusy) =
+            problem.code()
+    {
+        let limit = if problem.limit().is_empty() { code.as_str() } else { problem.limit() };
+        api.app.cluster.count_refusal(actor, limit);
+    }
 }
 
 /// The cluster id. It is sent with every revision, because a revision is valid in one cluster only.

@@ -1,5 +1,6 @@
 //! Version 1 of the API: one file per kind of resource. Bodies are in the crate `guardian-api`.
 
+mod access;
 mod actors;
 mod api_keys;
 mod audit;
@@ -20,6 +21,7 @@ mod import;
 mod instances;
 mod jobs;
 mod join_tokens;
+mod limited;
 mod lists;
 mod names;
 mod optional;
@@ -35,6 +37,7 @@ mod rollback;
 mod rollouts;
 mod schemas;
 mod secret_key;
+mod secret_policy;
 mod transactions;
 mod wait;
 mod watch;
@@ -48,6 +51,7 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::new()
         .merge(projects::routes())
         .merge(purges::routes())
+        .merge(secret_policy::routes())
         .merge(environments::routes())
         .merge(schemas::routes())
         .merge(configs::routes())
@@ -75,6 +79,8 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(join_tokens::routes())
         .merge(auth::routes())
         .merge(identity::routes())
+        .merge(access::routes())
+        .merge(limited::routes())
         .merge(audit::routes())
         .merge(cluster::routes())
         .merge(jobs::routes())

@@ -76,6 +76,7 @@ pub fn stores(database: &Database) -> Stores {
         outbox: one.clone(),
         locks: one.clone(),
         roles: one.clone(),
+        holders: one.clone(),
         groups: one.clone(),
         organisations: one.clone(),
         sessions: one.clone(),

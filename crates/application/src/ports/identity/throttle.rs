@@ -36,6 +36,23 @@ pub struct ThrottledAttempt {
     pub pending: bool,
 }
 
+/// The state of some failure counters.
+#[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
+pub struct ThrottleStanding {
+    /// The most failures that one counter has.
+    pub failures: u64,
+    /// The longest remaining delay, in milliseconds.
+    pub delay_ms: i64,
+}
+
+impl ThrottleStanding {
+    /// The state of the counters of both.
+    #[must_use]
+    pub fn with(self, other: Self) -> Self {
+        Self { failures: self.failures.max(other.failures), delay_ms: self.delay_ms.max(other.delay_ms) }
+    }
+}
+
 /// Counts failures by key in a sliding window.
 #[async_trait]
 pub trait ThrottleStore: Send + Sync {
@@ -55,6 +72,17 @@ pub trait ThrottleStore: Send + Sync {
 
     /// Withdraws an attempt that was not checked: it counts for none of its keys.
     async fn withdraw(&self, attempt: &ThrottledAttempt) -> Result<(), IdentityError>;
+
+    /// The state of the keys that start with `prefix`, at the time `at`. Pending attempts count as failures.
+    async fn standing(
+        &self,
+        prefix: &str,
+        rule: ThrottleRule,
+        at: Timestamp,
+    ) -> Result<ThrottleStanding, IdentityError>;
+
+    /// Deletes the failures of the keys that start with `prefix`.
+    async fn lift(&self, prefix: &str) -> Result<(), IdentityError>;
 
     /// Deletes at most `limit` keys whose last attempt was before `before`. Returns how many were deleted. The store
     /// does not know the rules, so the caller must choose a `before` that is older than the longest window.

@@ -5,8 +5,8 @@ use super::tables::{Failure, Tables};
 use crate::identity::next_head;
 use crate::ports::identity::{
     AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource, IdentityError,
-    KeyUseStore, NewAuditRecord, PENDING_MS_MAX, ProjectionProgress, ThrottleRule, ThrottleStore,
-    ThrottledAttempt,
+    KeyUseStore, NewAuditRecord, PENDING_MS_MAX, ProjectionProgress, ThrottleRule, ThrottleStanding,
+    ThrottleStore, ThrottledAttempt,
 };
 use async_trait::async_trait;
 use domain::{ApiKeyId, ChangeAction, KeyRef, ProjectName, Revision, Timestamp};
@@ -140,6 +140,28 @@ impl ThrottleStore for MemoryIdentityStore {
     async fn fail(&self, attempt: &ThrottledAttempt) -> Result<(), IdentityError> {
         self.change(|tables| {
             tables.end(attempt, None, true);
+            Ok(())
+        })
+    }
+
+    async fn standing(
+        &self,
+        prefix: &str,
+        rule: ThrottleRule,
+        at: Timestamp,
+    ) -> Result<ThrottleStanding, IdentityError> {
+        self.read(|tables| {
+            let counters = tables.failures.iter().filter(|(key, _)| key.starts_with(prefix));
+            counters.fold(ThrottleStanding::default(), |standing, (_, all)| {
+                let failures = all.iter().filter(|one| at.0 - one.at.0 < rule.window_ms).count() as u64;
+                standing.with(ThrottleStanding { failures, delay_ms: wait(all, rule, at, true) })
+            })
+        })
+    }
+
+    async fn lift(&self, prefix: &str) -> Result<(), IdentityError> {
+        self.change(|tables| {
+            tables.failures.retain(|key, _| !key.starts_with(prefix));
             Ok(())
         })
     }

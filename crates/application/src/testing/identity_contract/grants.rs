@@ -17,8 +17,27 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
 /// The project and role of each grant as `project:role`, with `*` for the platform.
 async fn shown(stores: &Stores, user: &UserId) -> Vec<String> {
     let grants = stores.roles.grants(user, GrantHorizon::Now).await.expect("grants");
+    check_holders_agree(stores, user, &grants).await;
     let project = |grant: &domain::Grant| grant.project.as_ref().map_or("*".to_owned(), ToString::to_string);
     grants.iter().map(|grant| format!("{}:{}", project(grant), grant.role)).collect()
+}
+
+/// Every way to ask for the holders of roles must find exactly the grants of the user.
+async fn check_holders_agree(stores: &Stores, user: &UserId, grants: &[domain::Grant]) {
+    let projects = ["shop", "bank", "mill", "yard"].map(super::project);
+    for project in projects.iter().map(Some).chain([None]) {
+        for only in [None, Some(user)] {
+            let mut found = stores.holders.holders(project, only, 100).await.expect("holders");
+            found.retain(|holder| only.is_some() || holder.user == *user);
+            assert!(found.iter().all(|holder| holder.user == *user && grants.contains(&holder.grant)));
+            for grant in grants {
+                let is_wanted = grant.project.is_none()
+                    || grant.project.as_ref() == project
+                    || (project.is_none() && only.is_some());
+                assert_eq!(found.iter().any(|holder| holder.grant == *grant), is_wanted, "{grant:?}");
+            }
+        }
+    }
 }
 
 async fn check_grants_contain_their_scope(stores: &Stores) {
@@ -35,6 +54,7 @@ async fn check_grants_contain_their_scope(stores: &Stores) {
     stores.bind(Subject::User(ada.clone()), "watcher", RoleScope::Platform).await;
     let grants = stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants");
     assert_eq!(grants.len(), 2);
+    check_holders_agree(stores, &ada, &grants).await;
     assert_eq!((grants[0].role.as_str(), &grants[0].project), ("watcher", &None));
     assert_eq!(grants[0].permissions, BTreeSet::from([Permission::ClusterRead]));
     assert_eq!(grants[1].permissions, BuiltInRole::Editor.permissions());

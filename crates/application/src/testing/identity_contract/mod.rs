@@ -23,7 +23,7 @@ pub mod throttle;
 pub mod users;
 
 use crate::ports::identity::{
-    AdmissionStore, AuditLog, EmailStore, EpochOutbox, ExternalIdentityStore, Group, GroupStore,
+    AdmissionStore, AuditLog, EmailStore, EpochOutbox, ExternalIdentityStore, Group, GroupStore, HolderStore,
     IdentityError, KeyUseStore, LockStore, NewUser, Organisation, OrganisationStore, OwnerChange,
     PasswordHash, PendingStepStore, RoleBinding, RoleScope, RoleStore, SecondFactorStore, SecurityKeyStore,
     SessionStore, Subject, ThrottleStore, UserStore,
@@ -48,6 +48,7 @@ pub struct Stores {
     pub locks: Arc<dyn LockStore>,
     /// Custom roles and role bindings.
     pub roles: Arc<dyn RoleStore>,
+    pub holders: Arc<dyn HolderStore>,
     pub groups: Arc<dyn GroupStore>,
     pub organisations: Arc<dyn OrganisationStore>,
     pub sessions: Arc<dyn SessionStore>,

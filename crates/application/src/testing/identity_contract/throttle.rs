@@ -14,6 +14,7 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
     check_pending_attempts_that_fail_count(&open().await).await;
     check_withdrawn_attempts_do_not_count(&open().await).await;
     check_pruning(&open().await).await;
+    check_keys_are_read_and_lifted_by_prefix(&open().await).await;
 }
 
 /// Two failures without delay; then 100 ms, 200 ms, … 1 s; failures count for 10 s.
@@ -31,6 +32,19 @@ fn pending(keys: &[&str], ms: i64) -> ThrottledAttempt {
 
 async fn begin(stores: &Stores, keys: &[&str], ms: i64) -> Option<i64> {
     stores.throttle.begin(&attempt(keys, ms)).await.expect("a result")
+}
+
+async fn check_keys_are_read_and_lifted_by_prefix(stores: &Stores) {
+    for key in ["a1", "af", "af", "af", "b", "b", "b"] {
+        assert_eq!(begin(stores, &[key], 0).await, None);
+    }
+    for (prefix, ms, failures, delay_ms) in [("a", 40, 3, 60), ("a1", 40, 1, 0), ("a", 10_000, 0, 0)] {
+        let standing = stores.throttle.standing(prefix, RULE, at(ms)).await.expect("a result");
+        assert_eq!((standing.failures, standing.delay_ms), (failures, delay_ms));
+    }
+    stores.throttle.lift("a").await.expect("lifted");
+    assert_eq!(begin(stores, &["af"], 0).await, None);
+    assert_eq!(begin(stores, &["b"], 0).await, Some(100));
 }
 
 async fn check_delays_double(stores: &Stores) {

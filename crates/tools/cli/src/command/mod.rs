@@ -3,9 +3,9 @@
 use crate::invocation::Invocation;
 use crate::noun::enrolment::{host, join_token, trust_rule};
 use crate::noun::{
-    account, alert, api, api_key, audit, change_request, cluster, context, contract, environment, group,
-    instance, invitation, login, member, organisation, policy, project, role, rollout, schema, session,
-    transfer, user, webhook,
+    access, account, alert, api, api_key, audit, change_request, cluster, context, contract, environment,
+    group, instance, invitation, login, member, organisation, policy, project, role, rollout, schema,
+    session, transfer, user, webhook,
 };
 use crate::output::Output;
 use crate::{complete, config, flag, folder, misspelt, process};
@@ -31,7 +31,7 @@ pub const GROUPS: &[(&str, &[&str])] = &[
     ("Protected environments", &["policy", "change", "rollout", "alert", "webhook"]),
     ("Readers", &["instance", "contract", "join-token", "trust-rule", "enrolment"]),
     ("Projects", &["project", "env", "schema", "api-key", "member", "export", "import"]),
-    ("Users and rights", &["user", "group", "role", "org", "invitation", "session", "audit"]),
+    ("Users and rights", &["user", "group", "role", "org", "invitation", "session", "access", "audit"]),
     ("This computer", &["login", "logout", "whoami", "can", "account", "context", "completion"]),
     ("Operators", &["cluster", "api"]),
 ];
@@ -204,6 +204,9 @@ enum CommandTree {
     /// Sign-in sessions of a user
     #[command(subcommand)]
     Session(session::SessionCommand),
+    /// Who may do what
+    #[command(subcommand)]
+    Access(access::AccessVerb),
     /// Audit records
     #[command(subcommand)]
     Audit(audit::AuditCommand),
@@ -344,6 +347,7 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         CommandTree::Organisation(command) => organisation::run(invocation, command).await,
         CommandTree::Invitation(command) => invitation::run(invocation, command).await,
         CommandTree::Session(command) => session::run(invocation, command).await,
+        CommandTree::Access(command) => access::run(invocation, command).await,
         CommandTree::Audit(command) => audit::run(invocation, command).await,
         CommandTree::Login(args) => login::login(invocation, args, &options).await,
         CommandTree::Logout => login::logout(invocation).await,

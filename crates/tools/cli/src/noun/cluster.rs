@@ -33,6 +33,9 @@ pub enum ClusterCommand {
         #[arg(long)]
         all: bool,
     },
+    /// List the principals whose requests are refused most at a limit
+    #[command(after_help = "Example: guardian cluster limited")]
+    Limited,
     /// Add a member. The new node must be running with `cluster.join` set
     #[command(after_help = "Example: guardian cluster add @node4.json")]
     Add {
@@ -147,6 +150,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
             out.value(&cluster, &cluster.cluster_id, || status(&cluster, out.width()))
         }
         ClusterCommand::Members => out.list(&members(invocation).await?, &table()),
+        ClusterCommand::Limited => super::limited::list(invocation).await,
         ClusterCommand::Jobs { all } => super::jobs::list(invocation, all).await,
         ClusterCommand::SecretKey(command) => secret_key::run(invocation, command).await,
         ClusterCommand::Add { member, learner } => {

@@ -1,0 +1,38 @@
+//! Query parameters of the question who may do what.
+
+use super::query::parsed;
+use application::overview::PrincipalId;
+use domain::{ApiKeyId, Permission, UserId};
+use serde::{Deserialize, Deserializer};
+use utoipa::IntoParams;
+
+/// The filters of a list of grants.
+#[derive(Default, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(default)]
+pub(crate) struct AccessQuery {
+    /// Only this permission.
+    #[param(value_type = Option<String>, max_length = 64, example = "config:document:write")]
+    #[serde(deserialize_with = "permission")]
+    pub(crate) permission: Option<Permission>,
+    /// Only this principal: `user:<id>` or `api-key:<id>`.
+    #[param(value_type = Option<String>, max_length = 128, pattern = "^(user|api-key):[a-z0-9_-]+$")]
+    #[serde(deserialize_with = "principal")]
+    pub(crate) principal: Option<PrincipalId>,
+}
+
+fn permission<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Permission>, D::Error> {
+    let rule = || "must be a permission, such as config:document:write".to_owned();
+    parsed(deserializer, |text| Permission::parse(text).map(Some).ok_or_else(rule))
+}
+
+fn principal<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<PrincipalId>, D::Error> {
+    parsed(deserializer, |text| {
+        let principal = match text.split_once(':') {
+            Some(("user", id)) => UserId::parse(id).ok().map(PrincipalId::User),
+            Some(("api-key", id)) => ApiKeyId::parse(id).ok().map(PrincipalId::ApiKey),
+            _ => None,
+        };
+        principal.map(Some).ok_or_else(|| "must be user:<id> or api-key:<id>".to_owned())
+    })
+}
