@@ -24,7 +24,7 @@ const ORDER: &[&[&str]] = &[
     &["checks"],
     &["write"],
     // Use cases.
-    &["api_keys", "backups", "cluster", "drop_in", "overview", "watch", "webhooks"],
+    &["api_keys", "backups", "cluster", "drop_in", "overview", "warnings", "watch", "webhooks"],
     &["configs", "contracts", "enrolment", "housekeeping", "projects", "schemas"],
     &["transactions"],
     &["plans", "review", "transfer"],

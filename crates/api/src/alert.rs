@@ -14,8 +14,8 @@ pub struct AlertBody {
     /// The number within the project.
     pub id: u64,
     /// `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
-    /// `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused` or
-    /// `schedule_missed`.
+    /// `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
+    /// `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue` or `api_key_expiring`.
     /// Later releases may add kinds.
     pub kind: String,
     /// `open`, `acknowledged` or `resolved`.

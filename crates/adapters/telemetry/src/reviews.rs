@@ -16,6 +16,10 @@ const ALERT_KINDS: &[&str] = &[
     "undo_failed",
     "rollout_paused",
     "schedule_missed",
+    "quota_nearly_used",
+    "instances_restarting",
+    "secrets_overdue",
+    "api_key_expiring",
 ];
 const WEBHOOK_STATES: &[&str] = &["enabled", "failing", "disabled"];
 /// Up to the time limit of an attempt, in seconds.

@@ -1,12 +1,14 @@
-//! The leader's job that opens and resolves the alerts on rejecting, lost and lagging instances. A message names
-//! instances, but no key and no reason, because more people read alerts than configs.
+//! The leader's job that opens and resolves the alerts on rejecting, lost, lagging and restarting instances. A message
+//! names instances, but no key and no reason, because more people read alerts than configs.
 
 use super::instances::Fleet;
 use super::report::LOST_AFTER;
 use super::standing::InstanceJudge;
+use super::time::micros;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
+use domain::limits::WARNING_FORMAT_VERSION;
 use domain::{Actor, AlertCommand, AlertKind, Command, EnvironmentId, InstanceName, Revision, State};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -20,8 +22,21 @@ const RESOLVED_AFTER: Duration = Duration::from_secs(10);
 const SEARCH_INTERVAL: Duration = Duration::from_mins(1);
 /// Maximum number of instances that a message names.
 const NAMED_MAX: usize = 3;
-const KINDS: [AlertKind; 3] =
-    [AlertKind::InstancesRejecting, AlertKind::InstancesLost, AlertKind::InstancesBehind];
+/// The restarts of one instance that open an alert.
+const LOOP_BEGINS: RestartRate = RestartRate { count: 3, within: Duration::from_mins(15) };
+/// Those that keep it open. A supervisor waits longer and longer between its attempts.
+const LOOP_LASTS: RestartRate = RestartRate { count: 2, within: Duration::from_mins(20) };
+const KINDS: [AlertKind; 4] = [
+    AlertKind::InstancesRejecting,
+    AlertKind::InstancesLost,
+    AlertKind::InstancesBehind,
+    AlertKind::InstancesRestarting,
+];
+
+struct RestartRate {
+    count: usize,
+    within: Duration,
+}
 
 /// For each instance that is behind: the revision that it misses, and the uptime since which it does.
 type MissedChanges = BTreeMap<(InstanceName, Actor), (Revision, Duration)>;
@@ -33,7 +48,7 @@ struct FleetAlertMemory {
     began: Duration,
     searched: Option<Duration>,
     /// For each environment with an alert: when the cause of each of [`KINDS`] was last seen.
-    seen: BTreeMap<EnvironmentId, [Option<Duration>; 3]>,
+    seen: BTreeMap<EnvironmentId, [Option<Duration>; 4]>,
     behind: BTreeMap<EnvironmentId, MissedChanges>,
 }
 
@@ -55,12 +70,14 @@ impl FleetAlertJob {
         state: &State,
         environment: &EnvironmentId,
         now: Duration,
-    ) -> [Vec<InstanceName>; 3] {
+    ) -> [Vec<InstanceName>; 4] {
         let [mut rejecting, mut lost, mut lagging] = [const { Vec::new() }; 3];
         let (mut judge, mut behind) = (InstanceJudge::new(state, environment), MissedChanges::new());
         let before = self.memory.behind.remove(environment).unwrap_or_default();
+        let mut has_restarts = false;
         for one in self.fleet.table().instances(state, environment).into_iter().filter(|one| !one.has_left) {
             let name = one.report.identity.name.clone();
+            has_restarts |= one.restarts > 1 && one.restarted.is_some_and(|ago| ago < LOOP_LASTS.within);
             if one.silent >= LOST_AFTER {
                 // During an election, reports may not have reached this node.
                 lost.extend((now >= self.memory.began + LOST_AFTER).then_some(name));
@@ -78,14 +95,27 @@ impl FleetAlertJob {
         if !behind.is_empty() {
             self.memory.behind.insert(environment.clone(), behind);
         }
-        [rejecting, lost, lagging]
+        let may_loop = has_restarts && state.header().active_version >= WARNING_FORMAT_VERSION;
+        [rejecting, lost, lagging, if may_loop { self.restarting(state, environment) } else { Vec::new() }]
+    }
+
+    fn restarting(&self, state: &State, environment: &EnvironmentId) -> Vec<InstanceName> {
+        let is_open = state.unresolved_alert(environment, AlertKind::InstancesRestarting).is_some();
+        let rate = if is_open { LOOP_LASTS } else { LOOP_BEGINS };
+        let since = self.fleet.table().now() - micros(rate.within);
+        let all = self.fleet.table().histories(state, environment).into_iter();
+        let looping =
+            all.filter(|one| !one.seen.has_left && one.restarts_without_candidate(since) >= rate.count);
+        looping.map(|one| one.seen.report.identity.name.clone()).collect()
     }
 
     /// The commands that bring the alerts of an environment up to date.
     fn observe(&mut self, state: &State, environment: &EnvironmentId, now: Duration) -> Vec<AlertCommand> {
         // Before these times, this leader cannot know that a cause is absent.
         let heard_all = (now + LOST_AFTER).saturating_sub(self.fleet.table().uptime());
-        let certain = [heard_all, self.memory.began + LOST_AFTER, self.memory.began + LAGGING_AFTER];
+        let saw_restarts = (now + LOOP_LASTS.within).saturating_sub(self.fleet.table().uptime());
+        let certain =
+            [heard_all, self.memory.began + LOST_AFTER, self.memory.began + LAGGING_AFTER, saw_restarts];
         let mut seen = self.memory.seen.remove(environment).unwrap_or_default();
         let (mut commands, mut is_alerted) = (Vec::new(), false);
         for (at, names) in self.causes(state, environment, now).iter().enumerate() {
@@ -112,6 +142,7 @@ fn message(at: usize, names: &[InstanceName]) -> String {
         ("rejects a config", "reject a config"),
         ("is lost", "are lost"),
         ("has been behind for over a minute", "have been behind for over a minute"),
+        ("keeps restarting", "keep restarting"),
     ][at];
     let first = names.iter().take(NAMED_MAX).map(InstanceName::as_str).collect::<Vec<_>>().join(", ");
     match names.len() {

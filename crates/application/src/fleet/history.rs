@@ -90,6 +90,15 @@ impl InstanceHistory {
         }
     }
 
+    /// Its restarts after the time `since`. The death of a process with a candidate counts against the rollout instead.
+    pub(super) fn restarts_without_candidate(&self, since: Micros) -> usize {
+        let counts = |process: &&ProcessSpan| {
+            process.end.is_some_and(|(end, at)| end == ProcessEnd::Restart && at > since)
+                && !process.trials.values().any(|one| one.is_held)
+        };
+        self.processes.iter().filter(counts).count()
+    }
+
     /// Whether its processes die young, and the present one has not clearly outlived the last.
     fn is_restarting(&self) -> bool {
         let life = |process: &ProcessSpan| process.heard - process.began;

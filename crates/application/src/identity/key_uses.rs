@@ -85,13 +85,18 @@ impl KeyUses {
     /// - The keys must be sorted by id, and must all belong to one project or all to the platform. This method does not
     ///   check the permission to read them.
     pub async fn last(&self, keys: &[ApiKey]) -> Vec<Option<Timestamp>> {
-        let (Some(first), Some(last)) = (keys.first(), keys.last()) else { return Vec::new() };
+        self.last_if_available(keys).await.unwrap_or_else(|| vec![None; keys.len()])
+    }
+
+    /// As [`Self::last`], but `None` while the identity database is unavailable.
+    pub(crate) async fn last_if_available(&self, keys: &[ApiKey]) -> Option<Vec<Option<Timestamp>>> {
+        let (Some(first), Some(last)) = (keys.first(), keys.last()) else { return Some(Vec::new()) };
         let project = first.key.project.as_ref();
         let stored = match self.store.last(project, &first.key.id, &last.key.id).await {
             Ok(stored) => stored,
             Err(error) => {
                 tracing::debug!(%error, "last uses of API keys cannot be read");
-                return vec![None; keys.len()];
+                return None;
             }
         };
         let stored: BTreeMap<_, _> = stored.into_iter().collect();
@@ -100,6 +105,6 @@ impl KeyUses {
             let recorded = recorded.get(&key.key).map(|last| last.at);
             stored.get(&key.key.id).copied().max(recorded)
         };
-        keys.iter().map(of).collect()
+        Some(keys.iter().map(of).collect())
     }
 }

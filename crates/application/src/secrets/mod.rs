@@ -15,7 +15,7 @@ mod values;
 
 pub(crate) use deferred::{hide_unsealed, label_unsealed};
 pub use keys::{KeyStatus, MemberKeys, RootKeyRotation, SecretKeys};
-pub(crate) use opener::{Opener, redacted};
+pub(crate) use opener::{Opener, ciphertext_at, redacted};
 pub(crate) use readers::readers_without_permission;
 pub use reveal::require_reveal_choice;
 pub(crate) use schemas::first_exposed;

@@ -33,6 +33,7 @@ mod schemas;
 mod transfer;
 mod unchanged;
 mod upgrades;
+mod warnings;
 mod watch;
 mod webhooks;
 mod world;

@@ -1,4 +1,4 @@
-//! The leader's alerts on rejecting, lost and lagging instances.
+//! The leader's alerts on rejecting, lost, lagging and restarting instances.
 
 use super::members::{A, FleetMembers, environment, key, report};
 use application::fleet::InstanceReport;
@@ -111,4 +111,34 @@ async fn an_alert_without_instances_is_resolved_after_a_restart() {
     assert!(leader.message(AlertKind::InstancesRejecting).is_some(), "the instance may still report");
     leader.pass(10, None).await;
     assert_eq!(leader.message(AlertKind::InstancesRejecting), None);
+}
+
+#[tokio::test]
+async fn a_crash_loop_has_one_alert_while_it_slows_down() {
+    let members = FleetMembers::new().await;
+    let mut leader = AlertingLeader::new(&members);
+    let before = members.test.node.proposals();
+    for (boot, seconds) in [5, 5, 5, 5, 300, 550, 550, 550].into_iter().enumerate() {
+        leader.pass(seconds, Some(&report("web", &boot.to_string()))).await;
+        let expected = (boot >= 3).then_some("1 instance keeps restarting: web");
+        assert_eq!(leader.message(AlertKind::InstancesRestarting).as_deref(), expected, "{boot}");
+        leader.term += 1;
+    }
+    leader.pass(120, Some(&report("web", "7"))).await;
+    assert_eq!(leader.message(AlertKind::InstancesRestarting), None);
+    assert_eq!(members.test.node.proposals(), before + 2);
+}
+
+#[tokio::test]
+async fn restarts_with_a_goodbye_or_a_candidate_open_no_alert() {
+    let members = FleetMembers::new().await;
+    let mut leader = AlertingLeader::new(&members);
+    let before = members.test.node.proposals();
+    for boot in ["1", "2", "3", "4", "5"] {
+        let changes = [(1, application::fleet::CandidateVerdict::Applied)].into();
+        leader.pass(5, Some(&InstanceReport { changes, ..report("member", boot) })).await;
+        leader.pass(5, Some(&report("web", boot))).await;
+        members.goodbye(&members.test.admin, A, "web").await;
+    }
+    assert_eq!(members.test.node.proposals(), before);
 }

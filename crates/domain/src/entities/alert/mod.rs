@@ -1,8 +1,12 @@
 //! Alerts: things in a project that need attention. They open, are acknowledged, and resolve.
 
 mod rules;
+mod warnings;
 
-use crate::{Actor, AlertId, EnvironmentId, EnvironmentName, Revision, Timestamp, UserId};
+use crate::{
+    Actor, AlertId, ConfigId, EnvironmentId, EnvironmentName, ProjectName, Revision, SecretDates, Timestamp,
+    UserId,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -55,6 +59,10 @@ pub enum AlertKind {
     UndoFailed,
     RolloutPaused,
     ScheduleMissed,
+    QuotaNearlyUsed,
+    InstancesRestarting,
+    SecretsOverdue,
+    ApiKeyExpiring,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -79,7 +87,7 @@ impl AlertCause {
 }
 
 impl AlertKind {
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 16] = [
         Self::EmergencyChange,
         Self::WebhookDisabled,
         Self::RolloutAborted,
@@ -92,6 +100,10 @@ impl AlertKind {
         Self::UndoFailed,
         Self::RolloutPaused,
         Self::ScheduleMissed,
+        Self::QuotaNearlyUsed,
+        Self::InstancesRestarting,
+        Self::SecretsOverdue,
+        Self::ApiKeyExpiring,
     ];
 
     /// The name in the API.
@@ -109,6 +121,10 @@ impl AlertKind {
             Self::UndoFailed => "undo_failed",
             Self::RolloutPaused => "rollout_paused",
             Self::ScheduleMissed => "schedule_missed",
+            Self::QuotaNearlyUsed => "quota_nearly_used",
+            Self::InstancesRestarting => "instances_restarting",
+            Self::SecretsOverdue => "secrets_overdue",
+            Self::ApiKeyExpiring => "api_key_expiring",
         }
     }
 }
@@ -143,6 +159,22 @@ pub enum AlertCommand {
         kind: AlertKind,
         message: Option<String>,
     },
+    /// Raises or resolves the alert with exactly this cause. System actor only.
+    Warn {
+        project: ProjectName,
+        cause: AlertCause,
+        is_present: bool,
+    },
+    /// Sets the age at which a secret value opens an alert, in milliseconds; `None` means never.
+    SetSecretPolicy {
+        project: ProjectName,
+        max_age_ms: Option<i64>,
+    },
+    /// Records when the secret values of a layer were first written. System actor only.
+    DateSecrets {
+        id: ConfigId,
+        dates: SecretDates,
+    },
 }
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -164,5 +196,13 @@ pub enum AlertEvent {
     /// An old alert made room for a new one.
     Removed {
         id: AlertId,
+    },
+    SecretPolicySet {
+        project: ProjectName,
+        max_age_ms: Option<i64>,
+    },
+    SecretsDated {
+        id: ConfigId,
+        dates: SecretDates,
     },
 }

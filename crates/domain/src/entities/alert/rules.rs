@@ -3,7 +3,7 @@
 use super::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
-use crate::limits::{ALERTS_PER_PROJECT_MAX, REVIEW_FORMAT_VERSION};
+use crate::limits::{ALERTS_PER_PROJECT_MAX, REVIEW_FORMAT_VERSION, WARNING_FORMAT_VERSION};
 use crate::{
     Actor, AlertId, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId,
     Event, EventEffect, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind, ReviewRefusal,
@@ -12,16 +12,37 @@ use crate::{
 
 impl<'a> EntityCommand<'a> for &'a AlertCommand {
     fn properties(&self) -> CommandProperties<'a> {
-        let project = match *self {
-            AlertCommand::Acknowledge { id } => &id.project,
-            AlertCommand::Observe { environment, .. } => &environment.project,
-        };
-        CommandProperties::new(Some(project), CommandWeight::Upkeep, REVIEW_FORMAT_VERSION)
+        let upkeep = |project, version| CommandProperties::new(Some(project), CommandWeight::Upkeep, version);
+        match *self {
+            AlertCommand::Acknowledge { id } => upkeep(&id.project, REVIEW_FORMAT_VERSION),
+            AlertCommand::Observe { environment, kind: AlertKind::InstancesRestarting, .. } => {
+                upkeep(&environment.project, WARNING_FORMAT_VERSION)
+            }
+            AlertCommand::Observe { environment, .. } => upkeep(&environment.project, REVIEW_FORMAT_VERSION),
+            AlertCommand::Warn { project, .. } => upkeep(project, WARNING_FORMAT_VERSION),
+            AlertCommand::DateSecrets { id, .. } => upkeep(&id.project, WARNING_FORMAT_VERSION),
+            AlertCommand::SetSecretPolicy { project, .. } => {
+                CommandProperties::new(Some(project), CommandWeight::Steady, WARNING_FORMAT_VERSION)
+            }
+        }
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
         let id = match *self {
             AlertCommand::Acknowledge { id } => id,
+            AlertCommand::Warn { project, cause, is_present } => {
+                return decision.warn(project, cause, *is_present);
+            }
+            AlertCommand::SetSecretPolicy { project, max_age_ms } => {
+                return decision.set_secret_policy(project, *max_age_ms);
+            }
+            AlertCommand::DateSecrets { id, dates } => {
+                decision.require_system()?;
+                return Ok(vec![Event::Alert(AlertEvent::SecretsDated {
+                    id: id.clone(),
+                    dates: dates.clone(),
+                })]);
+            }
             AlertCommand::Observe { environment, kind, message } => {
                 decision.require_system()?;
                 let Some(message) = message else {
@@ -81,6 +102,10 @@ impl<'a> EntityEvent<'a> for &'a AlertEvent {
                 }
             }
             AlertEvent::Removed { id } => drop(state.alerts.remove(id)),
+            AlertEvent::SecretPolicySet { project, max_age_ms } => {
+                state.change_project(project, committed, |project| project.secret_max_age_ms = *max_age_ms);
+            }
+            AlertEvent::SecretsDated { id, dates } => state.date_secrets(id, dates),
         }
     }
 
@@ -89,7 +114,11 @@ impl<'a> EntityEvent<'a> for &'a AlertEvent {
             AlertEvent::Raised { id, cause } => (ChangeAction::AlertOpen, id, cause),
             AlertEvent::Acknowledged { id, cause } => (ChangeAction::AlertAcknowledge, id, cause),
             AlertEvent::Resolved { id, cause } => (ChangeAction::AlertResolve, id, cause),
-            AlertEvent::Removed { .. } => return None,
+            AlertEvent::SecretPolicySet { project, max_age_ms } => {
+                let change = AuditChange::new(ChangeAction::ProjectSecretPolicy, project);
+                return Some(AuditChange { secret_max_age_ms: *max_age_ms, ..change });
+            }
+            AlertEvent::Removed { .. } | AlertEvent::SecretsDated { .. } => return None,
         };
         Some(AuditChange {
             environment: cause.environment.as_ref(),
@@ -100,6 +129,9 @@ impl<'a> EntityEvent<'a> for &'a AlertEvent {
     }
 
     fn effect(&self, _: &State) -> Option<EventEffect<'a>> {
+        if let AlertEvent::SecretPolicySet { project, .. } = *self {
+            return Some(EventEffect::new(EffectAction::Update, ResourceKind::Project, project, None));
+        }
         let AlertEvent::Acknowledged { id, .. } = *self else { return None };
         Some(EventEffect::new(EffectAction::Update, ResourceKind::Alert, &id.path(), None))
     }
@@ -158,6 +190,8 @@ impl State {
                 (alert.state, &alert.actor) == (AlertState::Open, actor)
                     && (own.kind, &own.environment, own.webhook, own.change)
                         == (cause.kind, &cause.environment, cause.webhook, cause.change)
+                    // Each quota has its own alert.
+                    && (own.kind != AlertKind::QuotaNearlyUsed || own.message == cause.message)
             };
             let id = if let Some(open) = self.alerts(project).find(is_same) {
                 open.id.clone()

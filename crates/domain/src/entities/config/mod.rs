@@ -16,7 +16,7 @@ use crate::{
     Timestamp, Version,
 };
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The schema that a config must satisfy.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -128,4 +128,18 @@ pub struct SecretMarks {
     pub pointers: BTreeSet<String>,
     /// The revision that last changed the pointers, or created the layer again.
     pub revision: Revision,
+    /// Kept up to date by the leader, and only while the project has a maximum age for secret values.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub dates: SecretDates,
+}
+
+/// The dates of the secret values of a layer, by pointer.
+pub type SecretDates = BTreeMap<String, SecretDate>;
+
+/// When a secret value was first written. It is stored because the history that shows it may be pruned.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
+pub struct SecretDate {
+    /// The digest of the ciphertext.
+    pub digest: Digest,
+    pub written_at: Timestamp,
 }

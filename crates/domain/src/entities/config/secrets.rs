@@ -8,7 +8,7 @@ use crate::planted::planted;
 use crate::{
     Authority, Binding, BindingChange, Command, ConfigId, ConfigKey, ConfigWrite, Environment, EnvironmentId,
     EnvironmentName, LayerMode, NewConfigVersion, Permission, Rejection, Resource, Revision, SchemaId,
-    SecretMarks, State,
+    SecretDates, SecretMarks, State,
 };
 use std::collections::BTreeSet;
 
@@ -160,7 +160,14 @@ impl State {
         if pointers.is_empty() {
             self.unmark(&new.id);
         } else if pointers != before || is_created {
-            self.secret_marks.insert(new.id.clone(), SecretMarks { pointers, revision });
+            let dates = self.marks(&new.id).map(|marks| marks.dates.clone()).unwrap_or_default();
+            self.secret_marks.insert(new.id.clone(), SecretMarks { pointers, revision, dates });
+        }
+    }
+
+    pub(crate) fn date_secrets(&mut self, id: &ConfigId, dates: &SecretDates) {
+        if let Some(marks) = self.marks(id).cloned() {
+            self.secret_marks.insert(id.clone(), SecretMarks { dates: dates.clone(), ..marks });
         }
     }
 
