@@ -18,18 +18,15 @@ pub(super) enum DemoState {
     WithoutInstances(anyhow::Error),
 }
 
-/// Composes the text. `leader` is the id of the current leader.
+/// Composes the text. `leader` is the id of the current leader, if it is known.
 pub(super) fn text(
     folder: &DevFolder,
     pids: &Pids,
-    leader: &str,
+    leader: Option<&str>,
     console: Option<&str>,
     demo: &DemoState,
 ) -> anyhow::Result<String> {
-    let leads = |id: u64| id.to_string() == leader;
-    let leading =
-        folder.nodes.iter().find(|node| leads(node.id)).context("the leader is not one of the nodes")?;
-    let pid = pids.of(leading.id).context("the leader has no process")?;
+    let leads = |id: u64| leader == Some(&id.to_string());
     let mut text =
         format!("\nGuardian is ready: {} nodes, data in {}\n", folder.nodes.len(), folder.dir.display());
     for node in &folder.nodes {
@@ -82,7 +79,10 @@ pub(super) fn text(
     writeln!(text, "{guardian} set web '{{\"port\": 8080}}' --schema web\n")?;
     writeln!(text, "2. Try an invalid document. It is refused, and the error shows where it is wrong:\n")?;
     writeln!(text, "{guardian} set web '{{\"port\": \"eighty\"}}'\n")?;
-    if folder.nodes.len() > 2 {
+    if folder.nodes.len() > 2
+        && let Some(leading) = folder.nodes.iter().find(|node| leads(node.id))
+    {
+        let pid = pids.of(leading.id).context("the leader has no process")?;
         writeln!(text, "3. Kill the leader, {}, and change the config:\n", leading.name)?;
         writeln!(text, "kill -9 {pid}; {guardian} set web '{{\"port\": 9090}}'\n")?;
     }

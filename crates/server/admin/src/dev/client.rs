@@ -86,15 +86,18 @@ impl AdminClient {
         }
     }
 
-    /// The id of the leader; waits until there is one.
-    pub(super) async fn leader_id(&self, url: &str) -> anyhow::Result<String> {
+    /// The id of the leader; waits until there is one. `None` if `http.admin_networks` excludes this machine.
+    pub(super) async fn leader_id(&self, url: &str) -> anyhow::Result<Option<String>> {
         loop {
-            let response = self.request(Method::GET, url, "/cluster").send().await?.error_for_status()?;
-            let cluster: Value = response.json().await?;
+            let response = self.request(Method::GET, url, "/cluster").send().await?;
+            if response.status() == StatusCode::FORBIDDEN {
+                return Ok(None);
+            }
+            let cluster: Value = response.error_for_status()?.json().await?;
             match cluster.get("leader_id").context("the response has no leader_id")? {
                 Value::Null => tokio::time::sleep(RETRY_PAUSE).await,
-                Value::String(id) => return Ok(id.clone()),
-                id => return Ok(id.to_string()),
+                Value::String(id) => return Ok(Some(id.clone())),
+                id => return Ok(Some(id.to_string())),
             }
         }
     }

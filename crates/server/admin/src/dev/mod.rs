@@ -118,9 +118,12 @@ async fn make_ready(
         client.wait_until_ready(&node.url).await;
     }
     let url = &folder.nodes[0].url;
-    client.ensure_project(url, PROJECT).await?;
-    if let Some(admin) = &folder.admin {
-        client.ensure_admin(url, admin).await?;
+    // The context is stored only after a complete set-up.
+    if !folder.dir.join(CONTEXT_FILE).exists() {
+        client.ensure_project(url, PROJECT).await?;
+        if let Some(admin) = &folder.admin {
+            client.ensure_admin(url, admin).await?;
+        }
     }
     let mut shown = DemoState::Absent;
     if let Some(instances) = demo {
@@ -135,8 +138,8 @@ async fn make_ready(
     }
     let leader = client.leader_id(url).await?;
     store_context(folder)?;
-    let console = console_link(folder, &client, &leader).await;
-    let banner = banner::text(folder, pids, &leader, console.as_deref(), &shown)?;
+    let console = console_link(folder, &client, leader.as_deref()).await;
+    let banner = banner::text(folder, pids, leader.as_deref(), console.as_deref(), &shown)?;
     // This must be the last step: programs use the cluster and its files as soon as `dev.json` exists.
     dev_file::write(folder, pids, console.as_deref())?;
     Ok(banner)
@@ -144,8 +147,8 @@ async fn make_ready(
 
 /// The address of the console on a follower, which stays up if the user kills the leader. On loopback, its fragment has
 /// a code that signs the administrator in, unless the password was changed or a second factor was added.
-async fn console_link(folder: &DevFolder, client: &AdminClient, leader: &str) -> Option<String> {
-    let follower = folder.nodes.iter().find(|node| node.id.to_string() != leader);
+async fn console_link(folder: &DevFolder, client: &AdminClient, leader: Option<&str>) -> Option<String> {
+    let follower = folder.nodes.iter().find(|node| leader != Some(&node.id.to_string()));
     let node = follower.or(folder.nodes.first()).filter(|node| node.has_console)?;
     let is_local = node.http.ip().is_loopback()
         && reqwest::Url::parse(&node.public_url).is_ok_and(|url| url.host_str() == Some("localhost"));
