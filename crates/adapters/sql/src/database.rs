@@ -228,6 +228,16 @@ impl Database {
         Ok(transaction)
     }
 
+    /// Empties the write-ahead log of SQLite, which has earlier versions of rows. Returns false if other connections
+    /// still use the log after the busy timeout.
+    pub(crate) async fn truncate_log(&self) -> Result<bool, SqlError> {
+        if !self.settings.is_file() {
+            return Ok(true);
+        }
+        let row = self.writer().await?.row("PRAGMA wal_checkpoint(TRUNCATE)", &[]).await?;
+        Ok(row.map(|row| row.count("busy")).transpose()? == Some(0))
+    }
+
     /// A connection for reads.
     pub(crate) async fn reader(&self) -> Result<PooledConnection, SqlError> {
         self.must_be_prepared()?;
@@ -287,6 +297,8 @@ pub(crate) fn sqlite_options(settings: &DatabaseSettings, path: &Path) -> Sqlite
         // Acknowledged changes survive a power failure.
         .synchronous(SqliteSynchronous::Full)
         .foreign_keys(true)
+        // Deleted rows are overwritten, so that an erasure also leaves no earlier version of a row.
+        .pragma("secure_delete", "ON")
         .busy_timeout(settings.acquire_timeout)
         .log_statements(log::LevelFilter::Trace)
         .log_slow_statements(log::LevelFilter::Warn, settings.slow_statement)

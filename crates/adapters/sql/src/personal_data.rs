@@ -131,7 +131,11 @@ impl PersonalDataStore for Database {
         transaction.execute(update, &row).await.or_taken(UniqueField::Email)?;
         guard.after(&mut transaction).await?;
         raise_user(&mut transaction, id).await?;
-        Ok(transaction.commit().await?)
+        transaction.commit().await?;
+        if !matches!(self.truncate_log().await, Ok(true)) {
+            tracing::warn!(user = %id, "erased data is still in the files of SQLite: repeat the erasure");
+        }
+        Ok(())
     }
 
     async fn is_erased(&self, user: &UserId) -> Result<bool, IdentityError> {

@@ -3,7 +3,7 @@
 use crate::databases::{DatabaseKind, TestDatabases};
 use crate::opening::run;
 use crate::sharing::record;
-use adapter_sql::Database;
+use adapter_sql::{Database, DatabaseSettings};
 use application::identity::verify_audit;
 use application::ports::identity::{
     ActorName, AuditLog, ErasedAccount, NewAuditRecord, PersonalDataStore, PersonalValue,
@@ -11,7 +11,7 @@ use application::ports::identity::{
 use domain::{Digest, Email, KeyLabel, Timestamp, UserId};
 
 const ROWS: [&str; 4] = [
-    "INSERT INTO users VALUES ('ann', 'ann@example.org', 'Ann', 'hash', TRUE, FALSE, 0, 0, FALSE)",
+    "INSERT INTO users VALUES ('ann', 'ann@example.org', 'Ann Quill', 'hash', TRUE, FALSE, 0, 0, FALSE)",
     "INSERT INTO external_identities VALUES ('issuer', 'subject', 'ann')",
     "INSERT INTO second_factors VALUES ('ann', '', TRUE, NULL, 0)",
     "INSERT INTO security_keys VALUES ('', 'ann', 'blue', '{}', 0, NULL)",
@@ -20,6 +20,19 @@ const ROWS: [&str; 4] = [
 fn address(owner: &str, used_at: i64) -> PersonalValue {
     let salt = Digest::of(&[owner.as_bytes()]);
     PersonalValue { owner: owner.into(), salt, value: "192.0.2.7".into(), used_at: Timestamp(used_at) }
+}
+
+/// How many of the user's values are in the files of SQLite. `None` for PostgreSQL.
+fn values_in_files(settings: &DatabaseSettings) -> Option<usize> {
+    let path = secrecy::ExposeSecret::expose_secret(&settings.url).strip_prefix("sqlite:")?;
+    let bytes = ["", "-wal"].map(|end| std::fs::read(format!("{path}{end}")).expect("a file")).concat();
+    let text = String::from_utf8_lossy(&bytes);
+    Some(
+        ["Ann Quill", "ann@example.org", "192.0.2.7"]
+            .into_iter()
+            .filter(|value| text.contains(value))
+            .count(),
+    )
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -52,7 +65,9 @@ async fn only_an_erasure_removes_a_value_and_leaves_the_audit_intact() {
         let kinds: Vec<_> =
             database.facts(&account.id).await.expect("read").into_iter().map(|fact| fact.kind).collect();
         assert_eq!(kinds, ["audit_value", "password", "provider", "second_factor", "security_key"]);
+        assert!(matches!(values_in_files(&settings), None | Some(3)));
         database.erase(&account).await.expect("erased");
+        assert_eq!(values_in_files(&settings).unwrap_or_default(), 0);
         // Another node is late.
         keep().await;
         assert_eq!(database.facts(&account.id).await.expect("read"), []);
