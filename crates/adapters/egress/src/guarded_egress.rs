@@ -54,6 +54,15 @@ impl GuardedEgress {
         ParsedEndpoint::parse(url).map(drop)
     }
 
+    /// Whether the host of a URL is an IP address that may not be reached. Names are not looked up.
+    pub fn refuses_literal(&self, url: &str) -> bool {
+        ParsedEndpoint::parse(url).is_ok_and(|endpoint| match endpoint.host {
+            Host::Ipv4(address) => self.guard.admit(address.into()).is_none(),
+            Host::Ipv6(address) => self.guard.admit(address.into()).is_none(),
+            Host::Domain(_) => false,
+        })
+    }
+
     /// The same, with other CAs.
     pub(crate) fn trusting(&self, tls: TlsConnector) -> Self {
         Self::on(self.dialer.clone(), self.guard.allowed.clone(), Some(tls))

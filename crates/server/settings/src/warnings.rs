@@ -2,6 +2,7 @@
 
 use super::{Fault, ServerSettings};
 use crate::forwarded_for;
+use adapter_egress::GuardedEgress;
 use adapter_raft::NodeMember;
 use adapter_security::SecretRule;
 use adapter_telemetry::log_filter_irregularity;
@@ -53,6 +54,11 @@ impl ServerSettings {
         }
         if let Some(weak) = self.identity.as_ref().and_then(|identity| identity.database.warning()) {
             warn("identity.database", weak.to_owned());
+        }
+        let egress = &self.values.egress;
+        if GuardedEgress::new(egress.allowed()).refuses_literal(&egress.security_webhook_url) {
+            let message = "has an address that is not public, so no event is sent. Add it to egress.allow";
+            warn("egress.security_webhook_url", message.to_owned());
         }
         let providers = self.identity.iter().flat_map(|identity| &identity.providers.providers);
         for (at, provider) in providers.enumerate() {

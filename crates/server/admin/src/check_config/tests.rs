@@ -314,7 +314,7 @@ fn errors_of_every_kind_are_reported_together_without_internal_names() {
 }
 
 #[test]
-fn a_public_port_without_tls_causes_a_warning() {
+fn a_public_port_without_tls_or_a_refused_webhook_causes_a_warning() {
     let case = case("[node]", "[node]");
     let warnings = |pairs: &[(&str, &str)]| {
         let settings = load_with(&case.file, Some(environment(pairs)), &[]).expect("valid settings");
@@ -324,6 +324,11 @@ fn a_public_port_without_tls_causes_a_warning() {
     let open = ("GUARDIAN__HTTP__LISTEN", "0.0.0.0:8080");
     assert_eq!(warnings(&[open]).first().map(String::as_str), Some("http.listen"));
     assert!(warnings(&[open, ("GUARDIAN__HTTP__TRUSTED_PROXIES", "1")]).is_empty());
+    let mut settings = load_with(&case.file, Some(environment(&[])), &[]).expect("valid settings");
+    settings.values.egress.security_webhook_url = "https://127.0.0.1/in".to_owned();
+    assert_eq!(settings.warnings()[0].key, "egress.security_webhook_url");
+    settings.values.egress.allow.push("127.0.0.0/8".to_owned());
+    assert!(settings.warnings().is_empty());
 }
 
 #[test]
