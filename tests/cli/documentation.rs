@@ -204,7 +204,7 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
     split(&shell.run(&["login", "--provider", "nobody"]).fails(3), &mut operations);
     split(&shell.run(&["session", "revoke", "nothing"]).fails(6), &mut operations);
     split(
-        &shell.run(&["session", "revoke", "nothing", "--user", "ann@example.org"]).fails(3),
+        &shell.run(&["session", "revoke", "nothing", "--user", "admin@localhost"]).fails(3),
         &mut operations,
     );
     split(&add_and_remove_member(&cluster, &reader(&cluster)).await, &mut operations);

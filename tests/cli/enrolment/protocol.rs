@@ -90,6 +90,14 @@ async fn an_expired_or_deleted_token_enrols_nobody_and_keeps_its_instances() {
         let assertion = jose.sign("EdDSA", &json!({"sub": subject, "iat": made})).await;
         site.holder(site.auth("instance-token", &json!({ "assertion": assertion })).await)
     };
+    // A suspension stops only new hosts.
+    let suspension = site.project.path("/suspension");
+    admin.put(&suspension).json(&json!({"reason": "incident"})).send().await.is(200);
+    let report = token(now()).await.put(&site.project.path("/environments/default/instances/web-1"));
+    report.json(&json!({"boot_id": "1", "applied_revision": 1})).send().await.is(204);
+    site.enrol(&created, "web-2", &public_key).await.refused(409, "project_suspended");
+    admin.delete(&suspension).send().await.is(200);
+
     let (early, web) = (token(now()).await, site.project.config("web"));
     clock.set("+61m");
     check_refused(early.get(&web).send().await, "has expired");
