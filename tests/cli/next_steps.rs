@@ -36,14 +36,19 @@ fn usage_and_help_name_the_right_form() {
 }
 
 #[tokio::test]
-async fn a_miss_names_the_pointer_or_the_environments() {
+async fn a_miss_names_where_to_look() {
     let shell = layered().await;
     check(&shell.run_line("get web -e prod --pointer db").fails(3), "did you mean `/db`?");
     check(&shell.run_line("get web -e prod --pointer db.n").fails(3), "did you mean `/db/n`?");
     for line in ["get web", "history web"] {
         check(&shell.run_line(line).fails(3), "it exists in common, prod;");
     }
+    check(&shell.run_line("audit list --action user.erase").fails(0), "add --platform");
+    check(&shell.run_line(&format!("audit list --after 1-{:064}", 1)).err, "--after start");
     let key = shell.run_line("api-key create reader --only-env default --only-env prod -o raw").ok();
+    shell.write("empty.key", "\n");
+    let shell = shell.with("GUARDIAN_TOKEN_FILE", "empty.key");
+    check(&shell.run_line("get web").err, "empty.key is empty");
     check(&shell.with("GUARDIAN_TOKEN", &key).run_line("get web").fails(3), "it exists in prod;");
 }
 
@@ -71,6 +76,8 @@ async fn an_api_key_has_one_name_for_those_who_may_read_it() {
         check(&shell.run_line(line).ok(), "first administrator");
     }
     let key = shell.run_line("api-key create reader -o raw").ok();
+    let id = shell.run_line("api-key list -o name").ok();
+    check(&shell.run(&["access", "of", &id]).ok(), "reader: API key");
     check(&shell.with("GUARDIAN_TOKEN", &key).run_line("log").ok(), "api-key:admin");
 }
 

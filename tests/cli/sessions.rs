@@ -40,6 +40,8 @@ async fn a_user_signs_in_and_out() {
     assert_eq!(mode & 0o777, 0o600);
     let who = shell.run(&["whoami"]).ok();
     assert!(who.contains("admin@localhost") && who.contains("platform-admin in all projects"), "{who}");
+    let refused = shell.run_line("user erase admin@localhost --yes").fails(2);
+    assert!(refused.contains("error: user is your own account"), "{refused}");
     assert_eq!(shell.run(&["logout"]).ok(), "Signed out.");
     assert!(shell.run(&["whoami"]).ok().starts_with("API key"), "the context uses its API key again");
 }

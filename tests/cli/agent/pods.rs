@@ -40,6 +40,8 @@ async fn a_crash_fails_the_wait_and_the_fix_of_the_crash_loop_is_rolled_out() {
     let reason = "the command exited with status 3 on stable values";
     assert_eq!(operator.sees_health("failing").await["health"]["reason"], reason);
     assert!(set.end().await.fails(14).contains(reason));
+    let shown = async || shell.run_line("instance list").ok().contains("RESTARTS").then_some(());
+    testkit::until("the list has the restarts", testkit::EVENTUALLY, shown).await;
     operator.sees_end(operator.roll_out_by(json!({"web": 1}), one_stage(50, 1)).await, "applied").await;
     operator.sees_healthy(2).await;
 }

@@ -102,6 +102,9 @@ async fn credentials_and_platform_operations_work_only_from_their_networks() {
             .await;
     }
 
+    for noun in ["api-key", "join-token", "trust-rule"] {
+        assert!(site.admin().run(&[noun, "list"]).ok().contains("127.0.1.0/24"), "{noun}");
+    }
     let mut expected = Vec::new();
     for kind in ["/trust-rules", "/join-tokens", "/api-keys"] {
         let id = site.list(kind).await[0]["id"].take();

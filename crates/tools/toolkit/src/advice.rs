@@ -206,6 +206,9 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::ContractNotFound => "see the contracts: guardian contract list",
         Code::PolicyNotFound => "see the protected environments: guardian policy list",
         Code::ApiKeyNotFound => "name an API key by its id, which `guardian api-key list` shows",
+        Code::AuditCursorPruned | Code::AuditCursorUnknown => {
+            "to read from the oldest retained record, use --after start"
+        }
         Code::AlertNotFound => "see the alerts: guardian alert list --state all",
         Code::WebhookNotFound => "see the webhooks: guardian webhook list",
         Code::EventNotFound => "see the ids of events: guardian webhook attempts ID",

@@ -143,7 +143,7 @@ impl From<Error> for Failure {
                 ProblemCode::Known(Code::ApprovalRequired) => {
                     HTTP_ADVICE.iter().fold(problem.detail.clone(), |text, advice| text.replace(advice, ""))
                 }
-                ProblemCode::Known(_) => problem.detail.clone(),
+                ProblemCode::Known(_) => with_subject(problem),
                 // The code is from a newer server and unknown to this client, so print it as it is.
                 ProblemCode::Unknown(code) => format!("{} ({code})", problem.detail),
             },
@@ -159,6 +159,14 @@ impl From<Error> for Failure {
             advice: advice::of(&error),
             request_id: error.request_id().map(str::to_owned),
         }
+    }
+}
+
+/// The detail of a refusal. If it begins with a verb, its subject is the field.
+fn with_subject(problem: &ProblemBody) -> String {
+    match (&problem.field, problem.detail.split(' ').next()) {
+        (Some(field), Some("is" | "has" | "must" | "may" | "needs")) => format!("{field} {}", problem.detail),
+        _ => problem.detail.clone(),
     }
 }
 

@@ -26,7 +26,7 @@ pub enum AccessVerb {
     /// Show what a user or a key may do in the project or, with --env, in an environment
     #[command(after_help = "Example: guardian access of ed@example.org --all-projects")]
     Of {
-        /// E-mail address, user:ID or api-key:ID
+        /// E-mail address, id, user:ID or api-key:ID
         principal: String,
         /// In all projects
         #[arg(long)]
@@ -78,7 +78,10 @@ async fn ask(invocation: &Invocation, verb: &AccessVerb) -> Result<AccessReportB
     };
     let call = match verb {
         AccessVerb::Who { permission, .. } => call.query_if("permission", permission.as_deref()),
-        AccessVerb::Of { principal, .. } if principal.contains('@') => {
+        AccessVerb::Of { principal, .. } if principal.starts_with("ak-") && !principal.contains('@') => {
+            call.query("principal", format!("api-key:{principal}"))
+        }
+        AccessVerb::Of { principal, .. } if !principal.contains(':') => {
             call.query("principal", format!("user:{}", super::user::id(invocation, principal).await?))
         }
         AccessVerb::Of { principal, .. } => call.query("principal", principal),

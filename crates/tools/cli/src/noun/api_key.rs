@@ -119,6 +119,9 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
                 .column("NAME", |key| key.name.clone())
                 .column("USED", |key| key.last_used_at.as_deref().map(ago).unwrap_or_default())
                 .column("EXPIRES", |key| key.expires_at.as_deref().map(ago).unwrap_or_default())
+                .column_if_used(&keys, "NETWORKS", |key| {
+                    key.networks.as_deref().unwrap_or_default().join(" ")
+                })
                 .column("PERMISSIONS", |key| key.permissions.join(" "));
             invocation.out.list(&keys, &table)
         }

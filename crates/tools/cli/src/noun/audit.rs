@@ -118,7 +118,11 @@ async fn list(invocation: &Invocation, args: ListArgs) -> Result {
         .column("BY", |record| record.actor_email.clone().unwrap_or_else(|| record.actor.clone()))
         .column("RESOURCE", |record| record.resource.clone())
         .column("REQUEST", |record| record.request_id.clone());
-    invocation.out.list(&records, &table)
+    invocation.out.list(&records, &table)?;
+    if records.is_empty() && !platform && invocation.out.is_text() {
+        note("Only the project was searched. For users, sign-ins and the cluster, add --platform.");
+    }
+    Ok(())
 }
 
 async fn read_forwards(invocation: &Invocation, call: Call, mut cursor: String, follow: bool) -> Result {

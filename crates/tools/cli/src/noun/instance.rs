@@ -68,7 +68,7 @@ pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
             if drop_in {
                 out.list(&list.silent_readers, &drop_in_table())?;
             } else {
-                out.list(&list.items, &table(key.is_some()))?;
+                out.list(&list.items, &table(&list.items, key.is_some()))?;
                 if out.is_text() {
                     summarise(invocation, &list, key.filter(|_| is_whole).as_deref());
                 }
@@ -95,7 +95,7 @@ pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
     }
 }
 
-fn table(has_key: bool) -> ListTable<InstanceBody> {
+fn table(instances: &[InstanceBody], has_key: bool) -> ListTable<InstanceBody> {
     let table = ListTable::new("instances", "ID", |instance: &InstanceBody| inert(&instance.id));
     let table = table.column("STATE", |instance| inert(&instance.state));
     let table = if has_key {
@@ -105,6 +105,10 @@ fn table(has_key: bool) -> ListTable<InstanceBody> {
     };
     table
         .column("HEALTH", health)
+        .column_if_used(instances, "RESTARTS", |instance| match instance.restarts {
+            0 => String::new(),
+            count => count.to_string(),
+        })
         .minor_column("CONTACT", |instance| format!("{} ago", span(instance.silent_ms / 1000)))
         .minor_column("CLIENT", |instance| inert(instance.sdk.as_deref().unwrap_or_default()))
         .minor_column("LABELS", |instance| label_terms(&instance.labels).join(" "))

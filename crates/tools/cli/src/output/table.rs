@@ -36,6 +36,12 @@ impl<T> ListTable<T> {
         self.column(heading, cell)
     }
 
+    /// Adds a column, unless it is empty for all items.
+    #[must_use]
+    pub fn column_if_used(self, items: &[T], heading: &'static str, cell: Cell<T>) -> Self {
+        if items.iter().all(|item| cell(item).is_empty()) { self } else { self.column(heading, cell) }
+    }
+
     /// The name of the items, in the plural.
     pub fn what(&self) -> &'static str {
         self.what

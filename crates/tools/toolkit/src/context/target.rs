@@ -186,7 +186,7 @@ impl Target {
             return Ok(Credential::ApiKey(Secret::from(token.trim())));
         }
         if let Some(path) = env::var_os(TOKEN_FILE).filter(|path| !path.is_empty()) {
-            return Ok(Credential::ApiKeyFile(PathBuf::from(path)));
+            return Ok(key_file(PathBuf::from(path)));
         }
         if let Some(source) = short_lived::from_variables(self.project_name())? {
             return Ok(Credential::ShortLived(self.short_lived.get_or_init(|| source).clone()));
@@ -195,7 +195,7 @@ impl Target {
             Some(session) if session.path().exists() => Credential::Session(session),
             _ => {
                 let file = self.context.api_key_file.as_ref();
-                file.map_or(Credential::None, |path| Credential::ApiKeyFile(self.file.resolve(path)))
+                file.map_or(Credential::None, |path| key_file(self.file.resolve(path)))
             }
         })
     }
@@ -210,6 +210,14 @@ impl Target {
         fs::read_pem(&path)
             .map_err(|error| Failure::usage(format!("cannot read {}: {error}", path.display())))
     }
+}
+
+/// An empty file is only a warning, because it may be filled while the command runs. A pipe can be read only once.
+fn key_file(path: PathBuf) -> Credential {
+    if path.is_file() && fs::read_to_string(&path).is_ok_and(|text| text.trim().is_empty()) {
+        print_warning(&format!("the API key file {} is empty", path.display()));
+    }
+    Credential::ApiKeyFile(path)
 }
 
 /// Prints each warning once, although a command may try its change before it makes it.

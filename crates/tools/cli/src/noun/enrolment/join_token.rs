@@ -75,6 +75,9 @@ pub async fn run(invocation: &Invocation, command: JoinTokenVerb) -> Result {
                 .column("NAME", |token| inert(&token.name))
                 .column("USED", |token| format!("{} of {}", token.used, token.uses))
                 .column("EXPIRES", |token| ago(&token.expires_at))
+                .column_if_used(&tokens, "NETWORKS", |token| {
+                    token.access.networks.as_deref().unwrap_or_default().join(" ")
+                })
                 .minor_column("ENVIRONMENTS", |token| environments(&token.access))
                 .minor_column("LABELS", |token| labels(&token.access));
             invocation.out.list(&tokens, &table)

@@ -77,6 +77,9 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
             let table = ListTable::new("trust rules", "NAME", |rule: &TrustRuleBody| rule.name.clone())
                 .column("ISSUER", |rule| inert(&rule.issuer))
                 .column("CLAIMS", |rule| inert(&label_terms(&rule.claims).join(" ")))
+                .column_if_used(&rules, "NETWORKS", |rule| {
+                    rule.access.networks.as_deref().unwrap_or_default().join(" ")
+                })
                 .minor_column("ENVIRONMENTS", |rule| environments(&rule.access))
                 .minor_column("PERMISSIONS", |rule| rule.access.permissions.join(" "));
             for rule in &rules {
