@@ -114,4 +114,20 @@ async fn no_store_has_the_data_of_an_erased_user() {
         assert_eq!(found(&bytes), [""; 0], "in the {name}");
         assert!(!has(&bytes, &packed), "in the {name}");
     }
+    verify_without_a_node(&cluster, &url);
+}
+
+/// `audit verify --config` accepts the erasure, and finds a personal value that was changed.
+fn verify_without_a_node(cluster: &TestCluster, url: &str) {
+    let mut verify = Command::new(testkit::guardian());
+    verify
+        .args(["audit", "verify", "--config"])
+        .arg(cluster.node(0).data_dir().with_file_name("guardian.toml"));
+    let intact = verify.output().expect("guardian can be run");
+    assert!(intact.status.success() && has(&intact.stdout, "are unchanged"), "{intact:?}");
+    let forgery = "UPDATE personal_values SET value = 'eve@example.org' WHERE value = 'cy@example.org'";
+    let forged = Command::new("psql").args([url, "--command", forgery]).output().expect("psql can be run");
+    assert!(has(&forged.stdout, "UPDATE 1"), "{forged:?}");
+    let changed = verify.output().expect("guardian can be run");
+    assert!(changed.status.code() == Some(1) && has(&changed.stderr, "was changed"), "{changed:?}");
 }

@@ -346,9 +346,8 @@ fn allowed_ranges_come_from_the_file_or_from_a_list_with_commas() {
 
 #[test]
 fn prometheus_servers_come_from_the_file_or_from_flags() {
-    let entry =
-        "allow = []\n[[egress.prometheus]]\nname = 'main'\nurl = 'http://p:9090'\nprojects = ['shop']";
-    let case = case("allow = []", entry);
+    let entry = "[[egress.prometheus]]\nname = 'main'\nurl = 'http://p:9090'\nprojects = ['shop']\n[http]";
+    let case = case("[http]", entry);
     let load = |pairs: &[(&str, &str)]| {
         let flags = pairs.iter().map(|(key, value)| (format!("egress.prometheus{key}"), (*value).to_owned()));
         load_with(&case.file, Some(environment(&[])), &flags.collect::<Vec<_>>())
