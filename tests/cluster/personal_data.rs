@@ -120,9 +120,8 @@ async fn no_store_has_the_data_of_an_erased_user() {
 /// `audit verify --config` accepts the erasure, and finds a personal value that was changed.
 fn verify_without_a_node(cluster: &TestCluster, url: &str) {
     let mut verify = Command::new(testkit::guardian());
-    verify
-        .args(["audit", "verify", "--config"])
-        .arg(cluster.node(0).data_dir().with_file_name("guardian.toml"));
+    verify.args(["audit", "verify", "--config"]).arg(cluster.node(0).folder().join("guardian.toml"));
+    verify.arg(format!("--set=identity.database_file={}", cluster.home().join("database").display()));
     let intact = verify.output().expect("guardian can be run");
     assert!(intact.status.success() && has(&intact.stdout, "are unchanged"), "{intact:?}");
     let forgery = "UPDATE personal_values SET value = 'eve@example.org' WHERE value = 'cy@example.org'";
