@@ -520,7 +520,7 @@ tests:
   - name: the endpoint of the security webhook is down for a quarter of an hour
     interval: 1m
     input_series:
-      - {series: 'guardian_job_failing{job="guardian", instance="a", name="security_webhook"}', values: 1x15 0x5}
+      - {series: 'guardian_job_failing{job="guardian", instance="a", name="security-webhook"}', values: 1x15 0x5}
     alert_rule_test:
       - {eval_time: 5m, alertname: GuardianSecurityWebhookFailing, exp_alerts: []}
       - eval_time: 12m

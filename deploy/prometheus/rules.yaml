@@ -294,7 +294,7 @@ groups:
           summary: "{{ $labels.job }} has had failing webhooks for an hour"
           runbook: docs/alerts.md#guardianwebhookfailing
       - alert: GuardianSecurityWebhookFailing
-        expr: max by (job) (guardian_job_failing{name="security_webhook"}) > 0
+        expr: max by (job) (guardian_job_failing{name="security-webhook"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:

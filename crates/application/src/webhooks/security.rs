@@ -132,7 +132,7 @@ impl SecurityJob {
 impl Job for SecurityJob {
     fn plan(&self) -> JobPlan {
         JobPlan {
-            name: "security_webhook",
+            name: "security-webhook",
             failure: "security events not delivered",
             is_of_leader: true,
             interval: INTERVAL,

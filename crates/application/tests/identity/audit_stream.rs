@@ -93,7 +93,7 @@ async fn deliver(world: &World, endpoints: &Arc<FakeEndpoints>) -> u64 {
     };
     let mut job = webhook.job();
     let time = JobTime { now: world.now(), uptime: Duration::ZERO, rested: Duration::ZERO, term: Some(1) };
-    let result = job.run(time, &JobBoard::default().add("security_webhook")).await;
+    let result = job.run(time, &JobBoard::default().add("security-webhook")).await;
     let pause = job.due(time).await.expect("a next run");
     assert_eq!(result.is_ok(), pause.is_zero());
     pause.as_secs()

@@ -17,7 +17,7 @@ struct MetricsExportJob {
 impl Job for MetricsExportJob {
     fn plan(&self) -> JobPlan {
         JobPlan {
-            name: "metrics_export",
+            name: "metrics-export",
             failure: "metrics not exported",
             is_of_leader: false,
             interval: self.exporter.interval(),
