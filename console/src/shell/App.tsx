@@ -29,6 +29,10 @@ const FlagsPage = lazy(() => import('../flags/FlagsPage'));
 const PoliciesPage = lazy(() => import('../policies/PoliciesPage'));
 const AlertsPage = lazy(() => import('../alerts/AlertsPage'));
 const WebhooksPage = lazy(() => import('../webhooks/WebhooksPage'));
+const StartPage = lazy(() => import('../start/StartPage'));
+const DraftsPage = lazy(() => import('../drafts/DraftsPage'));
+const ImportPage = lazy(() => import('../transfer/ImportPage'));
+const SettingsPage = lazy(() => import('../settings/SettingsPage'));
 const AccessPage = lazy(() => import('../access/AccessPage'));
 const AccountPage = lazy(() => import('../account/AccountPage'));
 const AuditPage = lazy(() => import('../audit/AuditPage'));
@@ -94,6 +98,18 @@ function ProjectPages({ project }: { project: string }): ReactElement {
       </Route>
       <Route path={`${root}/webhooks`}>
         <WebhooksPage project={project} />
+      </Route>
+      <Route path={`${root}/start`}>
+        <StartPage key={project} project={project} />
+      </Route>
+      <Route path={`${root}/drafts`}>
+        <DraftsPage key={project} project={project} />
+      </Route>
+      <Route path={`${root}/import`}>
+        <ImportPage key={project} project={project} />
+      </Route>
+      <Route path={`${root}/settings`}>
+        <SettingsPage key={project} project={project} />
       </Route>
       <Route path={`${root}/access`}>
         <AccessPage project={project} />

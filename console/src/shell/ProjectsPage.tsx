@@ -2,43 +2,18 @@
 import type { ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useProjects, useRefusals } from '../api/queries';
-import { request } from '../api/request';
-import { send } from '../api/session';
-import { Badge, Button, Field, When } from '../ui/controls';
-import { ask } from '../ui/dialogs';
+import { createProject } from '../start/createProject';
+import { Badge, Button, When } from '../ui/controls';
 import { PageHead } from '../ui/layout';
 import { Empty, Loaded } from '../ui/states';
 
 export function ProjectsPage(): ReactElement {
   const [, navigate] = useLocation();
   const [projects, refusal] = [useProjects(), useRefusals()('project:project:create')];
-  const create = (): void =>
-    ask({
-      title: 'New project',
-      submit: 'Create project',
-      done: 'The project is created.',
-      content: (
-        <>
-          <Field
-            label="Name"
-            name="name"
-            required
-            hint="Lower-case letters, digits and hyphens. It is part of every URL."
-          />
-          <Field label="Display name" name="display" />
-        </>
-      ),
-      action: async ({ text }) => {
-        await send(
-          request('post', '/projects', { body: { name: text('name'), display_name: text('display') || undefined } }),
-        );
-        navigate(`/projects/${text('name')}`);
-      },
-    });
   return (
     <>
       <PageHead title="Projects" summary="Each project has its own environments, schemas, members and quotas.">
-        <Button tone="primary" icon="plus" refusal={refusal} onClick={create}>
+        <Button tone="primary" icon="plus" refusal={refusal} onClick={() => createProject(navigate)}>
           New project
         </Button>
       </PageHead>

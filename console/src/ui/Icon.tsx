@@ -14,6 +14,8 @@ const PATHS = {
   compare: 'M4 8h15l-4-4m5 12H5l4 4',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
   differs: 'M5 9h14M5 15h14M15 4 9 20',
+  download: 'M12 4v12m-5-5 5 5 5-5M5 20h14',
+  edit: 'm4 20 1-5L16 4l4 4L9 19zM14 6l4 4',
   flag: 'M5 21V4h14l-3 4.5 3 4.5H5',
   fleet: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
   folder: 'M3 6h7l2 2h9v11H3z',
@@ -33,9 +35,12 @@ const PATHS = {
   schema: 'M9 4C6 4 8 11 4 12c4 1 2 8 5 8m6-16c3 0 1 7 5 8-4 1-2 8-5 8',
   search: 'M11 4a7 7 0 1 0 0 14 7 7 0 0 0 0-14m5 12 5 5',
   send: 'M21 3 3 10l7 4 4 7zM10 14 21 3',
+  settings: 'M4 7h16M4 17h16M9 4v6m6 4v6',
   shield: 'M12 3 4 6v6c0 5 4 8 8 9 4-1 8-4 8-9V6zm-3 9 2 2 4-4',
   terminal: 'm5 7 5 5-5 5m8 0h6',
   theme: 'M12 4a8 8 0 1 0 8 9 6 6 0 0 1-8-9',
+  undo: 'M9 5 4 10l5 5M4 10h11a5 5 0 0 1 0 10h-3',
+  upload: 'M12 16V4M7 9l5-5 5 5M5 20h14',
   user: 'M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8M4 21c1-7 15-7 16 0',
 };
 

@@ -41,10 +41,13 @@ export function announce(text: string): void {
 export function Dialog({
   title,
   kind,
+  onDismiss = closeDialog,
   children,
 }: {
   title: string;
   kind?: 'wide' | 'palette';
+  /** Runs for Escape and for the button that closes the dialog. */
+  onDismiss?: () => void;
   children: ReactNode;
 }): ReactElement {
   const [element, id] = [useRef<HTMLDialogElement>(null), useId()];
@@ -57,10 +60,21 @@ export function Dialog({
     };
   }, [element]);
   return (
-    <dialog ref={element} className={kind} aria-labelledby={id} onClose={closeDialog}>
+    <dialog
+      ref={element}
+      className={kind}
+      aria-labelledby={id}
+      onClose={closeDialog}
+      // Browsers let a page refuse the event `cancel` only once.
+      onKeyDown={(event) => {
+        if (event.key !== 'Escape' || event.defaultPrevented) return;
+        event.preventDefault();
+        onDismiss();
+      }}
+    >
       <header className={kind === 'palette' ? 'unseen' : 'row'}>
         <h2 id={id}>{title}</h2>
-        {kind !== 'palette' && <Button tone="quiet" icon="close" aria-label="Close" onClick={closeDialog} />}
+        {kind !== 'palette' && <Button tone="quiet" icon="close" aria-label="Close" onClick={onDismiss} />}
       </header>
       {children}
     </dialog>
