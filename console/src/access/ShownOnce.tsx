@@ -1,0 +1,102 @@
+// The dialog of a secret that the server shows only once. Until the secret is copied, nothing closes it without a question.
+import { useEffect, useState, type ReactElement, type ReactNode } from 'react';
+import { useActor } from '../api/session';
+import { Button } from '../ui/controls';
+import { Dialog, closeDialog, showDialog } from '../ui/dialogs';
+import { Notice } from '../ui/states';
+
+interface Secret {
+  title: string;
+  /** What the text is, such as "Join token". */
+  label: string;
+  text: string;
+  /** Sentences above the text: what it does, and for how long. */
+  about?: ReactNode;
+  /** What follows the text: how to use it. */
+  below?: ReactNode;
+  kind?: 'wide';
+}
+
+/** The secret that is neither copied nor discarded yet. */
+let unsaved: Secret | undefined;
+
+export function showOnce(secret: Secret): void {
+  unsaved = secret;
+  showDialog(<ShownOnce secret={secret} />);
+}
+
+function discard(): void {
+  unsaved = undefined;
+  closeDialog();
+}
+
+const focus = (element: HTMLElement | null): void => element?.querySelector('button')?.focus();
+
+/** `owner` is the caller who saw the secret, if the dialog has returned after something else closed it. */
+function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): ReactElement | null {
+  const { title, label, text, about, below, kind } = secret;
+  const actor = useActor();
+  const isOwn = (owner ?? actor) === actor;
+  const [isAsking, setAsking] = useState(owner !== undefined);
+  const [result, setResult] = useState('');
+  useEffect(() => {
+    if (!isOwn) return discard();
+    const copied = (): void => {
+      if (!String(getSelection()).includes(text)) return;
+      unsaved = undefined;
+      setResult('Copied');
+    };
+    const leaving = (event: Event): void => unsaved && event.preventDefault();
+    document.addEventListener('copy', copied);
+    window.addEventListener('beforeunload', leaving);
+    return () => {
+      document.removeEventListener('copy', copied);
+      window.removeEventListener('beforeunload', leaving);
+      // The browser's Back and the end of a session close every dialog, and cannot be refused.
+      if (unsaved === secret) queueMicrotask(() => showDialog(<ShownOnce secret={secret} owner={actor} />));
+    };
+  }, [secret, text, actor, isOwn]);
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(text);
+      unsaved = undefined;
+      setResult('Copied');
+    } catch {
+      setResult('Select the text to copy it');
+    }
+  };
+  const dismiss = (): void => (unsaved ? setAsking(!isAsking) : closeDialog());
+  const isQuestion = isAsking && result !== 'Copied';
+  if (!isOwn) return null;
+  return (
+    <Dialog title={title} kind={kind} onDismiss={dismiss}>
+      <div className="stack">
+        <Notice tone="warn">Copy it now. It is shown only once. {about}</Notice>
+        <div className="copyable">
+          <div className="row">
+            <strong>{label}</strong>
+            <span className="muted push" role="status">
+              {result}
+            </span>
+            <Button icon="copy" aria-label={`Copy ${label}`} onClick={() => void copy()}>
+              Copy
+            </Button>
+          </div>
+          <pre role="group" aria-label={label} tabIndex={0}>
+            {text}
+          </pre>
+        </div>
+        {below}
+        <footer className="row" ref={isQuestion ? focus : undefined}>
+          {isQuestion && <strong role="alert">You have not copied it, and cannot see it again.</strong>}
+          <Button onClick={dismiss}>{isQuestion ? 'Keep it open' : 'Done'}</Button>
+          {isQuestion && (
+            <Button tone="danger" onClick={discard}>
+              Close without copying
+            </Button>
+          )}
+        </footer>
+      </div>
+    </Dialog>
+  );
+}
