@@ -5,13 +5,13 @@ import { useState, type ReactElement, type ReactNode } from 'react';
 import { useLocation } from 'wouter';
 import { reload } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
-import { send } from '../api/session';
+import { send, useActor } from '../api/session';
 import { ApiError, hasCode, pause, type Reply } from '../api/transport';
 import { LeftOut } from '../secrets/notices';
 import { changeHref } from '../shell/links';
 import { Button, Field } from '../ui/controls';
 import { Commands } from '../ui/CopyAs';
-import { Dialog, announce, closeDialog, showDialog } from '../ui/dialogs';
+import { Dialog, announce, closeDialog, goBack, showStep } from '../ui/dialogs';
 import { Failure, Loading, Notice } from '../ui/states';
 import { dryRun, type Bypass, type DryRun } from './dryRun';
 import { Effects, isNothing } from './Effects';
@@ -26,6 +26,8 @@ export interface Change {
   /** The request. The change itself gets the revision of the dry run, if it has no precondition of its own. */
   call: (revision?: number) => ApiRequest;
   message?: string;
+  /** Gets the message while it is typed, so that the caller can keep it and give it as `message` again. */
+  onMessage?: (text: string) => void;
   note?: ReactNode;
   /** The differences of a change whose dry run has none. */
   diff?: string;
@@ -60,10 +62,23 @@ async function commit(call: ApiRequest, key: string): Promise<Reply<unknown>> {
   return send(keyed);
 }
 
-function Review(change: Change): ReactElement {
+/** What the user entered in the last review, until its change is made. The same review starts with it again. */
+let entered: { subject: string; message?: string } | undefined;
+
+function Review({ opener, ...change }: Change & { opener?: number }): ReactElement {
   const { title, submit, done, call, note, replaces, onDone, onConflict } = change;
   const [[key], [, navigate]] = [useState(randomKey), useLocation()];
-  const [message, setMessage] = useState(change.message ?? '');
+  const subject = JSON.stringify([
+    useActor(),
+    opener ?? [location.href, title, change.onMessage ? '' : change.message],
+  ]);
+  const earlier: NonNullable<typeof entered> = entered?.subject === subject ? entered : { subject };
+  const [message, setMessage] = useState(earlier.message ?? change.message ?? '');
+  const type = (text: string): void => {
+    setMessage(text);
+    if (change.onMessage) change.onMessage(text);
+    else entered = { ...earlier, message: text };
+  };
   const [bypass, setBypass] = useState<Bypass>({ waive: [] });
   const handOver = (error: unknown): never => {
     if (onConflict && hasCode(error, 'version_conflict')) {
@@ -89,6 +104,7 @@ function Review(change: Change): ReactElement {
     mutationFn: () => commit(exact, key).catch(handOver),
     onSuccess: ({ status, body }) => {
       const [proposed, here] = [status === 202 ? (body as Schemas['ChangeRequest']) : undefined, location.href];
+      entered = undefined;
       closeDialog();
       announce(proposed ? `The change is proposed as #${proposed.id}.` : done);
       onDone?.();
@@ -161,10 +177,10 @@ function Review(change: Change): ReactElement {
               spellCheck
               readOnly={isLocked}
               value={message}
-              onChange={(event) => setMessage(event.target.value)}
+              onChange={(event) => type(event.target.value)}
             />
           )}
-          <Button onClick={closeDialog}>Back</Button>
+          <Button onClick={goBack}>Back</Button>
           <Button
             type="submit"
             tone={way.choice.name === 'emergency' ? 'danger' : 'primary'}
@@ -180,5 +196,5 @@ function Review(change: Change): ReactElement {
 }
 
 export function review(change: Change): void {
-  showDialog(<Review {...change} />);
+  showStep((opener) => <Review {...change} opener={opener} />);
 }

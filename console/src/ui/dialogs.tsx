@@ -1,47 +1,93 @@
-// Modal dialogs, and forms that send one request. One dialog is open at a time, above whatever page opened it.
+// Modal dialogs, and forms that send one request. One dialog is shown at a time, above whatever page opened it.
 import { useMutation } from '@tanstack/react-query';
 import { useEffect, useId, useRef, useSyncExternalStore, type ReactElement, type ReactNode } from 'react';
 import { reload } from '../api/queries';
 import { Button } from './controls';
 import { Failure } from './states';
 
-function slot(): { set: (next: ReactNode) => void; Outlet: () => ReactNode } {
-  let [content, count]: [ReactNode, number] = [null, 0];
+interface Layer {
+  id: number;
+  content: ReactNode;
+  /** Whether it is a further step, which hides the layer before it. */
+  isStep?: boolean;
+}
+
+interface Slot {
+  get: () => Layer[];
+  set: (next: Layer[]) => void;
+  Outlet: () => ReactNode;
+}
+
+function slot(): Slot {
+  let layers: Layer[] = [];
   const changes = new EventTarget();
   const subscribe = (listener: () => void): (() => void) => {
     changes.addEventListener('change', listener);
     return () => changes.removeEventListener('change', listener);
   };
   return {
+    get: () => layers,
     set: (next) => {
-      content = next && <div key={(count += 1)}>{next}</div>;
+      layers = next;
       changes.dispatchEvent(new Event('change'));
     },
     Outlet: function Outlet() {
-      return useSyncExternalStore(subscribe, () => content);
+      return useSyncExternalStore(subscribe, () => layers).map(({ id, content }, at, all) => (
+        <div key={id} hidden={at < all.length - 1}>
+          {content}
+        </div>
+      ));
     },
   };
 }
 
+let lastId = 0;
+const only = (content: ReactNode): Layer[] => (content ? [{ id: (lastId += 1), content }] : []);
+
 const [dialog, toast] = [slot(), slot()];
 export const [DialogOutlet, ToastOutlet] = [dialog.Outlet, toast.Outlet];
-export const showDialog = dialog.set;
-export const closeDialog = (): void => dialog.set(null);
+export const showDialog = (content: ReactNode): void => dialog.set(only(content));
+export const closeDialog = (): void => dialog.set([]);
+
+/** Shows the step after the open dialog, which keeps what was typed. `step` gets the id of that dialog, if any. */
+export function showStep(step: (opener?: number) => ReactNode): void {
+  const before = dialog.get().filter(({ isStep }) => !isStep);
+  dialog.set([...before, { id: (lastId += 1), content: step(before[0]?.id), isStep: true }]);
+}
+
+/** Returns to the dialog before the shown one, or else to the page. */
+export const goBack = (): void => dialog.set(dialog.get().slice(0, -1));
+
+/** Gives the focus back. If the opener is gone, or goes while it has the focus, what surrounds it takes the focus. */
+function returnFocus(opener: Element | null): void {
+  if (opener instanceof HTMLElement) opener.focus();
+  const holder = document.activeElement;
+  const watcher = new MutationObserver(rescue);
+  function rescue(): void {
+    const focused = document.activeElement;
+    const isLost = focused === document.body || focused?.getClientRects().length === 0;
+    if (isLost || focused !== holder) watcher.disconnect();
+    const around = document.querySelector<HTMLElement>(':not([hidden]) > dialog') ?? document.querySelector('main');
+    if (isLost) around?.focus({ preventScroll: true });
+  }
+  watcher.observe(document.body, { childList: true, subtree: true });
+  rescue();
+}
 
 const TOAST_MS = 6000;
 let toastTimer = 0;
 
 /** Confirms a change for a few seconds. */
 export function announce(text: string): void {
-  toast.set(<div className="toast">{text}</div>);
+  toast.set(only(<div className="toast">{text}</div>));
   clearTimeout(toastTimer);
-  toastTimer = window.setTimeout(() => toast.set(null), TOAST_MS);
+  toastTimer = window.setTimeout(() => toast.set([]), TOAST_MS);
 }
 
 export function Dialog({
   title,
   kind,
-  onDismiss = closeDialog,
+  onDismiss = goBack,
   children,
 }: {
   title: string;
@@ -55,16 +101,14 @@ export function Dialog({
     const opener = document.activeElement;
     element.current?.showModal();
     element.current?.querySelector<HTMLElement>('input, select')?.focus();
-    return () => {
-      if (opener instanceof HTMLElement) opener.focus();
-    };
+    return () => returnFocus(opener);
   }, [element]);
   return (
     <dialog
       ref={element}
       className={kind}
       aria-labelledby={id}
-      onClose={closeDialog}
+      onClose={goBack}
       // Browsers let a page refuse the event `cancel` only once.
       onKeyDown={(event) => {
         if (event.key !== 'Escape' || event.defaultPrevented) return;
