@@ -14,8 +14,12 @@ export default defineConfig({
         // Libraries get their own files, which a change of the console leaves as they are.
         codeSplitting: {
           groups: [
-            { name: 'libraries', test: /node_modules\/(react|react-dom|scheduler|wouter|@tanstack|jsonc-parser)\// },
-            { name: 'codemirror', test: /node_modules\/(@codemirror|@lezer|yaml)\// },
+            {
+              name: 'libraries',
+              test: /node_modules\/(react|react-dom|scheduler|wouter|@tanstack\/(react-query|query-core))\//,
+            },
+            { name: 'codemirror', test: /node_modules\/(@codemirror|@lezer)\// },
+            { name: 'yaml', test: /node_modules\/yaml\// },
             { name: 'uplot', test: /node_modules\/uplot\// },
           ],
         },

@@ -12,7 +12,7 @@ test('the link of guardian dev signs in once, and is in no log', async ({ page, 
   expect(own.dev.console).toMatch(/^http:\/\/localhost:\d+\/ui\/#code=.{20}/);
   await expect.poll(() => own.output).toContain(own.dev.console);
   await page.goto(own.dev.console);
-  await expect(link(page, 'Account')).toHaveText('Administrator');
+  await expect(link(page, 'Account of Administrator')).toBeVisible();
   expect(page.url()).not.toContain('#');
   // Safari refuses `Secure` cookies over plain HTTP, even on localhost.
   const kept = (await page.context().cookies()).filter(({ secure }) => !secure);
@@ -22,7 +22,7 @@ test('the link of guardian dev signs in once, and is in no log', async ({ page, 
   await page.context().clearCookies();
   await page.context().addCookies(kept);
   await page.goto(`${own.url}/ui/`);
-  await expect(link(page, 'Account')).toHaveText('Administrator');
+  await expect(link(page, 'Account of Administrator')).toBeVisible();
 
   await otherPage.goto(own.dev.console);
   await expect(otherPage.getByRole('alert')).toContainText('This link was used already');
@@ -166,7 +166,7 @@ test('single sign-on returns to the page, below a path prefix', async ({ own, pa
     page.on('request', (request) => request.url().includes(`:${port}/`) && paths.push(new URL(request.url()).pathname));
     await page.goto(`http://localhost:${port}/guardian/ui/projects/demo/activity?env=default`);
     await button(page, 'Continue with corp').click();
-    await expect(link(page, 'Account')).toHaveText('Ann Lee');
+    await expect(link(page, 'Account of Ann Lee')).toBeVisible();
     await expect(page).toHaveURL(`http://localhost:${port}/guardian/ui/projects/demo/activity?env=default`);
     // An open console could send a request while the cookies change.
     const url = page.url();

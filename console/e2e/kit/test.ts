@@ -9,6 +9,9 @@ export { expect };
 
 const AXE = readFileSync(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
+/** A rule of WCAG 2.1 that axe checks only on request. */
+const EXPERIMENTAL = { 'label-content-name-mismatch': { enabled: true } };
+
 /** Fails on any finding of axe for WCAG 2.2 AA. */
 export async function expectAccessible(page: Page): Promise<void> {
   const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'];
@@ -18,7 +21,7 @@ export async function expectAccessible(page: Page): Promise<void> {
   const { violations } = await new AxeBuilder({ page, axeSource })
     .setLegacyMode()
     .withTags(tags)
-    .options({ resultTypes: ['violations'], runOnly: tags, preload: false })
+    .options({ resultTypes: ['violations'], runOnly: tags, preload: false, rules: EXPERIMENTAL })
     .analyze();
   expect(
     violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)),

@@ -3,9 +3,7 @@ import { Suspense, lazy, useEffect, useState, type ReactElement } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';
 import { cache } from '../api/queries';
 import { useSession } from '../api/session';
-import { MatrixPage } from '../matrix/MatrixPage';
 import { arrive, type Arrival } from '../sign-in/arrival';
-import { Entrance } from '../sign-in/Entrance';
 import { Button } from '../ui/controls';
 import { DialogOutlet, ToastOutlet, closeDialog } from '../ui/dialogs';
 import { PageHead } from '../ui/layout';
@@ -13,8 +11,10 @@ import { Empty, Loading } from '../ui/states';
 import { Crash } from './Crash';
 import { Frame } from './Frame';
 import { useProjectName, useQueryString } from './links';
-import { ProjectsPage } from './ProjectsPage';
 
+const Entrance = lazy(async () => ({ default: (await import('../sign-in/Entrance')).Entrance }));
+const ProjectsPage = lazy(async () => ({ default: (await import('./ProjectsPage')).ProjectsPage }));
+const MatrixPage = lazy(async () => ({ default: (await import('../matrix/MatrixPage')).MatrixPage }));
 const ConfigPage = lazy(() => import('../config/ConfigPage'));
 const EditorPage = lazy(() => import('../editor/EditorPage'));
 const ComparePage = lazy(() => import('../compare/ComparePage'));
@@ -193,13 +193,17 @@ export function App(): ReactElement {
       {caller && !arrival.invitation && !arrival.reset ? (
         <Pages key={id} mustEnrol={'user' in caller && caller.second_factor_enrolment_required} />
       ) : (
-        <Entrance
-          arrival={arrival}
-          onUsed={() => {
-            history.replaceState(null, '');
-            setArrival({});
-          }}
-        />
+        <Crash>
+          <Suspense fallback={<Loading />}>
+            <Entrance
+              arrival={arrival}
+              onUsed={() => {
+                history.replaceState(null, '');
+                setArrival({});
+              }}
+            />
+          </Suspense>
+        </Crash>
       )}
       <div role="status">
         <ToastOutlet />

@@ -3,15 +3,14 @@ import { useEffect, useRef, useState, type ReactElement, type ReactNode } from '
 import { Link, useLocation } from 'wouter';
 import { SuspensionNotice } from '../access/suspension';
 import { useLive } from '../api/events';
-import { CHECKING, POLL_MS, useInbox, usePolicies, useProjects, useRead, useRefusals } from '../api/queries';
-import { request } from '../api/request';
+import { usePolicies, useProjects } from '../api/queries';
 import { signOut, useSession } from '../api/session';
 import { Button, ProtectedEnvironments } from '../ui/controls';
 import { showDialog, tell } from '../ui/dialogs';
 import { Icon } from '../ui/Icon';
 import { Failure } from '../ui/states';
-import { OWN_PAGES, PLATFORM_PAGES, projectPages, type Destination } from './navigation';
 import { Palette } from './Palette';
+import { Side } from './Side';
 
 document.documentElement.dataset.theme = localStorage.getItem('theme') ?? '';
 
@@ -22,62 +21,15 @@ function switchTheme(): void {
   localStorage.setItem('theme', dataset.theme);
 }
 
-function Count({ page }: { page?: { items: unknown[]; next_page_token: string } }): ReactNode {
-  if (!page?.items.length) return null;
-  return (
-    <span className="count">
-      {page.items.length}
-      {page.next_page_token && '+'}
-    </span>
-  );
-}
-
-function InboxCount(): ReactElement {
-  return <Count page={useInbox().data?.body} />;
-}
-
-function AlertCount({ project }: { project: string }): ReactElement {
-  const call = request('get', '/projects/{project}/alerts', { path: { project }, query: { state: 'open' } });
-  return <Count page={useRead(call, POLL_MS).data?.body} />;
-}
-
-function Links({ title, pages, project }: { title: string; pages: Destination[]; project?: string }): ReactElement {
-  const [[here], refusals] = [useLocation(), useRefusals({ project })];
-  return (
-    <nav aria-label={title}>
-      <span>{title}</span>
-      {pages.map(({ name, icon, path, also, needs, counts }) => {
-        const refusal = needs && refusals(needs);
-        return refusal && refusal !== CHECKING ? (
-          <a key={path} role="link" tabIndex={0} aria-disabled title={refusal}>
-            <Icon name="lock" />
-            {name}
-          </a>
-        ) : (
-          <Link
-            key={path}
-            href={path}
-            aria-current={here === path || also?.some((start) => here.startsWith(start)) ? 'page' : undefined}
-          >
-            <Icon name={icon} />
-            {name}
-            {counts === 'inbox' && <InboxCount />}
-            {counts === 'alerts' && project && <AlertCount project={project} />}
-          </Link>
-        );
-      })}
-    </nav>
-  );
-}
-
 export function Frame({ project, children }: { project?: string; children: ReactNode }): ReactElement {
   const [path, navigate] = useLocation();
-  const [session, isLive, projects] = [useSession(), useLive(project), useProjects().data ?? []];
+  const [session, isLive, projects] = [useSession(), useLive(project), useProjects().data];
   const policies = usePolicies(project).data ?? [];
   const main = useRef<HTMLElement>(null);
   // The pages of the last project stay at hand on the pages of the platform.
-  const [shown, setShown] = useState(project ?? sessionStorage.getItem('project') ?? undefined);
-  if (project && project !== shown) setShown(project);
+  const [last, setLast] = useState(project ?? sessionStorage.getItem('project') ?? undefined);
+  if (project && project !== last) setLast(project);
+  const shown = project ?? projects?.find(({ name }) => name === last)?.name;
   useEffect(() => {
     if (shown) sessionStorage.setItem('project', shown);
   }, [shown]);
@@ -95,7 +47,7 @@ export function Frame({ project, children }: { project?: string; children: React
     document.querySelector('.side [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
   }, [path]);
   const caller = session.kind === 'open' ? session.caller : undefined;
-  const names = [...new Set([...(shown ? [shown] : []), ...projects.map(({ name }) => name)])].sort();
+  const names = [...new Set([...(shown ? [shown] : []), ...(projects ?? []).map(({ name }) => name)])].sort();
   const leave = (): void =>
     void signOut().catch((error: Error) => tell('You are still signed in', <Failure error={error} />));
   return (
@@ -118,7 +70,6 @@ export function Frame({ project, children }: { project?: string; children: React
         {project && <span className={isLive ? 'live on' : 'live'}>{isLive ? 'Live' : 'Not live'}</span>}
         <button
           className="button find push"
-          aria-label="Search keys and values"
           aria-keyshortcuts="Control+K Meta+K"
           onClick={() => showDialog(<Palette project={shown} />)}
         >
@@ -127,19 +78,16 @@ export function Frame({ project, children }: { project?: string; children: React
           <kbd aria-hidden="true">{/Mac|iP/.test(navigator.platform) ? '⌘ K' : 'Ctrl K'}</kbd>
         </button>
         <Button tone="quiet" icon="theme" aria-label="Switch between light and dark" onClick={switchTheme} />
-        <Link href="/account" className="button quiet account" aria-label="Account">
+        <Link href="/account" className="button quiet account">
           <Icon name="user" />
+          <span className="unseen">Account of </span>
           <span>{caller && ('user' in caller ? caller.user.name : caller.api_key.name)}</span>
         </Link>
         <Button tone="quiet" onClick={leave}>
           Sign out
         </Button>
       </header>
-      <div className="side">
-        <Links title="For you" pages={OWN_PAGES} />
-        {shown && <Links title="Project" pages={projectPages(shown)} project={shown} />}
-        <Links title="Platform" pages={PLATFORM_PAGES} />
-      </div>
+      <Side project={shown} />
       <main ref={main} tabIndex={0}>
         {project && <SuspensionNotice project={project} />}
         <ProtectedEnvironments value={policies.map(({ environment }) => environment)}>{children}</ProtectedEnvironments>

@@ -28,8 +28,8 @@ export function Commands({ call, command }: Props): ReactElement {
 
 export function CopyAs(props: Props): ReactElement {
   return (
-    <Button icon="terminal" onClick={() => tell('Copy as command or curl', <Commands {...props} />)}>
-      Copy as
+    <Button icon="terminal" onClick={() => tell('The command and the curl call', <Commands {...props} />)}>
+      Show command
     </Button>
   );
 }

@@ -1,0 +1,106 @@
+// The navigation beside the pages. A project without configs shows only the pages of its first steps.
+import { useState, type ReactElement, type ReactNode } from 'react';
+import { Link, useLocation } from 'wouter';
+import { CHECKING, POLL_MS, useInbox, useProjects, useRead, useRefusals } from '../api/queries';
+import { request } from '../api/request';
+import { Button } from '../ui/controls';
+import { Icon } from '../ui/Icon';
+import { FIRST_PAGES, OWN_PAGES, PLATFORM_PAGES, projectGroups, projectPages, type Destination } from './navigation';
+
+interface Page {
+  items: unknown[];
+  next_page_token: string;
+}
+
+function Count({ page }: { page?: Page }): ReactNode {
+  if (!page?.items.length) return null;
+  return (
+    <span className="count">
+      {page.items.length}
+      {page.next_page_token && '+'}
+    </span>
+  );
+}
+
+function InboxCount(): ReactElement {
+  return <Count page={useInbox().data?.body} />;
+}
+
+function useOpenAlerts(project: string): Page | undefined {
+  const call = request('get', '/projects/{project}/alerts', { path: { project }, query: { state: 'open' } });
+  return useRead(call, POLL_MS).data?.body;
+}
+
+function AlertCount({ project }: { project: string }): ReactElement {
+  return <Count page={useOpenAlerts(project)} />;
+}
+
+const isAt = (here: string, { path, also }: Destination): boolean =>
+  here === path || !!also?.some((start) => here.startsWith(start));
+
+function Links({ title, pages, project }: { title: string; pages: Destination[]; project?: string }): ReactElement {
+  const [[here], refusals] = [useLocation(), useRefusals({ project })];
+  return (
+    <nav aria-label={title}>
+      <span>{title}</span>
+      {pages.map((page) => {
+        const { name, icon, path, needs, counts } = page;
+        const refusal = needs && refusals(needs);
+        return refusal && refusal !== CHECKING ? (
+          <a key={path} role="link" tabIndex={0} aria-disabled title={refusal}>
+            <Icon name="lock" />
+            {name}
+          </a>
+        ) : (
+          <Link key={path} href={path} aria-current={isAt(here, page) ? 'page' : undefined}>
+            <Icon name={icon} />
+            {name}
+            {counts === 'inbox' && <InboxCount />}
+            {counts === 'alerts' && project && <AlertCount project={project} />}
+          </Link>
+        );
+      })}
+    </nav>
+  );
+}
+
+function ProjectLinks({ project }: { project: string }): ReactNode {
+  const [here] = useLocation();
+  const [showsAll, setShowsAll] = useState(false);
+  const isReadable = useProjects().data?.some(({ name }) => name === project);
+  const details = useRead(isReadable ? request('get', '/projects/{project}', { path: { project } }) : undefined);
+  const alerts = useOpenAlerts(project);
+  const first = projectPages(project).filter(({ name }) => FIRST_PAGES.includes(name));
+  const groups = Object.entries(projectGroups(project));
+  const isElsewhere = groups.some(([, pages]) =>
+    pages.some((one) => !FIRST_PAGES.includes(one.name) && isAt(here, one)),
+  );
+  if (details.data?.body.usage?.documents !== 0 || showsAll || isElsewhere || alerts?.items.length)
+    return groups.map(([title, pages]) => <Links key={title} title={title} pages={pages} project={project} />);
+  return (
+    <>
+      <Links title="Project" pages={first} project={project} />
+      <Button
+        tone="quiet"
+        icon="plus"
+        onClick={() => {
+          setShowsAll(true);
+          // The button goes away.
+          document.querySelector<HTMLElement>('.side a')?.focus();
+        }}
+      >
+        Show all pages
+      </Button>
+    </>
+  );
+}
+
+export function Side({ project }: { project?: string }): ReactElement {
+  return (
+    <div className="side">
+      <Links title="For you" pages={OWN_PAGES} />
+      {project && <ProjectLinks key={project} project={project} />}
+      <Links title="Platform" pages={PLATFORM_PAGES} />
+    </div>
+  );
+}
