@@ -1,12 +1,13 @@
 // The review of one change request: its differences, checks, approvals and discussion.
 import type { UseQueryResult } from '@tanstack/react-query';
-import { useEffect, type ReactElement, type ReactNode } from 'react';
+import { useEffect, useMemo, useState, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useRead } from '../api/queries';
 import { request } from '../api/request';
 import { useActor } from '../api/session';
 import type { Reply } from '../api/transport';
-import { Diffs, environmentsOf } from '../review/Effects';
+import { Diffs, Gaps, foldedCount } from '../review/Effects';
+import { environmentsOf, gapsOf, isEffective, requestGaps } from '../review/gaps';
 import { Readers } from '../review/readers';
 import { Rollout } from '../rollout/Rollout';
 import { SecretWarnings } from '../secrets/notices';
@@ -17,7 +18,7 @@ import { actorName, sentence } from '../ui/format';
 import { Facts, PageHead, Section } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
 import { Ending } from './actions';
-import { CHANGE, StateBadge, subject, targetText, titleOf, type ChangeRequest } from './change';
+import { CHANGE, StateBadge, isTakenBack, subject, targetText, titleOf, type ChangeRequest } from './change';
 import { Approvals, Checks } from './Checks';
 import { Discussion } from './Discussion';
 import { Sequel } from './Sequel';
@@ -104,22 +105,28 @@ function Stale({ change }: { change: ChangeRequest }): ReactElement {
   );
 }
 
-function Differences({ change }: { change: ChangeRequest }): ReactElement {
-  const { effects, impact, targets } = change;
-  const isEffective =
-    ['open', 'rolling'].includes(change.state) && !change.stale && !change.checks?.some(({ problem }) => problem);
-  const changed = environmentsOf(effects ?? []);
-  const same = isEffective && changed.length > 0 ? impact.environments.filter((name) => !changed.includes(name)) : [];
-  const summary = isEffective ? 'What each environment gets once the request is applied.' : 'What the request writes.';
+interface DifferencesProps {
+  change: ChangeRequest;
+  gaps: string[];
+  onWhole: () => void;
+}
+
+function Differences({ change, gaps, onWhole }: DifferencesProps): ReactElement {
+  const { effects = [], impact, targets } = change;
+  const [isLive, changed] = [isEffective(change), environmentsOf(effects)];
+  const isCertain = isLive && gaps.length === 0 && changed.length > 0;
+  const same = isCertain ? impact.environments.filter((name) => !changed.includes(name)) : [];
+  const summary = isLive ? 'What each environment gets once the request is applied.' : 'What the request writes.';
   return (
     <Section title="Differences" summary={summary}>
+      <Gaps gaps={gaps} />
       {!change.rollout && <Readers readers={impact.readers} />}
-      {isEffective && <SecretWarnings effects={effects ?? []} />}
-      <Diffs effects={effects ?? []} />
-      {!effects?.length && <Notice>There are no differences to show for {targets.map(targetText).join(', ')}.</Notice>}
+      {isLive && <SecretWarnings effects={effects} />}
+      <Diffs effects={effects} onWhole={onWhole} />
+      {effects.length === 0 && <p>It names {targets.map(targetText).join(', ')}.</p>}
       {same.length > 0 && (
         <div className="row muted">
-          No value that you may read changes in <EnvironmentBadges names={same} />
+          No value changes in <EnvironmentBadges names={same} />
         </div>
       )}
     </Section>
@@ -153,7 +160,11 @@ function facts(change: ChangeRequest): Record<string, ReactNode> {
 }
 
 function Request({ change }: { change: ChangeRequest }): ReactElement {
-  const [revision, { project, id }] = [useRevision(change), change];
+  const [revision, { project, id, effects }] = [useRevision(change), change];
+  const [isUnfolded, setUnfolded] = useState(false);
+  const [missing, folded] = useMemo(() => [gapsOf(effects ?? []), foldedCount(effects ?? [])] as const, [effects]);
+  const gaps = [...requestGaps(change), ...missing];
+  const isPartial = gaps.length > 0 || (folded > 0 && !isUnfolded);
   return (
     <>
       <PageHead
@@ -168,14 +179,14 @@ function Request({ change }: { change: ChangeRequest }): ReactElement {
       >
         <CopyAs call={request('get', CHANGE, { path: { project, change: id } })} />
         {revision && <Button to={revision}>Edit</Button>}
-        {change.state === 'open' ? <Ending change={change} /> : <Sequel change={change} />}
+        {change.state === 'open' ? <Ending change={change} /> : !isTakenBack(change) && <Sequel change={change} />}
       </PageHead>
       {change.stale && <Stale change={change} />}
       {change.plan && <Rollout change={change} plan={change.plan} />}
       <div className="request">
-        <Differences change={change} />
+        <Differences change={change} gaps={gaps} onWhole={() => setUnfolded(true)} />
         <div className="stack aside">
-          {change.state === 'open' && <Checks change={change} />}
+          {change.state === 'open' && <Checks key={gaps.join()} change={change} isPartial={isPartial} />}
           {(!change.rollout || change.approvals.length > 0) && <Approvals change={change} />}
           <Facts facts={facts(change)} />
         </div>
@@ -191,7 +202,7 @@ export default function ChangePage({ project, id }: { project: string; id: numbe
     <>
       {!change.data && <PageHead title={`Change request #${id}`} />}
       {lost && <Notice tone="warn">The progress below is not current. {sentence(lost.message)}</Notice>}
-      <Loaded query={change}>{({ body }) => <Request change={{ ...body, ...live }} />}</Loaded>
+      <Loaded query={change}>{({ body }) => <Request key={`${project} ${id}`} change={{ ...body, ...live }} />}</Loaded>
     </>
   );
 }

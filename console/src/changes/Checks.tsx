@@ -15,6 +15,7 @@ const NAMES: Record<string, string> = {
   approvals: 'Approved',
   freeze: 'No freeze',
   window: 'In its window',
+  plan: 'Rollout as careful as the policy demands',
 };
 const FAILED: Record<string, string> = {
   current: 'Stale',
@@ -22,6 +23,7 @@ const FAILED: Record<string, string> = {
   approvals: 'Not approved yet',
   freeze: 'Frozen',
   window: 'Not in its window',
+  plan: 'Rollout less careful than the policy demands',
 };
 /** These checks pass in time, or with an approval. The others need a new change. */
 const WAITING = ['approvals', 'freeze', 'window'];
@@ -48,7 +50,7 @@ function Check({ name, passed, detail, problem }: Schemas['ChangeCheck']): React
     <li className={kind}>
       <Icon name={icon} />
       <div>
-        {(passed ? NAMES : FAILED)[name] ?? `${name}: ${kind}`}
+        {(passed ? NAMES : FAILED)[name] ?? (passed ? 'Another check has passed' : 'Another check has not passed')}
         <small>
           <Detail text={detail} />
         </small>
@@ -59,7 +61,8 @@ function Check({ name, passed, detail, problem }: Schemas['ChangeCheck']): React
   );
 }
 
-export function Checks({ change }: { change: ChangeRequest }): ReactElement {
+/** `isPartial`: whether some of the change is not in view. */
+export function Checks({ change, isPartial }: { change: ChangeRequest; isPartial: boolean }): ReactElement {
   // No other check can help a stale request.
   const checks = change.checks?.filter(({ name }) => !change.stale || name === 'current');
   return (
@@ -70,7 +73,7 @@ export function Checks({ change }: { change: ChangeRequest }): ReactElement {
           <Check key={check.name} {...check} />
         ))}
       </ul>
-      <Advancing change={change} />
+      <Advancing change={change} isPartial={isPartial} />
     </section>
   );
 }

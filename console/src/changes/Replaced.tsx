@@ -3,7 +3,8 @@ import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { useRead } from '../api/queries';
 import { request } from '../api/request';
-import { Diffs } from '../review/Effects';
+import { Diffs, Gaps } from '../review/Effects';
+import { gapsOf } from '../review/gaps';
 import { changeHref } from '../shell/links';
 import { Loaded, Notice } from '../ui/states';
 import { CHANGE, titleOf } from './change';
@@ -23,6 +24,7 @@ export function Replaced({ project, id }: { project: string; id: number }): Reac
               over; approvals do not.
             </p>
           </Notice>
+          <Gaps gaps={gapsOf(body.effects ?? [])} />
           <Diffs effects={body.effects ?? []} />
         </>
       )}

@@ -7,7 +7,7 @@ import { review } from '../review/Review';
 import { changeHref } from '../shell/links';
 import { Button, Field } from '../ui/controls';
 import { ask } from '../ui/dialogs';
-import { CHANGE, isTakenBack, pathOf, subject, type ChangeRequest } from './change';
+import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
 
 /** The approval of a plan covers an undo during its guard. Any other undo is an ordinary change. */
 function undo(change: ChangeRequest): void {
@@ -28,7 +28,7 @@ function undo(change: ChangeRequest): void {
   });
 }
 
-function Retry({ change }: { change: ChangeRequest }): ReactElement {
+export function Retry({ change }: { change: ChangeRequest }): ReactElement {
   const [, navigate] = useLocation();
   const retry = (): void =>
     ask({
@@ -54,8 +54,9 @@ function Retry({ change }: { change: ChangeRequest }): ReactElement {
   );
 }
 
+/** A rollout that was taken back has its buttons among its next steps. */
 export function Sequel({ change }: { change: ChangeRequest }): ReactNode {
-  if (isTakenBack(change) || change.actions?.includes('retry')) return <Retry change={change} />;
+  if (change.actions?.includes('retry')) return <Retry change={change} />;
   if (change.state !== 'applied' || change.targets.some(({ kind }) => kind !== 'config')) return null;
   const refusal = 'An undo needs the right to change these configs, and they must not have changed since.';
   return (

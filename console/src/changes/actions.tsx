@@ -1,16 +1,16 @@
 // The buttons of an open change request. The server says which are allowed; this file only says why one is not.
 import { useMutation } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
+import { useState, type ReactElement } from 'react';
 import { reload } from '../api/queries';
 import { request, withQuery } from '../api/request';
 import { send, useActor } from '../api/session';
-import { Button, EnvironmentBadges, Field } from '../ui/controls';
+import { Button, Checkbox, EnvironmentBadges, Field } from '../ui/controls';
 import { announce, ask } from '../ui/dialogs';
 import { sentence } from '../ui/format';
-import { Failure } from '../ui/states';
+import { Failure, Notice } from '../ui/states';
 import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
 
-const NO_APPROVER = 'You need the role admin, or the permission change:request:approve.';
+const NO_APPROVER = 'You need the right to approve changes, which the role admin has.';
 const STALE = 'The request is stale.';
 
 function approvalRefusal(change: ChangeRequest, actor: string): string | undefined {
@@ -55,8 +55,9 @@ function apply(change: ChangeRequest): void {
   });
 }
 
-/** Approve and apply. */
-export function Advancing({ change }: { change: ChangeRequest }): ReactElement {
+/** Approve and apply. A change that is only partly in view is approved only with an acknowledgement. */
+export function Advancing({ change, isPartial }: { change: ChangeRequest; isPartial: boolean }): ReactElement {
+  const [isAcknowledged, setAcknowledged] = useState(false);
   const [notApprove, notApply] = [approvalRefusal(change, useActor()), applyRefusal(change)];
   const approval = useMutation({
     mutationFn: () =>
@@ -67,11 +68,22 @@ export function Advancing({ change }: { change: ChangeRequest }): ReactElement {
   return (
     <>
       {approval.error && <Failure error={approval.error} />}
+      {isPartial && !notApprove && (
+        <Notice tone="warn">
+          <Checkbox
+            label="I approve without seeing all of this change"
+            checked={isAcknowledged}
+            onChange={({ target }) => setAcknowledged(target.checked)}
+          />
+        </Notice>
+      )}
       <footer className="row">
         <Button
           tone={!notApprove && notApply ? 'primary' : undefined}
           icon="check"
-          refusal={notApprove}
+          refusal={
+            notApprove ?? (isPartial && !isAcknowledged && 'Not all of this change is in view. Confirm that first.')
+          }
           aria-busy={approval.isPending}
           onClick={() => approval.isPending || approval.mutate()}
         >

@@ -1,21 +1,26 @@
 // The review of a change: the server's dry run with its differences and verdict, a message, and the change itself.
 // Where a policy demands it, the change is proposed instead.
 import { useMutation, useQuery } from '@tanstack/react-query';
-import { useState, type ReactElement, type ReactNode } from 'react';
+import { useState, type MouseEvent, type ReactElement, type ReactNode } from 'react';
+import { flushSync } from 'react-dom';
 import { useLocation } from 'wouter';
 import { reload } from '../api/queries';
-import { withQuery, type ApiRequest, type Schemas } from '../api/request';
+import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { send, useActor } from '../api/session';
 import { ApiError, hasCode, pause, type Reply } from '../api/transport';
+import { CHANGE, pathOf } from '../changes/change';
 import { LeftOut } from '../secrets/notices';
 import { changeHref } from '../shell/links';
 import { Button, Field } from '../ui/controls';
 import { Commands } from '../ui/CopyAs';
 import { Dialog, announce, closeDialog, goBack, showStep } from '../ui/dialogs';
+import { sentence } from '../ui/format';
 import { Failure, Loading, Notice } from '../ui/states';
+import { FIRST_CHOICE, type Choice } from './choice';
 import { dryRun, type Bypass, type DryRun } from './dryRun';
 import { Effects, isNothing } from './Effects';
 import { Bypasses, Planning, Readers } from './readers';
+import { Unread } from './Unread';
 import { Demands, WayFields, useWay } from './ways';
 
 export interface Change {
@@ -29,6 +34,8 @@ export interface Change {
   /** Gets the message while it is typed, so that the caller can keep it and give it as `message` again. */
   onMessage?: (text: string) => void;
   note?: ReactNode;
+  /** A further note and a more exact confirmation, from the result of the dry run. */
+  describe?: (result: DryRun) => { note: ReactNode; done: string };
   /** The differences of a change whose dry run has none. */
   diff?: string;
   /** Shows the request for copying, if it may have secrets. `result` is that of its dry run. */
@@ -62,23 +69,45 @@ async function commit(call: ApiRequest, key: string): Promise<Reply<unknown>> {
   return send(keyed);
 }
 
+/** Starts the rollout of a new request, and says how that went. The request stays either way. */
+function start(proposed: Schemas['ChangeRequest'], key: string): Promise<string> {
+  return commit(request('post', `${CHANGE}/apply`, { path: pathOf(proposed) }), `${key}-start`).then(
+    () => `The rollout of #${proposed.id} has started.`,
+    (error: Error) => `The change is proposed as #${proposed.id}, but starting it failed. ${sentence(error.message)}`,
+  );
+}
+
+interface Entered {
+  subject: string;
+  message?: string;
+  choice?: Choice;
+}
+
 /** What the user entered in the last review, until its change is made. The same review starts with it again. */
-let entered: { subject: string; message?: string } | undefined;
+let last: Entered | undefined;
+
+function useEntered(
+  { title, message, onMessage }: Change,
+  opener?: number,
+): [Entered, (next: Partial<Entered>) => void] {
+  const subject = JSON.stringify([useActor(), opener ?? [location.href, title, onMessage ? '' : message]]);
+  const [entered, setEntered] = useState<Entered>(last?.subject === subject ? last : { subject });
+  const enter = (next: Partial<Entered>): void => {
+    const all = { ...entered, ...next };
+    setEntered(all);
+    if (next.message !== undefined) onMessage?.(next.message);
+    // An emergency is chosen anew each time.
+    const choice = all.choice?.name === 'emergency' ? { ...all.choice, name: 'propose' as const } : all.choice;
+    last = { ...all, choice, message: onMessage ? undefined : all.message };
+  };
+  return [entered, enter];
+}
 
 function Review({ opener, ...change }: Change & { opener?: number }): ReactElement {
   const { title, submit, done, call, note, replaces, onDone, onConflict } = change;
   const [[key], [, navigate]] = [useState(randomKey), useLocation()];
-  const subject = JSON.stringify([
-    useActor(),
-    opener ?? [location.href, title, change.onMessage ? '' : change.message],
-  ]);
-  const earlier: NonNullable<typeof entered> = entered?.subject === subject ? entered : { subject };
-  const [message, setMessage] = useState(earlier.message ?? change.message ?? '');
-  const type = (text: string): void => {
-    setMessage(text);
-    if (change.onMessage) change.onMessage(text);
-    else entered = { ...earlier, message: text };
-  };
+  const [{ message = change.message ?? '', choice: chosen = FIRST_CHOICE }, enter] = useEntered(change, opener);
+  const [hasAllWays, setAllWays] = useState(chosen !== FIRST_CHOICE);
   const [bypass, setBypass] = useState<Bypass>({ waive: [] });
   const handOver = (error: unknown): never => {
     if (onConflict && hasCode(error, 'version_conflict')) {
@@ -98,15 +127,23 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     staleTime: Infinity,
     gcTime: 0,
   });
-  const way = useWay(trial.data, bypass, replaces);
+  const way = useWay(trial.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces });
+  const described = trial.data && change.describe?.(trial.data.result);
+  const isPlain = way.isPlain && !hasAllWays;
   const exact = withQuery(call(trial.data?.revision), { message: message.trim(), ...way.query });
   const saving = useMutation({
-    mutationFn: () => commit(exact, key).catch(handOver),
-    onSuccess: ({ status, body }) => {
-      const [proposed, here] = [status === 202 ? (body as Schemas['ChangeRequest']) : undefined, location.href];
-      entered = undefined;
+    mutationFn: async () => {
+      const { status, body } = await commit(exact, key).catch(handOver);
+      const proposed = status === 202 ? (body as Schemas['ChangeRequest']) : undefined;
+      if (!proposed) return { text: described?.done ?? done };
+      const isStarting = way.choice.name === 'start';
+      return { proposed, text: isStarting ? await start(proposed, key) : `The change is proposed as #${proposed.id}.` };
+    },
+    onSuccess: ({ proposed, text }) => {
+      const here = location.href;
+      last = undefined;
       closeDialog();
-      announce(proposed ? `The change is proposed as #${proposed.id}.` : done);
+      announce(text);
       onDone?.();
       // The request's page takes the place of a page that `onDone` has opened.
       if (proposed) navigate(changeHref(proposed.project, proposed.id), { replace: location.href !== here });
@@ -116,11 +153,15 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     onError: (error) =>
       hasCode(error, 'approval_required', 'frozen', 'contract_violated', 'rollout_in_progress') && trial.refetch(),
   });
+  const showAllWays = ({ currentTarget: { form } }: MouseEvent<HTMLButtonElement>): void => {
+    flushSync(() => setAllWays(true));
+    form?.querySelector<HTMLElement>('.ways :checked')?.focus();
+  };
   const isUnknown = saving.error instanceof ApiError && saving.error.isTransient;
   const isLocked = saving.isPending || isUnknown;
   const refusal = trial.error
     ? 'The server refuses this change.'
-    : !trial.data
+    : !trial.data || way.isLoading
       ? 'The server is checking the change.'
       : isNothing(trial.data.result) && 'There is nothing to change.';
   return (
@@ -133,6 +174,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         }}
       >
         {note}
+        {described?.note}
         <LeftOut secrets={trial.data?.result.secrets_left_out} />
         {trial.error ? (
           <>
@@ -148,6 +190,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
           </>
         ) : trial.data ? (
           <Effects result={trial.data.result} diff={change.diff}>
+            <Unread impact={trial.data.result.impact} way={way} />
             <Demands verdict={trial.data} bypass={bypass} />
             {trial.data.result.impact?.warnings?.map((warning) => (
               <Notice key={warning} tone="warn">
@@ -159,15 +202,27 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         ) : (
           <Loading />
         )}
-        {!refusal && way.isPlannable && <Planning way={way} call={call()} isLocked={isLocked} />}
+        {!refusal && isPlain && way.offered.length > 1 && (
+          <div>
+            <Button tone="quiet" onClick={showAllWays}>
+              More ways to make this change
+            </Button>
+          </div>
+        )}
+        {!refusal && !isPlain && way.isPlannable && <Planning way={way} call={call()} isLocked={isLocked} />}
         <details>
           <summary>Copy as command or curl</summary>
-          <div className="stack">{change.commands?.(exact, trial.data?.result) ?? <Commands call={exact} />}</div>
+          <div className="stack">
+            {change.commands?.(exact, trial.data?.result) ?? <Commands call={exact} />}
+            {way.choice.name === 'start' && (
+              <small>This only proposes the change. To start it, apply its request.</small>
+            )}
+          </div>
         </details>
         <footer className="row saving">
           {saving.error && <Failure error={saving.error} />}
           {isUnknown && <Notice tone="warn">The change may have been made. Try again: it is never made twice.</Notice>}
-          {!refusal && <WayFields way={way} isLocked={isLocked} />}
+          {!refusal && !isPlain && <WayFields way={way} isLocked={isLocked} />}
           {!trial.error && (
             <Field
               label="Message"
@@ -177,7 +232,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
               spellCheck
               readOnly={isLocked}
               value={message}
-              onChange={(event) => type(event.target.value)}
+              onChange={(event) => enter({ message: event.target.value })}
             />
           )}
           <Button onClick={goBack}>Back</Button>

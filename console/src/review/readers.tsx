@@ -36,7 +36,8 @@ export function Readers({ readers }: { readers?: Schemas['Readers'] | null }): R
       ))}
       {denied.length > 0 && (
         <Notice tone="warn">
-          These instances lack <code>config:secret:read</code>, and will not get the config: {denied.join(', ')}.
+          These instances lack the right to read secrets (<code>config:secret:read</code>), and will not get the config:{' '}
+          {denied.join(', ')}.
         </Notice>
       )}
     </div>
@@ -71,7 +72,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
         checked={plan !== undefined}
         disabled={demanding.length > 0}
         onChange={({ target }) =>
-          choose({ isStaged: target.checked, name: choice.name === 'now' ? 'propose' : choice.name })
+          choose({ isStaged: target.checked, name: choice.name === 'schedule' ? 'schedule' : 'propose' })
         }
       />
       {plan && (

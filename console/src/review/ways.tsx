@@ -1,35 +1,27 @@
-// The ways in which a reviewed change can be made: now, as a change request with or without a window, or in an emergency.
-import { useState, type ReactElement, type ReactNode } from 'react';
+// The ways in which a reviewed change can be made: now, as a change request, or in an emergency.
+import type { ReactElement, ReactNode } from 'react';
 import { useRead, useRefusals } from '../api/queries';
 import { request } from '../api/request';
 import { CHANGE } from '../changes/change';
 import { FIRST_PLAN, type Plan } from '../rollout/plan';
+import { otherReaders } from '../rollout/Untested';
 import { useProjectName } from '../shell/links';
 import { At, Field } from '../ui/controls';
 import { counted, localTime, utcTime } from '../ui/format';
 import { Notice } from '../ui/states';
+import { heldWay, offeredWays, type Choice, type WayName } from './choice';
 import { mustPropose, type Bypass, type Verdict } from './dryRun';
 
 const WAYS = {
   now: { label: 'Now', submit: undefined },
+  start: { label: 'Start the rollout now', submit: 'Start rollout' },
   propose: { label: 'As a change request', submit: 'Propose' },
   schedule: { label: 'At a later time', submit: 'Schedule' },
   emergency: { label: 'As an emergency change', submit: 'Make emergency change' },
 };
 
-interface Choice {
-  name: keyof typeof WAYS;
-  /** The window, in local time. */
-  from: string;
-  until: string;
-  reason: string;
-  isStaged?: boolean;
-  /** The plan, once the user has edited it. */
-  plan?: Plan;
-}
-
 export interface Way {
-  offered: Choice['name'][];
+  offered: WayName[];
   choice: Choice;
   choose: (next: Partial<Choice>) => void;
   /** The parameters that the change gets. */
@@ -43,10 +35,29 @@ export interface Way {
   terms: object;
   /** The text of the button, unless the change is made now. */
   submit?: string;
+  /** Whether the user wants stages, which no policy demands. */
+  isStagedByChoice: boolean;
+  /** What an emergency change gives up of that which was chosen or demanded. */
+  skipped: string[];
+  /** Whether the change only creates what nobody reads, and the user has chosen nothing. */
+  isPlain: boolean;
+  /** Whether the plan of the replaced request is still being read. */
+  isLoading: boolean;
 }
 
-export function useWay(verdict: Verdict | undefined, bypass: Bypass, replaces?: number): Way {
-  const [chosen, setChosen] = useState<Choice>({ name: 'now', from: '', until: '', reason: '' });
+interface Entries {
+  chosen: Choice;
+  onChoice: (next: Choice) => void;
+  bypass: Bypass;
+  replaces?: number;
+}
+
+function isUnreadCreation({ result: { effects = [], impact } }: Verdict): boolean {
+  const isRead = !!impact?.readers?.instances || !!otherReaders(impact?.readers);
+  return !isRead && effects.every(({ action }) => action === 'create');
+}
+
+export function useWay(verdict: Verdict | undefined, { chosen, onChoice, bypass, replaces }: Entries): Way {
   const impact = verdict?.result.impact;
   // The first thing that changes decides what is offered. The server checks the others.
   const first = verdict?.result.effects?.find(({ kind }) => kind !== 'schema');
@@ -57,30 +68,48 @@ export function useWay(verdict: Verdict | undefined, bypass: Bypass, replaces?: 
   );
   const refusals = useRefusals({ project, environment, key: key.join('/') });
   const isGated = verdict !== undefined && mustPropose(verdict);
-  const offered: Choice['name'][] = isGated || replaces ? [] : ['now'];
-  if (offered.length === 0 || (impact && !refusals('change:request:propose'))) offered.push('propose', 'schedule');
-  if (isGated && !verdict.isProposal && !refusals('change:emergency:write')) offered.push('emergency');
-  if (bypass.isEmergency) offered.splice(0, offered.length, 'emergency');
-  const choice = { ...chosen, name: offered.includes(chosen.name) ? chosen.name : (offered[0] ?? 'now') };
   const demands = impact?.policies.filter(({ min_plan }) => min_plan) ?? [];
-  const isPlannable =
-    !!impact?.readers && !replaced.isLoading && offered.includes('propose') && choice.name !== 'emergency';
   // An edit of a request starts with its plan.
   const kept = replaced.data?.body.plan;
-  const isStaged = isPlannable && choice.name !== 'now' && ((choice.isStaged ?? !!kept) || demands.length > 0);
+  const wantsStages = !!impact?.readers && ((chosen.isStaged ?? !!kept) || demands.length > 0);
+  const situation = {
+    needsRequest: isGated || !!replaces,
+    mayPropose: !!impact && !refusals('change:request:propose'),
+    isReady: !verdict?.isProposal && impact?.approvals_needed === 0 && !impact.policies.some(({ freeze }) => freeze),
+    mayUseEmergency: isGated && !verdict.isProposal && !refusals('change:emergency:write'),
+    isStaged: wantsStages,
+  };
+  const offered: WayName[] = bypass.isEmergency ? ['emergency'] : offeredWays(situation, chosen.name);
+  const choice = { ...chosen, name: bypass.isEmergency ? ('emergency' as const) : heldWay(offered, chosen.name) };
+  const isPlannable =
+    !!impact?.readers && !replaced.isLoading && offered.includes('propose') && choice.name !== 'emergency';
+  const isStaged = isPlannable && wantsStages;
   // Without a plan of its own, a request gets that of the policy.
   const own = isStaged ? (choice.plan ?? kept ?? (demands.length > 0 ? undefined : FIRST_PLAN)) : undefined;
   const plan = isStaged ? (own ?? demands[0]?.min_plan ?? undefined) : undefined;
   const terms = { plan: own && JSON.stringify(own), waive: bypass.waive.join(',') };
   const query = {
     now: {},
+    start: { propose: true, replaces, ...terms },
     propose: { propose: true, replaces, ...terms },
     schedule: { propose: true, replaces, ...terms, not_before: utcTime(choice.from), not_after: utcTime(choice.until) },
     emergency: { emergency: choice.reason.trim() },
   }[choice.name];
-  const choose = (next: Partial<Choice>): void => setChosen({ ...choice, ...next });
-  const demanding = demands.map(({ environment }) => environment);
-  return { offered, choice, choose, query, isPlannable, plan, demanding, terms, submit: WAYS[choice.name].submit };
+  return {
+    offered,
+    choice,
+    choose: (next) => onChoice({ ...choice, ...next }),
+    query,
+    isPlannable,
+    plan,
+    demanding: demands.map(({ environment }) => environment),
+    terms,
+    submit: WAYS[choice.name].submit,
+    isStagedByChoice: isStaged && demands.length === 0,
+    skipped: [...(wantsStages ? ['the stages'] : []), ...(chosen.from ? ['the time that you chose'] : [])],
+    isPlain: !!verdict && choice.name === 'now' && isUnreadCreation(verdict),
+    isLoading: replaced.isLoading,
+  };
 }
 
 /** What keeps the caller from making the change now. */
@@ -120,6 +149,7 @@ export function Demands({ verdict, bypass: { waive } }: { verdict: Verdict; bypa
 
 export function WayFields({ way, isLocked }: { way: Way; isLocked: boolean }): ReactElement | null {
   const { offered, choice, choose } = way;
+  const isEmergencyBarred = way.isStagedByChoice && offered.includes('emergency');
   if (offered.length < 2 && choice.name !== 'emergency') return null;
   return (
     <fieldset className="ways" disabled={isLocked}>
@@ -127,11 +157,21 @@ export function WayFields({ way, isLocked }: { way: Way; isLocked: boolean }): R
       <div className="row">
         {offered.map((name) => (
           <label key={name} className="choice">
-            <input type="radio" name="way" checked={name === choice.name} onChange={() => choose({ name })} />
+            <input
+              type="radio"
+              name="way"
+              checked={name === choice.name}
+              disabled={name === 'emergency' && isEmergencyBarred}
+              onChange={() => choose({ name })}
+            />
             {WAYS[name].label}
           </label>
         ))}
       </div>
+      {isEmergencyBarred && <small>An emergency change has no stages. To make one, turn the stages off first.</small>}
+      {choice.name === 'emergency' && way.skipped.length > 0 && (
+        <Notice tone="warn">This skips {way.skipped.join(' and ')}: every instance gets the change at once.</Notice>
+      )}
       {choice.name === 'schedule' && (
         <div className="filters">
           <Field

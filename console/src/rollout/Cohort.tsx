@@ -11,7 +11,7 @@ import { Signals } from './Signals';
 type Progress = Schemas['Rollout'];
 type State = keyof Schemas['CohortCounts'];
 
-const FAILED: State[] = ['rejected', 'restarted', 'lost'];
+export const FAILED: State[] = ['rejected', 'restarted', 'lost'];
 const COHORT: State[] = [...FAILED, 'applied', 'pending'];
 const STATES: State[] = [...COHORT, 'sick', 'stable'];
 const LOOKS: Record<State, [words: string, icon?: IconName]> = {

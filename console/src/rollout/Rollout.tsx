@@ -1,12 +1,13 @@
 // The rollout of a change request: its plan before the start, its progress, and how it ended.
 import { useEffect, type ReactElement } from 'react';
 import { useActor } from '../api/session';
-import type { ChangeRequest } from '../changes/change';
+import { isTakenBack, type ChangeRequest } from '../changes/change';
 import { Detail } from '../changes/Checks';
 import { actorName, counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { Cohort, reach } from './Cohort';
 import { Metrics } from './Metrics';
+import { NextSteps, Quote } from './NextSteps';
 import { duration, limitsText, type Plan } from './plan';
 import { Stages } from './Stages';
 import { ReturnNow, Steering } from './Steering';
@@ -89,10 +90,12 @@ export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan })
             </p>
           )}
           {text && <p className="muted">{text}</p>}
+          {isTakenBack(change) && <Quote change={change} />}
         </div>
         {rollout && state === 'rolling' && <Steering change={change} rollout={rollout} />}
         {!!rollout?.still_running?.length && <ReturnNow change={change} />}
       </header>
+      {isTakenBack(change) && <NextSteps change={change} />}
       <Stages plan={plan} rollout={rollout} guard={guard} cohorts={impact.readers?.stages} />
       {rollout && <Cohort project={project} rollout={rollout} />}
       <Metrics plan={plan} results={rollout?.checks} />

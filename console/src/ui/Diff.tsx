@@ -2,6 +2,7 @@
 import { Fragment, useState, useSyncExternalStore, type ReactElement } from 'react';
 import { Button } from './controls';
 import { counted } from './format';
+import { Notice } from './states';
 
 /** Longer diffs are cut until the user asks for the rest. */
 const LINES_SHOWN = 300;
@@ -15,9 +16,16 @@ function onResize(listener: () => void): () => void {
 
 const kindOf = (line = ''): string => ({ '+': 'added', '-': 'removed', '@': 'gap' })[line.charAt(0)] ?? '';
 
+/** Characters that are invisible, or that reorder the text around them, as their JSON escapes. */
+const visible = (line?: string): string | undefined =>
+  line?.replace(
+    /[\p{Bidi_Control}\u00ad\u200b\u2060\ufeff]/gu,
+    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+
 function Line({ line }: { line?: string }): ReactElement {
   const kind = line === undefined ? 'absent' : kindOf(line);
-  return <div className={kind}>{kind === 'gap' ? '⋯' : line}</div>;
+  return <div className={kind}>{kind === 'gap' ? '⋯' : visible(line)}</div>;
 }
 
 /** Each removed line beside the added line that took its place. */
@@ -34,13 +42,26 @@ function pairs(lines: string[]): [string?, string?][] {
   return rows;
 }
 
-export function Diff({ text, isSplit }: { text: string; isSplit?: boolean }): ReactElement {
-  const [isWhole, setWhole] = useState(false);
-  const all = text
+const linesOf = (text: string): string[] =>
+  text
     .replace(/^--- .*\n\+\+\+ .*\n(@@ -[01][, ].*\n)?/, '')
     .replace(/\n$/, '')
     .split('\n');
-  const lines = isWhole ? all : all.slice(0, LINES_SHOWN);
+
+export const isLong = (text: string): boolean => linesOf(text).length > LINES_SHOWN;
+
+interface Props {
+  text: string;
+  isSplit?: boolean;
+  /** For a list of diffs that unfold together. */
+  isWhole?: boolean;
+  onWhole?: () => void;
+}
+
+export function Diff({ text, isSplit, isWhole, onWhole }: Props): ReactElement {
+  const [isAsked, setAsked] = useState(false);
+  const all = linesOf(text);
+  const lines = isWhole || isAsked ? all : all.slice(0, LINES_SHOWN);
   const hasColumns = useSyncExternalStore(onResize, () => WIDE.matches) && isSplit;
   return (
     <>
@@ -55,9 +76,14 @@ export function Diff({ text, isSplit }: { text: string; isSplit?: boolean }): Re
           : lines.map((line, at) => <Line key={at} line={line} />)}
       </div>
       {lines.length < all.length && (
-        <Button tone="quiet" onClick={() => setWhole(true)}>
-          Show {counted(all.length - lines.length, 'more line')}
-        </Button>
+        <Notice tone="warn">
+          <div className="row">
+            The differences go on.
+            <Button onClick={onWhole ?? (() => setAsked(true))}>
+              Show {counted(all.length - lines.length, 'more line')}
+            </Button>
+          </div>
+        </Notice>
       )}
     </>
   );

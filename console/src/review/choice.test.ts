@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { heldWay, offeredWays, type Situation, type WayName } from './choice';
+
+const FREE: Situation = {
+  needsRequest: false,
+  mayPropose: true,
+  isReady: true,
+  mayUseEmergency: false,
+  isStaged: false,
+};
+
+test.each<[Partial<Situation>, WayName, string, WayName]>([
+  [{}, 'now', 'now propose schedule', 'now'],
+  [{ mayPropose: false }, 'now', 'now', 'now'],
+  [{ isStaged: true }, 'now', 'start propose schedule', 'propose'],
+  [{ isStaged: true }, 'start', 'start propose schedule', 'start'],
+  [{ isStaged: true, needsRequest: true, isReady: false }, 'start', 'propose schedule', 'propose'],
+  [{}, 'start', 'now propose schedule', 'propose'],
+  [{ mayPropose: false }, 'schedule', 'now propose schedule', 'schedule'],
+  [{ needsRequest: true, mayUseEmergency: true }, 'now', 'propose schedule emergency', 'propose'],
+])('%o with %s offers %s', (more, chosen, names, held) => {
+  const offered = offeredWays({ ...FREE, ...more }, chosen);
+  expect([offered.join(' '), heldWay(offered, chosen)]).toEqual([names, held]);
+});

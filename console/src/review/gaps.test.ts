@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import type { Schemas } from '../api/request';
+import { gapsOf, requestGaps } from './gaps';
+
+const effect = (more: Partial<Schemas['Effect']>): Schemas['Effect'] => ({
+  kind: 'config',
+  action: 'update',
+  name: 'shop/prod/limits',
+  from_version: 1,
+  ...more,
+});
+
+test.each<[Partial<Schemas['Effect']>, RegExp]>([
+  [{ too_large: true }, /^limits in prod: .*too large/],
+  [{ text: '+1', truncated: true }, /Only the start/],
+  [{ from_version: undefined }, /no longer kept, or you may not read/],
+  [{}, /gives no differences/],
+  [{ kind: 'schema', name: 'shop/retry' }, /^retry: /],
+  [{ kind: 'environment', name: 'shop/*', text: 'may not read: 12' }, /^It changes 12 inherited documents/],
+  [{ kind: 'policy', text: '--- not recorded (no document)\n+++ proposed\n+1' }, /earlier settings/],
+])('%o is a gap', (more, words) => expect(gapsOf([effect(more)])).toEqual([expect.stringMatching(words)]));
+
+test('a whole diff, an empty one and a new environment have no gap', () => {
+  expect(gapsOf([effect({ text: '+1' }), effect({ text: '', patch: [] }), effect({ kind: 'environment' })])).toEqual(
+    [],
+  );
+});
+
+test('a cut diff does not hide behind a whole one with the same text', () => {
+  const effects = [effect({ text: '+1', name: 'shop/dev/limits' }), effect({ text: '+1', truncated: true })];
+  expect(gapsOf(effects)).toEqual([expect.stringMatching(/^limits in prod: /)]);
+});
+
+test('an open request is whole only if its dry run has passed', () => {
+  const open = { state: 'open', stale: false, effects: [effect({ text: '+1' })] };
+  expect(requestGaps({ ...open, checks: [{ name: 'valid', passed: true, detail: '' }] })).toEqual([]);
+  expect(requestGaps({ ...open, checks: [] })).toHaveLength(1);
+  expect(requestGaps({ ...open, stale: true })[0]).toMatch(/stale/);
+  expect(requestGaps({ ...open, state: 'applied', effects: [] })).toHaveLength(1);
+});

@@ -1,0 +1,82 @@
+// The effects of a change as a review lists them, and what that list cannot show.
+import type { Schemas } from '../api/request';
+import { counted } from '../ui/format';
+
+type Effect = Schemas['Effect'];
+
+/** Environments with the same differences. */
+export interface Group {
+  effect: Effect;
+  name: string;
+  environments: string[];
+  /** Why its differences are missing, or not whole. */
+  gap?: string;
+}
+
+/** The one effect that stands for all inherited documents which the caller may not read. */
+export const isUnreadable = ({ kind, name }: Effect): boolean => kind === 'environment' && name.endsWith('/*');
+
+function gapOf(effect: Effect): string | undefined {
+  const { kind, text, patch, from_version } = effect;
+  if (isUnreadable(effect)) {
+    const count = /\d+$/.exec(text ?? '')?.[0];
+    return `It changes ${count ? counted(Number(count), 'inherited document') : 'documents'} that you may not read.`;
+  }
+  if (effect.too_large) return 'The change is too large to compare. Any value may change.';
+  if (effect.truncated) return 'Only the start of the differences is shown. More values may change.';
+  if (text?.startsWith('--- not recorded')) return 'The earlier settings are not available, so every line looks new.';
+  if (text || (text === '' && !patch?.length) || (kind !== 'config' && kind !== 'schema')) return undefined;
+  return from_version === undefined
+    ? 'The earlier version is no longer kept, or you may not read it. Any value may change.'
+    : 'The server gives no differences. Any value may change.';
+}
+
+export function grouped(effects: Effect[]): Group[] {
+  const groups = new Map<string, Group>();
+  for (const effect of effects.filter(({ action }) => action !== 'unchanged')) {
+    const [, first = effect.name, ...rest] = effect.name.split('/');
+    const isConfig = effect.kind === 'config';
+    const [name, gap] = [isConfig ? rest.join('/') : first, gapOf(effect)];
+    const id = [effect.kind, effect.action, name, gap, effect.text?.replace(/^--- .*\n\+\+\+ .*\n/, '')].join('\n');
+    const group = groups.get(id) ?? { effect, name, environments: [], gap };
+    if (isConfig) group.environments.push(first);
+    groups.set(id, group);
+  }
+  return [...groups.values()];
+}
+
+/** The environments in which a config changes. */
+export function environmentsOf(effects: Effect[]): string[] {
+  return [...new Set(grouped(effects).flatMap((group) => group.environments))];
+}
+
+/** More names than this are counted in a sentence. */
+const NAMED_MAX = 5;
+
+/** What cannot be shown, in one sentence for each reason. */
+export function gapsOf(effects: Effect[]): string[] {
+  const names = new Map<string, string[]>();
+  for (const { effect, name, environments, gap } of grouped(effects)) {
+    const place = environments.length > 0 ? `${name} in ${environments.join(' and ')}` : name;
+    if (gap) names.set(gap, isUnreadable(effect) ? [] : [...(names.get(gap) ?? []), place]);
+  }
+  return [...names].map(([gap, all]) => {
+    const rest = all.length > NAMED_MAX ? ` and ${all.length - NAMED_MAX} more` : '';
+    return all.length > 0 ? `${all.slice(0, NAMED_MAX).join(', ')}${rest}: ${gap}` : gap;
+  });
+}
+
+/** Whether the effects of a request are those on what the environments get, and not only on the layers that it writes. */
+export function isEffective({ checks }: Pick<Schemas['ChangeRequest'], 'checks'>): boolean {
+  return !!checks?.some(({ name, passed }) => name === 'valid' && passed);
+}
+
+/** What the page of a request cannot show, apart from the gaps of its effects. */
+export function requestGaps(
+  change: Pick<Schemas['ChangeRequest'], 'state' | 'stale' | 'checks' | 'effects'>,
+): string[] {
+  if (!change.effects?.length) return ['The server gives no differences for this request.'];
+  if (change.state !== 'open' || isEffective(change)) return [];
+  const cause = change.stale ? 'The request is stale' : 'The request cannot be tried out now';
+  return [`${cause}. You see only what it writes, and not what each environment would get.`];
+}
