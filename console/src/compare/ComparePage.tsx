@@ -8,7 +8,7 @@ import { CopyAs } from '../ui/CopyAs';
 import { Diff } from '../ui/Diff';
 import { counted, isProduction } from '../ui/format';
 import { PageHead, PagedList } from '../ui/layout';
-import { Empty, Loaded } from '../ui/states';
+import { Empty, Loaded, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import { promote } from './promote';
 import './compare.css';
@@ -42,8 +42,8 @@ function Differences({
     <PagedList
       list={list}
       empty={
-        <Empty title={`${from} and ${to} get the same documents`}>
-          Change a config in {from}, and promote it from here.
+        <Empty title={`${from} and ${to} get the same documents${prefix && ` under ${prefix}`}`}>
+          Only configs that you may read are compared. Change a config in {from}, and promote it from here.
         </Empty>
       }
     >
@@ -51,7 +51,7 @@ function Differences({
         <>
           <div className="row choosing">
             <Checkbox
-              label="Choose all"
+              label={list.query.hasNextPage ? 'Choose all that are listed' : 'Choose all'}
               checked={keys.length > 0 && keys.length === promotable.length}
               onChange={(event) => setChosen(event.target.checked ? promotable : [])}
             />
@@ -96,8 +96,10 @@ function Differences({
                   {!hasLayer(item) && (
                     <small className="push">Nothing to promote: {from} has no layer of its own</small>
                   )}
-                  {item.text_truncated && <small className="push">Only the first differences are shown</small>}
                 </header>
+                {item.text_truncated && (
+                  <Notice tone="warn">Only the start of the differences is shown. More values may differ.</Notice>
+                )}
                 <Diff text={item.text} isSplit />
               </section>
             ))}
@@ -150,7 +152,7 @@ export default function ComparePage({ project }: { project: string }): ReactElem
         <Loaded query={list}>
           {() => (
             <Empty title="Choose two environments">
-              If the project has only one, create another on the page Matrix.
+              If the project has only one, create another on the page Configs.
             </Empty>
           )}
         </Loaded>

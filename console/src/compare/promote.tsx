@@ -1,25 +1,94 @@
 // A promotion: first its conflicts, if there are any, and then its review.
+import type { ReactElement } from 'react';
 import { request, type ApiRequest, type Schemas } from '../api/request';
 import { ApiError } from '../api/transport';
 import { masked } from '../json/secret';
 import { dryRun } from '../review/dryRun';
 import { review } from '../review/Review';
+import { Button, Checkbox } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { Notice } from '../ui/states';
-
-type Promotion = Schemas['Promotion'] & { keys: string[] };
+import { outcomeOf, type Outcome, type Promotion } from './outcome';
 
 function call(project: string, body: Promotion): ApiRequest {
   return request('post', '/projects/{project}/promotions', { path: { project }, body });
 }
 
+interface UnchangedProps {
+  body: Promotion;
+  outcome: Outcome;
+  /** Starts another promotion in place of this one. */
+  onAgain: (body: Promotion) => void;
+}
+
+/** Names the chosen keys that stay as they are, says why, and offers the next stronger way to promote them. */
+function Unchanged({ body, outcome: { changed, kept, idle }, onAgain }: UnchangedProps): ReactElement {
+  const { from, to } = body;
+  const [isCopy, isAgain] = [body.strategy === 'copy', body.after_revision === 0];
+  const why = isCopy
+    ? `Both environments set the same values themselves. What still differs is secret, or comes from a base.`
+    : isAgain
+      ? `${to} already has every value that ${from} sets itself. What still differs is set only in ${to}, is secret, or comes from a base.`
+      : `A promotion applies only what ${from} has changed since the last one, and ${to} lacks none of that. What ${to} changed or undid afterwards stays.`;
+  return (
+    <Notice tone="warn">
+      <div className="stack" role="group" aria-label="Keys that stay">
+        <strong>
+          {counted(kept.length + idle.length, 'key')} of {body.keys.length.toLocaleString('en')} would not change in{' '}
+          {to}
+        </strong>
+        {kept.length > 0 && (
+          <p>
+            <code>{kept.join(', ')}</code>: you chose to keep the values of {to}.
+          </p>
+        )}
+        {idle.length > 0 && (
+          <p>
+            <code>{idle.join(', ')}</code>: {why}
+            {changed.length > 0 && !isCopy && ' Promote such keys on their own to apply them again.'}
+          </p>
+        )}
+        {idle.length > 0 && changed.length === 0 && !isCopy && (
+          <>
+            {!isAgain && (
+              <div className="row">
+                <Button onClick={() => onAgain({ from, to, keys: idle, after_revision: 0 })}>Apply again</Button>
+                <span>Offers every value that {from} sets. You decide each conflict.</span>
+              </div>
+            )}
+            <div className="row">
+              <Button onClick={() => onAgain({ from, to, keys: idle, strategy: 'copy' })}>Copy everything</Button>
+              <span>Also removes what only {to} sets. You see the result first.</span>
+            </div>
+          </>
+        )}
+      </div>
+    </Notice>
+  );
+}
+
 function reviewPromotion(project: string, body: Promotion, onDone: () => void): void {
-  const what = `${counted(body.keys.length, 'key')} from ${body.from} to ${body.to}`;
+  const way = `from ${body.from} to ${body.to}`;
   review({
-    title: `Promote ${what}`,
+    title: `Promote ${way}`,
     submit: 'Promote',
-    done: `Promoted ${what}.`,
+    done: `Promoted ${way}.`,
+    note: body.strategy === 'copy' && (
+      <Notice tone="warn">
+        This replaces what {body.to} sets itself with what {body.from} sets, except for secrets. Check each removed
+        line.
+      </Notice>
+    ),
+    describe: ({ effects }) => {
+      const outcome = outcomeOf(body, effects);
+      return {
+        done: `Promoted ${counted(outcome.changed.length, 'key')} ${way}.`,
+        note: outcome.changed.length < body.keys.length && (
+          <Unchanged body={body} outcome={outcome} onAgain={(next) => void promote(project, next, onDone)} />
+        ),
+      };
+    },
     onDone,
     call: (expected_revision) => call(project, { ...body, expected_revision }),
   });
@@ -34,60 +103,51 @@ export async function promote(project: string, body: Promotion, onDone: () => vo
   const problem = refusal instanceof ApiError ? refusal.problem : undefined;
   const conflicts = problem?.body.conflicts;
   if (!problem || !conflicts) return reviewPromotion(project, body, onDone);
-  const unlisted = (problem.body.total ?? 0) - conflicts.length;
-  // The server keeps a value by its pointer, in all promoted keys. So conflicts with one pointer share one choice.
-  const choiceOf = ({ key, pointer }: Schemas['PromotionConflict']): string => pointer || key;
-  const choices = [...new Set(conflicts.map(choiceOf))];
-  const sides = (choice: string, side: 'from' | 'to'): string =>
-    conflicts
-      .flatMap((conflict, at) =>
-        choiceOf(conflict) === choice ? [problem.raw('conflicts', at, side) ?? '(absent, or too long to show)'] : [],
-      )
-      .map(masked)
-      .join(', ');
+  const total = problem.body.total ?? conflicts.length;
+  const side = ({ pointer }: Schemas['PromotionConflict'], at: number, name: 'from' | 'to'): ReactElement => {
+    const value = problem.raw('conflicts', at, name);
+    if (value !== undefined) return <code>{masked(value)}</code>;
+    return <em>{pointer ? 'no value, or one too long to show here' : 'the whole config, as it is there'}</em>;
+  };
   ask({
-    title: `Both environments changed ${counted(problem.body.total ?? conflicts.length, 'value')}`,
+    title: `The environments disagree on ${counted(total, 'value')}`,
     submit: 'Review',
     content: (
       <>
-        {choices.map((choice, at) => (
-          <fieldset key={choice} className="panel conflict">
+        {conflicts.map((conflict, at) => (
+          <fieldset key={at} className="panel conflict">
             <legend>
               <code>
-                {conflicts
-                  .filter((one) => choiceOf(one) === choice)
-                  .map(({ key }) => key)
-                  .join(', ')}{' '}
-                {choice.startsWith('/') && choice}
+                {conflict.key} {conflict.pointer}
               </code>
             </legend>
             <label className="choice">
               <input type="radio" name={String(at)} value="from" required />
-              Take from {body.from}: <code>{sides(choice, 'from')}</code>
+              Take from {body.from}: {side(conflict, at, 'from')}
             </label>
             <label className="choice">
               <input type="radio" name={String(at)} value="to" />
-              Keep in {body.to}: <code>{sides(choice, 'to')}</code>
+              Keep in {body.to}: {side(conflict, at, 'to')}
             </label>
           </fieldset>
         ))}
-        {unlisted > 0 && (
+        {total > conflicts.length && (
           <Notice tone="warn">
-            {counted(unlisted, 'more conflict')} will take the value from {body.from}. Choose fewer keys to decide each
-            one.
+            <p>
+              Only {conflicts.length} of {counted(total, 'conflict')} can be listed. To decide each one, cancel and
+              choose fewer keys.
+            </p>
+            <Checkbox
+              required
+              label={`Take the value from ${body.from} in ${counted(total - conflicts.length, 'unlisted conflict')}`}
+            />
           </Notice>
         )}
       </>
     ),
     action: async ({ text }) => {
-      const kept = choices.filter((_, at) => text(String(at)) === 'to');
-      const keys = body.keys.filter((key) => !kept.includes(key));
-      if (keys.length === 0) throw new Error(`${body.to} keeps everything, so there is nothing to promote.`);
-      reviewPromotion(
-        project,
-        { ...body, keys, strategy: 'from', exclude: kept.filter((choice) => choice.startsWith('/')) },
-        onDone,
-      );
+      const keep = conflicts.filter((_, at) => text(String(at)) === 'to').map(({ key, pointer }) => ({ key, pointer }));
+      reviewPromotion(project, { ...body, strategy: 'from', keep }, onDone);
     },
   });
 }
