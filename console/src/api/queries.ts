@@ -8,6 +8,7 @@ import {
   type UseInfiniteQueryResult,
   type UseQueryResult,
 } from '@tanstack/react-query';
+import { useEffect } from 'react';
 import { request, withQuery, type ApiRequest, type Schemas } from './request';
 import { send, useActor, useSession } from './session';
 import { ApiError, hasCode, type Reply } from './transport';
@@ -67,7 +68,14 @@ export function usePaged<T extends Page>(
     refetchInterval: polling(pollMs),
     enabled: call !== undefined,
   });
-  return { query, items: query.data?.pages.flatMap((page) => page.items) ?? [] };
+  const items = query.data?.pages.flatMap((page) => page.items) ?? [];
+  // The server ends a page at its limit of work. "Show more" goes on until it has something to show.
+  const { data, hasNextPage, isFetching, error, fetchNextPage } = query;
+  const goesOn = items.length > 0 && data?.pages.at(-1)?.items.length === 0 && hasNextPage && !isFetching && !error;
+  useEffect(() => {
+    if (goesOn) void fetchNextPage();
+  }, [goesOn, data, fetchNextPage]);
+  return { query, items };
 }
 
 /** The pages of a list, one after the other. */
@@ -125,16 +133,28 @@ export function useInbox(): UseQueryResult<Reply<Schemas['ChangeRequestList']>> 
 }
 
 export type Permission = Schemas['NewApiKey']['permissions'][number];
-/** Why the caller may not use a permission; nothing if the caller may. */
-export type Refusals = (permission: Permission) => string | undefined;
+/**
+ * Why the caller may not use a permission; nothing if the caller may. The permissions for keys, members, enrolment and
+ * webhooks still remove things in a suspended project, so a button that adds or changes one passes `'change'`.
+ */
+export type Refusals = (permission: Permission, use?: 'change') => string | undefined;
 
 export const CHECKING = 'Checking your rights…';
 
 type Target = { project?: string; environment?: string; key?: string };
 
+/** Sends no request: the notice above the pages of a project keeps this entry of the cache current. */
+function useIsSuspended(project = ''): boolean {
+  const call = request('get', '/projects/{project}', { path: { project } });
+  return !!useQuery({ queryKey: [call.url], queryFn: () => send(call), enabled: false }).data?.body.suspension;
+}
+
 export function useRefusals(target: Target = {}): Refusals {
-  const actions = useRead(request('get', '/auth/actions', { query: target }));
-  return (permission) => {
+  const [call, isSuspended] = [request('get', '/auth/actions', { query: target }), useIsSuspended(target.project)];
+  // The server's answer changes when a suspension begins or ends.
+  const actions = useQuery({ queryKey: isSuspended ? [call.url, 'suspended'] : [call.url], queryFn: () => send(call) });
+  return (permission, use) => {
+    if (isSuspended && (use === 'change' || permission === 'platform:quota:write')) return 'The project is suspended.';
     // If the check fails, the action itself shows what the server says.
     if (!actions.data) return actions.isError ? undefined : CHECKING;
     return actions.data.body.items.find((action) => action.permission === permission)?.reason ?? undefined;
