@@ -18,6 +18,14 @@ export default defineConfig({
   projects: [
     // Without a GPU, animations take CPU time from the nodes.
     { name: 'tests', testDir: 'e2e', testMatch: '*.spec.ts', use: { contextOptions: { reducedMotion: 'reduce' } } },
+    {
+      name: 'firefox',
+      testDir: 'e2e',
+      testMatch: '*.spec.ts',
+      grep: /@firefox/,
+      // This channel drives an unmodified Firefox, through WebDriver BiDi.
+      use: { browserName: 'firefox', channel: 'moz-firefox', launchOptions: { executablePath: process.env.GUARDIAN_FIREFOX } },
+    },
     { name: 'pictures', testDir: 'e2e', testMatch: 'pictures.ts' },
     { name: 'benchmark', testDir: 'e2e', testMatch: 'benchmark.ts' },
   ],
