@@ -1,99 +1,19 @@
 // The API keys of a project. A secret is shown once.
-import { useState, type ReactElement } from 'react';
+import { type ReactElement } from 'react';
 import { usePaged, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
-import { Badge, Button, Copyable, Field, Select, When } from '../ui/controls';
-import { ask, tell } from '../ui/dialogs';
+import { Badge, Button, Select, When } from '../ui/controls';
+import { ask } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
-import { Empty, Notice } from '../ui/states';
+import { Empty } from '../ui/states';
 import { Confirmed } from './confirm';
-import {
-  KEY_PERMISSIONS,
-  NetworksField,
-  PermissionFields,
-  ScopeFields,
-  networksOf,
-  permissionsOf,
-  scopeOf,
-  scopeText,
-} from './fields';
+import { createApiKey, showApiKey } from './createApiKey';
+import { scopeText } from './fields';
+import { PermissionFields, PermissionList, somePermissionsOf } from './PermissionFields';
+import { KEY_PERMISSIONS } from './permissions';
 
 const KEYS = '/projects/{project}/api-keys';
-const DAY_MS = 86_400_000;
-
-function showSecret({ name, key }: Schemas['CreatedApiKey']): void {
-  tell(
-    `The secret of ${name}`,
-    <>
-      <Notice tone="warn">Store it now. It is shown only once.</Notice>
-      <Copyable label="Secret" text={key} />
-    </>,
-  );
-}
-
-/** The permissions of a new key, which start from a preset. */
-function KeyPermissions(): ReactElement {
-  const [preset, setPreset] = useState('config:document:read');
-  return (
-    <>
-      <Select
-        label="Preset"
-        value={preset}
-        onChange={(event) => setPreset(event.target.value)}
-        options={[
-          ['config:document:read', 'A service: reads configs and flags'],
-          ['config:flag:evaluate', 'A browser: only evaluates flags'],
-        ]}
-      />
-      {preset === 'config:flag:evaluate' && (
-        <Notice>
-          A web page may publish this key, if it has no other permission. Anyone can then evaluate the flags in its
-          scope, but read no rule and no other config. Limit it to one environment, and add the origin of the page to{' '}
-          <code>http.cors_origins</code>.
-        </Notice>
-      )}
-      <PermissionFields key={preset} all={KEY_PERMISSIONS} chosen={[preset]} />
-    </>
-  );
-}
-
-function create(project: string): void {
-  ask({
-    title: 'New API key',
-    submit: 'Create API key',
-    content: (
-      <>
-        <Field label="Name" name="name" required hint="The program that uses it." />
-        <KeyPermissions />
-        <ScopeFields />
-        <NetworksField />
-        <Select
-          label="Expires"
-          name="days"
-          options={[
-            ['', 'Never'],
-            ['7', 'In 7 days'],
-            ['90', 'In 90 days'],
-            ['365', 'In a year'],
-          ]}
-        />
-      </>
-    ),
-    action: async (values) => {
-      const days = Number(values.text('days'));
-      const expires_at = days ? new Date(Date.now() + days * DAY_MS).toISOString() : undefined;
-      const body = {
-        name: values.text('name'),
-        permissions: permissionsOf(values),
-        expires_at,
-        networks: networksOf(values),
-        ...scopeOf(values),
-      };
-      showSecret((await send(request('post', KEYS, { path: { project }, body }))).body);
-    },
-  });
-}
 
 function rotate(project: string, { id, name }: Schemas['ApiKey']): void {
   ask({
@@ -115,7 +35,7 @@ function rotate(project: string, { id, name }: Schemas['ApiKey']): void {
         path: { project, api_key: id },
         query: { overlap_seconds: Number(text('overlap')) },
       });
-      showSecret((await send(call)).body);
+      showApiKey(project, (await send(call)).body);
     },
   });
 }
@@ -125,9 +45,10 @@ function grant(project: string, { id, name, permissions }: Schemas['ApiKey']): v
   ask({
     title: `Add permissions to ${name}`,
     submit: 'Add permissions',
+    done: 'The permissions are added.',
     content: <PermissionFields all={KEY_PERMISSIONS.filter((one) => !held.includes(one))} chosen={[]} />,
     action: async (values) => {
-      const body = { permissions: permissionsOf(values) };
+      const body = { permissions: somePermissionsOf(values) };
       await send(request('post', `${KEYS}/{api_key}/permissions`, { path: { project, api_key: id }, body }));
     },
   });
@@ -154,7 +75,7 @@ export function ApiKeys({ project }: { project: string }): ReactElement {
       title="API keys"
       summary="The credentials of programs."
       actions={
-        <Button tone="primary" icon="plus" refusal={refusal} onClick={() => create(project)}>
+        <Button tone="primary" icon="plus" refusal={refusal} onClick={() => createApiKey(project)}>
           New API key
         </Button>
       }
@@ -179,7 +100,7 @@ export function ApiKeys({ project }: { project: string }): ReactElement {
           Scope: (key) => (
             <>
               {scopeText(key)}
-              <small>{key.permissions.join(', ')}</small>
+              <PermissionList names={key.permissions} />
             </>
           ),
           'Last used': ({ last_used_at }) => (last_used_at ? <When at={last_used_at} /> : 'Not yet'),

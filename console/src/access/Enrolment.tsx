@@ -1,43 +1,39 @@
 // How hosts, pods and jobs get access without an API key: join tokens, trust rules, and the enrolled instances.
 import type { ReactElement } from 'react';
-import { CHECKING, POLL_MS, usePaged, useRefusals, type Permission } from '../api/queries';
+import { POLL_MS, usePaged, type Permission } from '../api/queries';
 import { RawJson, request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { compact, parse } from '../json/text';
 import { DURATION, LABELS, labelsOf, labelsText, secondsOf } from '../rollout/plan';
-import { Badge, Button, Checkbox, Copyable, Field, TextArea, When } from '../ui/controls';
-import { ask, tell, type FormValues } from '../ui/dialogs';
+import { NameField } from '../start/NameField';
+import { Badge, Button, Checkbox, Field, TextArea, When } from '../ui/controls';
+import { ask, type FormValues } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
-import { Empty, Loading, Notice } from '../ui/states';
+import { Empty, Notice } from '../ui/states';
 import { Confirmed } from './confirm';
-import {
-  KEY_PERMISSIONS,
-  NetworksField,
-  PermissionFields,
-  ScopeFields,
-  networksOf,
-  permissionsOf,
-  scopeOf,
-  scopeText,
-} from './fields';
+import { NetworksField, networksOf, scopeText } from './fields';
+import { PermissionFields, PermissionList, somePermissionsOf } from './PermissionFields';
+import { FOR_SERVICES, KEY_PERMISSIONS } from './permissions';
+import { ScopeFields, scopeOf } from './ScopeFields';
+import { showOnce } from './ShownOnce';
 
 const TOKENS = '/projects/{project}/join-tokens';
 const RULES = '/projects/{project}/trust-rules';
 const ENROLLED = '/projects/{project}/enrolled-instances';
-const USUAL: Permission[] = ['config:document:read', 'fleet:instance:report'];
-const FOR_HOSTS: Permission[] = [...USUAL, 'config:secret:read', 'config:schema:read', 'config:contract:write'];
+const FOR_HOSTS: Permission[] = [...FOR_SERVICES, 'config:secret:read', 'config:schema:read', 'config:contract:write'];
 
-function AccessFields({ offered }: { offered: Permission[] }): ReactElement {
+function AccessFields({ project, offered }: { project: string; offered: Permission[] }): ReactElement {
   return (
     <>
       <Field
         label="Labels"
         name="labels"
         pattern={LABELS}
+        title="Such as zone=a, tier=web"
         hint="Such as zone=a, tier=web. Its instances cannot claim others."
       />
-      <PermissionFields all={offered} chosen={USUAL} />
-      <ScopeFields />
+      <PermissionFields all={offered} chosen={FOR_SERVICES} />
+      <ScopeFields project={project} isCredential />
       <NetworksField />
     </>
   );
@@ -50,7 +46,7 @@ function accessOf(
   return {
     name: text('name'),
     labels: labelsOf(text('labels')),
-    permissions: permissionsOf(values),
+    permissions: somePermissionsOf(values),
     networks: networksOf(values),
     ...scopeOf(values),
   };
@@ -60,7 +56,7 @@ function Access(access: Schemas['EntryAccess']): ReactElement {
   return (
     <>
       {scopeText(access)} <code>{labelsText(access.labels)}</code>
-      <small>{access.permissions.join(', ')}</small>
+      <PermissionList names={access.permissions} />
       {access.access_ends_at && (
         <small>
           End of access: <When at={access.access_ends_at} />
@@ -96,23 +92,23 @@ function createToken(project: string): void {
             defaultValue="1h"
           />
         </div>
-        <AccessFields offered={FOR_HOSTS} />
+        <AccessFields project={project} offered={FOR_HOSTS} />
       </>
     ),
     action: async (values) => {
       const expires_at = new Date(Date.now() + 1000 * secondsOf(values.text('valid'))).toISOString();
       const body = { ...accessOf(values), uses: Number(values.text('uses')), expires_at };
       const { name, token } = (await send(request('post', TOKENS, { path: { project }, body }))).body;
-      tell(
-        `The join token for ${name}`,
-        <>
-          <Notice tone="warn">Store it now. It is shown only once.</Notice>
-          <Copyable label="Join token" text={token} />
+      showOnce({
+        title: `The join token for ${name}`,
+        label: 'Join token',
+        text: token,
+        below: (
           <p className="muted">
             Put it in a file on the host, and name that in the agent's <code>enrolment.join_token_file</code>.
           </p>
-        </>,
-      );
+        ),
+      });
     },
   });
 }
@@ -156,7 +152,7 @@ function createRule(project: string): void {
     done: 'The trust rule is saved.',
     content: (
       <>
-        <Field label="Name" name="name" required maxLength={63} hint="A pod or job names it in its exchange." />
+        <NameField hint="A pod or job names it in its exchange." />
         <Field label="Issuer" name="issuer" required maxLength={500} hint="The claim iss of the tokens." />
         <Field label="Audience" name="audience" required maxLength={500} defaultValue="guardian" />
         <TextArea
@@ -174,7 +170,7 @@ function createRule(project: string): void {
           rows={2}
           hint="A JWK set. Empty if the nodes can fetch the keys from the issuer."
         />
-        <AccessFields offered={KEY_PERMISSIONS} />
+        <AccessFields project={project} offered={KEY_PERMISSIONS} />
       </>
     ),
     action: async (values) => {
@@ -304,9 +300,6 @@ function Enrolled({ project }: { project: string }): ReactElement {
 }
 
 export function Enrolment({ project }: { project: string }): ReactElement {
-  const refusal = useRefusals({ project })('project:enrolment:write');
-  if (refusal)
-    return refusal === CHECKING ? <Loading /> : <Empty title="You may not manage enrolment">{refusal}</Empty>;
   return (
     <>
       <JoinTokens project={project} />

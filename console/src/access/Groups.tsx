@@ -5,14 +5,31 @@ import { useAll, usePaged, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { useQueryString } from '../shell/links';
-import { Button, Field } from '../ui/controls';
+import { NameField } from '../start/NameField';
+import { Button, Field, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty } from '../ui/states';
 import { Confirmed } from './confirm';
-import { USERS, UserField, subjectOf } from './fields';
+import { USERS, UserField, memberOf } from './fields';
 
 const MEMBER = '/groups/{group}/members/{user}';
+
+function ParentField({ group }: { group?: Schemas['Group'] }): ReactElement {
+  const names = useAll(request('get', '/groups')).data?.map(({ name }) => name) ?? [];
+  const parents = [...new Set([group?.parent ?? '', ...names])].filter((name) => name && name !== group?.name);
+  return (
+    <div>
+      <Select
+        label="Parent group"
+        name="parent"
+        defaultValue={group?.parent ?? ''}
+        options={[['', 'None'], ...parents]}
+      />
+      <small>The users also get the roles of the parent.</small>
+    </div>
+  );
+}
 
 function edit(group?: Schemas['Group']): void {
   ask({
@@ -21,14 +38,9 @@ function edit(group?: Schemas['Group']): void {
     done: 'The group is saved.',
     content: (
       <>
-        <Field label="Name" name="name" required readOnly={!!group} defaultValue={group?.name} />
+        <NameField fixed={group?.name} />
         <Field label="Display name" name="display" required defaultValue={group?.display_name} />
-        <Field
-          label="Parent group"
-          name="parent"
-          defaultValue={group?.parent ?? ''}
-          hint="The users also get the roles of the parent."
-        />
+        <ParentField group={group} />
       </>
     ),
     action: ({ text }) =>
@@ -50,7 +62,7 @@ function GroupUsers({ group, refusal }: { group: string; refusal?: string }): Re
       done: 'The user is added.',
       content: <UserField label="E-mail address" />,
       action: async (values) =>
-        send(request('put', MEMBER, { path: { group, user: await subjectOf(values.text('subject')) } })),
+        send(request('put', MEMBER, { path: { group, user: await memberOf(values.text('subject')) } })),
     });
   return (
     <Section

@@ -3,12 +3,14 @@ import type { ReactElement } from 'react';
 import { useRead, useRefusals } from '../api/queries';
 import { request } from '../api/request';
 import { send } from '../api/session';
-import { Badge, Button, Copyable, Field, When } from '../ui/controls';
-import { ask, tell } from '../ui/dialogs';
+import { Badge, Button, Field, When } from '../ui/controls';
+import { ask } from '../ui/dialogs';
 import { Section, Table } from '../ui/layout';
 import { Empty, Loaded } from '../ui/states';
+import { Allowed } from './Allowed';
 import { Confirmed } from './confirm';
 import { RoleField } from './fields';
+import { showOnce } from './ShownOnce';
 
 export function invite(project?: string): void {
   ask({
@@ -18,29 +20,31 @@ export function invite(project?: string): void {
       <>
         <Field label="E-mail address" name="email" inputMode="email" required />
         {project && <RoleField />}
+        {project && (
+          <small>The role covers all environments. You can limit it under Members once the user has joined.</small>
+        )}
       </>
     ),
     action: async ({ text }) => {
       const body = { email: text('email').trim(), role: project ? { role: text('role'), project } : undefined };
       const { email, token, expires_at } = (await send(request('post', '/invitations', { body }))).body;
-      tell(
-        'Send this link',
-        <>
-          <p>
-            It creates the account of {email}, works once, and expires <When at={expires_at} />. It is shown only now.
-          </p>
-          <Copyable
-            label="Invitation link"
-            text={`${document.baseURI}#${new URLSearchParams({ invitation: token, email })}`}
-          />
-        </>,
-      );
+      showOnce({
+        title: 'Send this link',
+        label: 'Invitation link',
+        text: `${document.baseURI}#${new URLSearchParams({ invitation: token, email })}`,
+        about: (
+          <>
+            It creates the account of {email}, works once, and expires <When at={expires_at} />.
+          </>
+        ),
+      });
     },
   });
 }
 
 export function Invitations({ project }: { project?: string }): ReactElement {
-  const list = useRead(request('get', '/invitations'));
+  const noReader = useRefusals()('platform:user:read');
+  const list = useRead(noReader ? undefined : request('get', '/invitations'));
   const refusal = useRefusals({ project })(project ? 'project:member:write' : 'platform:user:write');
   return (
     <Section
@@ -51,40 +55,42 @@ export function Invitations({ project }: { project?: string }): ReactElement {
         </Button>
       }
     >
-      <Loaded query={list}>
-        {({ body }) => (
-          <Table
-            label="Invitations"
-            items={body.items.filter(({ role }) => !project || role?.project === project)}
-            empty={
-              <Empty title="No invitation is open">
-                An invitation is a link with which one user creates an account.
-              </Empty>
-            }
-            columns={{
-              'E-mail address': ({ email }) => email,
-              Role: ({ role }) =>
-                role ? (
-                  <>
-                    <Badge>{role.role}</Badge> in {role.project ?? role.organisation ?? 'the platform'}
-                  </>
-                ) : (
-                  'None'
+      <Allowed needs="platform:user:read" what="the open invitations">
+        <Loaded query={list}>
+          {({ body }) => (
+            <Table
+              label="Invitations"
+              items={body.items.filter(({ role }) => !project || role?.project === project)}
+              empty={
+                <Empty title="No invitation is open">
+                  An invitation is a link with which one user creates an account.
+                </Empty>
+              }
+              columns={{
+                'E-mail address': ({ email }) => email,
+                Role: ({ role }) =>
+                  role ? (
+                    <>
+                      <Badge>{role.role}</Badge> in {role.project ?? role.organisation ?? 'the platform'}
+                    </>
+                  ) : (
+                    'None'
+                  ),
+                Expires: (item) => <When at={item.expires_at} />,
+                Actions: ({ id, email }) => (
+                  <Confirmed
+                    verb="Revoke"
+                    what={`the invitation of ${email}`}
+                    consequence="Its link stops working."
+                    refusal={refusal}
+                    call={request('delete', '/invitations/{invitation}', { path: { invitation: id } })}
+                  />
                 ),
-              Expires: (item) => <When at={item.expires_at} />,
-              Actions: ({ id, email }) => (
-                <Confirmed
-                  verb="Revoke"
-                  what={`the invitation of ${email}`}
-                  consequence="Its link stops working."
-                  refusal={refusal}
-                  call={request('delete', '/invitations/{invitation}', { path: { invitation: id } })}
-                />
-              ),
-            }}
-          />
-        )}
-      </Loaded>
+              }}
+            />
+          )}
+        </Loaded>
+      </Allowed>
     </Section>
   );
 }

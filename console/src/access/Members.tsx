@@ -8,8 +8,9 @@ import { ask } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty } from '../ui/states';
 import { Confirmed } from './confirm';
-import { RoleField, ScopeFields, UserField, checkEnvironments, scopeOf, scopeText, subjectOf } from './fields';
+import { RoleField, UserField, memberOf, scopeText } from './fields';
 import { invite } from './Invitations';
+import { ScopeFields, scopeOf } from './ScopeFields';
 
 interface Scope {
   project?: string;
@@ -59,13 +60,12 @@ export function Members({ scope }: { scope: Scope }): ReactElement {
         <>
           {!member && <UserField label="User or group" hint="An e-mail address, the id of a user, or group:NAME." />}
           <RoleField role={member?.role} isPlatform={!project && !organisation} />
-          {project && <ScopeFields limits={member} />}
+          {project && <ScopeFields project={project} limits={member} />}
         </>
       ),
       action: async (values) => {
-        const limits = scopeOf(values);
-        if (project) await checkEnvironments(project, limits.environments);
-        const subject = member?.subject ?? (await subjectOf(values.text('subject'), project));
+        const limits = project ? scopeOf(values) : {};
+        const subject = member?.subject ?? (await memberOf(values.text('subject'), project));
         await send(calls.put(subject, { role: values.text('role'), ...limits }));
       },
     });

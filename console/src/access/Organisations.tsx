@@ -5,6 +5,7 @@ import { usePaged, useProjects, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { useQueryString } from '../shell/links';
+import { NameField } from '../start/NameField';
 import { Button, Checkbox, Field, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
@@ -21,7 +22,7 @@ function edit(current?: Schemas['Organisation']): void {
     done: 'The organisation is saved.',
     content: (
       <>
-        <Field label="Name" name="name" required readOnly={!!current} defaultValue={current?.name} />
+        <NameField fixed={current?.name} />
         <Field label="Display name" name="display" required defaultValue={current?.display_name} />
         <Checkbox
           label="Its users need a second factor"

@@ -11,15 +11,29 @@ import { counted } from '../ui/format';
 import { Section, Table } from '../ui/layout';
 import { Empty, Failure, Loaded, Notice } from '../ui/states';
 import { scopeText, subjectOf } from './fields';
+import { PermissionText } from './PermissionFields';
+import { describe, inOrder } from './permissions';
 
 const KINDS: Record<string, string> = { api_key: 'API key', join_token: 'join token', trust_rule: 'trust rule' };
 /** A longer list of permissions starts folded. */
 const UNFOLDED_MAX = 3;
 
 /** A filter that shows the value of the URL, also before its choices are read. */
-function Choice({ label, name, all }: { label: string; name: string; all: string[] }): ReactElement {
+function Choice({
+  label,
+  name,
+  all,
+  words,
+}: {
+  label: string;
+  name: string;
+  all: string[];
+  words?: (value: string) => string;
+}): ReactElement {
   const chosen = useQueryString().get(name);
-  const options = [...new Set([...all, chosen])].filter(Boolean);
+  const options = [...new Set([...all, chosen])]
+    .filter(Boolean)
+    .map((value): [string, string] => [value, words?.(value) ?? value]);
   return <Select label={label} name={name} defaultValue={chosen} options={[['', 'Any'], ...options]} />;
 }
 
@@ -51,7 +65,12 @@ function Question({ project }: { project?: string }): ReactElement {
           asking.mutate(new FormData(event.currentTarget));
         }}
       >
-        <Choice label="Permission" name="permission" all={actions.map(({ permission }) => permission).sort()} />
+        <Choice
+          label="Permission"
+          name="permission"
+          all={inOrder(actions.map(({ permission }) => permission))}
+          words={(name) => describe(name)[1]}
+        />
         {project && <PlaceFields project={project} />}
         <Field
           label="Principal"
@@ -72,12 +91,13 @@ function Permissions({ permissions, through_bases }: Schemas['AccessGrant']): Re
     <ul>
       {permissions.map((name) => (
         <li key={name}>
-          <code>{name}</code>
+          <PermissionText name={name} />
         </li>
       ))}
       {through_bases.map(({ permission, environment, base }, at) => (
         <li key={at}>
-          <code>{permission}</code> in {environment}, {base === environment ? 'as a base' : `through the base ${base}`}
+          <PermissionText name={permission} /> in {environment},{' '}
+          {base === environment ? 'as a base' : `through the base ${base}`}
         </li>
       ))}
     </ul>

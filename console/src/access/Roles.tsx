@@ -3,12 +3,12 @@ import type { ReactElement } from 'react';
 import { usePaged, useRefusals } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
+import { NameField } from '../start/NameField';
 import { Badge, Button, Field } from '../ui/controls';
 import { ask } from '../ui/dialogs';
-import { counted } from '../ui/format';
 import { PagedTable, Section } from '../ui/layout';
 import { Confirmed } from './confirm';
-import { PermissionFields, permissionsOf } from './fields';
+import { PermissionFields, PermissionList, permissionsOf } from './PermissionFields';
 
 export function Roles(): ReactElement {
   const [list, refusal] = [usePaged(request('get', '/roles')), useRefusals()('platform:role:write')];
@@ -20,7 +20,7 @@ export function Roles(): ReactElement {
       done: 'The role is saved.',
       content: (
         <>
-          <Field label="Name" name="name" required readOnly={!!role} defaultValue={role?.name} />
+          <NameField fixed={role?.name} />
           <Field label="Description" name="description" defaultValue={role?.description} />
           <PermissionFields all={all} chosen={role?.permissions ?? []} />
         </>
@@ -52,18 +52,7 @@ export function Roles(): ReactElement {
               <small>{description}</small>
             </>
           ),
-          Permissions: ({ permissions }) => (
-            <details>
-              <summary>{counted(permissions.length, 'permission')}</summary>
-              <ul>
-                {permissions.map((name) => (
-                  <li key={name}>
-                    <code>{name}</code>
-                  </li>
-                ))}
-              </ul>
-            </details>
-          ),
+          Permissions: ({ permissions }) => <PermissionList names={permissions} />,
           Actions: (role) =>
             !role.built_in && (
               <>

@@ -65,7 +65,7 @@ function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): React
       setResult('Select the text to copy it');
     }
   };
-  const dismiss = (): void => (unsaved ? setAsking(!isAsking) : closeDialog());
+  const dismiss = (): void => (unsaved ? setAsking(true) : closeDialog());
   const isQuestion = isAsking && result !== 'Copied';
   if (!isOwn) return null;
   return (
@@ -89,7 +89,9 @@ function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): React
         {below}
         <footer className="row" ref={isQuestion ? focus : undefined}>
           {isQuestion && <strong role="alert">You have not copied it, and cannot see it again.</strong>}
-          <Button onClick={dismiss}>{isQuestion ? 'Keep it open' : 'Done'}</Button>
+          <Button onClick={isQuestion ? () => setAsking(false) : dismiss}>
+            {isQuestion ? 'Keep it open' : 'Done'}
+          </Button>
           {isQuestion && (
             <Button tone="danger" onClick={discard}>
               Close without copying

@@ -4,27 +4,29 @@ import { useAll, usePaged, useRead, useRefusals } from '../api/queries';
 import { request, type ApiRequest, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { duration } from '../rollout/plan';
-import { Badge, Button, Copyable, Field, When } from '../ui/controls';
-import { announce, ask, closeDialog, tell } from '../ui/dialogs';
+import { Badge, Button, Field, When } from '../ui/controls';
+import { announce, ask, closeDialog } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
 import { PERSONAL_DATA, askToErase, askToExport } from './personalData';
+import { showOnce } from './ShownOnce';
 
 const DELAY = '/users/{user}/sign-in-delay';
 
 async function showResetLink({ id, email }: Schemas['User']): Promise<void> {
   const { token, expires_at } = (await send(request('post', '/users/{user}/password-reset', { path: { user: id } })))
     .body;
-  tell(
-    'Send this link',
-    <>
-      <p>
-        It sets the password of {email}, works once, and expires <When at={expires_at} />. It is shown only now.
-      </p>
-      <Copyable label="Password link" text={`${document.baseURI}#${new URLSearchParams({ reset: token })}`} />
-    </>,
-  );
+  showOnce({
+    title: 'Send this link',
+    label: 'Password link',
+    text: `${document.baseURI}#${new URLSearchParams({ reset: token })}`,
+    about: (
+      <>
+        It sets the password of {email}, works once, and expires <When at={expires_at} />.
+      </>
+    ),
+  });
 }
 
 function create(): void {

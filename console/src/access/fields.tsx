@@ -1,66 +1,17 @@
 // The fields that several dialogs about access share.
 import { useId, type ReactElement } from 'react';
-import { pagesOf, useAll, useRefusals, type Permission } from '../api/queries';
+import { pagesOf, useAll, useRefusals } from '../api/queries';
 import { request } from '../api/request';
-import { send } from '../api/session';
 import { hasCode } from '../api/transport';
-import { Checkbox, Field, Select } from '../ui/controls';
+import { nameFault } from '../start/names';
+import { Field, Select } from '../ui/controls';
 import type { FormValues } from '../ui/dialogs';
 import { listed } from '../ui/format';
-
-/** Only users approve requests and acknowledge alerts, so a key has no use for those permissions. */
-export const KEY_PERMISSIONS: Permission[] = [
-  'config:document:read',
-  'config:document:write',
-  'config:document:delete',
-  'config:secret:read',
-  'config:flag:evaluate',
-  'config:schema:read',
-  'config:schema:write',
-  'config:schema:delete',
-  'config:contract:write',
-  'fleet:instance:report',
-  'project:environment:read',
-  'project:environment:write',
-  'project:environment:delete',
-  'project:project:read',
-  'project:key:read',
-  'project:key:write',
-  'audit:record:read',
-  'change:request:propose',
-  'change:emergency:write',
-  'project:policy:write',
-  'project:webhook:write',
-  'project:enrolment:write',
-];
 
 export interface Limits {
   environments?: string[] | null;
   key_prefixes?: string[] | null;
   networks?: string[] | null;
-}
-
-export function ScopeFields({ limits = {} }: { limits?: Limits }): ReactElement {
-  return (
-    <>
-      <Field
-        label="Only these environments"
-        name="environments"
-        defaultValue={limits.environments?.join(', ')}
-        hint="Separated by commas. Empty for all."
-      />
-      <Field
-        label="Only keys with these prefixes"
-        name="prefixes"
-        defaultValue={limits.key_prefixes?.join(', ')}
-        hint="Separated by commas. Empty for all."
-      />
-    </>
-  );
-}
-
-export function scopeOf({ text }: FormValues): { environments?: string[]; key_prefixes?: string[] } {
-  return { environments: listed(text('environments')), key_prefixes: listed(text('prefixes')) };
 }
 
 export function NetworksField(): ReactElement {
@@ -74,13 +25,6 @@ export function NetworksField(): ReactElement {
 }
 
 export const networksOf = ({ text }: FormValues): string[] | undefined => listed(text('networks'));
-
-/** Refuses a misspelled environment, which would take away access without a word. */
-export async function checkEnvironments(project: string, names: string[] = []): Promise<void> {
-  for (const environment of names) {
-    await send(request('get', '/projects/{project}/environments/{environment}', { path: { project, environment } }));
-  }
-}
 
 export function scopeText({ environments, key_prefixes, networks }: Limits): string {
   return [
@@ -108,27 +52,6 @@ export function RoleField({ role, isPlatform }: { role?: string; isPlatform?: bo
   return <Select label="Role" name="role" defaultValue={role} options={[...options, ...others]} />;
 }
 
-export function PermissionFields({ all, chosen }: { all: readonly string[]; chosen: string[] }): ReactElement {
-  return (
-    <fieldset>
-      <legend>Permissions</legend>
-      <div className="choices">
-        {all.map((name) => (
-          <Checkbox
-            key={name}
-            name="permissions"
-            value={name}
-            defaultChecked={chosen.includes(name)}
-            label={<code>{name}</code>}
-          />
-        ))}
-      </div>
-    </fieldset>
-  );
-}
-
-export const permissionsOf = ({ all }: FormValues): Permission[] => all('permissions') as Permission[];
-
 export const USERS = request('get', '/users', { query: { page_size: 1000 } });
 
 /** A user by e-mail address, with suggestions if the caller may list users. */
@@ -144,6 +67,13 @@ export function UserField({ label, hint }: { label: string; hint?: string }): Re
       </datalist>
     </>
   );
+}
+
+/** Like `subjectOf`, for a text that must name a user or a group. */
+export async function memberOf(typed: string, project?: string): Promise<string> {
+  const subject = await subjectOf(typed, project);
+  if (!nameFault(subject.replace(/^group:/, ''))) return subject;
+  throw new Error(`"${subject}" is not an e-mail address, the id of a user, or a group such as group:developers.`);
 }
 
 /** The id of the user with this e-mail address. Any other text is an id or a group already. */

@@ -2,16 +2,18 @@
 import type { ReactElement } from 'react';
 import { Confirmed } from '../access/confirm';
 import { scopeText } from '../access/fields';
+import { OwnRoles } from '../access/OwnRoles';
 import { askToExport } from '../access/personalData';
+import { showOnce } from '../access/ShownOnce';
 import { usePaged } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { request } from '../api/request';
 import { send, useSession } from '../api/session';
 import { SERVER } from '../api/transport';
 import { Badge, Button, Copyable, Field, When } from '../ui/controls';
 import { ask, tell } from '../ui/dialogs';
 import { shell } from '../ui/format';
-import { Facts, PageHead, PagedTable, Section, Table } from '../ui/layout';
-import { Empty, Failure, Notice } from '../ui/states';
+import { Facts, PageHead, PagedTable, Section } from '../ui/layout';
+import { Failure, Notice } from '../ui/states';
 import { SecondFactor } from './SecondFactor';
 
 function changePassword(): void {
@@ -36,14 +38,15 @@ function showSignInCode(): void {
   const title = 'Sign in on the command line';
   send(request('post', '/auth/codes')).then(
     ({ body }) =>
-      tell(
+      showOnce({
         title,
-        <>
+        label: 'Sign-in code',
+        text: body.code,
+        about: 'It gives your rights to whoever uses it, and works once, for ten minutes.',
+        below: (
           <Copyable label="Command" text={shell(['guardian', 'login', '--code', '--server', SERVER.slice(0, -1)])} />
-          <Copyable label="Sign-in code" text={body.code} />
-          <Notice tone="warn">The code gives your rights to whoever uses it. It works once, for ten minutes.</Notice>
-        </>,
-      ),
+        ),
+      }),
     (error: Error) =>
       tell(
         title,
@@ -102,23 +105,6 @@ function Sessions(): ReactElement {
   );
 }
 
-function Grants({ grants }: { grants: Schemas['Grant'][] }): ReactElement {
-  return (
-    <Section title="Your roles">
-      <Table
-        label="Your roles"
-        items={grants}
-        empty={<Empty title="You have no role yet">Ask an administrator of a project for one.</Empty>}
-        columns={{
-          Role: ({ role }) => <Badge>{role}</Badge>,
-          Project: ({ project }) => project ?? 'All projects',
-          Scope: scopeText,
-        }}
-      />
-    </Section>
-  );
-}
-
 export default function AccountPage(): ReactElement | null {
   const session = useSession();
   if (session.kind !== 'open') return null;
@@ -155,7 +141,7 @@ export default function AccountPage(): ReactElement | null {
       {!mustEnrol && (
         <>
           <Sessions />
-          <Grants grants={caller.grants} />
+          <OwnRoles />
         </>
       )}
     </>

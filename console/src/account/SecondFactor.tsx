@@ -1,14 +1,15 @@
 // The second factor of the caller: an authenticator app, security keys, and recovery codes.
 import type { ReactElement } from 'react';
 import { encode } from 'uqr';
+import { showOnce } from '../access/ShownOnce';
 import { useRead } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { createCredential } from '../sign-in/webauthn';
 import { Button, Copyable, Field, When } from '../ui/controls';
-import { announce, ask, closeDialog, tell, type FormValues } from '../ui/dialogs';
+import { announce, ask, closeDialog, type FormValues } from '../ui/dialogs';
 import { Section, Table } from '../ui/layout';
-import { Empty, Loaded, Notice } from '../ui/states';
+import { Empty, Loaded } from '../ui/states';
 
 function Password(): ReactElement {
   return (
@@ -42,13 +43,12 @@ function QrCode({ text }: { text: string }): ReactElement {
 }
 
 function showRecoveryCodes(codes: string[]): void {
-  tell(
-    'Your recovery codes',
-    <>
-      <Notice tone="warn">Store them now. Each signs you in once without your second factor.</Notice>
-      <Copyable label="Recovery codes" text={codes.join('\n')} />
-    </>,
-  );
+  showOnce({
+    title: 'Your recovery codes',
+    label: 'Recovery codes',
+    text: codes.join('\n'),
+    about: 'Each code signs you in once without your second factor.',
+  });
 }
 
 function addApp(): void {

@@ -1,7 +1,8 @@
 // The dialog that creates an environment.
 import { request, type Schemas } from '../api/request';
 import { review } from '../review/Review';
-import { Checkbox, Field, Select } from '../ui/controls';
+import { NameField } from '../start/NameField';
+import { Checkbox, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 
 export function askForEnvironment(project: string, existing: Schemas['Environment'][]): void {
@@ -10,7 +11,7 @@ export function askForEnvironment(project: string, existing: Schemas['Environmen
     submit: 'Review',
     content: (
       <>
-        <Field label="Name" name="name" required hint="Lower-case letters, digits and hyphens." />
+        <NameField />
         <Select label="Inherits from" name="base" options={[['', 'Nothing'], ...existing.map(({ name }) => name)]} />
         <Checkbox label="Only a base for other environments" name="abstract" />
       </>

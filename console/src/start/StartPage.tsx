@@ -1,6 +1,152 @@
-import type { ReactElement } from 'react';
+// The steps from an empty project to a running application.
+import type { ReactElement, ReactNode } from 'react';
+import { Link } from 'wouter';
+import { createApiKey } from '../access/createApiKey';
+import { useAll, useEnvironmentList, useEnvironments, useRead, useRefusals, useWriteRefusal } from '../api/queries';
+import { request, type Schemas } from '../api/request';
+import { fleetHref, href } from '../shell/links';
+import { Button, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
+import { ask } from '../ui/dialogs';
+import { counted } from '../ui/format';
+import { Icon } from '../ui/Icon';
 import { PageHead } from '../ui/layout';
+import { Failure, Loaded, Notice } from '../ui/states';
+import { Connect } from './Connect';
+import { EnvironmentFields, createEnvironments } from './environments';
+import { askForFirstConfig } from './firstConfig';
+import { DEFAULT } from './layout';
+import { STEPS, doneSteps, nextStep, useReporting, type Reporting, type Step } from './progress';
+import './start.css';
+
+function askForEnvironments(project: string, hasEmptyDefault: boolean): void {
+  ask({
+    title: 'Add environments',
+    submit: 'Create environments',
+    done: 'The environments are ready.',
+    content: <EnvironmentFields hasEmptyDefault={hasEmptyDefault} />,
+    action: (values) => createEnvironments(project, values),
+  });
+}
+
+/** A key of another kind would let the last step wait for ever. */
+function UnfitKeys({ project }: { project: string }): ReactNode {
+  const keys = useAll(request('get', '/projects/{project}/api-keys', { path: { project } })).data;
+  const isFit = ({ permissions, expires_at }: Schemas['ApiKey']): boolean =>
+    ['config:document:read', 'fleet:instance:report'].every((one) => permissions.includes(one)) &&
+    !(expires_at && new Date(expires_at) < new Date());
+  if (!keys?.length || keys.some(isFit)) return null;
+  return <Notice tone="warn">No valid key may both read and report. Create one with the preset for a service.</Notice>;
+}
+
+function Instances({ project, environment, counts, first }: Reporting & { project: string }): ReactElement {
+  const { current, behind, rejected, lost } = counts;
+  const total = current + behind + rejected + lost;
+  return (
+    <Notice tone={rejected + lost > 0 ? 'warn' : 'good'}>
+      <EnvironmentBadge name={environment} /> has {counted(total, 'instance')}
+      {total > 1 ? ', such as' : ':'} <code>{first}</code>. {rejected > 0 && `Rejecting a config: ${rejected}. `}
+      {lost > 0 && `No longer reporting: ${lost}. `}
+      <Link href={fleetHref(project, { env: environment })}>Open the fleet of {environment}</Link>
+    </Notice>
+  );
+}
+
+function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
+  const [environments, refusals] = [useEnvironments(project), useRefusals({ project })];
+  const [reporting, noWriter] = [useReporting(project, 'poll'), useWriteRefusal(project)];
+  const done = doneSteps(environments, usage, reporting.data ?? []);
+  const [next, root] = [nextStep(done), `/projects/${project}`];
+  const tone = (step: Step): 'primary' | undefined => (step === next ? 'primary' : undefined);
+  const hasEmptyDefault = !done.config && environments.some(({ name }) => name === DEFAULT);
+  const contents: Record<Step, ReactNode> = {
+    environments: (
+      <>
+        <p className="muted">
+          Each environment has its own values for the same configs. If one is enough, go on with the next step.
+        </p>
+        <div className="row">
+          <Button
+            tone={tone('environments')}
+            refusal={refusals(STEPS.environments.needs)}
+            onClick={() => askForEnvironments(project, hasEmptyDefault)}
+          >
+            Add environments
+          </Button>
+          <EnvironmentBadges names={environments.map(({ name }) => name)} />
+        </div>
+      </>
+    ),
+    config: (
+      <>
+        <p className="muted">A config is a JSON document with a key. Your application gets each change as it runs.</p>
+        <div className="row">
+          <Button tone={tone('config')} refusal={noWriter} onClick={() => askForFirstConfig(project, environments)}>
+            Write a config
+          </Button>
+          <Button refusal={noWriter} to={`${root}/import`}>
+            Import a file
+          </Button>
+          {done.config && <Link href={root}>Show the configs</Link>}
+        </div>
+      </>
+    ),
+    key: (
+      <>
+        <p className="muted">Your application signs in with it. Its secret is shown only once.</p>
+        <div className="row">
+          <Button tone={tone('key')} refusal={refusals(STEPS.key.needs)} onClick={() => createApiKey(project)}>
+            New API key
+          </Button>
+          {!!usage?.api_keys && (
+            <Link href={href(`${root}/access`, { tab: 'api-keys' })}>Show {counted(usage.api_keys, 'API key')}</Link>
+          )}
+        </div>
+        {!done.connect && !refusals('project:key:read') && <UnfitKeys project={project} />}
+      </>
+    ),
+    connect: (
+      <>
+        {reporting.error && <Failure error={reporting.error} retry={reporting.refetch} />}
+        {reporting.data?.map((one) => (
+          <Instances key={one.environment} project={project} {...one} />
+        ))}
+        {reporting.data?.length === 0 && (
+          <p className="muted">
+            No instance reports yet. This page notices the first one that runs an SDK or the agent.
+          </p>
+        )}
+        {done.config ? <Connect project={project} /> : <p className="muted">The lines for it appear with a config.</p>}
+      </>
+    ),
+  };
+  return (
+    <ol className="steps">
+      {(Object.keys(STEPS) as Step[]).map((step, at) => (
+        <li key={step} className="panel" aria-current={step === next ? 'step' : undefined}>
+          <h2>
+            <span className={done[step] ? 'step-mark done' : 'step-mark'} aria-hidden="true">
+              {done[step] ? <Icon name="check" /> : at + 1}
+            </span>
+            {STEPS[step].title}
+            {done[step] && <span className="unseen">(done)</span>}
+          </h2>
+          <div className="stack">{contents[step]}</div>
+        </li>
+      ))}
+    </ol>
+  );
+}
 
 export default function StartPage({ project }: { project: string }): ReactElement {
-  return <PageHead title="Get started" summary={project} />;
+  const read = useRead(request('get', '/projects/{project}', { path: { project } }));
+  const environments = useEnvironmentList(project);
+  return (
+    <>
+      <PageHead
+        title="Get started"
+        summary={`Four steps lead to an application that reads its configs from ${project}.`}
+      />
+      <Loaded query={read}>{({ body }) => <Loaded query={environments}>{() => <Steps {...body} />}</Loaded>}</Loaded>
+    </>
+  );
 }

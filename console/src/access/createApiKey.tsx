@@ -1,0 +1,144 @@
+// The dialog for a new API key, which starts from a preset, and the one with its secret.
+import { useState, type ReactElement } from 'react';
+import { useEnvironments, type Permission } from '../api/queries';
+import { request, type Schemas } from '../api/request';
+import { send } from '../api/session';
+import { Connect } from '../start/Connect';
+import { Field, Select } from '../ui/controls';
+import { ask } from '../ui/dialogs';
+import { Notice } from '../ui/states';
+import { NetworksField, networksOf } from './fields';
+import { PermissionChoice, PermissionFields, somePermissionsOf } from './PermissionFields';
+import { FOR_PIPELINES, FOR_SERVICES, KEY_PERMISSIONS } from './permissions';
+import { ScopeFields, scopeOf } from './ScopeFields';
+import { showOnce } from './ShownOnce';
+
+const DAY_MS = 86_400_000;
+const SECRETS = 'config:secret:read';
+
+const PRESETS = {
+  'A service': ['Reads configs and flags, and reports what it runs, so that it takes part in rollouts.', FOR_SERVICES],
+  'A pipeline': ['Reads, changes and deletes configs, and proposes changes. Policies still apply.', FOR_PIPELINES],
+  'A browser': ['Only evaluates flags. It reads no rule and no other config.', ['config:flag:evaluate']],
+} satisfies Record<string, [about: string, permissions: Permission[]]>;
+
+type Preset = keyof typeof PRESETS;
+
+export function showApiKey(project: string, { key, ...apiKey }: Schemas['CreatedApiKey']): void {
+  showOnce({
+    title: `The secret of ${apiKey.name}`,
+    label: 'Secret',
+    text: key,
+    kind: 'wide',
+    below: <Connect project={project} apiKey={apiKey} />,
+  });
+}
+
+function Choice(props: { name: string; about: string; isChosen: boolean; onChoose: () => void }): ReactElement {
+  return (
+    <label className="choice">
+      <input type="radio" name="preset" checked={props.isChosen} onChange={props.onChoose} />
+      <span>
+        {props.name} <small>{props.about}</small>
+      </span>
+    </label>
+  );
+}
+
+function Access({ project }: { project: string }): ReactElement {
+  const [[preset, setPreset], [isCustom, setCustom]] = [useState<Preset>('A service'), useState(false)];
+  const [wantsSecrets, setWantsSecrets] = useState(false);
+  const [environments, isPublic] = [useEnvironments(project), preset === 'A browser'];
+  const permissions: Permission[] = PRESETS[preset][1];
+  // A pipeline reads the bases too, which a key does only if its scope names them.
+  const namesAll = preset === 'A pipeline' && environments.some((one) => one.abstract);
+  return (
+    <>
+      <fieldset className="explained">
+        <legend>Who uses it</legend>
+        {(Object.keys(PRESETS) as Preset[]).map((name) => (
+          <Choice
+            key={name}
+            name={name}
+            about={PRESETS[name][0]}
+            isChosen={!isCustom && name === preset}
+            onChoose={() => {
+              setPreset(name);
+              setCustom(false);
+            }}
+          />
+        ))}
+        <Choice
+          name="Custom"
+          about="You choose each permission."
+          isChosen={isCustom}
+          onChoose={() => setCustom(true)}
+        />
+      </fieldset>
+      {!isCustom && permissions.map((name) => <input key={name} type="hidden" name="permissions" value={name} />)}
+      {isCustom ? (
+        <PermissionFields
+          all={KEY_PERMISSIONS}
+          chosen={[...permissions, ...(wantsSecrets && !isPublic ? [SECRETS] : [])]}
+        />
+      ) : isPublic ? (
+        <Notice>
+          A web page may publish this key. Anyone can then evaluate the flags in its scope, so limit it to one
+          environment. An operator adds the origin of the page to the setting <code>http.cors_origins</code>.
+        </Notice>
+      ) : (
+        <div className="explained">
+          <PermissionChoice
+            value={SECRETS}
+            checked={wantsSecrets}
+            onChange={(event) => setWantsSecrets(event.target.checked)}
+          />
+          <small>An application needs this for a config with a password. Whoever has the key then sees it too.</small>
+        </div>
+      )}
+      <ScopeFields
+        project={project}
+        isCredential
+        limits={{ environments: namesAll ? environments.map(({ name }) => name) : undefined }}
+      />
+    </>
+  );
+}
+
+export function createApiKey(project: string): void {
+  ask({
+    title: 'New API key',
+    submit: 'Create API key',
+    content: (
+      <>
+        <div className="side-by-side">
+          <Field label="Name" name="name" required maxLength={100} hint="The program that uses it." />
+          <Select
+            label="Expires"
+            name="days"
+            options={[
+              ['', 'Never'],
+              ['7', 'In 7 days'],
+              ['90', 'In 90 days'],
+              ['365', 'In a year'],
+            ]}
+          />
+        </div>
+        <Access project={project} />
+        <NetworksField />
+      </>
+    ),
+    action: async (values) => {
+      const days = Number(values.text('days'));
+      const body = {
+        name: values.text('name'),
+        permissions: somePermissionsOf(values),
+        expires_at: days ? new Date(Date.now() + days * DAY_MS).toISOString() : undefined,
+        networks: networksOf(values),
+        ...scopeOf(values),
+      };
+      const call = request('post', '/projects/{project}/api-keys', { path: { project }, body });
+      showApiKey(project, (await send(call)).body);
+    },
+  });
+}

@@ -1,0 +1,51 @@
+// The field for a name that is part of URLs. It explains a fault, suggests a name, and keeps its form from being sent.
+import { useEffect, useRef, useState, type ReactElement } from 'react';
+import { Button, Field } from '../ui/controls';
+import { nameFault, suggestedName } from './names';
+
+interface Props {
+  hint?: string;
+  /** The name of something that exists, and cannot be renamed. */
+  fixed?: string;
+}
+
+export function NameField({ hint, fixed }: Props): ReactElement {
+  const input = useRef<HTMLInputElement>(null);
+  const [name, setName] = useState(fixed ?? '');
+  const [wasRefused, setRefused] = useState(false);
+  const [fault, suggestion] = [name && nameFault(name), suggestedName(name)];
+  useEffect(() => input.current?.setCustomValidity(fault ?? ''), [fault]);
+  // While the user types, a last hyphen is no fault yet.
+  const isShown = !!fault && (wasRefused || !!nameFault(`${name}a`));
+  const accept = (): void => {
+    setName(suggestion);
+    input.current?.focus();
+  };
+  return (
+    <div>
+      <Field
+        ref={input}
+        label="Name"
+        name="name"
+        required
+        readOnly={!!fixed}
+        autoCapitalize="none"
+        value={name}
+        aria-invalid={isShown}
+        hint={!fixed && `Lower-case letters, digits and hyphens. ${hint ?? 'It cannot be changed later.'}`}
+        onChange={(event) => setName(event.target.value)}
+        onInvalid={() => setRefused(true)}
+      />
+      {isShown && (
+        <div className="row refused">
+          <span role="alert">{fault}</span>
+          {suggestion && (
+            <Button onClick={accept}>
+              <span className="clipped">Use {suggestion}</span>
+            </Button>
+          )}
+        </div>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,22 @@
+// The rule for names that are part of URLs, such as those of projects, environments, groups and roles, in words.
+
+const LENGTH_MAX = 63;
+
+/** Why the server would refuse a name; nothing if it takes it. */
+export function nameFault(name: string): string | undefined {
+  if (/[^a-z0-9-]/.test(name)) return 'A name has only the letters a to z in lower case, digits and hyphens.';
+  if (!/^[^-](.*[^-])?$/.test(name)) return 'A name starts and ends with a letter or a digit.';
+  return name.length > LENGTH_MAX ? `A name has at most ${LENGTH_MAX} characters.` : undefined;
+}
+
+/** A valid name that is close to a text; empty if there is none. */
+export function suggestedName(text: string): string {
+  const plain = text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase().replaceAll('ß', 'ss');
+  return (plain.match(/[a-z0-9]+/g) ?? []).join('-').slice(0, LENGTH_MAX).replace(/-$/, '');
+}
+
+/** Refuses a name that has no field of its own. */
+export function checkName(name: string): void {
+  const [fault, suggestion] = [nameFault(name), suggestedName(name)];
+  if (fault) throw new Error(`"${name}" is not possible. ${fault}${suggestion && ` Try ${suggestion}.`}`);
+}
