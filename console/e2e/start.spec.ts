@@ -32,10 +32,13 @@ test('a new project leads to an application that reports', async ({ page, demo }
   await button(dialog, 'Review').click();
   await confirm(page, 'Save to base');
   await expect(step).toContainText('Create an API key');
+  const sealed = { content: { password: 'hunter2' }, secrets: ['/password'] };
+  await demo.api('PUT', '/projects/my-shop/environments/base/configs/web.database?overwrite=true', sealed);
 
   await button(page, 'New API key').click();
   await expect(field(dialog, 'Expires')).toBeInViewport({ ratio: 1 });
   await field(dialog, 'Name').fill('Web server');
+  await dialog.getByRole('checkbox', { name: 'Read secret values' }).check();
   await field(dialog, 'All environments').uncheck();
   await button(dialog, 'Create API key').click();
   await expect(dialog.getByRole('alert')).toContainText('at least one environment');
@@ -43,15 +46,17 @@ test('a new project leads to an application that reports', async ({ page, demo }
   await button(dialog, 'Create API key').click();
   const secret = await shown(dialog, 'Secret');
   const settings = await shown(dialog, 'In your shell');
-  const curl = `${settings}\n${await shown(dialog, 'Run')}`;
-  expect(execFileSync('bash', ['-c', curl], { input: secret, encoding: 'utf8' })).toContain(
-    '{"id":18446744073709551617}',
-  );
+  for (const [key, text] of Object.entries({ 'web.database': 'hunter2', 'web/app': '{"id":18446744073709551617}' })) {
+    await field(dialog, 'Config').selectOption(key);
+    const curl = `${settings}\n${await shown(dialog, 'Run')}`;
+    expect(execFileSync('bash', ['-c', curl], { input: secret, encoding: 'utf8' })).toContain(text);
+  }
   await field(dialog, 'Python').check();
   writeFileSync(join(demo.home, 'app.py'), await shown(dialog, 'app.py'));
   const python = `${settings}\nexec ${await shown(dialog, 'Run')}`;
 
   await page.keyboard.press('Escape');
+  await expect(dialog.getByRole('group', { name: 'Secret' })).toBeInViewport();
   await expect(button(dialog, 'Keep it open')).toBeFocused();
   await expectAccessible(page);
   await button(dialog, 'Keep it open').click();
@@ -61,6 +66,7 @@ test('a new project leads to an application that reports', async ({ page, demo }
   await expect(dialog).toBeHidden();
 
   await expect(step).toContainText('Connect your application');
+  await expect(field(page, 'Environment')).toHaveValue('staging');
   const env = { ...process.env, PYTHONPATH: join(ROOT, 'sdks/python/src'), GUARDIAN_CACHE_DIR: demo.home };
   const app = spawn('bash', ['-c', python], { cwd: demo.home, env, stdio: ['pipe', 'ignore', 'inherit'] });
   const exit = once(app, 'exit');

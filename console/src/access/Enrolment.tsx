@@ -6,6 +6,7 @@ import { send } from '../api/session';
 import { compact, parse } from '../json/text';
 import { DURATION, LABELS, labelsOf, labelsText, secondsOf } from '../rollout/plan';
 import { NameField } from '../start/NameField';
+import { checkLabels } from '../start/names';
 import { Badge, Button, Checkbox, Field, TextArea, When } from '../ui/controls';
 import { ask, type FormValues } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
@@ -43,9 +44,11 @@ function accessOf(
   values: FormValues,
 ): Pick<Schemas['NewTrustRule'], 'name' | 'labels' | 'permissions' | 'networks' | 'environments' | 'key_prefixes'> {
   const { text } = values;
+  const labels = labelsOf(text('labels'));
+  checkLabels(labels);
   return {
     name: text('name'),
-    labels: labelsOf(text('labels')),
+    labels,
     permissions: somePermissionsOf(values),
     networks: networksOf(values),
     ...scopeOf(values),

@@ -30,7 +30,11 @@ function discard(): void {
   closeDialog();
 }
 
-const focus = (element: HTMLElement | null): void => element?.querySelector('button')?.focus();
+/** Brings the secret into view, and gives the focus to the answer that keeps it. */
+function showQuestion(footer: HTMLElement | null): void {
+  footer?.querySelector<HTMLElement>('.primary')?.focus({ preventScroll: true });
+  footer?.closest('dialog')?.scrollTo(0, 0);
+}
 
 /** `owner` is the caller who saw the secret, if the dialog has returned after something else closed it. */
 function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): ReactElement | null {
@@ -87,16 +91,17 @@ function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): React
           </pre>
         </div>
         {below}
-        <footer className="row" ref={isQuestion ? focus : undefined}>
+        <footer className="row" ref={isQuestion ? showQuestion : undefined}>
           {isQuestion && <strong role="alert">You have not copied it, and cannot see it again.</strong>}
-          <Button onClick={isQuestion ? () => setAsking(false) : dismiss}>
-            {isQuestion ? 'Keep it open' : 'Done'}
-          </Button>
           {isQuestion && (
             <Button tone="danger" onClick={discard}>
               Close without copying
             </Button>
           )}
+          {/* It stays in its place, so that a double click discards nothing. */}
+          <Button tone={isQuestion ? 'primary' : undefined} onClick={isQuestion ? () => setAsking(false) : dismiss}>
+            {isQuestion ? 'Keep it open' : 'Done'}
+          </Button>
         </footer>
       </div>
     </Dialog>

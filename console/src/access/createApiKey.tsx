@@ -96,6 +96,11 @@ function Access({ project }: { project: string }): ReactElement {
           <small>An application needs this for a config with a password. Whoever has the key then sees it too.</small>
         </div>
       )}
+      {preset === 'A pipeline' && !isCustom && (
+        <Notice>
+          Schemas belong to the whole project, so only a key for all environments and keys may change them.
+        </Notice>
+      )}
       <ScopeFields
         project={project}
         isCredential

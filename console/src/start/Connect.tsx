@@ -1,7 +1,7 @@
 // The ready lines for an application, with the choice of its tool, its environment and its config.
 import { useId, useState, type ReactElement, type ReactNode } from 'react';
 import { useEnvironmentList, useEnvironments, useRead } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { CONFIG, request, type Schemas } from '../api/request';
 import { SERVER } from '../api/transport';
 import { Copyable, Select } from '../ui/controls';
 import { Failure, Loaded, Loading, Notice } from '../ui/states';
@@ -41,13 +41,16 @@ function Lines({ project, apiKey, tool, environments }: Props & { tool: Tool; en
   const list = useRead(readsConfig ? call : undefined);
   const configs = list.data?.body.items ?? [];
   const config = configs.find(({ key }) => key === picked.key) ?? configs[0];
+  // A list does not say which configs have secret values.
+  const chosen = useRead(config && request('get', CONFIG, { path: { project, environment, key: config.key } }));
+  const error = list.error ?? chosen.error;
   const target = {
     server: SERVER.slice(0, -1),
     project,
     environment,
     key: config?.key ?? `${apiKey?.key_prefixes?.[0] ?? 'app.'}settings`,
     service: suggestedName(apiKey?.name ?? '') || 'my-app',
-    hasSecrets: !!config?.secrets?.length,
+    hasSecrets: !!chosen.data?.body.secrets?.length,
   };
   const lacks = (permission: string): boolean => !!apiKey && !apiKey.permissions.includes(permission);
   const warnings = [
@@ -79,14 +82,14 @@ function Lines({ project, apiKey, tool, environments }: Props & { tool: Tool; en
           />
         )}
       </div>
-      {list.error && <Failure error={list.error} />}
+      {error && <Failure error={error} />}
       {list.data &&
         warnings.filter(Boolean).map((text) => (
           <Notice key={String(text)} tone="warn">
             {text}
           </Notice>
         ))}
-      {list.isLoading ? <Loading /> : <Parts tool={tool} target={target} />}
+      {list.isLoading || chosen.isLoading ? <Loading /> : <Parts tool={tool} target={target} />}
     </>
   );
 }

@@ -2,6 +2,7 @@
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import { createApiKey } from '../access/createApiKey';
+import { FOR_SERVICES } from '../access/permissions';
 import { useAll, useEnvironmentList, useEnvironments, useRead, useRefusals, useWriteRefusal } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { fleetHref, href } from '../shell/links';
@@ -28,14 +29,9 @@ function askForEnvironments(project: string, hasEmptyDefault: boolean): void {
   });
 }
 
-/** A key of another kind would let the last step wait for ever. */
-function UnfitKeys({ project }: { project: string }): ReactNode {
-  const keys = useAll(request('get', '/projects/{project}/api-keys', { path: { project } })).data;
-  const isFit = ({ permissions, expires_at }: Schemas['ApiKey']): boolean =>
-    ['config:document:read', 'fleet:instance:report'].every((one) => permissions.includes(one)) &&
-    !(expires_at && new Date(expires_at) < new Date());
-  if (!keys?.length || keys.some(isFit)) return null;
-  return <Notice tone="warn">No valid key may both read and report. Create one with the preset for a service.</Notice>;
+/** Whether an application can use the key, and be noticed. */
+function isFit({ permissions, expires_at }: Schemas['ApiKey']): boolean {
+  return FOR_SERVICES.every((one) => permissions.includes(one)) && !(expires_at && new Date(expires_at) < new Date());
 }
 
 function Instances({ project, environment, counts, first }: Reporting & { project: string }): ReactElement {
@@ -54,6 +50,11 @@ function Instances({ project, environment, counts, first }: Reporting & { projec
 function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
   const [environments, refusals] = [useEnvironments(project), useRefusals({ project })];
   const [reporting, noWriter] = [useReporting(project, 'poll'), useWriteRefusal(project)];
+  const keys =
+    useAll(
+      refusals('project:key:read') ? undefined : request('get', '/projects/{project}/api-keys', { path: { project } }),
+    ).data ?? [];
+  const fit = keys.filter(isFit);
   const done = doneSteps(environments, usage, reporting.data ?? []);
   const [next, root] = [nextStep(done), `/projects/${project}`];
   const tone = (step: Step): 'primary' | undefined => (step === next ? 'primary' : undefined);
@@ -101,7 +102,9 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
             <Link href={href(`${root}/access`, { tab: 'api-keys' })}>Show {counted(usage.api_keys, 'API key')}</Link>
           )}
         </div>
-        {!done.connect && !refusals('project:key:read') && <UnfitKeys project={project} />}
+        {!done.connect && keys.length > 0 && fit.length === 0 && (
+          <Notice tone="warn">No valid key may both read and report. Create one for a service.</Notice>
+        )}
       </>
     ),
     connect: (
@@ -115,7 +118,11 @@ function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
             No instance reports yet. This page notices the first one that runs an SDK or the agent.
           </p>
         )}
-        {done.config ? <Connect project={project} /> : <p className="muted">The lines for it appear with a config.</p>}
+        {done.config ? (
+          <Connect project={project} apiKey={fit.length === 1 ? fit[0] : undefined} />
+        ) : (
+          <p className="muted">The ready lines appear here once there is a config.</p>
+        )}
       </>
     ),
   };

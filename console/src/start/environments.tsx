@@ -21,17 +21,17 @@ export function EnvironmentFields({ hasEmptyDefault }: { hasEmptyDefault: boolea
         value={list}
         required={!hasEmptyDefault}
         onChange={(event) => setList(event.target.value)}
-        hint={`Separated by commas.${hasEmptyDefault ? ` Leave it empty to have only one, named ${DEFAULT}.` : ''}`}
+        hint={`Separated by commas.${hasEmptyDefault ? ` Leave it empty to have only one, named "${DEFAULT}".` : ''}`}
       />
       {names.length > 0 && (
         <div>
-          <Checkbox name="base" defaultChecked label={`Let them inherit from a shared environment named ${BASE}`} />
+          <Checkbox name="base" defaultChecked label={`Let them inherit from a shared environment named "${BASE}"`} />
           <small>You write a config once in the base. Each environment holds only what differs.</small>
         </div>
       )}
       {hasEmptyDefault && names.length > 0 && !names.includes(DEFAULT) && (
         <div>
-          <Checkbox name="tidy" defaultChecked label={`Remove the empty environment ${DEFAULT}`} />
+          <Checkbox name="tidy" defaultChecked label={`Remove the empty environment "${DEFAULT}"`} />
           <small>Every project starts with it. Without it, commands and programs must name their environment.</small>
         </div>
       )}

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { missingEnvironments, wantedEnvironments } from './layout';
-import { nameFault, suggestedName } from './names';
+import { checkLabels, nameFault, suggestedName } from './names';
 
 const SERVER_RULE = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 const LONG = 'a'.repeat(62);
@@ -32,4 +32,10 @@ test('a list of environments continues where it stopped, and accepts no other fo
   expect(() => wantedEnvironments('dev, EU West', false)).toThrow('Try eu-west.');
   expect(() => wantedEnvironments('base, dev', true)).toThrow('Remove that name');
   expect(wantedEnvironments(' ', true)).toEqual([]);
+});
+
+test('labels are refused in words', () => {
+  expect(() => checkLabels({ 'app.tier': 'Web 1' })).not.toThrow();
+  expect(() => checkLabels({ Zone: 'a' })).toThrow('lower-case letters');
+  expect(() => checkLabels({ zone: 'Köln' })).toThrow('ASCII');
 });

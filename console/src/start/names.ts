@@ -20,3 +20,15 @@ export function checkName(name: string): void {
   const [fault, suggestion] = [nameFault(name), suggestedName(name)];
   if (fault) throw new Error(`"${name}" is not possible. ${fault}${suggestion && ` Try ${suggestion}.`}`);
 }
+
+/** Refuses the labels that no instance can have. */
+export function checkLabels(labels: Record<string, string>): void {
+  for (const [name, value] of Object.entries(labels)) {
+    if (!/^[a-z][a-z0-9._-]{0,62}$/.test(name)) {
+      throw new Error(
+        `The label "${name}" must start with a letter, and have up to ${LENGTH_MAX} lower-case letters, digits and . _ -`,
+      );
+    }
+    if (!/^[ -~]{1,128}$/.test(value)) throw new Error(`The value of ${name} must have 1 to 128 characters of ASCII.`);
+  }
+}
