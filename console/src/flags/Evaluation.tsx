@@ -8,8 +8,8 @@ import { compact, parse } from '../json/text';
 import { Button, TextArea } from '../ui/controls';
 import { Facts, Section } from '../ui/layout';
 import { Failure, Notice } from '../ui/states';
-import { OFF_MEANS } from './changes';
 import { providerPath } from './Connect';
+import { OFF_MEANS } from './words';
 
 interface Answer {
   reason: string;
@@ -19,7 +19,7 @@ interface Answer {
 const REASONS = new Map([
   ['STATIC', 'The flag has no targeting'],
   ['TARGETING_MATCH', 'The targeting chose it'],
-  ['DEFAULT', 'The targeting chose none'],
+  ['DEFAULT', 'The targeting chose none, so this is the default variant'],
 ]);
 
 function Result({ reply }: { reply: Reply<Answer> }): ReactElement {

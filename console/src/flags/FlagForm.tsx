@@ -1,85 +1,71 @@
-// The variants of a flag, and who gets which. A rule that the fields cannot show stays, unless the user replaces it.
+// The variants of a flag, and who gets which. Its draft survives a reload, and a change by someone else.
 import { useMutation } from '@tanstack/react-query';
 import { useRef, type ReactElement } from 'react';
 import { reload } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import type { ConfigSource } from '../config/source';
 import { useDraft } from '../editor/draft';
-import { pretty } from '../json/text';
-import { Button, Copyable } from '../ui/controls';
+import { Button } from '../ui/controls';
+import { counted } from '../ui/format';
 import { Section } from '../ui/layout';
 import { Failure, Notice } from '../ui/states';
+import { Builder, type FieldsProps } from './Builder';
 import { reviewEdits } from './changes';
-import { definitionOf, edited, editsOf, faultOf, keepingKill, type Definition, type Variant } from './definition';
+import { definitionOf, editsOf, faultOf, isOn, isUsed, keepingKill, merged, writtenParts } from './definition';
+import type { Definition } from './definition';
+import { killOf } from './kill';
+import { CODE, idOf, type Variant } from './rules';
+import { stateOf } from './words';
 
-const TARGETINGS: Record<Definition['targeting'], string> = {
-  none: 'Everyone gets the default variant',
-  percentages: 'Percentages of the users',
-  rule: 'The rule below',
-};
-
-interface FieldsProps {
-  form: Definition;
-  onChange: (next: Partial<Definition>) => void;
-}
-
-function Variants({ form: { variants, targeting }, onChange }: FieldsProps): ReactElement {
-  const adding = useRef<HTMLButtonElement>(null);
-  const change = (at: number, next: Partial<Variant>): void =>
-    onChange({ variants: variants.map((variant, index) => (index === at ? { ...variant, ...next } : variant)) });
-  const choose = (at: number): void =>
-    onChange({ variants: variants.map((variant, index) => ({ ...variant, isDefault: index === at })) });
-  const input = (at: number, member: 'name' | 'value' | 'percent', label: string): ReactElement => (
+function Variants({ form, onChange, killed }: FieldsProps & { killed?: string }): ReactElement {
+  const [{ variants, undecided }, adding] = [form, useRef<HTMLButtonElement>(null)];
+  const input = (variant: Variant, at: number, part: 'name' | 'value', label: string): ReactElement => (
     <input
       className="code"
       aria-label={`${label} of variant ${at + 1}`}
-      inputMode={member === 'percent' ? 'numeric' : undefined}
       autoComplete="off"
       spellCheck={false}
-      value={variants[at]?.[member]}
-      onChange={(event) => change(at, { [member]: event.target.value })}
+      value={variant[part]}
+      onChange={(event) => onChange({ variants: variants.with(at, { ...variant, [part]: event.target.value }) })}
     />
   );
+  const remove = ({ id }: Variant): void => {
+    onChange({ variants: variants.filter((one) => one.id !== id), undecided: undecided === id ? CODE : undecided });
+    adding.current?.focus();
+  };
+  // An id is never used again: saved percentages may still name a removed variant.
+  const add = (): void => {
+    const id = String(Math.max(Date.now(), ...variants.map((one) => Number(one.id) + 1)));
+    onChange({ variants: [...variants, { id, name: '', value: '' }] });
+  };
   return (
     <>
       <div className="panel">
         <table className="variants" aria-label="Variants">
           <thead>
             <tr>
-              <th className="narrow">Default</th>
-              <th>Name</th>
+              <th>Variant</th>
               <th>Value as JSON</th>
-              {targeting === 'percentages' && <th className="narrow">Percent</th>}
               <th className="narrow">
                 <span className="unseen">Actions</span>
               </th>
             </tr>
           </thead>
           <tbody>
-            {variants.map(({ isDefault = false }, at) => (
-              <tr key={at}>
-                <td>
-                  <input
-                    type="radio"
-                    name="default"
-                    aria-label={`Variant ${at + 1} is the default`}
-                    checked={isDefault}
-                    onChange={() => choose(at)}
-                  />
-                </td>
-                <td>{input(at, 'name', 'Name')}</td>
-                <td>{input(at, 'value', 'Value')}</td>
-                {targeting === 'percentages' && <td>{input(at, 'percent', 'Percent')}</td>}
+            {variants.map((variant, at) => (
+              <tr key={variant.id}>
+                <td>{input(variant, at, 'name', 'Name')}</td>
+                <td>{input(variant, at, 'value', 'Value')}</td>
                 <td className="actions">
                   <Button
                     tone="quiet"
                     icon="close"
                     aria-label={`Remove variant ${at + 1}`}
-                    refusal={isDefault && 'Choose another default variant first.'}
-                    onClick={() => {
-                      onChange({ variants: variants.toSpliced(at, 1) });
-                      adding.current?.focus();
-                    }}
+                    refusal={
+                      (variant.id === killed || isUsed(form, variant.id)) &&
+                      'Some users get this variant. Give them another one first.'
+                    }
+                    onClick={() => remove(variant)}
                   />
                 </td>
               </tr>
@@ -88,44 +74,11 @@ function Variants({ form: { variants, targeting }, onChange }: FieldsProps): Rea
         </table>
       </div>
       <div>
-        <Button
-          ref={adding}
-          icon="plus"
-          onClick={() => onChange({ variants: [...variants, { name: '', value: '', percent: '0' }] })}
-        >
+        <Button ref={adding} icon="plus" onClick={add}>
           Add a variant
         </Button>
       </div>
     </>
-  );
-}
-
-function Targeting({ form, saved, onChange }: FieldsProps & { saved: Definition }): ReactElement {
-  const offered: Definition['targeting'][] = ['none', 'percentages'];
-  if (saved.targeting === 'rule') offered.push('rule');
-  return (
-    <fieldset>
-      <legend>Who gets which variant</legend>
-      <div className="row targeting">
-        {offered.map((targeting) => (
-          <label key={targeting} className="choice">
-            <input
-              type="radio"
-              name="targeting"
-              checked={targeting === form.targeting}
-              onChange={() => onChange({ targeting })}
-            />
-            {TARGETINGS[targeting]}
-          </label>
-        ))}
-      </div>
-      {form.targeting === 'percentages' && (
-        <small>
-          The <code>targetingKey</code> of a context decides, so each user keeps a variant. A context without one gets
-          the default variant.
-        </small>
-      )}
-    </fieldset>
   );
 }
 
@@ -139,19 +92,23 @@ interface Props {
 
 export function FlagForm({ place, source, document, refusal }: Props): ReactElement {
   const { project, environment, key } = place;
-  const { draft, setDraft } = useDraft<{ origin: Definition; form: Definition }>(
-    `${project} flag ${environment}/${key}`,
+  const { draft, setDraft } = useDraft<{ origin: string; form: Definition }>(
+    `${project} flag rules ${environment}/${key}`,
   );
   const saved = definitionOf(document);
-  const { origin, form } = draft ?? { origin: saved, form: saved };
-  const [fault, isStale] = [faultOf(form), JSON.stringify(origin) !== JSON.stringify(saved)];
-  const edits = fault ? [] : editsOf(origin, form);
-  const loss = !isStale && saved.targeting === 'rule' && form.targeting !== 'rule' && (
-    <Notice tone="warn">This change removes the hand-written rule from {environment}.</Notice>
+  const { origin, form } = draft ?? { origin: document, form: saved };
+  const fault = faultOf(form);
+  const isStale = origin !== document && JSON.stringify(definitionOf(origin)) !== JSON.stringify(saved);
+  const merge = isStale && !fault ? merged(origin, form, document) : undefined;
+  const lost = isStale ? 0 : writtenParts(saved).length - writtenParts(form).length;
+  const loss = lost > 0 && (
+    <Notice tone="warn">
+      This change removes {counted(lost, 'hand-written part')} of the rules from {environment}.
+    </Notice>
   );
   const opening = useMutation({
     mutationFn: () =>
-      reviewEdits(place, source, keepingKill(document, edits), {
+      reviewEdits(place, source, keepingKill(document, form), {
         title: `Change ${key} in ${environment}`,
         submit: `Save to ${environment}`,
         done: `${key} is saved in ${environment}.`,
@@ -165,9 +122,14 @@ export function FlagForm({ place, source, document, refusal }: Props): ReactElem
     setDraft({ origin, form: { ...form, ...next } });
   };
   const blocker =
-    refusal ?? fault ?? (isStale ? 'Merge the other change first.' : edits.length === 0 && 'Change something first.');
+    refusal ??
+    fault ??
+    (isStale ? 'Merge the other change first.' : editsOf(document, form).length === 0 && 'Change something first.');
   return (
-    <Section title="Variants and targeting">
+    <Section
+      title="Variants and targeting"
+      summary={!isOn(document) && `The flag is ${stateOf(document).toLowerCase()}. This applies once you turn it on.`}
+    >
       <form
         className="stack"
         onSubmit={(event) => {
@@ -176,20 +138,19 @@ export function FlagForm({ place, source, document, refusal }: Props): ReactElem
         }}
       >
         <fieldset className="stack" disabled={!!refusal}>
-          <Variants form={form} onChange={change} />
-          <Targeting form={form} saved={origin} onChange={change} />
+          <Variants form={form} onChange={change} killed={idOf(saved.variants, killOf(document)?.variant)} />
+          <Builder form={form} onChange={change} />
         </fieldset>
         {loss}
-        {saved.targeting === 'rule' && <Copyable label="Rule" text={pretty(saved.rule ?? '')} />}
         {isStale && (
           <Notice tone="warn">
             <div className="row">
-              This flag was changed while you were editing. Where you both changed a value, a merge keeps yours.
-              <Button
-                refusal={fault}
-                onClick={() => setDraft({ origin: saved, form: definitionOf(edited(document, edits)) })}
-              >
-                Merge into my draft
+              This flag was changed while you were editing.{' '}
+              {merge?.replacesRules
+                ? 'You both changed the rules. Yours would replace theirs; to see theirs, discard your draft.'
+                : 'Where you both changed a value, a merge keeps yours.'}
+              <Button refusal={fault} onClick={() => merge && setDraft({ origin: document, form: merge.form })}>
+                {merge?.replacesRules ? 'Replace their rules with mine' : 'Merge into my draft'}
               </Button>
             </div>
           </Notice>

@@ -1,105 +1,43 @@
-// The feature flags of an environment, and one flag with its variants, its targeting and an evaluation.
-import { useState, type ReactElement, type ReactNode } from 'react';
+// The feature flags of all environments, and one flag with its rules, its coming changes and an evaluation.
+import { useState, type ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
-import { useEnvironmentList, useEnvironments, useRead, useReviewRefusals, useWriteRefusal } from '../api/queries';
+import {
+  useEnvironmentList,
+  useEnvironments,
+  useRead,
+  useRefusals,
+  useReviewRefusals,
+  useWriteRefusal,
+} from '../api/queries';
 import { request, type ConfigPlace, type Schemas } from '../api/request';
 import { hasCode } from '../api/transport';
-import { OpenRequests } from '../changes/OpenRequests';
-import { useSource } from '../config/source';
-import { sealedValues } from '../json/secret';
+import { useSource, type Layer } from '../config/source';
 import { FLAG_SCHEMA, isBuiltIn } from '../schemas/builtIn';
-import { configHref, editorHref, flagHref, href, useQueryString } from '../shell/links';
+import { configHref, editorHref, flagHref, useQueryString } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, Field, Select, When } from '../ui/controls';
-import { tell } from '../ui/dialogs';
+import { showDialog, tell } from '../ui/dialogs';
 import { isProduction } from '../ui/format';
-import { Facts, PageHead, Section, Table } from '../ui/layout';
+import { Facts, PageHead, Section } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
-import { Switch, askForFlag } from './changes';
+import { Switch, SwitchButton } from './changes';
 import { Connect } from './Connect';
-import { defaultOf, definitionOf } from './definition';
+import { askForFlag } from './create';
+import { definitionOf, isOn } from './definition';
 import { Evaluation } from './Evaluation';
 import { FlagForm } from './FlagForm';
-import { useFlags } from './listing';
+import { FlagTable } from './FlagTable';
+import { ComingChanges } from './pending';
+import { ScheduleDialog } from './ScheduleDialog';
+import { servingOf, stateOf } from './words';
 import '../config/config.css';
 import './flags.css';
 
-const PAGE_SIZE = 50;
-
 type Place = Omit<ConfigPlace, 'key'>;
-
-function Serves({ document }: { document: string }): ReactNode {
-  if (sealedValues(document).size > 0) return 'Has secrets';
-  const definition = definitionOf(document);
-  const { variants, targeting } = definition;
-  if (targeting === 'percentages') {
-    const shares = variants.filter(({ percent }) => percent !== '0');
-    return <code>{shares.map(({ name, percent }) => `${percent}% ${name}`).join(', ')}</code>;
-  }
-  return (
-    <>
-      {targeting === 'rule' && 'By a rule, or else '}
-      {defaultOf(definition) ? <code>{defaultOf(definition)}</code> : 'the default in the code'}
-    </>
-  );
-}
 
 function Origin({ meta: { inherited, layers = [] } }: { meta: Schemas['ConfigMeta'] }): ReactElement {
   if (inherited) return <Badge>inherited{layers[0] && ` from ${layers[0].environment}`}</Badge>;
   return <Badge tone="accent">own{layers[1] && `, over ${layers[1].environment}`}</Badge>;
-}
-
-function Rows({ place, prefix, refusal }: { place: Place; prefix: string; refusal?: string }): ReactElement {
-  const [count, setCount] = useState(PAGE_SIZE);
-  const list = useFlags({ ...place, prefix }, count);
-  const empty = prefix ? (
-    <Empty title="No flag has this prefix" />
-  ) : (
-    <>
-      <Empty title={`${place.environment} has no flags yet`}>
-        Choose New flag. A flag is a config, so it has layers, a history and approvals.
-      </Empty>
-      <Section title="Connect an application">
-        <Connect {...place} />
-      </Section>
-    </>
-  );
-  return (
-    <Loaded query={list}>
-      {({ flags, hasMore }) => (
-        <>
-          <Table
-            label="Flags"
-            items={flags}
-            empty={empty}
-            columns={{
-              Flag: ({ meta }) => (
-                <Link href={flagHref({ ...place, key: meta.key })}>
-                  <code>{meta.key}</code>
-                </Link>
-              ),
-              State: ({ meta, text }) => (
-                <Switch key={meta.key} place={{ ...place, key: meta.key }} text={text} refusal={refusal} />
-              ),
-              'Variant while on': ({ text }) => <Serves document={text} />,
-              Layer: ({ meta }) => <Origin meta={meta} />,
-              Changed: ({ meta }) => <When at={meta.updated_at} />,
-              Actions: ({ meta: { key } }) => (
-                <Button aria-label={`History of ${key}`} to={configHref({ ...place, key }, { tab: 'history' })}>
-                  History
-                </Button>
-              ),
-            }}
-          />
-          {hasMore && (
-            <div>
-              <Button onClick={() => setCount(count + PAGE_SIZE)}>Show more</Button>
-            </div>
-          )}
-        </>
-      )}
-    </Loaded>
-  );
 }
 
 /** Why the project can have no flags. */
@@ -112,19 +50,30 @@ function useObstacle(project: string): string | undefined {
 }
 
 function List({ place, names }: { place: Place; names: string[] }): ReactElement {
-  const { project, environment } = place;
+  const { project } = place;
   const [[, navigate], { get, set }] = [useLocation(), useQueryString()];
   const [typed, setTyped] = useState(get('prefix'));
   const prefix = useDebounced(get('prefix'), 150);
-  const [obstacle, refusal] = [useObstacle(project), useWriteRefusal(project, environment)];
+  const [obstacle, refusal] = [useObstacle(project), useWriteRefusal(project)];
+  const only = get('env');
+  const connect = <Connect key={only} place={place} names={names} />;
+  const empty = prefix ? (
+    <Empty title="No flag has this prefix" />
+  ) : (
+    <>
+      <Empty title={`${only || project} has no flags yet`}>
+        Choose New flag. A flag is a config, so it has layers, a history and approvals.
+      </Empty>
+      <Section title="Connect an application">{connect}</Section>
+    </>
+  );
   return (
     <>
       <PageHead
         title="Flags"
-        beside={<EnvironmentBadge name={environment} />}
-        summary="A killed flag serves its off variant. While a flag is off, applications use the default in their code."
+        summary="What users get in each environment. A switch kills a flag, so that everyone gets its off variant, or turns it on."
       >
-        <Button icon="terminal" onClick={() => tell('Connect an application', <Connect {...place} />, 'wide')}>
+        <Button icon="terminal" onClick={() => tell('Connect an application', connect, 'wide')}>
           Connect
         </Button>
         <Button
@@ -139,8 +88,8 @@ function List({ place, names }: { place: Place; names: string[] }): ReactElement
       <div className="filters">
         <Select
           label="Environment"
-          value={environment}
-          options={[...new Set([...names, environment])]}
+          value={only}
+          options={[['', 'All'], ...new Set([...names, place.environment])]}
           onChange={(event) => set({ env: event.target.value })}
         />
         <Field
@@ -156,18 +105,35 @@ function List({ place, names }: { place: Place; names: string[] }): ReactElement
       {obstacle ? (
         <Notice tone="warn">{obstacle}</Notice>
       ) : (
-        <Rows key={environment} place={place} prefix={prefix} refusal={refusal} />
+        <FlagTable key={only} project={project} names={only ? [only] : names} prefix={prefix} empty={empty} />
       )}
     </>
+  );
+}
+
+function ScheduleButton({ place, flag: { meta, text } }: { place: ConfigPlace; flag: Layer }): ReactElement {
+  const { variants, fallback } = definitionOf(text);
+  const refusal =
+    useRefusals(place)('change:request:propose') ??
+    (meta.secrets?.length
+      ? 'This flag has secrets. Schedule its changes in the editor.'
+      : fallback.written
+        ? 'The steps would remove the hand-written fallback. Remove it first.'
+        : variants.length < 2 && 'Percentages need two variants.');
+  return (
+    <Button icon="clock" refusal={refusal} onClick={() => showDialog(<ScheduleDialog place={place} document={text} />)}>
+      Schedule steps
+    </Button>
   );
 }
 
 function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactElement {
   const { project, environment, key } = place;
   const [source, refusal] = [useSource(place), useReviewRefusals(place)('config:document:write')];
+  const flag = isBuiltIn(source.data?.effective?.meta.schema) ? source.data?.effective : undefined;
   const links = (
     <span className="row">
-      <Link href={href(`/projects/${project}/flags`, { env: environment })}>All flags</Link>
+      <Link href={`/projects/${project}/flags`}>All flags</Link>
       {names.length > 1 && '· Other environments:'}
       {names
         .filter((name) => name !== environment)
@@ -185,21 +151,26 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
         <Button refusal={refusal} to={editorHref(place)}>
           Open in the editor
         </Button>
+        {flag && <SwitchButton place={place} on={isOn(flag.text)} refusal={refusal} />}
       </PageHead>
-      <OpenRequests place={place} />
       <Loaded query={source}>
         {(data) => {
-          if (!data.effective || !isBuiltIn(data.effective.meta.schema)) {
+          if (!flag) {
             return (
               <Empty title={`${environment} has no such flag`}>
                 A flag is a config that is bound to the schema <code>{FLAG_SCHEMA.name}</code>.
               </Empty>
             );
           }
-          const { meta, text } = data.effective;
+          const { meta, text } = flag;
           const facts = {
-            State: <Switch place={place} text={text} refusal={refusal} />,
-            'Variant while on': <Serves document={text} />,
+            State: (
+              <span className="row">
+                <Switch place={place} on={isOn(text)} refusal={refusal} />
+                {stateOf(text)}
+              </span>
+            ),
+            'What users get': servingOf(text),
             Layer: <Origin meta={meta} />,
             Changed: <When at={meta.updated_at} />,
           };
@@ -212,7 +183,10 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
                 ) : (
                   <FlagForm place={place} source={data} document={text} refusal={refusal} />
                 )}
-                <Evaluation place={place} revision={meta.revision} />
+                <div className="stack">
+                  <ComingChanges place={place} actions={<ScheduleButton place={place} flag={flag} />} />
+                  <Evaluation place={place} revision={meta.revision} />
+                </div>
               </div>
             </>
           );

@@ -1,152 +1,168 @@
-// The changes to a flag. Each is a write of the environment's own layer, through the review.
-import { useMutation } from '@tanstack/react-query';
-import type { ReactElement } from 'react';
-import { CONFIG, RawJson, request, type ConfigPlace } from '../api/request';
-import { send } from '../api/session';
-import { checkUnused, readBase, readSource, type ConfigSource } from '../config/source';
+// The reviews of changes to a flag, and its switch.
+import { useMutation, type UseMutationResult } from '@tanstack/react-query';
+import type { ReactElement, ReactNode } from 'react';
+import type { ConfigPlace } from '../api/request';
+import { hasCode } from '../api/transport';
+import { readSource, type ConfigSource } from '../config/source';
 import { textAt } from '../json/text';
+import { dryRun, type DryRun } from '../review/dryRun';
 import { review, type Change } from '../review/Review';
-import { FLAG_SCHEMA, isBuiltIn } from '../schemas/builtIn';
-import { Button, Field, Select } from '../ui/controls';
-import { ask, tell } from '../ui/dialogs';
+import { Button } from '../ui/controls';
+import { tell } from '../ui/dialogs';
 import { Failure, Notice } from '../ui/states';
-import { definitionOf, edited, editedLayer, isEnabled, isOn, switched, type Edit } from './definition';
+import { isOn, targetingOf } from './definition';
 import { killOf, killRule, offVariantOf } from './kill';
+import { edited, switched, type Edit } from './layer';
+import { SlowKill } from './rollouts';
+import { OFF_MEANS, outlineOf } from './words';
+import { flagOf, putOf, readBelow, readHeirs, transactionOf, writeOf } from './writes';
 
-export const OFF_MEANS = 'Applications use the default value in their code.';
-
-/** The variants that a new flag starts with, by the type of its values. The first one is the default. */
-const TYPES: Record<string, object> = {
-  Boolean: { on: true, off: false },
-  Text: { a: 'a', b: 'b' },
-  Number: { a: 1, b: 2 },
-  Object: { a: {}, b: {} },
-};
-
-/** The document that a merging layer is applied to. Without the right to read it, the effective one stands in. */
-async function readBelow(place: ConfigPlace, effective: string): Promise<string> {
-  const { base } = (await send(request('get', '/projects/{project}/environments/{environment}', { path: place }))).body;
-  return (base && (await readBase({ ...place, environment: base }))) || effective;
-}
-
-/** Opens the review of edits to a flag as it is in `source`. */
+/** Opens the review of edits to a flag as it is in `source`. `after` is the flag that results. */
 export async function reviewEdits(
   place: ConfigPlace,
-  { effective, own, precondition: headers }: ConfigSource,
+  source: ConfigSource,
   edits: Edit[],
   change: Omit<Change, 'call'>,
+  after = edited(flagOf(place, source).text, edits),
 ): Promise<void> {
-  if (!effective || !isBuiltIn(effective.meta.schema))
-    throw new Error(`${place.key} is no longer a flag in ${place.environment}.`);
-  const mode = own && own.meta.mode !== 'merge' ? 'replace' : 'merge';
-  const layer =
-    mode === 'merge'
-      ? editedLayer(await readBelow(place, effective.text), own?.text ?? '{}', edits)
-      : edited(own?.text ?? effective.text, edits);
-  const call = request('put', CONFIG, { path: place, headers, body: { content: new RawJson(layer), mode } });
-  review({ ...change, call: () => call });
+  const before = flagOf(place, source).text;
+  const base = { environment: place.environment, before, after, revision: source.own?.meta.revision };
+  const isRetargeted = textAt(before, ['targeting']) !== textAt(after, ['targeting']);
+  const [below, heirs] = await Promise.all([readBelow(place), isRetargeted ? readHeirs(place, base) : undefined]);
+  const { writes = [], misses = [] } = heirs ?? {};
+  const own = writeOf(place, source, edits, below);
+  const whole = writes.length > 0 ? transactionOf(place, [own, ...writes]) : undefined;
+  // The review shows any other failure of the dry run.
+  const isForbidden =
+    whole &&
+    (await dryRun(whole).then(
+      () => false,
+      (error: unknown) => hasCode(error, 'forbidden'),
+    ));
+  if (isForbidden) misses.push(...writes.map(({ environment }) => `${environment} has its own rules.`));
+  const call = whole && !isForbidden ? whole : putOf(place, own);
+  const describe = ({ impact }: DryRun): { note: ReactNode; done: string } => ({
+    note: isOn(before) && !isOn(after) && <SlowKill impact={impact} />,
+    done: change.done,
+  });
+  const note = (
+    <>
+      {change.note || (
+        <Notice>
+          <strong>After this change</strong> <p>{outlineOf(after)}</p>
+        </Notice>
+      )}
+      {misses.length > 0 && (
+        <Notice tone="warn">This does not reach every environment. {[...new Set(misses)].join(' ')}</Notice>
+      )}
+    </>
+  );
+  review({ ...change, note, describe, call: () => call });
 }
 
-/** Opens the review of a kill, or of its end. A flag that cannot be killed is disabled. */
-async function reviewSwitch(place: ConfigPlace, next: 'on' | 'off'): Promise<void> {
-  const { key, environment } = place;
-  const source = await readSource(place);
-  const { effective, own } = source;
-  const text = effective?.text ?? '{}';
-  const kill = killOf(text);
+async function reviewOn(place: ConfigPlace): Promise<void> {
+  const [{ key, environment }, source] = [place, await readSource(place)];
+  const [{ own }, { text }] = [source, flagOf(place, source)];
   const change = {
-    title: `Turn ${key} ${next} in ${environment}`,
-    submit: `Turn ${next}`,
-    done: `${key} is ${next} in ${environment}.`,
+    title: `Turn ${key} on in ${environment}`,
+    submit: 'Turn on',
+    done: `${key} is on in ${environment}.`,
+    message: `Turn ${key} on`,
   };
-  const hasCopy = own?.meta.mode === 'merge' && killOf(own.text)?.isInherited;
-  if (next === 'on' && hasCopy) {
-    const inheriting = { ...own, text: edited(own.text, [[['targeting'], undefined]]) };
-    const done = `${key} has the rule of its base again in ${environment}.`;
-    return reviewEdits(place, { ...source, own: inheriting }, [switched(true)], { ...change, done });
+  const kill = killOf(text);
+  const edits: Edit[] = kill ? [switched(true), [['targeting'], kill.kept]] : [switched(true)];
+  if (own?.meta.mode === 'merge' && killOf(own.text)?.isInherited) {
+    // The layer inherits the rule again, unless it would inherit a kill.
+    const below = await readBelow(place);
+    if (!below || !killOf(below)) {
+      const inheriting = { ...own, text: edited(own.text, [[['targeting'], undefined]]) };
+      const after = edited(text, below ? [switched(true), [['targeting'], targetingOf(below)]] : edits);
+      const done = `${key} has the rules of its base again in ${environment}.`;
+      const note = below ? undefined : <Notice>The flag gets the rules of its base again.</Notice>;
+      return reviewEdits(place, { ...source, own: inheriting }, [switched(true)], { ...change, done, note }, after);
+    }
   }
-  if (next === 'on') {
-    const restoring: Edit[] = kill ? [[['targeting'], kill.kept]] : [];
-    return reviewEdits(place, source, [switched(true), ...restoring], change);
+  return reviewEdits(place, source, edits, change);
+}
+
+/** A flag that cannot be killed is disabled. */
+async function reviewKill(place: ConfigPlace): Promise<void> {
+  const [{ key, environment }, source] = [place, await readSource(place)];
+  const [{ own }, { text, meta }] = [source, flagOf(place, source)];
+  const variant = killOf(text)?.variant ?? offVariantOf(text);
+  if (!variant || meta.secrets?.length) {
+    return reviewEdits(place, source, [switched(false)], {
+      title: `Turn ${key} off in ${environment}`,
+      submit: 'Turn off',
+      done: `${key} is off in ${environment}.`,
+      message: `Turn ${key} off`,
+      note: (
+        <Notice tone="warn">
+          This flag has {meta.secrets?.length ? 'secrets' : 'no variant that is named off or is false'}, so it cannot be
+          killed, and is turned off. {OFF_MEANS} That value may be the feature itself.
+        </Notice>
+      ),
+    });
   }
-  const variant = kill?.variant ?? offVariantOf(text);
-  if (!variant || effective?.meta.secrets?.length) {
-    const note = (
-      <Notice tone="warn">
-        This flag has {variant ? 'secrets' : 'no off variant'}, so it is disabled. {OFF_MEANS}
+  const isInherited =
+    !own || (own.meta.mode === 'merge' && (killOf(own.text)?.isInherited ?? !textAt(own.text, ['targeting'])));
+  const rule = killRule({ variant, kept: targetingOf(text), isInherited });
+  return reviewEdits(place, source, [switched(true), [['targeting'], rule]], {
+    title: `Kill ${key} in ${environment}`,
+    submit: 'Kill flag',
+    done: `${key} is killed in ${environment}. Everyone gets ${variant}.`,
+    message: `Kill ${key}`,
+    note: (
+      <Notice>
+        Once the flag is killed, everyone gets the variant <code>{variant}</code>, which is{' '}
+        <code>{textAt(text, ['variants', variant])}</code>. The rules are kept, and return when you turn the flag on.
       </Notice>
-    );
-    return reviewEdits(place, source, [switched(false)], { ...change, note });
-  }
-  const isInherited = hasCopy || !own || (own.meta.mode === 'merge' && !textAt(own.text, ['targeting']));
-  const rule = killRule({ variant, kept: definitionOf(text).rule, isInherited });
-  const note = (
-    <Notice>
-      Everyone gets the variant <code>{variant}</code>, and the rule is kept. If another environment overrides the rule,
-      turn the flag off there first.
-    </Notice>
-  );
-  return reviewEdits(place, source, [switched(true), [['targeting'], rule]], { ...change, note });
+    ),
+  });
+}
+
+interface Props {
+  place: ConfigPlace;
+  on: boolean;
+  refusal?: string;
+}
+
+function useSwitching({ place, on }: Props): UseMutationResult<void, Error, void> {
+  return useMutation({
+    mutationFn: () => (on ? reviewKill(place) : reviewOn(place)),
+    onError: (error) => tell(`${place.key} is not changed`, <Failure error={error} />),
+  });
 }
 
 /** Shows the saved state. A click opens the review of the other one. */
-export function Switch({ place, text, refusal }: { place: ConfigPlace; text: string; refusal?: string }): ReactElement {
-  const { key } = place;
-  const on = isOn(text);
-  const opening = useMutation({
-    mutationFn: () => reviewSwitch(place, on ? 'off' : 'on'),
-    onError: (error) => tell(`${key} is not changed`, <Failure error={error} />),
-  });
+export function Switch(props: Props): ReactElement {
+  const [{ place, on, refusal }, opening] = [props, useSwitching(props)];
   return (
     <Button
       role="switch"
       aria-checked={on}
-      aria-label={key}
+      aria-label={`${place.key} in ${place.environment}`}
       aria-busy={opening.isPending}
       refusal={refusal}
       onClick={() => opening.isPending || opening.mutate()}
     >
       <span className="track" />
-      <span aria-hidden="true">{on ? 'On' : isEnabled(text) ? 'Killed' : 'Off'}</span>
     </Button>
   );
 }
 
-export function askForFlag(
-  { project, environment }: Omit<ConfigPlace, 'key'>,
-  environments: string[],
-  onDone: (place: ConfigPlace) => void,
-): void {
-  ask({
-    title: 'New flag',
-    submit: 'Review',
-    content: (
-      <>
-        <Field
-          label="Key"
-          name="key"
-          required
-          hint="Applications ask for the flag by this key, such as new-checkout."
-        />
-        <Select label="Values" name="type" options={Object.keys(TYPES)} />
-        <Select label="Create in" name="environment" defaultValue={environment} options={environments} />
-        <p className="muted">The flag starts off. A flag in a base reaches every environment above it.</p>
-      </>
-    ),
-    action: async ({ text }) => {
-      const place = { project, environment: text('environment'), key: text('key').trim() };
-      await checkUnused(place);
-      const variants = TYPES[text('type')] ?? {};
-      const content = { state: 'DISABLED', variants, defaultVariant: Object.keys(variants)[0] };
-      const body = { content, schema: { name: FLAG_SCHEMA.name } };
-      review({
-        title: `Create ${place.key} in ${place.environment}`,
-        submit: 'Create flag',
-        done: `${place.key} is created in ${place.environment}.`,
-        message: `Create the flag ${place.key}`,
-        call: () => request('put', CONFIG, { path: place, headers: { 'If-None-Match': '*' }, body }),
-        onDone: () => onDone(place),
-      });
-    },
-  });
+/** The switch as a button that says what it does. */
+export function SwitchButton(props: Props): ReactElement {
+  const [{ on, refusal }, opening] = [props, useSwitching(props)];
+  return (
+    <Button
+      tone={on ? 'danger' : undefined}
+      icon={on ? 'pause' : 'check'}
+      aria-busy={opening.isPending}
+      refusal={refusal}
+      onClick={() => opening.isPending || opening.mutate()}
+    >
+      {on ? 'Kill switch' : 'Turn on'}
+    </Button>
+  );
 }

@@ -1,0 +1,228 @@
+// Who gets which variant: ordered rules, and then the fallback. JsonLogic that the fields cannot show is only displayed.
+import { useRef, type ReactElement, type ReactNode } from 'react';
+import { pretty } from '../json/text';
+import { Button, Field, Select } from '../ui/controls';
+import { Notice } from '../ui/states';
+import { ConditionFields } from './ConditionFields';
+import { USER, type Condition } from './conditions';
+import { mayBeUndecided, resultsOf, type Definition } from './definition';
+import { CODE, SPLIT, isSplit, percentOf, resultFault, type Result, type Rule, type Variant } from './rules';
+import { IN_CODE } from './words';
+
+const BLANK: Condition = { attribute: '', operator: '===', type: 'text', value: '' };
+const USERS: Condition = { ...BLANK, attribute: USER, operator: 'in' };
+
+type Option = [value: string, text: string];
+
+export const CODE_OPTION: Option = [CODE, IN_CODE];
+export const variantOptions = (variants: Variant[]): Option[] => variants.map(({ id, name }) => [id, name]);
+
+function Written({ label, text }: { label: string; text: string }): ReactElement {
+  return (
+    <div className="written">
+      <small>This is hand-written, and stays as it is. To change it, choose Open in the editor.</small>
+      <pre role="group" aria-label={label} tabIndex={0}>
+        {pretty(text)}
+      </pre>
+    </div>
+  );
+}
+
+interface ResultProps {
+  label: string;
+  result: Result;
+  variants: Variant[];
+  /** The options other than variants and percentages. */
+  others: Option[];
+  onChange: (next: Result) => void;
+}
+
+function ResultFields({ label, result, variants, others, onChange }: ResultProps): ReactElement {
+  if (result.written) return <Written label="Hand-written result" text={result.written} />;
+  const fault = isSplit(result) && resultFault(result, variants);
+  return (
+    <div className="filters result">
+      <Select
+        label={label}
+        options={[...variantOptions(variants), [SPLIT, 'percentages of the users'], ...others]}
+        value={result.choice}
+        onChange={(event) => onChange({ ...result, choice: event.target.value })}
+      />
+      {isSplit(result) &&
+        variants.map(({ id, name }) => (
+          <Field
+            key={id}
+            label={`% ${name}`}
+            className="percent"
+            inputMode="numeric"
+            aria-invalid={!!fault}
+            value={percentOf(result, id)}
+            onChange={(event) => onChange({ ...result, percents: { ...result.percents, [id]: event.target.value } })}
+          />
+        ))}
+      {fault && <p className="refused whole">{fault}</p>}
+    </div>
+  );
+}
+
+interface RuleProps {
+  rule: Rule;
+  name: string;
+  variants: Variant[];
+  onChange: (next: Rule) => void;
+  /** The buttons that move and remove it. */
+  children: ReactNode;
+}
+
+function RuleFields({ rule, name, variants, onChange, children }: RuleProps): ReactElement {
+  const [{ conditions, written, result }, adding] = [rule, useRef<HTMLButtonElement>(null)];
+  const set = (next: Condition[]): void => onChange({ ...rule, conditions: next });
+  const remove = (at: number): void => {
+    set(conditions.toSpliced(at, 1));
+    adding.current?.focus();
+  };
+  return (
+    <div className="panel flag-rule" role="group" aria-label={name}>
+      <div className="row">
+        <h3>{name}</h3>
+        {conditions.length > 1 && <small>All conditions must hold.</small>}
+        <div className="row push">{children}</div>
+      </div>
+      {written && <Written label="Hand-written condition" text={written} />}
+      {conditions.map((condition, at) => (
+        <ConditionFields
+          key={at}
+          label={`Condition ${at + 1}`}
+          condition={condition}
+          onChange={(next) => set(conditions.with(at, next))}
+          onRemove={conditions.length > 1 ? () => remove(at) : undefined}
+        />
+      ))}
+      {!written && (
+        <div>
+          <Button ref={adding} tone="quiet" icon="plus" onClick={() => set([...conditions, BLANK])}>
+            Add a condition
+          </Button>
+        </div>
+      )}
+      <ResultFields
+        label="These users get"
+        result={result}
+        variants={variants}
+        others={result.choice ? [] : [['', 'Choose…']]}
+        onChange={(next) => onChange({ ...rule, result: next })}
+      />
+    </div>
+  );
+}
+
+export interface FieldsProps {
+  form: Definition;
+  onChange: (next: Partial<Definition>) => void;
+}
+
+function Undecided({ form, onChange }: FieldsProps): ReactElement {
+  const { variants, undecided } = form;
+  const splits = resultsOf(form).filter(isSplit);
+  const isTrue = variants.some(({ id, value }) => id === undecided && value.trim() === 'true');
+  return (
+    <>
+      <div className="filters">
+        <Select
+          label={splits.length > 0 ? `Contexts without a ${USER} get` : 'If a hand-written rule chooses nothing'}
+          options={[...variantOptions(variants), CODE_OPTION]}
+          value={undecided}
+          onChange={(event) => onChange({ undecided: event.target.value })}
+        />
+      </div>
+      <small>
+        This is the flag’s default variant.{' '}
+        {splits.length > 0 && `Percentages place each user by the ${USER}, so they cannot place a context without one.`}
+      </small>
+      {isTrue && splits.some((split) => Number(percentOf(split, undecided)) < 100) && (
+        <Notice tone="warn">
+          Where percentages decide, every context without a {USER} gets <code>true</code>, however small the share is.
+        </Notice>
+      )}
+    </>
+  );
+}
+
+export function Builder({ form, onChange }: FieldsProps): ReactElement {
+  const [{ variants, rules, fallback }, adding] = [form, useRef<HTMLButtonElement>(null)];
+  const add = (condition: Condition): void => {
+    const id = Math.max(-1, ...rules.map((rule) => rule.id)) + 1;
+    onChange({ rules: [...rules, { id, conditions: [condition], result: { choice: '' } }] });
+  };
+  const mover = (rule: Rule, at: number, to: number, word: string): ReactElement => (
+    <Button
+      tone="quiet"
+      aria-label={`${word}: move rule ${at + 1}`}
+      refusal={!rules[to] && `It is the ${to < at ? 'first' : 'last'} rule.`}
+      onClick={() => onChange({ rules: rules.toSpliced(at, 1).toSpliced(to, 0, rule) })}
+    >
+      {word}
+    </Button>
+  );
+  return (
+    <>
+      {rules.length > 0 && <p className="muted">The first rule that matches a user decides.</p>}
+      {rules.map((rule, at) => (
+        <RuleFields
+          key={rule.id}
+          name={`Rule ${at + 1}`}
+          rule={rule}
+          variants={variants}
+          onChange={(next) => onChange({ rules: rules.with(at, next) })}
+        >
+          {mover(rule, at, at - 1, 'Up')}
+          {mover(rule, at, at + 1, 'Down')}
+          <Button
+            tone="quiet"
+            aria-label={`Remove rule ${at + 1}`}
+            onClick={() => {
+              onChange({ rules: rules.toSpliced(at, 1) });
+              adding.current?.focus();
+            }}
+          >
+            Remove
+          </Button>
+        </RuleFields>
+      ))}
+      <div className="row">
+        <Button ref={adding} icon="plus" onClick={() => add(BLANK)}>
+          Add a rule
+        </Button>
+        <Button icon="user" onClick={() => add(USERS)}>
+          Add a list of users
+        </Button>
+      </div>
+      <div className="panel flag-rule" role="group" aria-label="Fallback">
+        <div className="row">
+          <h3>Fallback</h3>
+          {fallback.written && (
+            <div className="push">
+              <Button
+                tone="quiet"
+                onClick={() => {
+                  onChange({ fallback: { choice: form.undecided } });
+                  adding.current?.focus();
+                }}
+              >
+                Remove the hand-written fallback
+              </Button>
+            </div>
+          )}
+        </div>
+        <ResultFields
+          label={rules.length > 0 ? 'Everyone else gets' : 'Everyone gets'}
+          result={fallback}
+          variants={variants}
+          others={[CODE_OPTION]}
+          onChange={(next) => onChange({ fallback: next })}
+        />
+        {mayBeUndecided(form) && <Undecided form={form} onChange={onChange} />}
+      </div>
+    </>
+  );
+}

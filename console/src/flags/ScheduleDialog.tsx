@@ -1,0 +1,252 @@
+// The dialog that schedules steps: their form, their review, and how many of them were scheduled.
+import { useMutation } from '@tanstack/react-query';
+import { useRef, useState, type ReactElement } from 'react';
+import { reload } from '../api/queries';
+import type { ConfigPlace } from '../api/request';
+import { ApiError } from '../api/transport';
+import { Diffs } from '../review/Effects';
+import { environmentsOf } from '../review/gaps';
+import { At, Button, Checkbox, EnvironmentBadges, Field, Select } from '../ui/controls';
+import { Dialog, announce, closeDialog } from '../ui/dialogs';
+import { counted, sentence } from '../ui/format';
+import { Failure, Notice } from '../ui/states';
+import { CODE_OPTION, variantOptions } from './Builder';
+import { USER } from './conditions';
+import { definitionOf, isOn } from './definition';
+import { offVariantOf } from './kill';
+import { StagedSteps } from './rollouts';
+import { CODE, idOf, nameOf } from './rules';
+import { planSchedule, submitStep, type PlannedSchedule } from './scheduling';
+import { scheduleFault, type Schedule, type Step } from './steps';
+import { outlineOf, servingOf, stateOf } from './words';
+
+function firstSchedule(document: string): Schedule {
+  const { variants, undecided } = definitionOf(document);
+  const rest = offVariantOf(document) ?? nameOf(variants, undecided) ?? variants[0]?.name ?? '';
+  const variant = variants.find(({ name }) => name !== rest)?.name ?? rest;
+  const steps = ['10', '50', '100'].map((percent) => ({ time: '', percent }));
+  return { variant, rest, keyless: rest, turnsOn: stateOf(document) === 'Off', steps };
+}
+
+interface FieldsProps {
+  document: string;
+  schedule: Schedule;
+  onChange: (next: Partial<Schedule>) => void;
+}
+
+function Fields({ document, schedule, onChange }: FieldsProps): ReactElement {
+  const [{ variants }, { steps }, adding] = [definitionOf(document), schedule, useRef<HTMLButtonElement>(null)];
+  const choice = (label: string, part: 'variant' | 'rest' | 'keyless'): ReactElement => (
+    <Select
+      label={label}
+      options={[...variantOptions(variants), ...(part === 'keyless' ? [CODE_OPTION] : [])]}
+      value={idOf(variants, schedule[part]) ?? CODE}
+      onChange={(event) => onChange({ [part]: nameOf(variants, event.target.value) })}
+    />
+  );
+  const change = (at: number, step: Step): void => onChange({ steps: steps.with(at, step) });
+  return (
+    <>
+      <p className="muted">
+        Each step sets the percentages of the fallback; the rules before it stay. Times are in your time zone.
+      </p>
+      <div className="filters">
+        {choice('The share gets', 'variant')}
+        {choice('The other users get', 'rest')}
+        {choice(`Contexts without a ${USER} get`, 'keyless')}
+      </div>
+      {steps.map((step, at) => (
+        <div key={at} className="filters flag-step">
+          <Field
+            label={`Time of step ${at + 1}`}
+            type="datetime-local"
+            value={step.time}
+            onChange={(event) => change(at, { ...step, time: event.target.value })}
+          />
+          <Field
+            label={`% in step ${at + 1}`}
+            className="percent"
+            inputMode="numeric"
+            value={step.percent}
+            onChange={(event) => change(at, { ...step, percent: event.target.value })}
+          />
+          <Button
+            tone="quiet"
+            icon="close"
+            aria-label={`Remove step ${at + 1}`}
+            refusal={steps.length === 1 && 'A schedule needs a step.'}
+            onClick={() => {
+              onChange({ steps: steps.toSpliced(at, 1) });
+              adding.current?.focus();
+            }}
+          />
+        </div>
+      ))}
+      <div>
+        <Button ref={adding} icon="plus" onClick={() => onChange({ steps: [...steps, { time: '', percent: '' }] })}>
+          Add a step
+        </Button>
+      </div>
+      {!isOn(document) && (
+        <Checkbox
+          label="Turn the flag on with the first step"
+          checked={schedule.turnsOn}
+          onChange={(event) => onChange({ turnsOn: event.target.checked })}
+        />
+      )}
+    </>
+  );
+}
+
+interface ConfirmationProps {
+  place: ConfigPlace;
+  plan: PlannedSchedule;
+  message: string;
+  onMessage: (text: string) => void;
+  onBack: () => void;
+}
+
+function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationProps): ReactElement {
+  const { steps, revision } = plan;
+  const [ids, setIds] = useState<number[]>([]);
+  const saving = useMutation({
+    mutationFn: async () => {
+      for (const [at, step] of steps.entries()) {
+        const text = `${message.trim()} (step ${at + 1} of ${steps.length}: ${servingOf(step.after)})`;
+        const id = await submitStep(place, step, text, at === 0 ? revision : undefined);
+        setIds((earlier) => [...earlier, id]);
+      }
+    },
+    onSuccess: () => {
+      closeDialog();
+      announce(`${counted(steps.length, 'step')} of ${place.key} ${steps.length === 1 ? 'is' : 'are'} scheduled.`);
+    },
+    // The user may have closed the dialog meanwhile.
+    onError: () => announce(`Not all steps of ${place.key} are scheduled.`),
+    onSettled: () => void reload(),
+  });
+  const impact = steps[0]?.result.impact;
+  const warnings = new Set(steps.flatMap(({ result }) => result.impact?.warnings ?? []));
+  const isUnknown = saving.error instanceof ApiError && saving.error.isTransient;
+  const outcome = (at: number): string => {
+    if (ids[at]) return `Scheduled as #${ids[at]}.`;
+    return isUnknown && at === ids.length ? 'It may have been scheduled.' : 'Not scheduled.';
+  };
+  return (
+    <form
+      className="stack"
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (saving.isIdle) saving.mutate();
+      }}
+    >
+      <div className="row">
+        The steps reach{' '}
+        <EnvironmentBadges names={environmentsOf(steps.flatMap(({ result }) => result.effects ?? []))} />
+      </div>
+      <StagedSteps impact={impact} />
+      {!!impact?.approvals_needed && (
+        <Notice tone="warn">
+          Each step is a change request that needs {counted(impact.approvals_needed, 'approval')}. Until it has that, it
+          waits, and so do the later steps.
+        </Notice>
+      )}
+      {[...warnings].map((warning) => (
+        <Notice key={warning} tone="warn">
+          {sentence(warning)}
+        </Notice>
+      ))}
+      <ol className="stack" aria-label="Steps">
+        {steps.map(({ time, after, result }, at) => (
+          <li key={time}>
+            <strong>
+              <At time={time} />
+            </strong>{' '}
+            {saving.error && <strong>· {outcome(at)}</strong>}
+            <p>{outlineOf(after)}</p>
+            <details>
+              <summary>Differences from the flag before these steps</summary>
+              <Diffs effects={result.effects ?? []} />
+            </details>
+          </li>
+        ))}
+      </ol>
+      {saving.error && (
+        <>
+          <Notice tone="warn">
+            {ids.length} of {counted(steps.length, 'step')} {ids.length === 1 ? 'is' : 'are'} scheduled
+            {ids.length > 0 && ', and will run unless you withdraw them'}. See Coming changes on the page of the flag.
+          </Notice>
+          <Failure error={saving.error} />
+        </>
+      )}
+      <Field
+        label="Message"
+        value={message}
+        onChange={(event) => onMessage(event.target.value)}
+        placeholder="Why is this change needed?"
+        required
+        autoFocus
+        spellCheck
+        maxLength={700}
+        readOnly={!saving.isIdle}
+      />
+      <footer className="row">
+        {ids.length === 0 && !isUnknown && !saving.isPending && <Button onClick={onBack}>Back</Button>}
+        {saving.error ? (
+          <Button autoFocus onClick={closeDialog}>
+            Done
+          </Button>
+        ) : (
+          <Button type="submit" tone="primary" aria-busy={saving.isPending}>
+            Schedule {counted(steps.length, 'step')}
+          </Button>
+        )}
+      </footer>
+    </form>
+  );
+}
+
+export function ScheduleDialog({ place, document }: { place: ConfigPlace; document: string }): ReactElement {
+  const [schedule, setSchedule] = useState(() => firstSchedule(document));
+  const [message, setMessage] = useState('');
+  const planning = useMutation({ mutationFn: () => planSchedule(place, schedule) });
+  const fault = scheduleFault(schedule, Date.now());
+  const change = (next: Partial<Schedule>): void => {
+    planning.reset();
+    setSchedule({ ...schedule, ...next });
+  };
+  return (
+    <Dialog title={`Schedule steps for ${place.key} in ${place.environment}`} kind="wide">
+      {planning.data ? (
+        <Confirmation
+          place={place}
+          plan={planning.data}
+          message={message}
+          onMessage={setMessage}
+          onBack={planning.reset}
+        />
+      ) : (
+        <form
+          className="stack"
+          onSubmit={(event) => {
+            event.preventDefault();
+            if (!fault && !planning.isPending) planning.mutate();
+          }}
+        >
+          <Fields document={document} schedule={schedule} onChange={change} />
+          {planning.error && <Failure error={planning.error} />}
+          <footer className="row">
+            <span className="muted" role="status">
+              {fault}
+            </span>
+            <Button onClick={closeDialog}>Cancel</Button>
+            <Button type="submit" tone="primary" refusal={fault} aria-busy={planning.isPending}>
+              Review
+            </Button>
+          </footer>
+        </form>
+      )}
+    </Dialog>
+  );
+}

@@ -1,0 +1,123 @@
+// The conditions of the rule builder, and their JsonLogic. A condition is read only if writing it gives the same text.
+import type { Node } from 'jsonc-parser';
+import { NUMBER, compact, members, nodeAt, parse, textOf } from '../json/text';
+
+export const USER = 'targetingKey';
+
+interface OperatorForm {
+  label: string;
+  takes: 'value' | 'list' | 'text' | 'number' | 'version';
+}
+
+export const OPERATORS = {
+  '===': { label: 'is', takes: 'value' },
+  '!==': { label: 'is not', takes: 'value' },
+  '==': { label: 'is, in any type', takes: 'value' },
+  '!=': { label: 'is not, in any type', takes: 'value' },
+  in: { label: 'is one of', takes: 'list' },
+  'not in': { label: 'is not one of', takes: 'list' },
+  starts_with: { label: 'starts with', takes: 'text' },
+  ends_with: { label: 'ends with', takes: 'text' },
+  '<': { label: 'is less than', takes: 'number' },
+  '<=': { label: 'is at most', takes: 'number' },
+  '>': { label: 'is more than', takes: 'number' },
+  '>=': { label: 'is at least', takes: 'number' },
+  'version =': { label: 'is version', takes: 'version' },
+  'version <': { label: 'is a version before', takes: 'version' },
+  'version <=': { label: 'is at most version', takes: 'version' },
+  'version >': { label: 'is a version after', takes: 'version' },
+  'version >=': { label: 'is at least version', takes: 'version' },
+} satisfies Record<string, OperatorForm>;
+
+export type Operator = keyof typeof OPERATORS;
+
+export interface Condition {
+  attribute: string;
+  operator: Operator;
+  /** Counts only if the operator takes a value or a list. */
+  type: 'text' | 'number' | 'boolean';
+  /** As it was typed. A list has one value on each line. */
+  value: string;
+}
+
+const WHOLE = String.raw`(0|[1-9]\d*)`;
+const VERSION = new RegExp(String.raw`^[vV]?${WHOLE}(\.${WHOLE}(\.${WHOLE}(-[\dA-Za-z.-]+)?(\+[\dA-Za-z.-]+)?)?)?$`);
+
+/** Whether the condition holds for a context that lacks the attribute. */
+export const holdsWithout = ({ operator }: Condition): boolean => ['!==', '!=', 'not in'].includes(operator);
+
+export function typeOf({ operator, type }: Condition): Condition['type'] {
+  const { takes } = OPERATORS[operator];
+  return takes === 'value' || takes === 'list' ? type : takes === 'number' ? 'number' : 'text';
+}
+
+export function valuesOf({ operator, value }: Condition): string[] {
+  const values = OPERATORS[operator].takes === 'list' ? value.split('\n').map((line) => line.trim()) : [value];
+  return values.filter(Boolean);
+}
+
+export function attributeFault({ attribute }: Condition): string | undefined {
+  if (!attribute) return 'Name an attribute, such as email.';
+  return attribute === attribute.trim() ? undefined : 'The attribute starts or ends with a space.';
+}
+
+export function valueFault(condition: Condition): string | undefined {
+  const [{ takes }, type, values] = [OPERATORS[condition.operator], typeOf(condition), valuesOf(condition)];
+  if (values.length === 0) return 'Enter a value.';
+  if (values.some((value) => /[\r\n]/.test(value)))
+    return 'The value has several lines. For a list, choose “is one of”.';
+  if (takes === 'version') return VERSION.test(condition.value) ? undefined : 'Write a version such as 1.10.0.';
+  if (type === 'text') return undefined;
+  if (takes !== 'number' && condition.attribute === USER) return `A ${USER} is always text. Choose the type Text.`;
+  if (type === 'boolean') {
+    if (takes === 'list') return 'A list has texts or numbers. Choose another type.';
+    return ['true', 'false'].includes(condition.value) ? undefined : 'Write true or false.';
+  }
+  const wrong = values.find((value) => !NUMBER.test(value));
+  if (wrong) return `“${wrong}” is no number.`;
+  const large = takes !== 'number' && values.find((value) => Math.abs(Number(value)) > Number.MAX_SAFE_INTEGER);
+  return large ? `${large} is too large to compare exactly. Use text, here and in the application.` : undefined;
+}
+
+function conditionText(condition: Condition): string {
+  const { operator, attribute, value } = condition;
+  const { takes } = OPERATORS[operator];
+  const values = valuesOf(condition).map((one) => (typeOf(condition) === 'text' ? JSON.stringify(one) : one));
+  // A missing attribute would count as 0. Where that matches, it gets a default that is no number.
+  const matchesZero = takes === 'number' && (operator.startsWith('<') ? Number(value) > 0 : Number(value) < 0);
+  const subject = JSON.stringify({ var: matchesZero ? [attribute, 'missing'] : attribute });
+  if (takes === 'version') return `{"sem_ver":[${subject},"${operator.replace('version ', '')}",${values.join()}]}`;
+  if (takes !== 'list') return `{"${operator}":[${subject},${values.join()}]}`;
+  const test = `{"in":[${subject},[${values.join()}]]}`;
+  return operator === 'in' ? test : `{"!":${test}}`;
+}
+
+/** The test that all conditions hold. They must have no fault. */
+export function conditionsText(conditions: Condition[]): string {
+  const texts = conditions.map(conditionText).join();
+  return conditions.length === 1 ? texts : `{"and":[${texts}]}`;
+}
+
+function guess(text: string, node: Node): Condition | undefined {
+  const negated = nodeAt(node, ['!']);
+  const [operation] = members(text, negated ?? node);
+  const [subject, second, third] = operation?.value.children ?? [];
+  const name = negated ? 'not in' : operation?.name === 'sem_ver' ? `version ${second?.value}` : operation?.name;
+  const operator = (Object.keys(OPERATORS) as Operator[]).find((known) => known === name);
+  const attribute: unknown = (nodeAt(subject, ['var', 0]) ?? nodeAt(subject, ['var']))?.value;
+  const operand = third ?? second;
+  if (!operator || !operand || typeof attribute !== 'string') return undefined;
+  const items = operand.children ?? [operand];
+  const value = items.map((item) => (item.type === 'string' ? item.value : textOf(text, item))).join('\n');
+  const type = items[0]?.type;
+  return { attribute, operator, value, type: type === 'number' || type === 'boolean' ? type : 'text' };
+}
+
+/** The conditions of a test; nothing if the builder cannot show exactly this test. */
+export function conditionsOf(text: string): Condition[] | undefined {
+  const { tree } = parse(text);
+  const conditions = (nodeAt(tree, ['and'])?.children ?? (tree ? [tree] : []))
+    .flatMap((node) => guess(text, node) ?? [])
+    .filter((condition) => !attributeFault(condition) && !valueFault(condition));
+  return conditions.length > 0 && conditionsText(conditions) === compact(text) ? conditions : undefined;
+}
