@@ -74,7 +74,7 @@ test('a secret is masked on every page, and a promotion leaves it out', async ({
 
   await page.goto(`${demo.url}/ui${at('prod')}`);
   await expectShown(row(page, '/password'), MASK);
-  for (const verb of ['Reveal', 'Unseal'])
+  for (const verb of ['Reveal', 'Make plain:'])
     await expect(button(page, `${verb} /password`)).toHaveAccessibleDescription(/config:secret:read/);
   await link(page, 'Document').click();
   await expectShown(field(page, 'Own layer of prod'), `"password": ${MASK}`);
@@ -90,7 +90,7 @@ test('a secret is masked on every page, and a promotion leaves it out', async ({
   await expectShown(field(page, 'Secrets left out'), 'db /password');
 });
 
-test('a secret is revealed for a moment, and a value is sealed and unsealed', async ({ page, demo }) => {
+test('a secret is revealed for a moment, and a value is made secret and plain', async ({ page, demo }) => {
   const { at, revealed } = await createProject(demo, 'revealed');
   const traces = await recordTraces(page);
   await page.clock.install();
@@ -112,16 +112,24 @@ test('a secret is revealed for a moment, and a value is sealed and unsealed', as
   await page.clock.resume();
   expect(traces()).not.toContain('hunter');
 
-  await button(page, 'Seal /host').click();
-  await expect(dialog(page)).toContainText('The old plaintext of /host stays in the history and in backups. Rotate it');
+  await button(page, 'Make secret: /host').click();
+  await expect(dialog(page)).toContainText(
+    'The old plaintext of /host stays in the history and in backups. Replace it',
+  );
   await expect(field(page, 'Command')).toContainText('guardian set db --seal /host');
-  await confirm(page, 'Seal');
-  await expect(row(page, '/host')).toContainText(MASK);
-  await button(page, 'Unseal /password').click();
+  await button(dialog(page), 'Make secret').click();
+  await expect(dialog(page)).toContainText('still finds it in History');
+  await field(page, 'New value').press('x');
+  await page.keyboard.insertText('\r\ny\n');
+  await page.keyboard.type('z');
   await button(page, 'Review').click();
-  await confirm(page, 'Unseal', 'It is public');
+  await confirm(page, 'Save to default', 'A new host');
+  await expect(row(page, '/host')).toContainText(MASK);
+  await button(page, 'Make plain: /password').click();
+  await button(page, 'Review').click();
+  await confirm(page, 'Make plain', 'It is public');
   await expect(link(page, '"hunter2"')).toBeVisible();
-  expect((await revealed('default')).secrets).toEqual(['/host', '/pin']);
+  expect(await revealed('default')).toMatchObject({ secrets: ['/host', '/pin'], content: { host: 'x\r\ny\nz' } });
 });
 
 test('an editor replaces a secret unseen, through a change request', async ({ page, otherPage: ana, demo }) => {
@@ -165,13 +173,22 @@ test('the form keeps secrets in layers, and stores none that is typed', async ({
   await expect(page.getByText('Type /password again.')).toBeVisible();
   await expect(field(page, 'host')).toHaveValue('b');
 
+  // A draft that is not finished gets no dry run, so it is not stored. It stays in memory, and a reload says so.
+  await field(page, 'pin').fill('hunter');
+  await link(page, 'Configs').click();
+  await page.goBack();
+  await expect(field(page, 'pin')).toHaveValue('hunter');
+  await page.reload();
+  await expect(page.getByText('The server accepts this draft')).toBeVisible();
+  await expect(page.getByText('The last edits of this draft were not stored')).toBeVisible();
+
   // An emptied field keeps its secret, whether it is inherited or own.
   for (const name of ['password', 'pin']) for (const text of ['7', '']) await field(page, name).fill(text);
   await button(page, 'Set /token').click();
   await expect(field(page, 'token')).toHaveAttribute('type', 'password');
   await field(page, 'token').fill('hunter4');
-  await page.getByPlaceholder('New member').fill('pem');
-  await field(page, 'Type of the new member of the document').selectOption('secret');
+  await page.getByPlaceholder('New field').fill('pem');
+  await field(page, 'Type of the new field of the document').selectOption('secret');
   await button(page, 'Add').click();
   await page.context().grantPermissions(['clipboard-write']);
   await page.evaluate(() => navigator.clipboard.writeText('hunter\n5\n'));
@@ -236,7 +253,7 @@ test('an environment whose secrets are withheld says so, and is repaired', async
   });
   const reason = page.getByText('preview does not get the secrets of default.');
   await openAs(page, demo, 'ana', at('default'));
-  await button(page, 'Seal /host').click();
+  await button(page, 'Make secret: /host').click();
   await expect(reason).toBeVisible();
   await button(page, 'Back').click();
 

@@ -1,84 +1,80 @@
-// The input for one value. It shows the value's own text, and gives JSON text.
-import { useState, type AriaAttributes, type ReactElement } from 'react';
+// The input for one value, and the choice of its type. Both show an entry, and give the next one.
+import type { AriaAttributes, ReactElement } from 'react';
 import type { Shape } from '../json/shape';
-import { NUMBER, compact, parse } from '../json/text';
+import { compact } from '../json/text';
+import { KIND_NAMES, detected, type Entry, type Kind } from './entry';
+import { TextBox } from './TextBox';
 
 interface Props extends AriaAttributes {
   id: string;
-  /** The value as JSON text. */
-  text: string;
+  entry: Entry;
   shape: Shape;
-  /** The type that the value should have, if that is known. */
-  type?: string;
-  onText: (text: string) => void;
+  onEntry: (entry: Entry) => void;
 }
 
-const decoded = (text: string): string => (text.startsWith('"') ? String(JSON.parse(text)) : text);
-
-/** JSON text for what a form cannot show. The document keeps the last valid value. */
-function JsonControl({ text, onText, ...rest }: Omit<Props, 'shape'>): ReactElement {
-  const [typed, setTyped] = useState({ text, from: text });
-  const shown = compact(typed.from) === compact(text) ? typed.text : text;
-  const { fault } = parse(shown);
-  return (
-    <>
-      <textarea
-        {...rest}
-        ref={(element) => element?.setCustomValidity(fault ? 'This is not JSON.' : '')}
-        rows={Math.min(12, shown.split('\n').length)}
-        spellCheck={false}
-        value={shown}
-        onChange={({ target: { value } }) => {
-          const isValid = !parse(value).fault;
-          setTyped({ text: value, from: isValid ? value : text });
-          if (isValid) onText(value);
-        }}
-      />
-      {fault && <p className="refused">This is not JSON, so the draft has the last valid value. {fault.message}.</p>}
-    </>
-  );
+/** JSON as a choice shows it. Text keeps its quotes if it could be mistaken for another type. */
+function worded(choice: string): string {
+  const text = choice.startsWith('"') ? String(JSON.parse(choice)) : '';
+  return text && detected(text) === 'string' ? text : choice;
 }
 
-export function Control({ text, shape, type: wanted, onText, ...rest }: Props): ReactElement {
-  const [first] = useState(() => ({
-    type: parse(text).tree?.type,
-    hasLines: text.includes('\\n'),
-    hasReturns: text.includes('\\r'),
-  }));
-  const type = wanted ?? first.type;
-  const choices = shape.choices ?? (type === 'boolean' ? ['true', 'false'] : undefined);
-  if (choices) {
+export function Control({ entry, shape, onEntry, ...rest }: Props): ReactElement {
+  const { kind, typed } = entry;
+  const onValue = (value: string): void => onEntry({ kind, typed: value });
+  if (kind === 'boolean' || shape.choices) {
+    const [choices, value] = shape.choices
+      ? [[...new Set([...shape.choices, typed].map(compact))], compact(typed)]
+      : [['true', 'false'], typed];
     return (
-      <select {...rest} value={text} onChange={(event) => onText(event.target.value)}>
-        {[...new Set([...choices, text])].map((choice) => (
+      <select {...rest} value={value} onChange={(event) => onValue(event.target.value)}>
+        {!choices.includes(value) && <option value={value}>Choose…</option>}
+        {choices.map((choice) => (
           <option key={choice} value={choice}>
-            {decoded(choice)}
+            {worded(choice)}
           </option>
         ))}
       </select>
     );
   }
-  const isNumber = type === 'number' || type === 'integer';
-  // A text area would turn carriage returns into line feeds.
-  if (shape.isOpaque || first.hasReturns || (!isNumber && type !== 'string') || /^[{[]/.test(text))
-    return <JsonControl {...rest} text={text} onText={onText} />;
-  // Text that is no number becomes a string, which the schema then refuses with its own words.
-  const change = ({ target: { value } }: { target: { value: string } }): void =>
-    onText(isNumber && NUMBER.test(value.trim()) ? value.trim() : JSON.stringify(value));
-  if (first.hasLines) return <textarea {...rest} rows={4} value={decoded(text)} onChange={change} />;
+  if (kind === 'null') return <input {...rest} readOnly value="null" />;
   return (
-    <>
-      <input
-        {...rest}
-        inputMode={isNumber ? 'decimal' : undefined}
-        spellCheck={false}
-        autoComplete="off"
-        value={decoded(text)}
-        onChange={change}
-      />
-      {isNumber && !shape.type && text.startsWith('"') && (
-        <p className="refused">This is no number. It would be saved as text.</p>
+    <TextBox
+      {...rest}
+      inputMode={kind === 'number' ? 'decimal' : undefined}
+      isCode={kind === 'json'}
+      value={typed}
+      onValue={onValue}
+    />
+  );
+}
+
+interface KindProps {
+  /** What the value is called. */
+  name: string;
+  entry: Entry;
+  kinds: Kind[];
+  onEntry: (entry: Entry) => void;
+}
+
+/** What was typed stays when the type changes. */
+export function KindSelect({ name, entry: { kind, typed }, kinds, onEntry }: KindProps): ReactElement {
+  return (
+    <select
+      className="kind"
+      aria-label={`Type of ${name}`}
+      value={kind ?? ''}
+      onChange={({ target }) => onEntry({ kind: target.value as Kind, typed })}
+    >
+      {!kind && (
+        <option value="" disabled>
+          Choose a type
+        </option>
       )}
-    </>
+      {[...new Set([...kinds, ...(kind ? [kind] : [])])].map((one) => (
+        <option key={one} value={one}>
+          {one === 'auto' && typed ? `Auto: ${KIND_NAMES[detected(typed)].toLowerCase()}` : KIND_NAMES[one]}
+        </option>
+      ))}
+    </select>
   );
 }

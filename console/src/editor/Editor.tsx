@@ -3,23 +3,36 @@ import { useQuery } from '@tanstack/react-query';
 import { Suspense, lazy, use, useEffect, useEffectEvent, useMemo, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { reload } from '../api/queries';
-import { CONFIG, RawJson, request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
+import { CONFIG, request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
 import type { ConfigSource } from '../config/source';
-import { plainSecrets } from '../json/secret';
 import { ANY } from '../json/shape';
-import { compact, parse, pretty } from '../json/text';
+import { parse, pretty } from '../json/text';
 import { dryRun, mustPropose, type Verdict } from '../review/dryRun';
 import { review } from '../review/Review';
-import { schemaLabel } from '../schemas/builtIn';
 import { writeCommands } from '../secrets/commands';
 import { sealedBy } from '../secrets/secrecy';
 import { configHref, useQueryString } from '../shell/links';
-import { Button, ProtectedEnvironments, Select } from '../ui/controls';
+import { Button, ProtectedEnvironments } from '../ui/controls';
+import { counted } from '../ui/format';
 import { Failure, Loading, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
-import { useConfigDraft, type Draft } from './configDraft';
+import {
+  LOST,
+  discard,
+  draftId,
+  draftsHref,
+  isStale,
+  messageId,
+  useConfigDraft,
+  writeOf,
+  type Draft,
+} from './configDraft';
 import { DocumentForm } from './DocumentForm';
+import { draftIds, useDraft } from './draft';
+import { unfinished, type Fields } from './fields';
+import { FromRequest } from './FromRequest';
+import { LayerChoices } from './LayerChoices';
 import { Merge } from './Merge';
 import { SecretNotes } from './SecretNotes';
 
@@ -45,11 +58,9 @@ interface Props {
 
 export function Editor({ place, source, base, schemas, refusal, isProposal, replaces }: Props): ReactElement {
   const [[, navigate], { get }] = [useLocation(), useQueryString()];
-  const { draft, fresh, isKept, chosen, shape, named, secrecy, setDraft, setChecked } = useConfigDraft(place, {
-    source,
-    base,
-    schemas,
-  });
+  const state = useConfigDraft(place, { source, base, schemas });
+  const { draft, fresh, isKept, shape, named, secrecy, setDraft, setChecked } = state;
+  const message = useDraft<string>(messageId(place));
   const [hasDraft, latest] = [draft !== fresh, fresh.origin];
   const isLarge =
     Math.max(draft.origin.text.length, source.effective?.text.length ?? 0, draft.text.length / 4) > LIVE_BYTES_MAX;
@@ -58,22 +69,15 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   const text = isLarge ? settled : draft.text;
   const fault = useMemo(() => draft.yaml?.fault ?? parse(text).fault, [draft.yaml?.fault, text]);
   const [view, setView] = useState<View>(draft.yaml ? 'YAML' : isLarge || fault ? 'JSON' : 'Form');
+  const [isPasting, setPasting] = useState(false);
 
-  const bound = source.effective?.meta.schema ?? undefined;
-  const isStale = JSON.stringify(draft.origin.precondition) !== JSON.stringify(latest.precondition);
-  const put = (json: string): ApiRequest => {
-    const secrets = plainSecrets(json, named, ANY);
-    const body = {
-      content: new RawJson(compact(json)),
-      mode: draft.mode,
-      schema: chosen && { name: chosen.name },
-      secrets: secrets.length > 0 ? secrets : undefined,
-    };
-    return request('put', CONFIG, { path: place, headers: draft.origin.precondition, body });
-  };
+  const isOutdated = isStale(draft, source);
+  /** Why the draft is not what the user sees. */
+  const flaw = fault ? 'Correct the syntax first.' : unfinished(draft.entries);
+  const put = (): ApiRequest =>
+    request('put', CONFIG, { path: place, headers: draft.origin.precondition, body: writeOf(draft, named) });
 
-  const trial =
-    hasDraft && !isLarge && !fault && !isStale && !refusal && settled === draft.text ? put(settled) : undefined;
+  const trial = hasDraft && !isLarge && !flaw && !isOutdated && !refusal && settled === draft.text ? put() : undefined;
   const verdict = useQuery({
     queryKey: ['dry run', trial],
     queryFn: () =>
@@ -90,7 +94,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   });
   useEffect(() => {
     if (verdict.data) onAccepted(verdict.data);
-  }, [verdict.data]);
+  }, [verdict.data, state.isUnstored]);
   // The button keeps its word while the next verdict is on its way.
   const [isGated, setGated] = useState<boolean>();
   if (verdict.data && mustPropose(verdict.data) !== isGated) setGated(mustPropose(verdict.data));
@@ -99,46 +103,54 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
 
   const blocker =
     refusal ??
-    (isStale
-      ? 'Merge the other change first.'
-      : fault
-        ? 'Correct the syntax first.'
-        : !hasDraft && source.effective && 'Change something first.');
+    (isOutdated ? 'Merge the other change first.' : flaw) ??
+    (hasCode(verdict.error, 'validation_failed')
+      ? 'Correct what the schema refuses first.'
+      : !hasDraft && source.effective && 'Change something first.');
+  // The user came from the page of drafts, which reviews this one with the others.
+  const [isTogether, drafts] = [get('together') !== '', draftsHref(place)];
+  const leave = (): void => {
+    discard(place);
+    navigate(isTogether ? drafts : configHref(place));
+  };
   const startReview = (): void => {
     if (blocker || parse(draft.text).fault) return;
     review({
       title: `Change ${place.key} in ${place.environment}`,
       submit: `Save to ${place.environment}`,
       done: `${place.key} is saved in ${place.environment}.`,
-      call: () => put(draft.text),
+      call: put,
+      message: message.draft ?? draft.from?.message,
+      onMessage: message.setDraft,
       commands: writeCommands(place, source, secrecy),
       isProposal,
       replaces,
       onConflict: () => void reload(),
-      onDone: () => {
-        setDraft(undefined);
-        navigate(configHref(place));
-      },
+      onDone: leave,
     });
   };
-  const show = (next: View): void => {
-    if (hasDraft && next !== view) setDraft({ ...draft, yaml: undefined });
+  const show = (next: View, isForPaste = false): void => {
+    setPasting(isForPaste);
+    if (hasDraft && next !== view) setDraft({ ...draft, yaml: undefined, entries: undefined });
     setView(next);
   };
-  const isLayered = base !== undefined || draft.origin.mode === 'merge';
-  const setMode = (mode: string): void => {
-    if (mode === draft.origin.mode) setDraft({ ...draft, ...fresh, origin: draft.origin, yaml: undefined });
-    else
-      setDraft({
-        ...draft,
-        mode: mode as Draft['mode'],
-        yaml: undefined,
-        text: pretty(mode === 'merge' ? '{}' : (source.effective?.text ?? '{}')),
-      });
-  };
-  const hasEdits = hasDraft && draft.mode === draft.origin.mode && draft.text !== fresh.text;
+  const edited = ({ text: next, entries }: Fields): Draft => ({ ...draft, text: next, entries });
+  const others = draftIds(`${place.project}/`).filter((id) => id !== draftId(place)).length;
   return (
     <>
+      {get('from') && (
+        <FromRequest
+          from={get('from')}
+          place={place}
+          source={source}
+          base={base}
+          draft={hasDraft ? draft : undefined}
+          onStart={(next) => {
+            message.setDraft(undefined);
+            setChecked(next);
+          }}
+        />
+      )}
       <div className="filters">
         <div className="segments" role="group" aria-label="View">
           {(['Form', 'JSON', 'YAML'] as const).map((name) => (
@@ -147,59 +159,35 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
               aria-pressed={name === view}
               onClick={() => show(name)}
               refusal={
-                name !== view &&
-                (fault
-                  ? 'Correct the syntax first.'
-                  : name === 'Form' && isLarge && 'The document is too large for a form.')
+                name !== view && (flaw ?? (name === 'Form' && isLarge && 'The document is too large for a form.'))
               }
             >
               {name}
             </Button>
           ))}
         </div>
-        {isLayered && (
-          <Select
-            label="This layer"
-            value={draft.mode}
-            disabled={hasEdits}
-            title={hasEdits ? 'Discard the draft to change this.' : undefined}
-            onChange={(event) => setMode(event.target.value)}
-            options={[
-              ['merge', 'Overrides some values'],
-              ['replace', 'Replaces the document'],
-            ]}
-          />
-        )}
-        {schemas.length > 0 && (
-          <Select
-            label="Schema"
-            value={draft.schema ?? ''}
-            onChange={(event) => setDraft({ ...draft, schema: event.target.value || undefined })}
-            options={[
-              ['', bound ? schemaLabel(bound) : 'None'],
-              ...schemas.map(({ name }) => name).filter((name) => name !== bound?.name),
-            ]}
-          />
-        )}
-        <div className="row push">
+        <LayerChoices {...state} source={source} hasBase={base !== undefined} schemas={schemas} />
+        <div className="row push draft-actions">
           <span className="muted" role="status">
-            {verdict.isSuccess
+            {trial && verdict.isSuccess
               ? 'The server accepts this draft'
-              : hasDraft && isKept && !secrecy.hasSecrets && 'Draft kept in this tab'}
+              : flaw
+                ? 'The draft is not finished'
+                : hasDraft && isKept && !secrecy.hasSecrets && 'Draft kept in this tab'}
           </span>
-          <Button
-            onClick={() => {
-              setDraft(undefined);
-              navigate(configHref(place));
-            }}
-          >
-            {hasDraft ? 'Discard draft' : 'Cancel'}
-          </Button>
-          <Button tone="primary" refusal={blocker} onClick={startReview}>
-            {(isGated ?? isProtected) || isProposal || replaces ? 'Review and propose' : 'Review'}
-          </Button>
+          <Button onClick={leave}>{hasDraft ? 'Discard draft' : 'Cancel'}</Button>
+          {isTogether ? (
+            <Button tone="primary" to={drafts} refusal={flaw}>
+              Continue to drafts
+            </Button>
+          ) : (
+            <Button tone="primary" refusal={blocker} onClick={startReview}>
+              {(isGated ?? isProtected) || isProposal || replaces ? 'Review and propose' : 'Review'}
+            </Button>
+          )}
         </div>
       </div>
+      {state.isLost && <Notice tone="warn">{LOST}</Notice>}
       {!isKept && (
         <Notice tone="warn">The draft is too large for the storage of this tab. A reload would lose it.</Notice>
       )}
@@ -207,7 +195,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         <Notice tone="warn">The draft of a large document with secrets is not stored. A reload would lose it.</Notice>
       )}
       {!fault && <SecretNotes draft={draft} own={source.own?.text} />}
-      {isStale && (
+      {isOutdated && (
         <Merge
           key={JSON.stringify(latest.precondition)}
           place={place}
@@ -215,11 +203,18 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
           mine={draft}
           theirs={latest}
           secrecy={secrecy}
-          hasFault={fault !== undefined}
+          hasFault={flaw !== undefined}
+          from={draft.from?.id}
           onMerged={(merged, mode) =>
-            setDraft({ ...draft, origin: latest, text: pretty(merged), mode, yaml: undefined })
+            setDraft({ ...draft, origin: latest, text: pretty(merged), mode, yaml: undefined, entries: undefined })
           }
         />
+      )}
+      {isOutdated && !fault && flaw && (
+        <div className="row">
+          <span className="refused">{flaw}</span>
+          <Button onClick={() => setDraft({ ...draft, entries: undefined })}>Discard the unfinished text</Button>
+        </div>
       )}
       {shape.error && !hasCode(shape.error, 'forbidden') && <Failure error={shape.error} retry={shape.refetch} />}
       {view !== 'Form' ? (
@@ -227,6 +222,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
           <TextEditor
             key={view}
             label="Document"
+            isSelected={isPasting}
             json={draft.text}
             yaml={view === 'YAML' ? (draft.yaml?.text ?? true) : undefined}
             shape={shape.data ?? ANY}
@@ -239,21 +235,41 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         <Loading />
       ) : (
         <DocumentForm
-          text={draft.text}
+          fields={{
+            text: draft.text,
+            entries: draft.entries ?? {},
+            merged: draft.mode === 'merge' ? { base: base ?? source.effective?.text } : undefined,
+          }}
           origin={draft.origin.text}
           secrets={named}
           saved={source.effective?.text}
           shape={shape.data ?? ANY}
           violations={violations ?? []}
           focus={get('at')}
-          onSubmit={startReview}
-          merged={draft.mode === 'merge' ? { base: base ?? source.effective?.text } : undefined}
-          onChange={(next) => setDraft({ ...draft, text: next })}
-          onSeal={(pointer, next) => setChecked({ ...draft, text: next, seal: [...(draft.seal ?? []), pointer] })}
+          onSubmit={() => (isTogether ? flaw || navigate(drafts) : startReview())}
+          onText={(next) => show(next, true)}
+          onChange={(next) => setDraft(edited(next))}
+          onSeal={(pointer, next) =>
+            // Text that is not in the document is not stored, so the draft has to count as unstored.
+            (unfinished(next.entries) ? setDraft : setChecked)({
+              ...edited(next),
+              seal: [...(draft.seal ?? []), pointer],
+            })
+          }
         />
       )}
       {fault && <Notice tone="warn">{fault.message}</Notice>}
       {verdict.error && !hasCode(verdict.error, 'version_conflict') && <Failure error={verdict.error} />}
+      {!isTogether && !replaces && (
+        <div className="row">
+          <Button icon="plus" to={drafts} refusal={refusal ?? flaw}>
+            Edit another config too
+          </Button>
+          <span className="muted">
+            {others > 0 && `This tab has ${counted(others, 'other draft')}. `}Several drafts can be saved as one change.
+          </span>
+        </div>
+      )}
     </>
   );
 }

@@ -1,7 +1,7 @@
 // The editor of a config: reads what it needs, and keeps the draft.
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { CHECKING, useAll, useEnvironments, useRefusals, useReviewRefusals } from '../api/queries';
+import { CHECKING, useAll, useEnvironmentList, useRefusals, useReviewRefusals } from '../api/queries';
 import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
 import { Replaced } from '../changes/Replaced';
@@ -17,7 +17,8 @@ import './editor.css';
 export default function EditorPage({ place }: { place: ConfigPlace }): ReactElement {
   const { project, environment } = place;
   const source = useSource(place);
-  const baseName = useEnvironments(project).find(({ name }) => name === environment)?.base ?? undefined;
+  const environments = useEnvironmentList(project);
+  const baseName = environments.data?.find(({ name }) => name === environment)?.base ?? undefined;
   const below = { ...place, environment: baseName ?? '' };
   const base = useQuery({
     queryKey: [request('get', CONFIG, { path: below }).url, 'base'],
@@ -32,7 +33,7 @@ export default function EditorPage({ place }: { place: ConfigPlace }): ReactElem
   const isProposal = !!useRefusals(place)('config:document:write') && !refusal;
   const replaces = Number(useQueryString().get('replaces')) || undefined;
   const error = source.error ?? base.error;
-  const isReady = source.data && !schemas.isPending;
+  const isReady = source.data && !schemas.isPending && !environments.isPending && !base.isLoading;
   return (
     <>
       <PageHead

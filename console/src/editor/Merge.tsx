@@ -21,6 +21,8 @@ interface Props<Mode> {
   mine: Side<Mode>;
   theirs: Side<Mode>;
   hasFault: boolean;
+  /** The change request that the draft started from. */
+  from?: number;
   secrecy: Secrecy;
   onMerged: (text: string, mode: Mode) => void;
 }
@@ -30,7 +32,8 @@ function shortened(value = '(absent)'): string {
   return text.length > 300 ? `${text.slice(0, 300)}…` : text;
 }
 
-export function Merge<Mode>({ place, origin, mine, theirs, hasFault, secrecy, onMerged }: Props<Mode>): ReactElement {
+export function Merge<Mode>(props: Props<Mode>): ReactElement {
+  const { place, origin, mine, theirs, hasFault, from, secrecy, onMerged } = props;
   const history = useRead(
     request('get', `${CONFIG}/history`, { path: place, query: { layer: 'effective', page_size: 1 } }),
   );
@@ -53,11 +56,12 @@ export function Merge<Mode>({ place, origin, mine, theirs, hasFault, secrecy, on
     <section className="panel merge stack" aria-label="Merge">
       <Notice tone="warn">
         <strong>
-          {who} changed this config while you were editing{change?.message ? `: ${change.message}` : '.'}
+          {who} changed this config {from ? `after #${from} was proposed` : 'while you were editing'}
+          {change?.message ? `: ${change.message}` : '.'}
         </strong>
         <p>
           {hasFault
-            ? 'Your draft is kept. Correct its syntax, and then merge.'
+            ? 'Your draft is kept. Correct it, and then merge.'
             : conflicts.length === 0
               ? 'Your draft is kept, and touches other values. Merge to have both changes.'
               : `Your draft is kept. You both changed ${counted(conflicts.length, 'value')}.`}

@@ -3,11 +3,11 @@ import type { ReactElement } from 'react';
 import { sealedValues } from '../json/secret';
 import { valueName } from '../ui/format';
 import { Notice } from '../ui/states';
-import { isEdited, type Draft } from './configDraft';
+import { lostSecrets, type Draft } from './configDraft';
 
 /** `own` is the saved layer of the environment. */
 export function SecretNotes({ draft, own = '' }: { draft: Draft; own?: string }): ReactElement {
-  const lost = draft.lost?.filter((pointer) => !isEdited(draft, pointer)) ?? [];
+  const lost = lostSecrets(draft);
   const foreign = draft.mode === draft.origin.mode ? [] : [...sealedValues(draft.text)];
   const inherited = foreign.filter(([, ciphertext]) => !own.includes(ciphertext)).map(([pointer]) => pointer);
   return (

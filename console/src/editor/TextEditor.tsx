@@ -24,6 +24,8 @@ interface Props {
   /** Edits YAML: this text, or with `true` the YAML of `json`. */
   yaml?: string | true;
   shape: Shape;
+  /** Whether the text starts selected and with the focus, so that a paste replaces it. */
+  isSelected?: boolean;
   fault?: TextFault;
   violations?: Schemas['Violation'][];
   /** `json` is missing if the YAML has an error. */
@@ -103,6 +105,12 @@ export default function TextEditor(props: Props): ReactElement {
       annotations: [OUTSIDE.of(true), Transaction.addToHistory.of(false)],
     });
   }, [view, json, yaml]);
+  useEffect(() => {
+    const editor = view.current;
+    if (!editor || !latest.current.isSelected) return;
+    editor.dispatch({ selection: { anchor: 0, head: editor.state.doc.length } });
+    editor.focus();
+  }, [view, latest]);
   useEffect(() => {
     const editor = view.current;
     if (!editor) return;

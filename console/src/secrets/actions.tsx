@@ -1,17 +1,18 @@
-// Replaces, seals or unseals one value. Each is a write of the environment's own layer, through the review.
+// Replaces one value, or makes it secret or plain. Each is a write of the environment's own layer, through the review.
 import { useId, useState, type ReactElement } from 'react';
 import { CONFIG, RawJson, request, type ConfigPlace } from '../api/request';
-import { writableLayer, type ConfigSource } from '../config/source';
+import { readSource, writableLayer, type ConfigSource } from '../config/source';
+import { jsonOf, type Entry } from '../editor/entry';
 import { useShape } from '../editor/useShape';
 import { ANY, shapeAt } from '../json/shape';
-import { compact, setAt, stepsOf } from '../json/text';
+import { compact, setAt, stepsOf, textAt } from '../json/text';
 import { review, type Change } from '../review/Review';
 import { Button } from '../ui/controls';
 import { Dialog, Form, ask, closeDialog, showDialog } from '../ui/dialogs';
 import { valueName } from '../ui/format';
 import { Notice } from '../ui/states';
 import { writeCommands } from './commands';
-import { SecretInput } from './SecretInput';
+import { SecretInput, secretEntry } from './SecretInput';
 
 interface Target {
   place: ConfigPlace;
@@ -21,41 +22,62 @@ interface Target {
   owner: string;
 }
 
-interface Write extends Pick<Change, 'submit' | 'done' | 'message'> {
-  verb: 'Replace' | 'Seal' | 'Unseal';
+type Verb = 'Replace' | 'Make secret' | 'Make plain';
+
+interface Write extends Pick<Change, 'submit' | 'done' | 'message' | 'onDone'> {
+  verb: Verb;
   /** The new value as JSON text. */
   value?: string;
 }
 
+/** An action with its object, such as "Make /password secret". */
+const phrase = (verb: Verb, pointer: string): string => verb.replace(/^\w+/, (word) => `${word} ${valueName(pointer)}`);
+
 function reviewWrite({ place, source, pointer }: Target, { verb, value, ...change }: Write): void {
   const { text, mode, precondition: headers } = writableLayer(source);
   const content = new RawJson(compact(value ? setAt(text, stepsOf(pointer), value) : text));
-  const body = { content, mode, ...(verb === 'Unseal' ? { unseal: [pointer] } : { secrets: [pointer] }) };
+  const body = { content, mode, ...(verb === 'Make plain' ? { unseal: [pointer] } : { secrets: [pointer] }) };
   review({
     ...change,
-    title: `${verb} ${valueName(pointer)} of ${place.key} in ${place.environment}`,
+    title: `${phrase(verb, pointer)}: ${place.key} in ${place.environment}`,
     call: () => request('put', CONFIG, { path: place, headers, body }),
     commands: writeCommands(place, source, { pointers: [pointer], shape: ANY, hasSecrets: true }),
   });
 }
 
-function Replacement(target: Target): ReactElement {
+/** `exposed` is the JSON text of a value that was made secret a moment ago. */
+function Replacement({ exposed, ...target }: Target & { exposed?: string }): ReactElement {
   const { place, source, pointer, owner } = target;
-  const [id, [value, setValue]] = [useId(), useState<string>()];
-  const shape = useShape(place.project, source.effective?.meta.schema ?? undefined);
-  const { type, description } = shapeAt(shape.data ?? ANY, stepsOf(pointer));
-  const words = { submit: `Save to ${place.environment}`, done: 'The secret is replaced.' };
+  const [id, [typed, setTyped]] = [useId(), useState<Entry>()];
+  const root = useShape(place.project, source.effective?.meta.schema ?? undefined);
+  const shape = shapeAt(root.data ?? ANY, stepsOf(pointer));
+  const entry = { kind: typed?.kind ?? secretEntry(exposed, shape).kind, typed: typed?.typed ?? '' };
+  const action = async (): Promise<void> => {
+    const { text: value, fault } = jsonOf(entry);
+    if (fault) throw new Error(fault);
+    if (value === 'null') throw new Error('A secret cannot be null. Remove its field in the editor instead.');
+    const words = { submit: `Save to ${place.environment}`, done: 'The secret is replaced.' };
+    // Making the value secret has changed the config.
+    const latest = exposed ? await readSource(place) : source;
+    reviewWrite({ ...target, source: latest }, { verb: 'Replace', value, ...words });
+  };
   return (
-    <Dialog title={`Replace ${valueName(pointer)}`}>
+    <Dialog title={phrase('Replace', pointer)}>
       <Form
         submit="Review"
-        beside={<Button onClick={closeDialog}>Cancel</Button>}
-        action={async () => reviewWrite(target, { verb: 'Replace', value, ...words })}
+        beside={<Button onClick={closeDialog}>{exposed ? 'Later' : 'Cancel'}</Button>}
+        action={action}
       >
+        {exposed && (
+          <Notice tone="warn">
+            The value is secret now, but everyone who may read this config still finds it in History. Replace it with a
+            new value, and revoke the old one where it was issued.
+          </Notice>
+        )}
         <div className="field">
           <label htmlFor={id}>New value</label>
-          <SecretInput id={id} name="the new value" required text={value} type={type} onText={setValue} />
-          <small>{description} The review shows neither the old nor the new value.</small>
+          <SecretInput id={id} name="the new value" required entry={entry} shape={shape} onEntry={setTyped} />
+          <small>{shape.description} The review shows neither the old nor the new value.</small>
         </div>
         {owner !== place.environment && (
           <Notice>
@@ -67,15 +89,28 @@ function Replacement(target: Target): ReactElement {
   );
 }
 
+/** Offers the next step too, unless the change is only proposed. */
 function seal(target: Target): void {
-  const message = `Seal ${valueName(target.pointer)}`;
-  reviewWrite(target, { verb: 'Seal', submit: 'Seal', done: 'The value is sealed. Rotate it next.', message });
+  const { place, source, pointer } = target;
+  const [exposed, here] = [textAt(source.effective?.text ?? '', stepsOf(pointer)), location.href];
+  const offer = (latest: ConfigSource): void => {
+    if (location.href === here && latest.effective?.meta.secrets?.includes(pointer))
+      showDialog(<Replacement {...target} exposed={exposed} />);
+  };
+  reviewWrite(target, {
+    verb: 'Make secret',
+    submit: 'Make secret',
+    done: 'The value is secret. Replace it next.',
+    message: phrase('Make secret', pointer),
+    // If this read fails, the confirmation has named the next step, and the page has its button.
+    onDone: () => void readSource(place).then(offer, () => undefined),
+  });
 }
 
 /** Asks first, because the review has the plaintext. */
 function unseal(target: Target): void {
   ask({
-    title: `Unseal ${valueName(target.pointer)}?`,
+    title: `${phrase('Make plain', target.pointer)}?`,
     submit: 'Review',
     content: (
       <Notice tone="warn">
@@ -84,7 +119,7 @@ function unseal(target: Target): void {
       </Notice>
     ),
     action: async () =>
-      reviewWrite(target, { verb: 'Unseal', submit: 'Unseal', done: 'The value is no longer a secret.' }),
+      reviewWrite(target, { verb: 'Make plain', submit: 'Make plain', done: 'The value is no longer a secret.' }),
   });
 }
 
@@ -95,10 +130,10 @@ interface Props extends Target {
 }
 
 export function SecretActions({ isSecret, refusals, ...target }: Props): ReactElement {
-  const action = (verb: Write['verb'], onClick: () => void, refusal?: string | false): ReactElement => (
+  const action = (verb: Verb, onClick: () => void, refusal?: string | false): ReactElement => (
     <Button
       tone={verb === 'Replace' ? undefined : 'quiet'}
-      aria-label={`${verb} ${valueName(target.pointer)}`}
+      aria-label={`${verb}${verb === 'Replace' ? '' : ':'} ${valueName(target.pointer)}`}
       refusal={refusals.write ?? refusal}
       onClick={onClick}
     >
@@ -106,11 +141,11 @@ export function SecretActions({ isSecret, refusals, ...target }: Props): ReactEl
     </Button>
   );
   const inherited = target.owner !== target.place.environment && `The value is inherited. Do this in ${target.owner}.`;
-  if (!isSecret) return action('Seal', () => seal(target), inherited);
+  if (!isSecret) return action('Make secret', () => seal(target), inherited);
   return (
     <>
       {action('Replace', () => showDialog(<Replacement {...target} />))}
-      {action('Unseal', () => unseal(target), refusals.reveal ?? inherited)}
+      {action('Make plain', () => unseal(target), refusals.reveal ?? inherited)}
     </>
   );
 }

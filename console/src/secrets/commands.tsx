@@ -1,4 +1,4 @@
-// "Copy as" for the write of a config, without the plaintext of its secrets.
+// The commands for the write of a config, without the plaintext of its secrets.
 import type { ApiRequest, ConfigPlace } from '../api/request';
 import { writableLayer, type ConfigSource } from '../config/source';
 import { concealed, plainSecrets } from '../json/secret';
@@ -8,7 +8,7 @@ import { Commands } from '../ui/CopyAs';
 import { reverted, sealedBy, type Secrecy } from './secrecy';
 
 /** It is no JSON, so the server refuses a command in which it is left. */
-const PLACEHOLDER = '<secret>';
+export const PLACEHOLDER = '<secret>';
 
 /** The flags of `guardian set` for the parameters of a request; nothing if one has no flag. */
 function flagsOf({ url }: ApiRequest): string[] | undefined {

@@ -1,4 +1,4 @@
-// What a review says about secrets: values that get sealed, and secrets that do not get where one may expect them.
+// What a review says about secrets: values that become secret, and secrets that do not get where one may expect them.
 import { useMemo, type ReactElement, type ReactNode } from 'react';
 import { useEnvironments } from '../api/queries';
 import type { Schemas } from '../api/request';
@@ -14,8 +14,8 @@ export function WithheldReason({ name, base }: Schemas['Environment']): ReactEle
       <strong>
         {name} does not get the secrets of {base}.
       </strong>{' '}
-      Its base was set without <code>config:secret:read</code>, or with an older release. Its applications cannot read a
-      config that inherits one, until a user with that permission sets the base again.
+      Its base was set without the right to read secrets (<code>config:secret:read</code>), or with an older release.
+      Its applications cannot read a config that inherits one, until a user with that permission sets the base again.
     </p>
   );
 }
@@ -58,10 +58,10 @@ export function SecretWarnings({ effects: all }: { effects: Schemas['Effect'][] 
         <Notice tone="warn">
           <p>
             The old plaintext of <code>{sealed.map(valueName).join(', ')}</code> stays in the history and in backups.{' '}
-            <strong>Rotate it:</strong> store a new value, and revoke the old one.
+            <strong>Replace it next:</strong> store a new value, and revoke the old one.
           </p>
           <p>
-            Applications then need <code>config:secret:read</code> to read this config.
+            To read this config, applications then need the right to read secrets (<code>config:secret:read</code>).
           </p>
         </Notice>
       )}
