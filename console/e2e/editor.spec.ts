@@ -136,3 +136,68 @@ test('a node that dies during a save gives one version', async ({ own, page }) =
   await expect(page.getByRole('row', { name: /\/n/ })).toContainText('Count');
   expect(await own.api('GET', path)).toMatchObject({ version: 2, content: { n: 2 } });
 });
+
+test('several drafts are one change, which survives a conflict and starts again from its request', async ({
+  page,
+  demo,
+}) => {
+  const root = '/projects/together';
+  const config = (name: string) => `${root}/environments/${name.replace('/', '/configs/')}`;
+  await demo.api('POST', '/projects', { name: 'together' });
+  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+  await demo.api('PUT', `${config('default/db')}?overwrite=true`, {
+    content: { host: 'a', pin: 1234, pool: 1 },
+    secrets: ['/pin'],
+  });
+  await demo.api('PUT', `${root}/environments/prod/policy`, { approvals: 1 });
+  await openAs(page, demo, 'admin@localhost', `${root}/edit?env=prod&key=db`);
+
+  await field(page, 'host').fill('b');
+  await field(page, 'pin').fill('5678');
+  await field(page, 'pin').press('Enter');
+  await expect(button(page, 'Review and propose')).toHaveAccessibleDescription('Correct /pin first.');
+  await field(page, 'Type of /pin').selectOption('number');
+  await link(page, 'Edit another config too').click();
+  await field(page, 'Key').fill('web/server');
+  await button(page, 'Edit this config').click();
+  await expect(field(page, 'Name of a new field of the document')).toBeFocused();
+  await expectAccessible(page);
+  await page.keyboard.type('port\n8080\n');
+
+  await button(page, 'Review and propose 2 configs').click();
+  await field(page, 'Message').fill('Move both');
+  await expect(field(page, 'curl')).toContainText('"pin":<secret>');
+  await demo.api('PUT', `${config('prod/db')}?overwrite=true&emergency=Test`, { content: { pool: 3 }, mode: 'merge' });
+  await confirm(page, 'Propose');
+  await expect(button(page, 'Review 2 configs')).toHaveAccessibleDescription('Edit db in prod first, or leave it out.');
+  await expectAccessible(page);
+  await link(page, 'Edit db in prod').click();
+  await button(page, 'Merge into my draft').click();
+  await link(page, 'Continue to drafts').click();
+  await button(page, 'Review and propose 2 configs').click();
+  await expect(field(page, 'Message')).toHaveValue('Move both');
+  await confirm(page, 'Propose');
+
+  await expect(page).toHaveURL(/changes\/\d+$/);
+  const id = page.url().split('/').at(-1);
+  expect(await page.evaluate(() => JSON.stringify(sessionStorage))).not.toMatch(/together\/prod/);
+  await button(page, 'Withdraw').click();
+  await button(page.getByRole('dialog'), 'Withdraw').click();
+  await expect(page.getByRole('dialog')).toBeHidden();
+  await page.goto(`${demo.url}/ui${root}/edit?env=prod&key=db&from=${id}`);
+  await expect(page.getByText(`This draft starts from the document that #${id} Move both proposed.`)).toBeVisible();
+  await field(page, 'host').fill('c');
+  await link(page, 'web/server in prod').click();
+  await expect(field(page, 'port')).toHaveValue('8080');
+  await link(page, 'Continue to drafts').click();
+  await button(page, 'Review and propose 2 configs').click();
+  await page.getByLabel('As an emergency change').check();
+  await field(page, 'Reason for the emergency').fill('Test');
+  await confirm(page, 'Make emergency change');
+  await expect(page.getByText('This tab has no drafts')).toBeVisible();
+  const [db, web] = await Promise.all(
+    ['prod/db', 'prod/web%2Fserver'].map((name) => demo.api('GET', `${config(name)}?reveal=true`)),
+  );
+  expect([db.content, db.secrets, web.content]).toEqual([{ host: 'c', pin: 5678, pool: 3 }, ['/pin'], { port: 8080 }]);
+  expect(db.revision).toBe(web.revision);
+});
