@@ -1,30 +1,22 @@
 // One change in a list: who, when and why, and on request its differences.
 import { useQuery } from '@tanstack/react-query';
-import { structuredPatch } from 'diff';
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { ConfigPlace, Schemas } from '../api/request';
 import { Passage } from '../changes/Passage';
 import { readLayer } from '../config/source';
-import { forDiff } from '../json/secret';
-import { pretty } from '../json/text';
 import { configHref, useQueryString } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { Diff } from '../ui/Diff';
 import { author } from '../ui/format';
 import { Loaded } from '../ui/states';
+import { difference } from './difference';
 import './activity.css';
-
-/** Comparing two large, unrelated documents would freeze the page. */
-const DIFF_MS_MAX = 2000;
 
 /** The differences that a revision made to the document which an environment gets. */
 async function differences(place: ConfigPlace, revision: number): Promise<string> {
   const [before, after] = await Promise.all([revision - 1, revision].map((at) => readLayer(place, { revision: at })));
-  const [from = '', to = ''] = [before, after].map((layer) => (layer ? pretty(layer.text) + '\n' : ''));
-  const patch = structuredPatch('', '', ...forDiff(from, to), '', '', { context: 3, timeout: DIFF_MS_MAX });
-  if (!patch) throw new Error('The documents differ too much to be compared here. Use guardian diff.');
-  return patch.hunks.flatMap(({ oldStart, lines }) => (oldStart > 1 ? ['@@', ...lines] : lines)).join('\n');
+  return difference(before?.text, after?.text);
 }
 
 function Differences({ place, revision }: { place: ConfigPlace; revision: number }): ReactElement {

@@ -1,0 +1,15 @@
+// The differences between two documents, for the component `Diff`.
+import { structuredPatch } from 'diff';
+import { forDiff } from '../json/secret';
+import { pretty } from '../json/text';
+
+/** Comparing two large, unrelated documents would freeze the page. */
+const DIFF_MS_MAX = 2000;
+
+/** Empty if the documents are the same. An absent document has no lines. */
+export function difference(before: string | undefined, after: string | undefined): string {
+  const [from = '', to = ''] = [before, after].map((text) => (text ? pretty(text) + '\n' : ''));
+  const patch = structuredPatch('', '', ...forDiff(from, to), '', '', { context: 3, timeout: DIFF_MS_MAX });
+  if (!patch) throw new Error('The documents differ too much to be compared here. Use guardian diff.');
+  return patch.hunks.flatMap(({ oldStart, lines }) => (oldStart > 1 ? ['@@', ...lines] : lines)).join('\n');
+}

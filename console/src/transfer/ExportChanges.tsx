@@ -1,0 +1,145 @@
+// What the import of an export would change. Its dry run has no differences, so the page compares the documents itself.
+import { useQuery } from '@tanstack/react-query';
+import { useMemo, useState, type ReactElement, type ReactNode } from 'react';
+import { difference } from '../activity/difference';
+import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
+import { hasCode } from '../api/transport';
+import { readLayer } from '../config/source';
+import { concealed, isSealed, sealedValues } from '../json/secret';
+import { stepsOf, textAt } from '../json/text';
+import { Badge, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
+import { Diff } from '../ui/Diff';
+import { valueName } from '../ui/format';
+import { Facts } from '../ui/layout';
+import { Loaded, Notice } from '../ui/states';
+import type { ExportFile } from './files/read';
+import { inspect, isWithin } from './suspects';
+
+/** The server lists no more effects than this. */
+const EFFECTS_MAX = 1000;
+const SUSPECTS_SHOWN = 20;
+const ACTIONS: Record<string, string> = { create: 'new', update: 'replaces', delete: 'deletes' };
+
+const contentOf = (line: string): string => textAt(line, ['config', 'content']) ?? 'null';
+const withinProject = ({ name }: Schemas['Effect']): string => name.slice(name.indexOf('/') + 1);
+
+async function compare(place: ConfigPlace, file: ExportFile): Promise<string> {
+  const stored = await readLayer(place, { layer: 'own' }).catch((error: unknown) =>
+    hasCode(error, 'environment_not_found') ? undefined : Promise.reject(error),
+  );
+  const config = file.configs.get(`${place.environment}/${place.key}`);
+  if (!config) return difference(stored?.text, undefined);
+  const content = contentOf(config.line);
+  const plain = [...config.secrets, ...sealedValues(stored?.text ?? '').keys()].filter((pointer) => {
+    const value = textAt(content, stepsOf(pointer));
+    return value !== undefined && !isSealed(value);
+  });
+  return difference(stored?.text, concealed(content, plain, '"(secret from the file)"'));
+}
+
+function Comparison({ place, file }: { place: ConfigPlace; file: ExportFile }): ReactElement {
+  const queryKey = [request('get', CONFIG, { path: place }).url, 'import'];
+  return (
+    <Loaded query={useQuery({ queryKey, queryFn: () => compare(place, file), gcTime: 0 })}>
+      {(text) =>
+        text ? <Diff text={text} /> : <p className="muted">The values stay. Its schema or its inheritance changes.</p>
+      }
+    </Loaded>
+  );
+}
+
+function Item({
+  project,
+  effect,
+  file,
+}: {
+  project: string;
+  effect: Schemas['Effect'];
+  file: ExportFile;
+}): ReactElement {
+  const [isOpen, setOpen] = useState(false);
+  const [environment = '', ...key] = withinProject(effect).split('/');
+  const isConfig = effect.kind === 'config';
+  const head = (
+    <>
+      {isConfig ? <EnvironmentBadge name={environment} /> : effect.kind}{' '}
+      <code>{isConfig ? key.join('/') : withinProject(effect)}</code>{' '}
+      <Badge tone={effect.action === 'create' ? 'good' : effect.action === 'delete' ? 'bad' : 'warn'}>
+        {ACTIONS[effect.action] ?? effect.action}
+      </Badge>
+    </>
+  );
+  return (
+    <li>
+      {isConfig ? (
+        <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+          <summary>{head}</summary>
+          {isOpen && <Comparison place={{ project, environment, key: key.join('/') }} file={file} />}
+        </details>
+      ) : (
+        head
+      )}
+    </li>
+  );
+}
+
+export function Counts({ report, reached }: { report: Schemas['ImportReport']; reached: string[] }): ReactNode {
+  const words = ({ created, updated, deleted, unchanged }: Schemas['ImportCounts']): string =>
+    Object.entries({ new: created, replaced: updated, deleted, unchanged })
+      .flatMap(([word, count]) => (count > 0 ? `${count.toLocaleString('en')} ${word}` : []))
+      .join(', ') || 'None';
+  return (
+    <Facts
+      facts={{
+        Configs: words(report.configs),
+        Environments: words(report.environments),
+        'Schema versions': words(report.schemas),
+        ...(reached.length > 0 && { 'It reaches': <EnvironmentBadges names={reached} /> }),
+      }}
+    />
+  );
+}
+
+export function ExportChanges({
+  project,
+  effects,
+  file,
+}: {
+  project: string;
+  effects: Schemas['Effect'][];
+  file: ExportFile;
+}): ReactElement {
+  const suspects = useMemo(
+    () =>
+      effects.map(withinProject).flatMap((name) => {
+        const config = file.configs.get(name);
+        const found = config ? inspect(name, contentOf(config.line)).suspects : [];
+        return found
+          .filter((pointer) => !isWithin(pointer, config?.secrets ?? []))
+          .map((pointer) => `${name} ${valueName(pointer)}`);
+      }),
+    [effects, file],
+  );
+  return (
+    <>
+      {suspects.length > 0 && (
+        <Notice tone="warn">
+          These values look like passwords, and the file does not mark them as secret:{' '}
+          <code>{suspects.slice(0, SUSPECTS_SHOWN).join(', ')}</code>
+          {suspects.length > SUSPECTS_SHOWN && ` and ${suspects.length - SUSPECTS_SHOWN} more`}.{' '}
+          <code>guardian import --seal</code> would make them secret.
+        </Notice>
+      )}
+      <ul className="panel imported" aria-label="Changes">
+        {effects.map((effect, at) => (
+          <Item key={`${at} ${effect.name}`} project={project} effect={effect} file={file} />
+        ))}
+      </ul>
+      {effects.length >= EFFECTS_MAX && (
+        <Notice tone="warn">
+          Only the first 1,000 changes are listed and searched for passwords. The counts have all.
+        </Notice>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,193 @@
+// Imports an export of Guardian: its dry run first, then the import or its proposal. It cannot use the usual review: an
+// import takes no idempotency key, is not atomic, and its dry run has no differences.
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { useId, useState, type ReactElement } from 'react';
+import { useLocation } from 'wouter';
+import { reload, useWriteRefusal } from '../api/queries';
+import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
+import { open } from '../api/session';
+import { ApiError, read } from '../api/transport';
+import { dryRun, mustPropose } from '../review/dryRun';
+import { Demands } from '../review/ways';
+import { changeHref } from '../shell/links';
+import { Button, Checkbox, Field, Select } from '../ui/controls';
+import { announce } from '../ui/dialogs';
+import { counted, sentence } from '../ui/format';
+import { Section } from '../ui/layout';
+import { Failure, Failures, Loading, Notice, Violations } from '../ui/states';
+import { Counts, ExportChanges } from './ExportChanges';
+import type { ExportFile } from './files/read';
+
+/** The server ends an import after nine minutes. */
+const IMPORT_MS_MAX = 10 * 60_000;
+const OVERTAKEN = new Error('The project has changed meanwhile, so nothing was imported. Check the changes again.');
+const MODES: [string, string][] = [
+  ['merge', 'Add and replace'],
+  ['create', 'Only add: refuse what differs'],
+  ['replace', 'Add, replace, and delete what the file lacks'],
+];
+
+interface Props {
+  project: string;
+  name: string;
+  file: ExportFile;
+  onClose: () => void;
+}
+
+function Refusal({ error, retry }: { error: Error; retry?: () => unknown }): ReactElement {
+  const { refused = [], total = 0 } = (error instanceof ApiError && error.problem?.body) || {};
+  if (refused.length === 0) return <Failure error={error} retry={retry} />;
+  return (
+    <>
+      <Failure error={error} />
+      <ul className="failures" aria-label="Refused lines">
+        {refused.map(({ line, detail, errors, failures }, at) => (
+          <li key={at}>
+            <strong>{line > 0 ? `Line ${line}` : 'At the end'}:</strong> {sentence(detail)}
+            {errors && <Violations errors={errors} />}
+            {failures && <Failures failures={failures} />}
+          </li>
+        ))}
+        {(total ?? 0) > refused.length && <li>And {counted((total ?? 0) - refused.length, 'more line')}.</li>}
+      </ul>
+    </>
+  );
+}
+
+function Secrets({ project, file }: Pick<Props, 'project' | 'file'>): ReactElement | null {
+  const secret = [...file.configs.values()].filter(({ secrets }) => secrets.length > 0);
+  if (secret.length === 0) return null;
+  const isEncrypted = secret.some(({ line }) => line.includes('"guardian:secret:v1:'));
+  return (
+    <Notice tone={isEncrypted && file.header.project === project ? undefined : 'warn'}>
+      The file has secrets in {counted(secret.length, 'config')}.{' '}
+      {isEncrypted
+        ? `They replace the stored ones. They are encrypted, and valid only in the project where they were made: to move them, export them in plaintext.`
+        : 'They are in plaintext. They replace the stored ones, and are secret again after the import.'}
+    </Notice>
+  );
+}
+
+export function ExportImport({ project, name, file, onClose }: Props): ReactElement {
+  const [, navigate] = useLocation();
+  const [mode, setMode] = useState('merge');
+  const [changesBases, setChangesBases] = useState(false);
+  const [[message, setMessage], [typed, setTyped]] = [useState(`Import ${name}`), useState('')];
+  const { project: origin, environment, revision } = file.header;
+  const [id, denial] = [useId(), useWriteRefusal(project, environment)];
+  const query = { mode, bases: changesBases ? 'change' : undefined };
+  const headers = { 'Content-Type': 'application/x-ndjson' };
+  const call: ApiRequest = {
+    ...request('post', '/projects/{project}/import', { path: { project }, query, headers }),
+    body: file.text,
+  };
+  const trial = useQuery({
+    queryKey: ['dry run', id, query],
+    queryFn: () => dryRun(call),
+    enabled: !denial,
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+  const verdict = trial.error ? undefined : trial.data;
+  const [report, effects] = [verdict?.result as Schemas['ImportReport'] | undefined, verdict?.result.effects ?? []];
+  const deletes = !!report && [report.environments, report.schemas, report.configs].some(({ deleted }) => deleted > 0);
+  const isGated = !!verdict && mustPropose(verdict);
+  const importing = useMutation({
+    mutationFn: async (propose: boolean) => {
+      // An import has no precondition, and the page may have been open for long.
+      const fresh = await dryRun(call);
+      if (JSON.stringify(fresh.result.effects) !== JSON.stringify(effects)) throw OVERTAKEN;
+      const exact = withQuery(call, { message: message.trim(), propose: propose || undefined });
+      return read<Schemas['ChangeRequest']>(await open(exact, AbortSignal.timeout(IMPORT_MS_MAX)));
+    },
+    onSuccess: ({ status, body }) => {
+      announce(status === 202 ? `The import is proposed as #${body.id}.` : `${name} is imported.`);
+      onClose();
+      if (status === 202) navigate(changeHref(project, body.id));
+    },
+    // The dry run then shows what is left to do.
+    onError: () => void trial.refetch(),
+    onSettled: () => void reload(),
+    gcTime: 0,
+  });
+  const obstacle = trial.error
+    ? 'The server refuses this file.'
+    : !verdict || trial.isFetching
+      ? 'The server is checking the file.'
+      : effects.length === 0
+        ? 'There is nothing to change.'
+        : deletes && typed.trim() !== project && `Type ${project} to confirm the deletions.`;
+  return (
+    <Section
+      title={name}
+      summary={`An export of ${environment ? `the environment ${environment} of ` : ''}the project ${origin}${revision ? ` at revision ${revision}` : ''}. It goes into ${environment ? `the environment ${environment}` : 'the environments with the same names'} in ${project}.`}
+      actions={<Button onClick={onClose}>Remove the file</Button>}
+    >
+      <div className="filters">
+        <Select label="What to do" value={mode} options={MODES} onChange={(event) => setMode(event.target.value)} />
+        <Checkbox
+          label="Give environments the bases that the file has"
+          checked={changesBases}
+          onChange={(event) => setChangesBases(event.target.checked)}
+        />
+      </div>
+      <Secrets project={project} file={file} />
+      {denial ? (
+        <Notice>{denial}</Notice>
+      ) : trial.error ? (
+        <Refusal error={trial.error} retry={trial.refetch} />
+      ) : (
+        !report && <Loading />
+      )}
+      {report && (
+        <>
+          <Notice>
+            {effects.length === 0
+              ? `Nothing would change: ${project} has all of this already.`
+              : isGated
+                ? 'This is what the change request would do. It can change only configs, not environments or schemas.'
+                : 'This is what the import would do. It is made in steps: if one is refused, the earlier ones stay. Configs of environments with bases meet their schemas only then.'}
+          </Notice>
+          <Counts report={report} reached={verdict?.result.impact?.environments ?? []} />
+          {verdict?.result.impact?.warnings?.map((warning) => (
+            <Notice key={warning} tone="warn">
+              {sentence(warning)}
+            </Notice>
+          ))}
+          {effects.length > 0 && <ExportChanges project={project} effects={effects} file={file} />}
+        </>
+      )}
+      {verdict && <Demands verdict={verdict} bypass={{ waive: [] }} />}
+      {importing.error && (
+        <>
+          <Refusal error={importing.error} />
+          {importing.error !== OVERTAKEN && (
+            <Notice tone="warn">
+              {importing.variables
+                ? 'Look at the change requests before you try again: each proposal opens a new one.'
+                : 'A part of the file may have been imported. Importing it again changes only the rest.'}
+            </Notice>
+          )}
+        </>
+      )}
+      <footer className="row import-actions">
+        {deletes && (
+          <Field
+            label={`Type ${project} to confirm the deletions`}
+            value={typed}
+            onChange={(event) => setTyped(event.target.value)}
+          />
+        )}
+        <Field label="Message" maxLength={1000} value={message} onChange={(event) => setMessage(event.target.value)} />
+        <Button
+          tone={deletes ? 'danger' : 'primary'}
+          refusal={denial ?? obstacle}
+          aria-busy={importing.isPending}
+          onClick={() => importing.isPending || importing.mutate(isGated)}
+        >
+          {isGated ? 'Propose' : 'Import'}
+        </Button>
+      </footer>
+    </Section>
+  );
+}

@@ -1,0 +1,105 @@
+// `.env` files and Java's properties, by the rules of docs/files.md. Both become one object of strings.
+import { EMPTY, FileFault, repeated } from './fault';
+
+interface Entry {
+  name: string;
+  value: string;
+  line: number;
+}
+
+/** Only some readers of a `.env` file replace `$NAME`, so the user has to say that it is text. */
+export class VariableFault extends FileFault {}
+
+const ESCAPES: Record<string, string> = { n: '\n', r: '\r', t: '\t' };
+const VARIABLE = /\$[A-Za-z_{(]/;
+
+function distinct(entries: Entry[]): Entry[] {
+  if (entries.length === 0) throw new FileFault(EMPTY);
+  const lines = new Map<string, number>();
+  for (const { name, line } of entries) {
+    const first = lines.get(name);
+    if (first) throw repeated(name, first, line);
+    lines.set(name, line);
+  }
+  return entries;
+}
+
+function objectOf(entries: Entry[]): string {
+  return `{${entries.map(({ name, value }) => `${JSON.stringify(name)}:${JSON.stringify(value)}`).join(',')}}`;
+}
+
+/** The value at the start of `text`, and how many characters it takes up to the end of its last line. */
+function envValue(text: string, line: number): { value: string; length: number; hasVariable: boolean } {
+  const quote = /^[ \t]*(['"`“„‘])/.exec(text)?.[1];
+  if (!quote) {
+    const [whole = ''] = text.split('\n', 1);
+    const value = whole.replace(/[ \t]#.*/s, '').replace(/^[ \t]+|[ \t]+$/g, '');
+    return { value, length: whole.length, hasVariable: VARIABLE.test(value) };
+  }
+  if (quote === '`') throw new FileFault('A shell would run this value. Put single quotes around it.', line);
+  if (!`'"`.includes(quote)) throw new FileFault(`The value begins with a typographic quote. Use " or '.`, line);
+  const pattern = quote === '"' ? /^[ \t]*"([^"\\]*(?:\\.[^"\\]*)*)"([^\n]*)/s : /^[ \t]*'([^']*)'([^\n]*)/;
+  const [whole, inner = '', after = ''] = pattern.exec(text) ?? [];
+  if (!whole) throw new FileFault('The quote is not closed.', line);
+  if (!/^[ \t]*(#|$)/.test(after))
+    throw new FileFault('Text follows the closing quote. Put the whole value in one pair of quotes.', line);
+  if (quote === "'") return { value: inner, length: whole.length, hasVariable: false };
+  const value = inner.replace(/\\([nrt\\"$`])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
+  return { value, length: whole.length, hasVariable: VARIABLE.test(inner.replace(/\\./gs, ' ')) };
+}
+
+export function readEnv(source: string, keepsVariables: boolean): string {
+  const entries: Entry[] = [];
+  for (let [rest, line] = [source.replace(/\r\n?/g, '\n'), 1]; rest;) {
+    const [first = ''] = rest.split('\n', 1);
+    let end = first.length;
+    if (!/^[ \t]*(#|$)/.test(first)) {
+      const [left, name = ''] = /^[ \t]*(?:export[ \t]+)?([\p{Alphabetic}\p{N}_.-]+)[ \t]*=/u.exec(first) ?? [];
+      if (!left) throw new FileFault('A line must be NAME=VALUE. A name has only letters, digits and _ . -', line);
+      const { value, length, hasVariable } = envValue(rest.slice(left.length), line);
+      if (hasVariable && !keepsVariables)
+        throw new VariableFault(
+          `The value of ${name} has a variable such as $NAME. Write its value, or keep it as text.`,
+          line,
+        );
+      entries.push({ name, value, line });
+      end = left.length + length;
+    }
+    line += rest.slice(0, end).split('\n').length;
+    rest = rest.slice(end + 1);
+  }
+  return objectOf(distinct(entries));
+}
+
+function unescaped(text: string, line: number): string {
+  const plain = text.replace(/\\(u[0-9a-fA-F]{4}|.)/gs, (_, escape: string) => {
+    if (escape === 'u') throw new FileFault('\\u needs four hexadecimal digits. Write a backslash as \\\\.', line);
+    return escape.length > 1
+      ? String.fromCharCode(parseInt(escape.slice(1), 16))
+      : ({ ...ESCAPES, f: '\f' }[escape] ?? escape);
+  });
+  if (/\p{Surrogate}/u.test(plain)) throw new FileFault('An escape \\u is only half of a character.', line);
+  return plain;
+}
+
+/** As `java.util.Properties` reads them. Sorted, as by `guardian import`, so that another order changes no config. */
+export function readProperties(source: string): string {
+  const lines = source.split(/\r\n?|\n/).map((line) => line.replace(/^[ \t\f]+/, ''));
+  const entries: Entry[] = [];
+  let hasSections = false;
+  for (let at = 0; at < lines.length; at += 1) {
+    const line = at + 1;
+    let text = lines[at] ?? '';
+    hasSections ||= entries.length > 0 && /^[#!]---\s*$/.test(text);
+    if (/^[#!]/.test(text)) continue;
+    while (/(?<!\\)(\\\\)*\\$/.test(text)) text = text.slice(0, -1) + (lines[(at += 1)] ?? '');
+    if (!text) continue;
+    if (['\ufeff', '\x1a'].includes(text.charAt(0)))
+      throw new FileFault('The line begins with an invisible mark. Remove it.', line);
+    const [, name = '', value = ''] = /^((?:\\.|[^\\=: \t\f])*)[ \t\f]*[=:]?[ \t\f]*(.*)/s.exec(text) ?? [];
+    if (hasSections && /^spring\.(config\.activate\.|profiles)/.test(name))
+      throw new FileFault('The file has sections for profiles of Spring. Use guardian import --from spring.', line);
+    entries.push({ name: unescaped(name, line), value: unescaped(value, line), line });
+  }
+  return objectOf(distinct(entries).sort((a, b) => (a.name < b.name ? -1 : 1)));
+}
