@@ -10,6 +10,7 @@ import { ANY } from '../json/shape';
 import { compact, parse, pretty } from '../json/text';
 import { review } from '../review/Review';
 import { href } from '../shell/links';
+import { checkedPrefix } from '../transfer/keys';
 import { Button, Field, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { PageHead } from '../ui/layout';
@@ -19,6 +20,9 @@ import { BUILT_IN_REFUSAL, isBuiltIn } from './builtIn';
 const SCHEMA = '/projects/{project}/schemas/{schema}';
 /** Inference reads at most this many documents. */
 const SAMPLES_MAX = 1000;
+
+const NAME = /^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/;
+const NAME_RULE = 'A name has up to 63 lower-case letters and digits, with . _ or - between them.';
 
 interface Draft {
   name: string;
@@ -62,6 +66,7 @@ export default function SchemaEditorPage({ project, name }: { project: string; n
     text: pretty(current.data?.raw('schema') ?? '{"type":"object","properties":{}}'),
   };
   const fault = useMemo(() => parse(draft.text).fault, [draft.text]);
+  const isMisnamed = !name && draft.name !== '' && !NAME.test(draft.name);
   const leave = (to: string): void => {
     setDraft(undefined);
     navigate(href(`/projects/${project}/schemas`, { name: to }));
@@ -79,7 +84,7 @@ export default function SchemaEditorPage({ project, name }: { project: string; n
         />
       ),
       action: async ({ text }) =>
-        setDraft({ ...draft, text: inferSchema(await samples(project, environments, text('prefix'))) }),
+        setDraft({ ...draft, text: inferSchema(await samples(project, environments, checkedPrefix(text('prefix')))) }),
     });
   const startReview = (): void => {
     const body = { schema: new RawJson(compact(draft.text)), mode: draft.mode };
@@ -123,6 +128,7 @@ export default function SchemaEditorPage({ project, name }: { project: string; n
           <Field
             label="Name"
             value={draft.name}
+            aria-invalid={isMisnamed}
             onChange={(event) => setDraft({ ...draft, name: event.target.value })}
           />
         )}
@@ -140,13 +146,21 @@ export default function SchemaEditorPage({ project, name }: { project: string; n
           <Button onClick={() => leave(name)}>{stored ? 'Discard draft' : 'Cancel'}</Button>
           <Button
             tone="primary"
-            refusal={refusal ?? (fault ? 'Correct the syntax first.' : !draft.name && 'Give the schema a name.')}
+            refusal={
+              refusal ??
+              (fault
+                ? 'Correct the syntax first.'
+                : isMisnamed
+                  ? 'Correct the name first.'
+                  : !draft.name && 'Give the schema a name.')
+            }
             onClick={startReview}
           >
             Review
           </Button>
         </div>
       </div>
+      {isMisnamed && <Notice tone="warn">{NAME_RULE}</Notice>}
       {draft.version !== version && (
         <Notice tone="warn">
           <div className="row">

@@ -6,6 +6,7 @@ import { request, type Schemas } from '../api/request';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
 import { configHref, href, useQueryString } from '../shell/links';
+import { checkedPrefix } from '../transfer/keys';
 import { Badge, Button, Copyable, EnvironmentBadge, Field, Select, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { ask } from '../ui/dialogs';
@@ -13,6 +14,8 @@ import { author } from '../ui/format';
 import { PageHead, PagedList, PagedTable, Tabs } from '../ui/layout';
 import { Empty, Failures, Loaded } from '../ui/states';
 import { BUILT_IN_REFUSAL, FLAG_SCHEMA, isBuiltIn } from './builtIn';
+import { DeleteSchema } from './DeleteSchema';
+import { Unbind } from './Unbind';
 import '../config/config.css';
 
 const SCHEMA = '/projects/{project}/schemas/{schema}';
@@ -58,23 +61,32 @@ function Versions({ path }: Props): ReactElement {
 }
 
 function Bound({ path }: Props): ReactElement {
+  const list = usePaged(request('get', `${SCHEMA}/configs`, { path }));
+  const environments = [...new Set(list.items.map(({ environment }) => environment))];
   return (
-    <PagedTable
-      label="Bound configs"
-      list={usePaged(request('get', `${SCHEMA}/configs`, { path }))}
-      empty={
-        <Empty title="No config is bound to this schema">Bind configs, and every change to them is checked.</Empty>
-      }
-      columns={{
-        Key: ({ environment, key }) => (
-          <Link href={configHref({ project: path.project, environment, key })}>
-            <code>{key}</code>
-          </Link>
-        ),
-        Environment: (item) => <EnvironmentBadge name={item.environment} />,
-        Follows: (item) => (item.pinned_version ? `Version ${item.pinned_version}` : 'The newest version'),
-      }}
-    />
+    <>
+      <PagedTable
+        label="Bound configs"
+        list={list}
+        empty={
+          <Empty title="No config is bound to this schema">Bind configs, and every change to them is checked.</Empty>
+        }
+        columns={{
+          Key: ({ environment, key }) => (
+            <Link href={configHref({ project: path.project, environment, key })}>
+              <code>{key}</code>
+            </Link>
+          ),
+          Environment: (item) => <EnvironmentBadge name={item.environment} />,
+          Follows: (item) => (item.pinned_version ? `Version ${item.pinned_version}` : 'The newest version'),
+        }}
+      />
+      {environments.length > 0 && (
+        <div>
+          <Unbind {...path} environments={environments} />
+        </div>
+      )}
+    </>
   );
 }
 
@@ -110,7 +122,7 @@ function bind({ project, schema }: Props['path'], environments: Schemas['Environ
     action: async ({ text }) => {
       const [path, body] = [
         { project, environment: text('environment') },
-        { prefixes: [text('prefix')], schema: { name: schema } },
+        { prefixes: [checkedPrefix(text('prefix'))], schema: { name: schema } },
       ];
       const call = request('post', '/projects/{project}/environments/{environment}/bindings', { path, body });
       review({
@@ -134,6 +146,7 @@ function Schema({ path }: Props): ReactElement {
     <>
       <PageHead title={schema} isCode beside={<Badge>{isFixed ? 'built-in schema' : 'schema'}</Badge>}>
         <CopyAs call={request('get', SCHEMA, { path })} command={['schema', 'get', schema, '-p', project]} />
+        <DeleteSchema {...path} />
         <Button refusal={refusals('config:document:write')} onClick={() => bind(path, environments)}>
           Bind configs
         </Button>
