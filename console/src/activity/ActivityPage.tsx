@@ -4,13 +4,16 @@ import { pagesOf, useEnvironments, usePaged, useWriteRefusal } from '../api/quer
 import { request, type Schemas } from '../api/request';
 import { review } from '../review/Review';
 import { useQueryString } from '../shell/links';
+import { checkedPrefix, prefixFault } from '../transfer/keys';
 import { Button, Field, Select } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { ask } from '../ui/dialogs';
 import { PageHead, PagedList } from '../ui/layout';
 import { Empty, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
+import { useAuthors } from './authors';
 import { ChangeEntry } from './ChangeEntry';
+import { period } from './period';
 import { undo } from './undo';
 
 const ACTIVITY = '/projects/{project}/activity';
@@ -54,7 +57,10 @@ function returnToTime(project: string, environments: Schemas['Environment'][], c
     ),
     action: async ({ text }) => {
       const [environment, time] = [text('environment'), new Date(text('time'))];
-      const body = { to_revision: await revisionAt(project, environment, time), prefix: text('prefix') || undefined };
+      const body = {
+        to_revision: await revisionAt(project, environment, time),
+        prefix: checkedPrefix(text('prefix')) || undefined,
+      };
       const base = environments.find(({ name }) => name === environment)?.base;
       review({
         title: `Return ${environment} to ${time.toLocaleString()}`,
@@ -102,8 +108,13 @@ export default function ActivityPage({ project }: { project: string }): ReactEle
   const { get, set } = useQueryString();
   const [typed, setTyped] = useState(get('prefix'));
   const [environment, prefix] = [get('env'), useDebounced(get('prefix'), 150)];
-  const call = request('get', ACTIVITY, { path: { project }, query: { environment, prefix } });
-  const [list, environments] = [usePaged(call), useEnvironments(project)];
+  const [actor, { fault: dateFault, ...times }] = [get('actor'), period(get('from'), get('to'))];
+  const call = request('get', ACTIVITY, { path: { project }, query: { environment, prefix, actor, ...times } });
+  const fault = dateFault ?? prefixFault(prefix);
+  const [list, environments] = [usePaged(fault ? undefined : call), useEnvironments(project)];
+  const authors = useAuthors(project, list.items, actor);
+  // The command `log` has no such filters.
+  const isNarrowed = !!(actor || get('from') || get('to'));
   const refusal = useWriteRefusal(project, environment);
   const command = [
     'log',
@@ -118,7 +129,7 @@ export default function ActivityPage({ project }: { project: string }): ReactEle
         title="Activity"
         summary="Every change to configs, the newest first. An environment includes what reached it from its bases."
       >
-        <CopyAs call={call} command={command} />
+        <CopyAs call={call} command={isNarrowed ? undefined : command} />
         <Button refusal={refusal} onClick={() => returnToTime(project, environments, environment, prefix)}>
           Return to a time
         </Button>
@@ -139,28 +150,49 @@ export default function ActivityPage({ project }: { project: string }): ReactEle
             set({ prefix: event.target.value.trim() });
           }}
         />
+        <Select
+          label="Author"
+          value={actor}
+          options={[['', 'Anyone'], ...authors]}
+          onChange={(event) => set({ actor: event.target.value })}
+        />
+        <Field
+          label="First day"
+          type="date"
+          value={get('from')}
+          onChange={(event) => set({ from: event.target.value })}
+        />
+        <Field label="Last day" type="date" value={get('to')} onChange={(event) => set({ to: event.target.value })} />
       </div>
-      <PagedList
-        list={list}
-        empty={
-          <Empty title="Nothing has changed here yet">
-            Changes appear as they happen, each with its author and message.
-          </Empty>
-        }
-      >
-        {(changes) => (
-          <ol className="panel" aria-label="Changes">
-            {changes.map((change) => (
-              <Entry
-                key={`${change.revision}/${change.environment}/${change.key}`}
-                project={project}
-                change={change}
-                viewer={environment}
-              />
-            ))}
-          </ol>
-        )}
-      </PagedList>
+      {fault ? (
+        <Notice tone="warn">{fault}</Notice>
+      ) : (
+        <PagedList
+          list={list}
+          empty={
+            isNarrowed || prefix ? (
+              <Empty title="No change matches these filters">Days are those of your time zone.</Empty>
+            ) : (
+              <Empty title="Nothing has changed here yet">
+                Changes appear as they happen, each with its author and message.
+              </Empty>
+            )
+          }
+        >
+          {(changes) => (
+            <ol className="panel" aria-label="Changes">
+              {changes.map((change) => (
+                <Entry
+                  key={`${change.revision}/${change.environment}/${change.key}`}
+                  project={project}
+                  change={change}
+                  viewer={environment}
+                />
+              ))}
+            </ol>
+          )}
+        </PagedList>
+      )}
     </>
   );
 }

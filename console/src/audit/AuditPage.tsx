@@ -3,11 +3,12 @@ import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { subjectOf } from '../access/fields';
-import { usePaged, useRefusals } from '../api/queries';
-import { request, type ApiRequest, type Schemas } from '../api/request';
-import { open, send } from '../api/session';
+import { POLL_MS, usePaged, useRefusals } from '../api/queries';
+import { request, type Schemas } from '../api/request';
+import { send } from '../api/session';
 import { pretty } from '../json/text';
 import { useQueryString } from '../shell/links';
+import { fetchFile } from '../transfer/fetchFile';
 import { Badge, Button, Copyable, Field, Select, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { tell } from '../ui/dialogs';
@@ -17,12 +18,6 @@ import { Facts, PageHead, PagedTable } from '../ui/layout';
 import { Empty, Failure, Notice } from '../ui/states';
 
 const FILTERS = ['actor', 'action', 'resource', 'outcome', 'from', 'until'];
-const EXPORT_MS_MAX = 10 * 60_000;
-
-async function download(call: ApiRequest, type: string, name: string): Promise<void> {
-  const response = await open({ ...call, headers: { Accept: type } }, AbortSignal.timeout(EXPORT_MS_MAX));
-  saveFile(await response.blob(), name);
-}
 
 function showRecord(record: Schemas['AuditRecord']): void {
   const { number, actor, address, user_agent, request_id, revision, created_at, detail } = record;
@@ -53,8 +48,8 @@ export default function AuditPage({ project }: { project?: string }): ReactEleme
   const refusal = useRefusals({ project })('audit:record:read');
   const verification = useMutation({ mutationFn: () => send(request('get', '/audit/verification')) });
   const exporting = useMutation({
-    mutationFn: ([type, extension]: [string, string]) =>
-      download(call, type, `audit-${project ?? 'platform'}.${extension}`),
+    mutationFn: async ([type, extension]: [string, string]) =>
+      saveFile(await fetchFile(call, type), `audit-${project ?? 'platform'}.${extension}`),
   });
   const filtering = useMutation({
     mutationFn: async (entries: (readonly [string, string])[]) => {
@@ -69,7 +64,7 @@ export default function AuditPage({ project }: { project?: string }): ReactEleme
     <>
       <PageHead
         title={project ? 'Audit' : 'Platform audit'}
-        summary="Every change, sign-in and refusal. An export has at most 100,000 records."
+        summary="Every change, sign-in and refusal. New records appear by themselves. An export has at most 100,000 records."
       >
         <CopyAs call={call} />
         <Button refusal={refusal} onClick={() => exporting.mutate(['text/csv', 'csv'])}>
@@ -120,7 +115,7 @@ export default function AuditPage({ project }: { project?: string }): ReactEleme
       </form>
       <PagedTable
         label="Audit records"
-        list={usePaged(call)}
+        list={usePaged(call, { pollMs: POLL_MS })}
         empty={
           <Empty title="No record matches">
             A * at the end of an action or a resource matches any rest. A change appears within seconds.
