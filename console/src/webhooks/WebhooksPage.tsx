@@ -2,7 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
-import { POLL_MS, reload, usePaged, useRead, useRefusals } from '../api/queries';
+import { POLL_MS, reload, usePaged, useRead, useRefusals, type Refusals } from '../api/queries';
 import { request, type ApiRequest, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { useQueryString } from '../shell/links';
@@ -14,12 +14,14 @@ import { Facts, PageHead, PagedTable, Section } from '../ui/layout';
 import { Empty, Failure, Loaded, Notice } from '../ui/states';
 import { WEBHOOK, WEBHOOKS, changeWebhook, createWebhook, rotateSecret, skipEvent, type Webhook } from './edit';
 
+const WRITE = 'project:webhook:write';
+
 type Attempt = Schemas['WebhookAttempt'];
 
 interface Props {
   project: string;
   webhook: Webhook;
-  refusal?: string;
+  refusals: Refusals;
 }
 
 function State({ state }: Webhook): ReactElement {
@@ -32,7 +34,8 @@ const environmentsOf = ({ environments }: Webhook): ReactElement | string =>
   environments.length > 0 ? <EnvironmentBadges names={environments} /> : 'All';
 const outcomeOf = ({ status, error }: Attempt): string => (status ? `status ${status}` : (error ?? 'no response'));
 
-function Attempts({ project, webhook, refusal }: Props): ReactElement {
+function Attempts({ project, webhook, refusals }: Props): ReactElement {
+  const refusal = refusals(WRITE);
   const path = { project, webhook: webhook.id };
   const list = usePaged(request('get', `${WEBHOOK}/attempts`, { path }), { pollMs: POLL_MS });
   const sending = useMutation({ mutationFn: (call: ApiRequest<Attempt>) => send(call), onSettled: reload });
@@ -96,7 +99,7 @@ function Attempts({ project, webhook, refusal }: Props): ReactElement {
               {cause === 'event' && !delivered && (
                 <Button
                   aria-label={`Skip ${event_id}`}
-                  refusal={refusal}
+                  refusal={refusals(WRITE, 'change')}
                   onClick={() => skipEvent(project, webhook, event_id)}
                 >
                   Skip
@@ -110,7 +113,8 @@ function Attempts({ project, webhook, refusal }: Props): ReactElement {
   );
 }
 
-function Details({ project, webhook, refusal }: Props): ReactElement {
+function Details({ project, webhook, refusals }: Props): ReactElement {
+  const refusal = refusals(WRITE, 'change');
   const [, navigate] = useLocation();
   const { id, reason, failing_since, previous_secret_expires_at: previous } = webhook;
   const [path, isDisabled] = [{ project, webhook: id }, webhook.state === 'disabled'];
@@ -131,7 +135,7 @@ function Details({ project, webhook, refusal }: Props): ReactElement {
   return (
     <>
       <PageHead title={`Webhook ${id}`} beside={<State {...webhook} />} summary={<code>{webhook.url}</code>}>
-        <Button tone="danger" refusal={refusal} onClick={remove}>
+        <Button tone="danger" refusal={refusals(WRITE)} onClick={remove}>
           Delete
         </Button>
         <Button refusal={refusal} onClick={() => rotateSecret(project, webhook)}>
@@ -165,17 +169,17 @@ function Details({ project, webhook, refusal }: Props): ReactElement {
           ...(previous && new Date(previous) > new Date() && { 'Previous secret ends': <When at={previous} /> }),
         }}
       />
-      <Attempts project={project} webhook={webhook} refusal={refusal} />
+      <Attempts project={project} webhook={webhook} refusals={refusals} />
     </>
   );
 }
 
-function One({ project, id, refusal }: { project: string; id: number; refusal?: string }): ReactElement {
+function One({ project, id, refusals }: { project: string; id: number; refusals: Refusals }): ReactElement {
   const read = useRead(request('get', WEBHOOK, { path: { project, webhook: id } }), POLL_MS);
   return (
     <>
       {!read.data && <PageHead title={`Webhook ${id}`} />}
-      <Loaded query={read}>{({ body }) => <Details project={project} webhook={body} refusal={refusal} />}</Loaded>
+      <Loaded query={read}>{({ body }) => <Details project={project} webhook={body} refusals={refusals} />}</Loaded>
     </>
   );
 }
@@ -218,10 +222,10 @@ function List({ project, refusal }: { project: string; refusal?: string }): Reac
 }
 
 export default function WebhooksPage({ project }: { project: string }): ReactElement {
-  const [id, refusal] = [Number(useQueryString().get('id')), useRefusals({ project })('project:webhook:write')];
+  const [id, refusals] = [Number(useQueryString().get('id')), useRefusals({ project })];
   return id ? (
-    <One key={id} project={project} id={id} refusal={refusal} />
+    <One key={id} project={project} id={id} refusals={refusals} />
   ) : (
-    <List project={project} refusal={refusal} />
+    <List project={project} refusal={refusals(WRITE, 'change')} />
   );
 }

@@ -1,12 +1,12 @@
 // The dialogs that create and change a webhook, and rotate its secret. A secret is shown once.
 import type { ReactElement } from 'react';
+import { showOnce } from '../access/ShownOnce';
 import { useEnvironments } from '../api/queries';
 import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
-import { Checkbox, Copyable, Field, Select } from '../ui/controls';
-import { ask, tell, type FormValues } from '../ui/dialogs';
+import { Checkbox, Field, Select } from '../ui/controls';
+import { ask, type FormValues } from '../ui/dialogs';
 import { listed } from '../ui/format';
-import { Notice } from '../ui/states';
 
 export type Webhook = Schemas['Webhook'];
 
@@ -98,18 +98,18 @@ function Fields({ project, webhook }: { project: string; webhook?: Webhook }): R
 
 function bodyOf({ text, all }: FormValues): Pick<Webhook, 'url' | 'format' | 'events' | 'environments'> {
   const events = [...new Set([...all('events'), ...(listed(text('types')) ?? [])])];
+  if (!/^https?:\/\/[!-~]+$/.test(text('url')))
+    throw new Error('The URL must begin with http:// or https://, and have only ASCII characters and no spaces.');
   return { url: text('url'), format: text('format') as Webhook['format'], events, environments: all('environments') };
 }
 
 function showSecret({ id, secret }: Webhook): void {
-  tell(
-    `The secret of webhook ${id}`,
-    <>
-      <Notice tone="warn">Store it now. It is shown only once.</Notice>
-      <Copyable label="Secret" text={secret ?? ''} />
-      <p className="muted">The endpoint verifies each message with it, using any library for Standard Webhooks.</p>
-    </>,
-  );
+  showOnce({
+    title: `The secret of webhook ${id}`,
+    label: 'Secret',
+    text: secret ?? '',
+    about: 'The endpoint verifies each message with it, using any library for Standard Webhooks.',
+  });
 }
 
 export function createWebhook(project: string): void {
