@@ -43,7 +43,8 @@ function Refusal({ error, retry }: { error: Error; retry?: () => unknown }): Rea
       <ul className="failures" aria-label="Refused lines">
         {refused.map(({ line, detail, errors, failures }, at) => (
           <li key={at}>
-            <strong>{line > 0 ? `Line ${line}` : 'At the end'}:</strong> {sentence(detail)}
+            <strong>{line > 0 ? `Line ${line}` : 'At the end'}:</strong>{' '}
+            {sentence(detail.replace('does not meet the precondition', 'exists in another version'))}
             {errors && <Violations errors={errors} />}
             {failures && <Failures failures={failures} />}
           </li>
