@@ -5,6 +5,7 @@ import { reload } from '../api/queries';
 import type { ApiRequest, Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
 import { useDraft } from '../editor/draft';
+import { PlanReminder } from '../editor/FromRequest';
 import { dryRun, mustPropose } from '../review/dryRun';
 import { review } from '../review/Review';
 import { Badge, Button, Checkbox, EnvironmentBadge } from '../ui/controls';
@@ -110,11 +111,16 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
       call: () => call,
       message: message.draft ?? chosen.find((row) => row.message)?.message,
       onMessage: message.setDraft,
-      note: losses.map((row) => (
-        <Notice key={row.id} tone="warn">
-          <strong>{nameOf(row)}:</strong> {row.loss}
-        </Notice>
-      )),
+      note: (
+        <>
+          {losses.map((row) => (
+            <Notice key={row.id} tone="warn">
+              <strong>{nameOf(row)}:</strong> {row.loss}
+            </Notice>
+          ))}
+          <PlanReminder from={parts.find(({ draft }) => draft.from?.hasPlan)?.draft.from} />
+        </>
+      ),
       commands: transactionCommands(parts),
       onConflict: () => {
         announce('Nothing is saved, because a config has changed. All drafts are kept.');

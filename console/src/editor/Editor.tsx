@@ -31,7 +31,7 @@ import {
 import { DocumentForm } from './DocumentForm';
 import { draftIds, useDraft } from './draft';
 import { unfinished, type Fields } from './fields';
-import { FromRequest } from './FromRequest';
+import { FromRequest, PlanReminder } from './FromRequest';
 import { LayerChoices } from './LayerChoices';
 import { Merge } from './Merge';
 import { SecretNotes } from './SecretNotes';
@@ -121,6 +121,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       done: `${place.key} is saved in ${place.environment}.`,
       call: put,
       message: message.draft ?? draft.from?.message,
+      note: <PlanReminder from={draft.from} />,
       onMessage: message.setDraft,
       commands: writeCommands(place, source, secrecy),
       isProposal,

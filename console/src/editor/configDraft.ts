@@ -30,7 +30,7 @@ export interface Draft {
   /** The pointers whose typed secrets a reload has lost. */
   lost?: string[];
   /** The change request that the draft started from. */
-  from?: { id: number; message: string };
+  from?: { id: number; message: string; hasPlan: boolean };
 }
 
 export const draftId = ({ project, environment, key }: ConfigPlace): string => `${project}/${environment}/${key}`;

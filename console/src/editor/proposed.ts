@@ -40,7 +40,7 @@ export function proposedDraft(
   { project, environment, key }: ConfigPlace,
   { source, latest, base }: { source: ConfigSource; latest: WritableLayer; base?: string },
 ): Proposed {
-  const { id, message, state, stale, targets, target_count, effects = [] } = reply.body;
+  const { id, message, plan, state, stale, targets, target_count, effects = [] } = reply.body;
   const isTarget = targets.some((one) => one.kind === 'config' && one.name === key && one.environment === environment);
   const at = effects.findIndex(({ kind, name }) => kind === 'config' && name === `${project}/${environment}/${key}`);
   const action = effects[at]?.action;
@@ -58,6 +58,12 @@ export function proposedDraft(
   const old = before ?? (action === 'create' && source.own ? '{}' : undefined);
   const isOutdated = !isLive && old !== undefined && old !== compact(latest.text) && after !== compact(latest.text);
   const origin = isOutdated ? { ...latest, text: old, precondition: OUTDATED } : latest;
-  const draft = { origin, text, mode: latest.mode, seal: [...sealedValues(text).keys()], from: { id, message } };
+  const draft = {
+    origin,
+    text,
+    mode: latest.mode,
+    seal: [...sealedValues(text).keys()],
+    from: { id, message, hasPlan: !!plan },
+  };
   return { draft, isCompared: isLive || before !== undefined || action === 'create' };
 }
