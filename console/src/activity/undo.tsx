@@ -1,4 +1,5 @@
 // Undoes one change to a layer. Later changes to other values stay.
+import type { ReactNode } from 'react';
 import { CONFIG, RawJson, request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
 import { readLayer, readSource } from '../config/source';
 import { threeWay } from '../json/merge';
@@ -26,17 +27,24 @@ async function reversal(path: ConfigPlace, { revision, version, kind }: Schemas[
   return request('put', CONFIG, { path, headers, body: { content: new RawJson(text), mode: mode ?? 'replace' } });
 }
 
-/** `place` is the config whose own layer the change made. */
+export function undoMessage({ revision, message }: Schemas['HistoryItem']): string {
+  return `Undo revision ${revision}${message && `: ${[...message].slice(0, 200).join('')}`}`;
+}
+
+/** Opens the review of the undo, or fails with the reason. `place` is the config whose own layer the change made. */
+export async function reviewUndo(place: ConfigPlace, change: Schemas['HistoryItem'], note?: ReactNode): Promise<void> {
+  const call = await reversal(place, change);
+  review({
+    title: `Undo a change of ${place.key} in ${place.environment}`,
+    submit: 'Undo the change',
+    done: 'The change is undone.',
+    message: undoMessage(change),
+    note,
+    call: () => call,
+  });
+}
+
+/** As `reviewUndo`, and shows a failure itself. */
 export function undo(place: ConfigPlace, change: Schemas['HistoryItem']): void {
-  reversal(place, change).then(
-    (call) =>
-      review({
-        title: `Undo a change of ${place.key} in ${place.environment}`,
-        submit: 'Undo the change',
-        done: 'The change is undone.',
-        message: `Undo revision ${change.revision}${change.message && `: ${[...change.message].slice(0, 200).join('')}`}`,
-        call: () => call,
-      }),
-    (error: Error) => tell('This change cannot be undone', <Failure error={error} />),
-  );
+  reviewUndo(place, change).catch((error: Error) => tell('This change cannot be undone', <Failure error={error} />));
 }

@@ -13,13 +13,14 @@ import { Icon, type IconName } from '../ui/Icon';
 import { PageHead, PagedList, Table } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
 import { Health } from './Health';
+import { KeyLink, Reads, type InstanceProps } from './Reads';
 import { SilentReaders } from './SilentReaders';
+import { INSTANCES } from './useFleets';
 import './fleet.css';
 
 type Instance = Schemas['Instance'];
 type Counts = Schemas['InstanceCounts'];
 
-const INSTANCES = '/projects/{project}/environments/{environment}/instances';
 const FLEET_POLL_MS = 2000;
 const STATES: Record<keyof Counts, { name: string; meaning: string; icon: IconName; tone: 'good' | 'warn' | 'bad' }> = {
   current: { name: 'Current', meaning: 'run the newest configs', icon: 'check', tone: 'good' },
@@ -52,7 +53,7 @@ function Tiles({ counts }: { counts: Counts }): ReactElement {
   );
 }
 
-function State({ project, instance }: { project: string; instance: Instance }): ReactElement {
+function State({ project, environment, instance }: InstanceProps): ReactElement {
   const { state, rejected, changes } = instance;
   const look = state in STATES ? STATES[state as keyof Counts] : undefined;
   return (
@@ -63,7 +64,7 @@ function State({ project, instance }: { project: string; instance: Instance }): 
       </Badge>
       {rejected?.map(({ key, reason }) => (
         <small key={key}>
-          <code>{key}</code>: {reason}
+          <KeyLink place={{ project, environment, key }} />: {reason}
         </small>
       ))}
       {changes?.map(({ id, state, reason }) => (
@@ -118,14 +119,9 @@ function Instances({
 }): ReactNode {
   const { get, link } = useQueryString();
   const [key, refusal] = [get('key'), useRefusals({ project, environment })('project:enrolment:write')];
-  const reads = ({ keys = [], prefixes = [] }: Instance): ReactNode => {
-    const all = [...keys, ...prefixes.map((prefix) => `${prefix}*`)];
-    return all.length === 0 ? (
-      'All keys'
-    ) : (
-      <code title={all.join(', ')}>{all.slice(0, 2).join(', ') + (all.length > 2 ? ', …' : '')}</code>
-    );
-  };
+  const reads = (instance: Instance): ReactNode => (
+    <Reads project={project} environment={environment} instance={instance} />
+  );
   return (
     <Table
       label="Instances"
@@ -139,7 +135,7 @@ function Instances({
             {duplicate && <Badge tone="warn">two processes have this id</Badge>}
           </div>
         ),
-        State: (instance) => <State project={project} instance={instance} />,
+        State: (instance) => <State project={project} environment={environment} instance={instance} />,
         Health: (instance) => <Health instance={instance} />,
         ...(key ? { Runs: (instance: Instance) => runsText(instance, key) } : { Reads: reads }),
         Labels: ({ labels }) => (
@@ -223,7 +219,7 @@ function Fleet({ project, names }: { project: string; names: string[] }): ReactE
       {first && <Tiles counts={first.counts} />}
       {first?.complete === false && (
         <Notice tone="warn">
-          Instances may be missing: this node has just started, or does not hear from a member.
+          Instances may be missing: this node has just started, or does not hear from another node.
         </Notice>
       )}
       <PagedList
@@ -267,7 +263,7 @@ export default function FleetPage({ project }: { project: string }): ReactElemen
       <PageHead title="Fleet" />
       <Loaded query={environments}>
         {() => (
-          <Empty title="This project has no environment that instances can read">Create one on the page Matrix.</Empty>
+          <Empty title="This project has no environment that instances can read">Create one on the page Configs.</Empty>
         )}
       </Loaded>
     </>

@@ -1,0 +1,42 @@
+// The counts of the instances in several environments, with one request for each.
+import { useQueries } from '@tanstack/react-query';
+import { POLL_MS } from '../api/queries';
+import { request } from '../api/request';
+import { send } from '../api/session';
+import { ApiError } from '../api/transport';
+import { rejectionsOf, type ByKey, type Rejection } from './readers';
+
+export const INSTANCES = '/projects/{project}/environments/{environment}/instances';
+
+export interface FleetCounts {
+  environment: string;
+  counts?: ByKey;
+  rejections: Rejection[];
+  /** Why the counts are missing, old or incomplete. */
+  gap?: string;
+  isLoading: boolean;
+}
+
+export function useFleets(project: string, environments: string[]): FleetCounts[] {
+  const queries = environments.map((environment) => {
+    const call = request('get', INSTANCES, { path: { project, environment }, query: { by_key: true, page_size: 1 } });
+    return {
+      queryKey: [call.url],
+      queryFn: () => send(call),
+      // A refusal ends the polling: each one is a record in the audit.
+      refetchInterval: ({ state: { error } }: { state: { error: Error | null } }) =>
+        error instanceof ApiError && [403, 404].includes(error.status) ? false : POLL_MS,
+    };
+  });
+  return useQueries({ queries }).map(({ data, error, isLoading }, at) => {
+    const [environment, counts] = [environments[at] ?? '', data?.body.by_key];
+    const gaps = [
+      error?.message,
+      data && !counts && 'This server does not count them by key.',
+      data?.body.complete === false && 'This node has just started, or does not hear from another node.',
+      counts?.truncated && 'They read more keys than the server counts.',
+    ];
+    const gap = gaps.find(Boolean) || undefined;
+    return { environment, counts, rejections: rejectionsOf(environment, counts), gap, isLoading };
+  });
+}
