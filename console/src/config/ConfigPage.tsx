@@ -8,13 +8,14 @@ import { masked } from '../json/secret';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
 import { isBuiltIn, schemaLabel } from '../schemas/builtIn';
-import { configHref, editorHref, flagHref, fleetHref, href, useQueryString } from '../shell/links';
+import { configHref, editorHref, flagHref, href, useQueryString } from '../shell/links';
 import { Button, Copyable, EnvironmentBadge, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { Facts, PageHead, Tabs } from '../ui/layout';
 import { Empty, Loaded } from '../ui/states';
 import { Contracts } from './Contracts';
 import { History } from './History';
+import { Readers, Rejections } from './instances';
 import { useSource, type ConfigSource } from './source';
 import { Values } from './Values';
 import './config.css';
@@ -103,9 +104,7 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
     ),
     Changed: <When at={updated_at} />,
     Revision: revision,
-    Fleet: (
-      <Link href={fleetHref(place.project, { env: place.environment, key: place.key })}>Who runs which version</Link>
-    ),
+    'Read by': <Readers place={place} />,
   };
   const document = (
     <div className="documents stack">
@@ -146,6 +145,7 @@ export default function ConfigPage({ place }: { place: ConfigPlace }): ReactElem
       <PageHead title={place.key} isCode beside={<EnvironmentBadge name={place.environment} />} summary={elsewhere}>
         {source.data && <Actions place={place} source={source.data} />}
       </PageHead>
+      <Rejections place={place} />
       <OpenRequests place={place} />
       <Loaded query={source}>{(data) => <Content place={place} source={data} />}</Loaded>
     </>

@@ -51,9 +51,9 @@ export function Values({ place, source }: { place: ConfigPlace; source: ConfigSo
             <table aria-label="Values">
               <thead>
                 <tr>
-                  <th>Path</th>
+                  <th>Field</th>
                   <th>Value</th>
-                  <th>Layer</th>
+                  <th>Set in</th>
                   <th>Last change</th>
                   <th>
                     <span className="unseen">Actions</span>

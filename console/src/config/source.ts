@@ -57,7 +57,7 @@ export async function checkUnused(place: ConfigPlace): Promise<void> {
   const existing = await readLayer(place).catch((error: unknown) => {
     throw hasCode(error, 'invalid_name') ? new Error(KEY_RULE) : error;
   });
-  if (existing) throw new Error(`${place.environment} has ${place.key} already. Open it in the matrix.`);
+  if (existing) throw new Error(`${place.environment} has ${place.key} already. Open it on the page Configs.`);
 }
 
 export async function readSource(place: ConfigPlace): Promise<ConfigSource> {

@@ -1,10 +1,14 @@
-// The first page of a project: its keys by its environments.
+// The first page of a project: what needs attention, and its keys by its environments.
 import { useEffect, useState, type ReactElement } from 'react';
 import { useLocation } from 'wouter';
 import { useEnvironments, usePaged, useRefusals, useWriteRefusal } from '../api/queries';
 import { request } from '../api/request';
+import { Attention } from '../attention/Attention';
+import { openLazily } from '../attention/openLazily';
+import { useTrouble } from '../attention/useTrouble';
 import { checkUnused } from '../config/source';
 import { editorHref, useQueryString } from '../shell/links';
+import { NextStep } from '../start/NextStep';
 import { Button, Checkbox, Field, Select } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { ask, closeDialog } from '../ui/dialogs';
@@ -12,27 +16,13 @@ import { counted } from '../ui/format';
 import { PageHead } from '../ui/layout';
 import { Empty, Failure, Loading } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
-import { askForEnvironment } from './environments';
 import { MatrixTable } from './MatrixTable';
 import './matrix.css';
 
 const PAGE_SIZE = 200;
 
-export function MatrixPage({ project }: { project: string }): ReactElement {
+function NewConfig({ project, environments }: { project: string; environments: string[] }): ReactElement {
   const [, navigate] = useLocation();
-  const { get, set } = useQueryString();
-  const [typed, setTyped] = useState(get('prefix'));
-  const [prefix, differences] = [useDebounced(get('prefix'), 150), get('differences') !== ''];
-  const query = { prefix, differences: differences || undefined, page_size: PAGE_SIZE };
-  const call = request('get', '/projects/{project}/matrix', { path: { project }, query });
-  const { query: matrix, items } = usePaged(call, { keep: true });
-  const [environments, refusals] = [useEnvironments(project), useRefusals({ project })];
-  const first = matrix.data?.pages[0];
-  const { hasNextPage, isFetching, error, fetchNextPage } = matrix;
-  const [lastShown, setLastShown] = useState(0);
-  useEffect(() => {
-    if (hasNextPage && !isFetching && !error && lastShown > items.length - PAGE_SIZE / 2) void fetchNextPage();
-  }, [hasNextPage, isFetching, error, lastShown, items.length, fetchNextPage]);
   const create = (): void =>
     ask({
       title: 'New config',
@@ -45,7 +35,7 @@ export function MatrixPage({ project }: { project: string }): ReactElement {
             required
             hint="Such as checkout.limits. Keys with the same prefix are listed together."
           />
-          <Select label="Environment" name="environment" options={first?.environments.map(({ name }) => name) ?? []} />
+          <Select label="Environment" name="environment" options={environments} />
         </>
       ),
       action: async ({ text }) => {
@@ -55,49 +45,93 @@ export function MatrixPage({ project }: { project: string }): ReactElement {
         navigate(editorHref(place));
       },
     });
-  const noWriter = useWriteRefusal(project);
+  const refusal = useWriteRefusal(project) ?? (environments.length === 0 && 'A config needs an environment.');
+  return (
+    <Button tone="primary" icon="plus" refusal={refusal} onClick={create}>
+      New config
+    </Button>
+  );
+}
+
+function NewEnvironment({ project }: { project: string }): ReactElement {
+  const [environments, refusals] = [useEnvironments(project), useRefusals({ project })];
+  const create = (): void =>
+    void openLazily(async () => (await import('./environments')).askForEnvironment(project, environments));
+  return (
+    <Button refusal={refusals('project:environment:write')} onClick={create}>
+      New environment
+    </Button>
+  );
+}
+
+export function MatrixPage({ project }: { project: string }): ReactElement {
+  const { get, set } = useQueryString();
+  const [typed, setTyped] = useState(get('prefix'));
+  const [prefix, differences] = [useDebounced(get('prefix'), 150), get('differences') !== ''];
+  const query = { prefix, differences: differences || undefined, page_size: PAGE_SIZE };
+  const call = request('get', '/projects/{project}/matrix', { path: { project }, query });
+  const { query: matrix, items } = usePaged(call, { keep: true });
+  const [trouble, noWriter] = [useTrouble(project), useWriteRefusal(project)];
+  const first = matrix.data?.pages[0];
+  const { hasNextPage, isFetching, error, fetchNextPage } = matrix;
+  const [lastShown, setLastShown] = useState(0);
+  useEffect(() => {
+    if (hasNextPage && !isFetching && !error && lastShown > items.length - PAGE_SIZE / 2) void fetchNextPage();
+  }, [hasNextPage, isFetching, error, lastShown, items.length, fetchNextPage]);
+  const isFiltered = !!(typed || prefix || differences || get('differences')) || matrix.isPlaceholderData;
+  const hasConfigs = items.length > 0 || isFiltered;
+  const newConfig = <NewConfig project={project} environments={first?.environments.map(({ name }) => name) ?? []} />;
   const command = ['matrix', ...(prefix ? [prefix] : []), ...(differences ? ['--differences'] : []), '-p', project];
   return (
     <>
-      <PageHead title="Matrix" summary="What each environment gets for each key.">
-        <CopyAs call={call} command={command} />
-        <Button
-          refusal={refusals('project:environment:write')}
-          onClick={() => askForEnvironment(project, environments)}
-        >
-          New environment
-        </Button>
-        <Button tone="primary" icon="plus" refusal={noWriter} onClick={create}>
-          New config
-        </Button>
-      </PageHead>
-      <div className="filters">
-        <Field
-          label="Key prefix"
-          type="search"
-          value={typed}
-          onChange={(event) => {
-            setTyped(event.target.value);
-            set({ prefix: event.target.value.trim() });
-          }}
-        />
-        <Checkbox
-          label="Only differences"
-          checked={differences}
-          onChange={(event) => set({ differences: event.target.checked ? 1 : '' })}
-        />
-        {first && (
-          <span className="choice muted push" role="status">
-            {hasNextPage && 'More than '}
-            {counted(items.length, 'key')}
-          </span>
+      <PageHead title="Configs" summary="What each environment gets for each key.">
+        {hasConfigs && (
+          <>
+            <Button tone="quiet" refusal={noWriter} to={`/projects/${project}/drafts`}>
+              Edit several
+            </Button>
+            <Button tone="quiet" to={`/projects/${project}/import`}>
+              Import and export
+            </Button>
+            <CopyAs call={call} command={command} />
+          </>
         )}
-      </div>
+        <NewEnvironment project={project} />
+        {hasConfigs && first && newConfig}
+      </PageHead>
+      <Attention project={project} trouble={trouble} />
+      <NextStep project={project} />
+      {hasConfigs && (
+        <div className="filters">
+          <Field
+            label="Key prefix"
+            type="search"
+            value={typed}
+            onChange={(event) => {
+              setTyped(event.target.value);
+              set({ prefix: event.target.value.trim() });
+            }}
+          />
+          <Checkbox
+            label="Only differences"
+            checked={differences}
+            onChange={(event) => set({ differences: event.target.checked ? 1 : '' })}
+          />
+          {first && (
+            <span className="choice muted push" role="status">
+              {hasNextPage && 'More than '}
+              {counted(items.length, 'key')}
+            </span>
+          )}
+        </div>
+      )}
       {error && <Failure error={error} retry={matrix.refetch} />}
       {first && items.length > 0 ? (
         <MatrixTable
           project={project}
           columns={first.environments}
+          fleets={trouble.fleets}
+          changes={trouble.changes}
           rows={items}
           isWhole={!hasNextPage}
           onShown={setLastShown}
@@ -110,12 +144,19 @@ export function MatrixPage({ project }: { project: string }): ReactElement {
         </Empty>
       ) : prefix || differences ? (
         <Empty title="No key matches the filter">
-          {differences ? 'The environments get the same documents.' : 'Shorten the prefix, or search the values too.'}
+          {differences
+            ? 'The environments get the same documents.'
+            : 'Shorten the prefix, or use the search at the top, which finds values too.'}
         </Empty>
       ) : (
         <Empty title="This project has no configs yet">
-          Choose New config, or bring your own: <code>guardian import --from</code> reads etcd, Consul, Spring Cloud
-          Config and folders.
+          A config is a JSON document that your applications read. Write one, or import the files that you have.
+          <div className="row first-steps">
+            {newConfig}
+            <Button icon="upload" refusal={noWriter} to={`/projects/${project}/import`}>
+              Import files
+            </Button>
+          </div>
         </Empty>
       )}
     </>

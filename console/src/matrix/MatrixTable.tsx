@@ -1,77 +1,85 @@
 // The rows of the matrix. Only those on the screen are in the page.
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useEffect, useRef, type CSSProperties, type ReactElement } from 'react';
-import { Link } from 'wouter';
 import type { Schemas } from '../api/request';
-import { masked } from '../json/secret';
-import { configHref } from '../shell/links';
+import type { ChangeRequest } from '../changes/change';
+import type { FleetCounts } from '../fleet/useFleets';
 import { EnvironmentBadge } from '../ui/controls';
 import { Icon, type IconName } from '../ui/Icon';
+import { Cell } from './Cell';
+import { chainOf, fieldsOf } from './cells';
 
-const ROW_PX = 36;
-
-const STATES: Record<string, [IconName, string]> = {
-  own: ['own', 'own'],
-  differs: ['differs', 'differs'],
-  inherited: ['inherited', 'inherited'],
-  missing: ['missing', 'missing'],
-  hidden: ['hidden', 'hidden'],
-  no_access: ['lock', 'no access'],
-};
-
-/** A preview without the outer braces and the quotes of simple names. */
-function readable(preview: string): string {
-  const inner = preview.startsWith('{"') ? preview.slice(1).replace(/\}$/, '') : preview;
-  return masked(inner).replace(/"([^"\\]*(?:\\.[^"\\]*)*)"(:)?|,/g, (token, name?: string, colon?: string) =>
-    token === ',' ? ', ' : colon ? `${name}: ` : token,
-  );
-}
+const ROW_PX = 44;
 
 interface Props {
   project: string;
   columns: Schemas['MatrixColumn'][];
+  fleets: FleetCounts[];
+  /** The requests that are open or rolling. */
+  changes: ChangeRequest[];
 }
 
-const Row = memo(function Row({
-  project,
-  columns,
-  row,
-  index,
-}: Props & { row: Schemas['MatrixRow']; index: number }): ReactElement {
+/** The request that changes what an environment gets for a key. A rollout comes first. */
+function changeOf({ columns, changes }: Props, environment: string, key: string): ChangeRequest | undefined {
+  const layers = chainOf(environment, columns);
+  const all = changes.filter(
+    ({ stale, targets, impact }) =>
+      !stale &&
+      impact.environments.includes(environment) &&
+      targets.some((one) => one.kind === 'config' && one.name === key && layers.includes(one.environment ?? '')),
+  );
+  return all.find(({ state }) => state === 'rolling') ?? all[0];
+}
+
+const Row = memo(function Row(props: Props & { row: Schemas['MatrixRow']; index: number }): ReactElement {
+  const { project, columns, fleets, row, index } = props;
+  const shown = fieldsOf(row.cells, columns);
   return (
     <div role="row" aria-rowindex={index + 2} style={{ translate: `0 ${index * ROW_PX}px` }}>
       <div role="rowheader" title={row.key}>
         <code className="clipped">{row.key}</code>
       </div>
-      {row.cells.map(({ state, preview, source }, at) => {
+      {row.cells.map((cell, at) => {
         const environment = columns[at]?.name ?? '';
-        const [icon, word] = STATES[state] ?? ['own', state];
-        const isOwn = state === 'own' || state === 'differs';
-        const content = (
-          <>
-            <Icon name={icon} />
-            {isOwn ? <code className="clipped">{readable(preview ?? '')}</code> : word}
-          </>
-        );
         return (
-          <div role="cell" key={environment} className={state}>
-            {state === 'no_access' ? (
-              <span>{content}</span>
-            ) : (
-              <Link
-                href={configHref({ project, environment, key: row.key })}
-                aria-label={`${row.key} in ${environment}: ${word}`}
-                title={preview ? `${source ? `From ${source}: ` : ''}${readable(preview)}` : undefined}
-              >
-                {content}
-              </Link>
-            )}
-          </div>
+          <Cell
+            key={environment}
+            place={{ project, environment, key: row.key }}
+            cell={cell}
+            shown={shown[at]}
+            fleet={fleets.find((fleet) => fleet.environment === environment)}
+            change={changeOf(props, environment, row.key)}
+          />
         );
       })}
     </div>
   );
 });
+
+function Legend({ columns, fleets, changes }: Props): ReactElement {
+  const isPartial = columns.some(({ name, abstract }) => !abstract && fleets.every((one) => one.environment !== name));
+  const entries: [IconName, string | false][] = [
+    ['own', 'set here'],
+    ['differs', 'differs from its base, or from the first column'],
+    ['inherited', columns.some(({ base }) => base) && 'inherited'],
+    ['fleet', `instances that read it${isPartial ? ', not counted in every environment' : ''}`],
+    ['request', changes.some(({ state }) => state === 'open') && 'open request'],
+    ['rollout', changes.some(({ state }) => state === 'rolling') && 'rollout'],
+  ];
+  return (
+    <ul className="legend row" aria-label="Legend">
+      {entries.map(
+        ([icon, text]) =>
+          text && (
+            <li key={icon}>
+              <Icon name={icon} />
+              {text}
+            </li>
+          ),
+      )}
+    </ul>
+  );
+}
 
 interface TableProps extends Props {
   rows: Schemas['MatrixRow'][];
@@ -80,7 +88,8 @@ interface TableProps extends Props {
   onShown: (index: number) => void;
 }
 
-export function MatrixTable({ project, columns, rows, isWhole, onShown }: TableProps): ReactElement {
+export function MatrixTable({ rows, isWhole, onShown, ...props }: TableProps): ReactElement {
+  const { columns } = props;
   const scroller = useRef<HTMLDivElement>(null);
   const list = useVirtualizer({
     count: rows.length,
@@ -108,25 +117,12 @@ export function MatrixTable({ project, columns, rows, isWhole, onShown }: TableP
           <div role="rowgroup" style={{ height: rows.length * ROW_PX }}>
             {shown.map(({ index }) => {
               const row = rows[index];
-              return row && <Row key={row.key} project={project} columns={columns} row={row} index={index} />;
+              return row && <Row key={row.key} {...props} row={row} index={index} />;
             })}
           </div>
         </div>
       </div>
-      <ul className="legend row" aria-label="Legend">
-        <li>
-          <Icon name="own" />
-          its own document
-        </li>
-        <li>
-          <Icon name="differs" />
-          differs from its base, or from the first column
-        </li>
-        <li>
-          <Icon name="hidden" />
-          hides the config of its base
-        </li>
-      </ul>
+      <Legend {...props} />
     </>
   );
 }

@@ -1,0 +1,170 @@
+// The rows of a list of troubles. Each links to its cause, and has its next step.
+import { useState, type ReactElement, type ReactNode } from 'react';
+import { Link } from 'wouter';
+import { Acknowledge, AlertSteps, AlertTitle, type AlertProps } from '../alerts/parts';
+import { POLL_MS, useRead, useReviewRefusals } from '../api/queries';
+import { request } from '../api/request';
+import { CHANGE, StateBadge, pathOf, subject, titleOf, type ChangeRequest } from '../changes/change';
+import type { Rejection } from '../fleet/readers';
+import { changeHref, configHref, fleetHref } from '../shell/links';
+import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
+import { actorName, sentence } from '../ui/format';
+import { Icon, type IconName } from '../ui/Icon';
+import { Notice } from '../ui/states';
+import { openLazily } from './openLazily';
+import type { Gap } from './useTrouble';
+import './attention.css';
+
+interface RowProps {
+  icon: IconName;
+  tone: 'bad' | 'warn' | 'accent';
+  head: ReactNode;
+  detail: ReactNode;
+  /** The buttons. */
+  children: ReactNode;
+}
+
+function Row({ icon, tone, head, detail, children }: RowProps): ReactElement {
+  return (
+    <li className={tone}>
+      <Icon name={icon} />
+      <div className="about">
+        {head}
+        <small>{detail}</small>
+      </div>
+      <div className="row">{children}</div>
+    </li>
+  );
+}
+
+export function RejectionRow({ project, rejection }: { project: string; rejection: Rejection }): ReactElement {
+  const { environment, key, summary, reason } = rejection;
+  const place = { project, environment, key };
+  const [isBusy, setBusy] = useState(false);
+  const undo = async (): Promise<void> => {
+    setBusy(true);
+    await openLazily(async () => (await import('./undoRejected')).undoRejected(place));
+    setBusy(false);
+  };
+  const head = (
+    <div className="row">
+      <Link href={configHref(place)}>
+        <code>{key}</code>
+      </Link>
+      <EnvironmentBadge name={environment} />
+      <Link className="alarm" href={fleetHref(project, { env: environment, key, state: 'rejected' })}>
+        {summary}
+      </Link>
+    </div>
+  );
+  return (
+    <Row icon="alert" tone="bad" head={head} detail={reason}>
+      <Button
+        icon="undo"
+        aria-label={`Undo the change of ${key} in ${environment}`}
+        aria-busy={isBusy}
+        refusal={useReviewRefusals(place)('config:document:write')}
+        onClick={() => isBusy || void undo()}
+      >
+        Undo
+      </Button>
+    </Row>
+  );
+}
+
+function RequestHead({ change, children }: { change: ChangeRequest; children: ReactNode }): ReactElement {
+  return (
+    <div className="row">
+      <Link href={changeHref(change.project, change.id)}>
+        #{change.id} {titleOf(change)}
+      </Link>
+      {children}
+    </div>
+  );
+}
+
+export function RolloutRow({ change }: { change: ChangeRequest }): ReactElement {
+  // A list has no progress, so it does not tell a paused rollout from a running one.
+  const { data, error } = useRead(request('get', CHANGE, { path: pathOf(change), query: { brief: true } }), POLL_MS);
+  const { phase, detail } = data?.body.rollout ?? {};
+  const halts: Record<string, [state: string, step: string]> = {
+    paused: ['Paused', 'Resume or abort'],
+    manual: ['Waits to be advanced', 'Advance or abort'],
+    blocked: ['Blocked', 'See why'],
+  };
+  const [halt, step = 'Follow'] = halts[phase ?? ''] ?? [];
+  // The button takes the place of the server's advice for the command line.
+  const status = detail?.replace(/; [^;]*`guardian .*/, '');
+  const progress = error ? `Its progress is unknown. ${sentence(error.message)}` : status && sentence(status);
+  const badge = halt ? (
+    <Badge tone="warn">
+      {halt}: stage {change.stage} of {change.plan?.stages.length}
+    </Badge>
+  ) : (
+    <StateBadge change={change} />
+  );
+  return (
+    <Row
+      icon={halt ? 'pause' : 'rollout'}
+      tone={halt || error ? 'warn' : 'accent'}
+      head={<RequestHead change={change}>{badge}</RequestHead>}
+      detail={[subject(change), progress].filter(Boolean).join(' · ')}
+    >
+      <Button to={changeHref(change.project, change.id)}>{step}</Button>
+    </Row>
+  );
+}
+
+export function RequestRow({ change, isOwn }: { change: ChangeRequest; isOwn?: boolean }): ReactElement {
+  const [state, step] = !isOwn
+    ? ['Waits for your approval', 'Review']
+    : change.stale
+      ? ['Stale: it can no longer be applied', 'Edit or withdraw']
+      : ['Ready for you to apply', 'Review and apply'];
+  return (
+    <Row
+      icon="request"
+      tone="accent"
+      head={
+        <RequestHead change={change}>
+          <Badge tone={change.stale ? 'warn' : 'accent'}>{state}</Badge>
+        </RequestHead>
+      }
+      detail={
+        <>
+          {subject(change)} · {actorName(change.created_by, change.names)} · <When at={change.created_at} />
+        </>
+      }
+    >
+      <Button to={changeHref(change.project, change.id)}>{step}</Button>
+    </Row>
+  );
+}
+
+export function AlertRow(props: AlertProps): ReactElement {
+  const detail = (
+    <>
+      <When at={props.alert.created_at} /> · {props.alert.message}
+    </>
+  );
+  return (
+    <Row icon="bell" tone="warn" head={<AlertTitle {...props} />} detail={detail}>
+      <AlertSteps {...props} />
+      <Acknowledge {...props} />
+    </Row>
+  );
+}
+
+/** Says what is unknown, so that a page without trouble is not taken for a healthy one. */
+export function Gaps({ gaps }: { gaps: Gap[] }): ReactNode {
+  if (gaps.length === 0) return null;
+  return (
+    <Notice tone="warn">
+      {gaps.map(({ subject, reason }) => (
+        <p key={subject}>
+          Trouble may be missing here: {subject} could not be fully checked. {sentence(reason)}
+        </p>
+      ))}
+    </Notice>
+  );
+}

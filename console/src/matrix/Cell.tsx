@@ -1,0 +1,121 @@
+// One config in one environment: its fields, its instances, and a request that changes it.
+import { Fragment, type ReactElement } from 'react';
+import { Link } from 'wouter';
+import type { ConfigPlace, Schemas } from '../api/request';
+import type { ChangeRequest } from '../changes/change';
+import { readersOf } from '../fleet/readers';
+import type { FleetCounts } from '../fleet/useFleets';
+import { configHref } from '../shell/links';
+import { counted } from '../ui/format';
+import { Icon, type IconName } from '../ui/Icon';
+import type { CellField, CellFields } from './cells';
+
+const LINES = 2;
+
+const STATES: Record<string, [IconName, string]> = {
+  own: ['own', 'set here'],
+  differs: ['differs', 'differs'],
+  inherited: ['inherited', 'inherited'],
+  missing: ['missing', 'missing'],
+  hidden: ['hidden', 'hidden'],
+  no_access: ['lock', 'no access'],
+};
+
+const fieldText = ({ name, value }: CellField): string => `${name && `${name}: `}${value ?? 'not set'}`;
+
+interface Mark {
+  icon?: IconName;
+  text: string;
+  meaning: string;
+}
+
+interface Props {
+  place: ConfigPlace;
+  cell: Schemas['MatrixCell'];
+  shown?: CellFields;
+  fleet?: FleetCounts;
+  change?: ChangeRequest;
+}
+
+function marksOf({ place, cell, fleet, change }: Props, unshown: number): Mark[] {
+  const readers = fleet?.counts && cell.preview !== undefined ? readersOf(fleet.counts, place.key) : 0;
+  const isRolling = change?.state === 'rolling';
+  const marks: (Mark | false | undefined)[] = [
+    change && {
+      icon: isRolling ? 'rollout' : 'request',
+      text: `#${change.id}`,
+      meaning: `Request #${change.id} ${isRolling ? 'is rolling out' : 'is open'}`,
+    },
+    readers > 0 && {
+      icon: 'fleet',
+      text: readers.toLocaleString('en') + (fleet?.gap ? '+' : ''),
+      meaning: `Read by ${fleet?.gap ? 'at least ' : ''}${counted(readers, 'instance')}`,
+    },
+    unshown > 0 && { text: `+${unshown}`, meaning: counted(unshown, 'more difference') },
+  ];
+  return marks.filter((mark) => !!mark);
+}
+
+export function Cell(props: Props): ReactElement {
+  const { place, cell, shown: { fields = [], differences = 0 } = {}, fleet } = props;
+  const [icon, word] = STATES[cell.state] ?? ['own', cell.state];
+  if (cell.state === 'no_access') {
+    return (
+      <div role="cell" className="no_access">
+        <span>
+          <Icon name={icon} /> {word}
+        </span>
+      </div>
+    );
+  }
+  const rejection = fleet?.rejections.find(({ key }) => key === place.key);
+  const alarm = rejection && `Rejected by ${rejection.share}`;
+  const lines = fields.slice(0, alarm ? LINES - 1 : LINES);
+  const phrase = lines.length > 0 ? undefined : cell.source ? `same as ${cell.source}` : word;
+  const marks = marksOf(props, differences - lines.length);
+  const meanings = marks.map(({ meaning }) => meaning);
+  // The name of the link must contain all of its visible text, with the same order and spaces.
+  const visible = [alarm, phrase, ...lines.map(fieldText), ...marks.map(({ text }) => text)].filter(Boolean).join(' ');
+  const title = [
+    rejection && `${rejection.summary}: ${rejection.reason}`,
+    cell.source && `Inherited from ${cell.source}`,
+    ...fields.map(fieldText),
+    ...meanings,
+  ];
+  return (
+    <div role="cell" className={rejection ? 'rejected' : cell.state}>
+      <Link
+        href={configHref(place)}
+        aria-label={`${place.key} in ${place.environment}: ${visible === word ? word : `${word}, ${visible}`}`}
+        title={title.filter(Boolean).join('\n') || undefined}
+      >
+        <Icon name={rejection ? 'alert' : icon} />
+        <span className="lines">
+          {alarm && <strong className="clipped">{alarm}</strong>} {phrase && <span className="clipped">{phrase}</span>}
+          {lines.map(({ name, value }, at) => (
+            <Fragment key={at}>
+              {' '}
+              <code>
+                {name && <span className="clipped">{name}:</span>}{' '}
+                {value === undefined ? <i>not set</i> : <span className="clipped value">{value}</span>}
+              </code>
+            </Fragment>
+          ))}
+        </span>{' '}
+        {marks.length > 0 && (
+          <span className="marks">
+            {marks.map(({ icon, text }, at) => (
+              <Fragment key={at}>
+                {' '}
+                <span className={icon}>
+                  {icon && <Icon name={icon} />}
+                  {text}
+                </span>
+              </Fragment>
+            ))}
+          </span>
+        )}
+      </Link>
+    </div>
+  );
+}
