@@ -18,7 +18,7 @@ const SECRETS = 'config:secret:read';
 
 const PRESETS = {
   'A service': ['Reads configs and flags, and reports what it runs, so that it takes part in rollouts.', FOR_SERVICES],
-  'A pipeline': ['Reads, changes and deletes configs, and proposes changes. Policies still apply.', FOR_PIPELINES],
+  'A pipeline': ['Changes and deletes configs, adds schemas, and proposes changes. Policies apply.', FOR_PIPELINES],
   'A browser': ['Only evaluates flags. It reads no rule and no other config.', ['config:flag:evaluate']],
 } satisfies Record<string, [about: string, permissions: Permission[]]>;
 
