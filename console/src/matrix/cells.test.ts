@@ -55,3 +55,7 @@ test('secrets are masked, also if they are cut', () => {
 test('without differences, only own cells show fields', () => {
   expect(shown(base('[1,2]'), { state: 'inherited', preview: '[1,2]', variant: 0 })).toEqual(['=[1,2]', '']);
 });
+
+test('an inherited cell shows its fields to a user who cannot see the base', () => {
+  expect(shown({ state: 'no_access' }, { state: 'inherited', preview: '{"a":1}', variant: 0 })).toEqual(['', 'a=1']);
+});

@@ -47,7 +47,7 @@ function firstFields(preview: string): CellField[] {
   return all.map(({ name, value }) => ({ name, value: masked(valueOf(preview, value)) }));
 }
 
-/** The fields of each cell. An inherited cell has none if nothing is known of the fields that differ in its row. */
+/** The fields of each cell. An inherited cell has none if it would only repeat the first fields of another cell. */
 export function fieldsOf(cells: Cell[], columns: Column[]): CellFields[] {
   const pointers = [...new Set(cells.flatMap(({ differences = [] }) => differences.map(({ pointer }) => pointer)))];
   const lookUp = (cell: Cell, pointer: string): CellField | undefined => {
@@ -66,7 +66,9 @@ export function fieldsOf(cells: Cell[], columns: Column[]): CellFields[] {
       return { fields: differences.map((one) => field(one.pointer, one.preview)), differences: difference_count };
     if (preview === undefined) return { fields: [], differences: 0 };
     const fields = pointers.flatMap((pointer) => lookUp(cell, pointer) ?? []);
-    return { fields: fields.length > 0 || state === 'inherited' ? fields : firstFields(preview), differences: 0 };
+    const isRepeated =
+      state === 'inherited' && cells.some((one) => one.state !== state && one.variant === cell.variant);
+    return { fields: fields.length > 0 || isRepeated ? fields : firstFields(preview), differences: 0 };
   });
 }
 
