@@ -75,6 +75,9 @@ test('two users protect production, propose, approve and schedule, and a webhook
   await button(ana, 'Protect prod').click();
   await ana.getByRole('checkbox', { name: 'ana@example.com' }).check();
   await button(ana, 'Review').click();
+  await button(ana, 'Back').click();
+  await expect(ana.getByRole('checkbox', { name: 'ana@example.com' })).toBeChecked();
+  await button(ana, 'Review').click();
   await confirm(ana, 'Save the policy');
   await expect(ana.getByRole('row').filter({ has: ana.getByRole('img', { name: 'protected' }) })).toHaveText(
     /^prod1Ana/,

@@ -7,7 +7,7 @@ import { send, useActor } from '../api/session';
 import { Button, Checkbox, EnvironmentBadges, Field } from '../ui/controls';
 import { announce, ask } from '../ui/dialogs';
 import { sentence } from '../ui/format';
-import { Failure, Notice } from '../ui/states';
+import { Failure } from '../ui/states';
 import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
 
 const NO_APPROVER = 'You need the right to approve changes, which the role admin has.';
@@ -69,13 +69,13 @@ export function Advancing({ change, isPartial }: { change: ChangeRequest; isPart
     <>
       {approval.error && <Failure error={approval.error} />}
       {isPartial && !notApprove && (
-        <Notice tone="warn">
+        <div className="notice warn">
           <Checkbox
             label="I approve without seeing all of this change"
             checked={isAcknowledged}
             onChange={({ target }) => setAcknowledged(target.checked)}
           />
-        </Notice>
+        </div>
       )}
       <footer className="row">
         <Button

@@ -56,7 +56,7 @@ export function Diffs({ effects, onWhole }: { effects: Schemas['Effect'][]; onWh
           <div className="row">
             Not everything is in view: {counted(folded, 'difference')} below {folded === 1 ? 'is' : 'are'} folded or cut
             short.
-            <Button onClick={unfold}>Show everything</Button>
+            <Button onClick={unfold}>Unfold all</Button>
           </div>
         </Notice>
       )}

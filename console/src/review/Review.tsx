@@ -204,7 +204,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         )}
         {!refusal && isPlain && way.offered.length > 1 && (
           <div>
-            <Button tone="quiet" onClick={showAllWays}>
+            <Button onClick={showAllWays}>
               More ways to make this change
             </Button>
           </div>
