@@ -12,8 +12,10 @@ export interface Outcome {
 }
 
 export function outcomeOf({ keys, to, keep = [] }: Promotion, effects: Schemas['Effect'][] = []): Outcome {
+  // A promotion also records a version in which no value changes. Its diff is empty.
   const written = new Set(
     effects
+      .filter(({ text }) => text !== '')
       .filter(({ kind, action, name }) => kind === 'config' && action !== 'unchanged' && name.split('/')[1] === to)
       .map(({ name }) => name.split('/').slice(2).join('/')),
   );

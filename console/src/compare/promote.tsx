@@ -30,13 +30,15 @@ function Unchanged({ body, outcome: { changed, kept, idle }, onAgain }: Unchange
     ? `Both environments set the same values themselves. What still differs is secret, or comes from a base.`
     : isAgain
       ? `${to} already has every value that ${from} sets itself. What still differs is set only in ${to}, is secret, or comes from a base.`
-      : `A promotion applies only what ${from} has changed since the last one, and ${to} lacks none of that. What ${to} changed or undid afterwards stays.`;
+      : `A promotion applies only what ${from} has changed since the last promotion, and there is nothing new for ${to}. What ${to} has changed or undone since then stays.`;
   return (
     <Notice tone="warn">
       <div className="stack" role="group" aria-label="Keys that stay">
         <strong>
-          {counted(kept.length + idle.length, 'key')} of {body.keys.length.toLocaleString('en')} would not change in{' '}
-          {to}
+          {changed.length > 0
+            ? `Only ${changed.length.toLocaleString('en')} of ${counted(body.keys.length, 'key')}`
+            : 'No value'}{' '}
+          would change in {to}
         </strong>
         {kept.length > 0 && (
           <p>
@@ -83,7 +85,10 @@ function reviewPromotion(project: string, body: Promotion, onDone: () => void): 
     describe: ({ effects }) => {
       const outcome = outcomeOf(body, effects);
       return {
-        done: `Promoted ${counted(outcome.changed.length, 'key')} ${way}.`,
+        done:
+          outcome.changed.length > 0
+            ? `Promoted ${counted(outcome.changed.length, 'key')} ${way}.`
+            : `No value changed in ${body.to}.`,
         note: outcome.changed.length < body.keys.length && (
           <Unchanged body={body} outcome={outcome} onAgain={(next) => void promote(project, next, onDone)} />
         ),

@@ -204,9 +204,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         )}
         {!refusal && isPlain && way.offered.length > 1 && (
           <div>
-            <Button onClick={showAllWays}>
-              More ways to make this change
-            </Button>
+            <Button onClick={showAllWays}>More ways to make this change</Button>
           </div>
         )}
         {!refusal && !isPlain && way.isPlannable && <Planning way={way} call={call()} isLocked={isLocked} />}
