@@ -24,42 +24,41 @@ async function createProject(cluster: Cluster, name: string) {
   return { root, write, content };
 }
 
-test('a bad change in a base is undone in three clicks, without knowing its key', async ({
-  page,
-  demo,
-  instances,
-  clicks,
-}) => {
-  const { root, write, content } = await createProject(demo, 'ailing');
-  await write('prod', { seconds: 9 }, 'Slower');
-  await instances.start(demo, root, 3);
-  await write('default', { items: 500, seconds: 5 }, 'Larger carts');
-  await expect.poll(async () => (await demo.api('GET', `${root}/alerts`)).items.length).toBe(1);
+test(
+  'a bad change in a base is undone in three clicks, without knowing its key',
+  { tag: '@firefox' },
+  async ({ page, demo, instances, clicks }) => {
+    const { root, write, content } = await createProject(demo, 'ailing');
+    await write('prod', { seconds: 9 }, 'Slower');
+    await instances.start(demo, root, 3);
+    await write('default', { items: 500, seconds: 5 }, 'Larger carts');
+    await expect.poll(async () => (await demo.api('GET', `${root}/alerts`)).items.length).toBe(1);
 
-  await page.goto(`${demo.url}/ui/`);
-  await field(page, 'E-mail address').fill(ADMIN);
-  await field(page, 'Password').fill(demo.dev.admin.password);
-  await page.keyboard.press('Enter');
-  await link(page, /^ailing.*Instances reject a config in prod/).click();
-  await expect(attention(page).getByRole('listitem')).toHaveText([
-    /limits.*prod.*3 of 3 instances reject it.*<b>500<\/b> items do not fit/,
-  ]);
-  await expect(link(page, /^limits in prod/)).toHaveText('Rejected by 3 of 3 seconds: 9 3');
-  await expect(link(page, /^limits in default/)).toHaveText('seconds: 5');
-  const names = new AxeBuilder({ page }).setLegacyMode().include('main').withRules('label-content-name-mismatch');
-  expect((await names.analyze()).violations).toEqual([]);
-  await button(page, UNDO).click();
-  await expect(field(page, 'Message')).toHaveValue(/^Undo revision \d+: Larger carts$/);
-  await expect(page.getByRole('dialog')).toContainText('It was made in default');
-  await confirm(page, 'Undo the change');
-  expect([await content(), await clicks()]).toEqual([{ items: 10, seconds: 9 }, 3]);
-  await expect(button(page, UNDO)).toBeHidden();
+    await page.goto(`${demo.url}/ui/`);
+    await field(page, 'E-mail address').fill(ADMIN);
+    await field(page, 'Password').fill(demo.dev.admin.password);
+    await page.keyboard.press('Enter');
+    await link(page, /^ailing.*Instances reject a config in prod/).click();
+    await expect(attention(page).getByRole('listitem')).toHaveText([
+      /limits.*prod.*3 of 3 instances reject it.*<b>500<\/b> items do not fit/,
+    ]);
+    await expect(link(page, /^limits in prod/)).toHaveText('Rejected by 3 of 3 seconds: 9 3');
+    await expect(link(page, /^limits in default/)).toHaveText('seconds: 5');
+    const names = new AxeBuilder({ page }).setLegacyMode().include('main').withRules('label-content-name-mismatch');
+    expect((await names.analyze()).violations).toEqual([]);
+    await button(page, UNDO).click();
+    await expect(field(page, 'Message')).toHaveValue(/^Undo revision \d+: Larger carts$/);
+    await expect(page.getByRole('dialog')).toContainText('It was made in default');
+    await confirm(page, 'Undo the change');
+    expect([await content(), await clicks()]).toEqual([{ items: 10, seconds: 9 }, 3]);
+    await expect(button(page, UNDO)).toBeHidden();
 
-  // What cannot be read does not look healthy.
-  await page.route('**/instances?by_key*', (route) => route.fulfill({ status: 500 }));
-  await page.reload();
-  await expect(page.getByText(/the instances of prod, default could not be fully checked/)).toBeVisible();
-});
+    // What cannot be read does not look healthy.
+    await page.route('**/instances?by_key*', (route) => route.fulfill({ status: 500 }));
+    await page.reload();
+    await expect(page.getByText(/the instances of prod, default could not be fully checked/)).toBeVisible();
+  },
+);
 
 test('under a policy, a bad request is undone in an emergency, and alerts lead on', async ({
   page,

@@ -33,7 +33,7 @@ async function drop(page: Page, files: Record<string, string>): Promise<void> {
   await page.getByText('Drop files here').dispatchEvent('drop', { dataTransfer });
 }
 
-test('files are imported as one change, and an export restores them', async ({ page, demo }) => {
+test('files are imported as one change, and an export restores them', { tag: '@firefox' }, async ({ page, demo }) => {
   const { root, config } = await createProject(demo, 'imported');
   const card = (name: string) => page.getByRole('listitem', { name, exact: true });
   const content = (key: string) => demo.text('GET', `${config('prod', key)}/content?reveal=true`);

@@ -24,99 +24,100 @@ async function fillCondition(scope: Locator, attribute: string, comparison: stri
   await scope.locator('textarea').fill(value);
 }
 
-test('built rules do what they say, beside a hand-written one, and a kill in the base ends them', async ({
-  page,
-  demo,
-}) => {
-  const root = '/projects/flags';
-  const config = (environment: string) => `${root}/environments/${environment}/configs/shop%2Fbanner`;
-  const variants = (...contexts: object[]) => evaluate(demo, 'flags', 'shop/banner', contexts);
-  await demo.api('POST', '/projects', { name: 'flags' });
-  await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
+test(
+  'built rules do what they say, beside a hand-written one, and a kill in the base ends them',
+  { tag: '@firefox' },
+  async ({ page, demo }) => {
+    const root = '/projects/flags';
+    const config = (environment: string) => `${root}/environments/${environment}/configs/shop%2Fbanner`;
+    const variants = (...contexts: object[]) => evaluate(demo, 'flags', 'shop/banner', contexts);
+    await demo.api('POST', '/projects', { name: 'flags' });
+    await demo.api('POST', `${root}/environments`, { name: 'prod', base: 'default' });
 
-  await openAs(page, demo, 'admin@localhost', `${root}/flags`);
-  await expect(group(page, 'Base URL')).toHaveText(`${demo.url}/compat/ofrep/flags/prod`);
-  await button(page, 'New flag').click();
-  await field(page, 'Key').fill('shop/banner');
-  await field(page, 'Create in').selectOption('default');
-  await button(page, 'Review').click();
-  await confirm(page, 'Create flag');
-  await button(page, 'Turn on').click();
-  await confirm(page, 'Turn on');
-  await link(page, 'prod').click();
+    await openAs(page, demo, 'admin@localhost', `${root}/flags`);
+    await expect(group(page, 'Base URL')).toHaveText(`${demo.url}/compat/ofrep/flags/prod`);
+    await button(page, 'New flag').click();
+    await field(page, 'Key').fill('shop/banner');
+    await field(page, 'Create in').selectOption('default');
+    await button(page, 'Review').click();
+    await confirm(page, 'Create flag');
+    await button(page, 'Turn on').click();
+    await confirm(page, 'Turn on');
+    await link(page, 'prod').click();
 
-  // The base gets a rule while the percentages are edited.
-  await field(page, 'Everyone gets').selectOption({ label: 'percentages of the users' });
-  await field(page, '% on').fill('10');
-  await expect(button(page, 'Review')).toHaveAccessibleDescription('The percentages add up to 10, not to 100.');
-  await field(page, '% off').fill('90');
-  const written = `{"or":[{"==":[{"var":"plan"},"${MARKUP}"]},{">":[{"var":"n"},1.50e3]}]}`;
-  const base = `"state":"ENABLED","variants":{"on":true,"off":false},"defaultVariant":"on"`;
-  const body = `{"content":{${base},"targeting":{"if":[${written},"on"]}}}`;
-  await demo.api('PUT', `${config('default')}?overwrite=true`, body);
-  await button(page, 'Merge into my draft').click();
-  await expect(group(page, 'Hand-written condition')).toContainText(MARKUP);
+    // The base gets a rule while the percentages are edited.
+    await field(page, 'Everyone gets').selectOption({ label: 'percentages of the users' });
+    await field(page, '% on').fill('10');
+    await expect(button(page, 'Review')).toHaveAccessibleDescription('The percentages add up to 10, not to 100.');
+    await field(page, '% off').fill('90');
+    const written = `{"or":[{"==":[{"var":"plan"},"${MARKUP}"]},{">":[{"var":"n"},1.50e3]}]}`;
+    const base = `"state":"ENABLED","variants":{"on":true,"off":false},"defaultVariant":"on"`;
+    const body = `{"content":{${base},"targeting":{"if":[${written},"on"]}}}`;
+    await demo.api('PUT', `${config('default')}?overwrite=true`, body);
+    await button(page, 'Merge into my draft').click();
+    await expect(group(page, 'Hand-written condition')).toContainText(MARKUP);
 
-  const rule = (number: number) => group(page, `Rule ${number}`);
-  await button(page, 'Add a rule').click();
-  await fillCondition(rule(2), 'age', 'is less than', '1 8');
-  await field(rule(2), 'These users get').selectOption({ label: 'on' });
-  await expect(button(page, 'Review')).toHaveAccessibleDescription('Rule 2: “1 8” is no number.');
-  await rule(2).locator('textarea').fill('18');
-  await button(rule(2), 'Add a condition').click();
-  await fillCondition(group(rule(2), 'Condition 2'), 'app', 'is at least version', '1.10');
-  await button(rule(2), 'Add a condition').click();
-  await fillCondition(group(rule(2), 'Condition 3'), 'shop', 'is not', '42');
-  await button(page, 'Add a list of users').click();
-  await field(rule(3), 'Values').fill('007, 18446744073709551617\n\nben');
-  await button(page, 'Split into lines').click();
-  await field(rule(3), 'These users get').selectOption({ label: 'off' });
-  await button(page, 'Up: move rule 3').press('Enter');
-  await page.keyboard.press('Enter');
-  await expect(rule(1)).toContainText('3 values');
-  await expectAccessible(page);
-  await button(page, 'Review').click();
-  await confirm(page, 'Save to prod', 'Target');
-  expect(await demo.text('GET', config('prod'))).toContain(written);
+    const rule = (number: number) => group(page, `Rule ${number}`);
+    await button(page, 'Add a rule').click();
+    await fillCondition(rule(2), 'age', 'is less than', '1 8');
+    await field(rule(2), 'These users get').selectOption({ label: 'on' });
+    await expect(button(page, 'Review')).toHaveAccessibleDescription('Rule 2: “1 8” is no number.');
+    await rule(2).locator('textarea').fill('18');
+    await button(rule(2), 'Add a condition').click();
+    await fillCondition(group(rule(2), 'Condition 2'), 'app', 'is at least version', '1.10');
+    await button(rule(2), 'Add a condition').click();
+    await fillCondition(group(rule(2), 'Condition 3'), 'shop', 'is not', '42');
+    await button(page, 'Add a list of users').click();
+    await field(rule(3), 'Values').fill('007, 18446744073709551617\n\nben');
+    await button(page, 'Split into lines').click();
+    await field(rule(3), 'These users get').selectOption({ label: 'off' });
+    await button(page, 'Up: move rule 3').press('Enter');
+    await page.keyboard.press('Enter');
+    await expect(rule(1)).toContainText('3 values');
+    await expectAccessible(page);
+    await button(page, 'Review').click();
+    await confirm(page, 'Save to prod', 'Target');
+    expect(await demo.text('GET', config('prod'))).toContain(written);
 
-  const young = { age: 17, app: '1.10.0' };
-  const cases: [object, string][] = [
-    [{}, 'off'],
-    [{ plan: MARKUP }, 'on'],
-    [{ plan: MARKUP, targetingKey: '18446744073709551617' }, 'off'],
-    [{ plan: MARKUP, targetingKey: '18446744073709551616' }, 'on'],
-    [young, 'on'],
-    [{ ...young, shop: 42 }, 'on'],
-    [{ ...young, shop: '42' }, 'off'],
-    [{ ...young, age: 18 }, 'off'],
-    [{ ...young, app: '1.9.0' }, 'off'],
-    [{ app: '1.10.0' }, 'off'],
-    [{ age: 17 }, 'off'],
-  ];
-  const check = async () =>
-    expect(await variants(...cases.map(([context]) => context))).toEqual(cases.map(([, variant]) => variant));
-  await check();
-  await field(page, 'Context').fill(JSON.stringify(young));
-  await button(page, 'Evaluate for this context').click();
-  const evaluation = page.getByRole('region', { name: 'Evaluate' }).getByRole('definition');
-  await expect(evaluation).toHaveText(['on', 'true', 'The targeting chose it']);
+    const young = { age: 17, app: '1.10.0' };
+    const cases: [object, string][] = [
+      [{}, 'off'],
+      [{ plan: MARKUP }, 'on'],
+      [{ plan: MARKUP, targetingKey: '18446744073709551617' }, 'off'],
+      [{ plan: MARKUP, targetingKey: '18446744073709551616' }, 'on'],
+      [young, 'on'],
+      [{ ...young, shop: 42 }, 'on'],
+      [{ ...young, shop: '42' }, 'off'],
+      [{ ...young, age: 18 }, 'off'],
+      [{ ...young, app: '1.9.0' }, 'off'],
+      [{ app: '1.10.0' }, 'off'],
+      [{ age: 17 }, 'off'],
+    ];
+    const check = async () =>
+      expect(await variants(...cases.map(([context]) => context))).toEqual(cases.map(([, variant]) => variant));
+    await check();
+    await field(page, 'Context').fill(JSON.stringify(young));
+    await button(page, 'Evaluate for this context').click();
+    const evaluation = page.getByRole('region', { name: 'Evaluate' }).getByRole('definition');
+    await expect(evaluation).toHaveText(['on', 'true', 'The targeting chose it']);
 
-  await link(page, 'All flags').click();
-  const cells = page.getByRole('table', { name: 'Flags' }).getByRole('cell');
-  await expect(cells).toContainText(['1 rule, then on', '3 rules, then 10% on, 90% off']);
-  const toggle = page.getByRole('switch', { name: 'shop/banner in default' });
-  await toggle.press('Space');
-  await expect(page.getByRole('dialog')).toContainText('everyone gets the variant off, which is false');
-  await confirm(page, 'Kill flag');
-  await expect(cells).toContainText(['Killed', 'Killed']);
-  expect(await variants(young, { plan: MARKUP })).toEqual(['off', 'off']);
-  await toggle.click();
-  await confirm(page, 'Turn on');
-  await check();
+    await link(page, 'All flags').click();
+    const cells = page.getByRole('table', { name: 'Flags' }).getByRole('cell');
+    await expect(cells).toContainText(['1 rule, then on', '3 rules, then 10% on, 90% off']);
+    const toggle = page.getByRole('switch', { name: 'shop/banner in default' });
+    await toggle.press('Space');
+    await expect(page.getByRole('dialog')).toContainText('everyone gets the variant off, which is false');
+    await confirm(page, 'Kill flag');
+    await expect(cells).toContainText(['Killed', 'Killed']);
+    expect(await variants(young, { plan: MARKUP })).toEqual(['off', 'off']);
+    await toggle.click();
+    await confirm(page, 'Turn on');
+    await check();
 
-  await link(page, 'Fleet').click();
-  await expect(page.getByRole('table', { name: 'Readers that do not report' })).toContainText('OpenFeature');
-});
+    await link(page, 'Fleet').click();
+    await expect(page.getByRole('table', { name: 'Readers that do not report' })).toContainText('OpenFeature');
+  },
+);
 
 test('steps are scheduled and withdrawn, a rollout cannot kill an unread flag, and the list shows both', async ({
   page,

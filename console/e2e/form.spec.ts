@@ -217,7 +217,7 @@ class User {
   }
 }
 
-test('random edits in the form save what was meant', async ({ page, demo }) => {
+test('random edits in the form save what was meant', { tag: '@firefox' }, async ({ page, demo }) => {
   test.setTimeout(120_000 * CASES);
   await demo.api('POST', '/projects', { name: 'typed' });
   await demo.api('POST', '/projects/typed/environments', { name: 'above', base: 'default' });

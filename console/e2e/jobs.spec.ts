@@ -1,7 +1,7 @@
 // The jobs that users come for. Each starts at the matrix, and states the clicks that it takes.
 import { button, confirm, expect, expectAccessible, field, link, openAs, replaceText, test, type } from './kit/test';
 
-test('find a key by a value in it', async ({ page, demo, clicks }) => {
+test('find a key by a value in it', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
   await openAs(page, demo, 'dara');
   await page.keyboard.press('Control+k');
   await expect(page.getByRole('combobox', { name: 'Search keys, values and pages' })).toBeFocused();
@@ -14,9 +14,9 @@ test('find a key by a value in it', async ({ page, demo, clicks }) => {
   expect(await clicks()).toBe(0);
 });
 
-test('change one value from the matrix, with a review', async ({ page, demo, clicks }) => {
+test('change one value from the matrix, with a review', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
   await openAs(page, demo, 'ben');
-  await link(page, 'cart.service in prod: inherited').click();
+  await link(page, /^cart.service in prod: inherited/).click();
   await link(page, '500').click();
   await expect(field(page, 'timeout_ms')).toBeFocused();
   await page.keyboard.type('750');
@@ -46,12 +46,13 @@ test('see a bad value refused at its field', async ({ page, demo, clicks }) => {
   await expect(field(page, 'timeout_ms')).toHaveAttribute('aria-invalid', 'false');
   expect(await clicks()).toBe(2);
 
+  await expect(button(page, 'Review')).toHaveAccessibleDescription('Correct what the schema refuses first.');
   await page.keyboard.press('Enter');
-  await expect(button(page, 'Save to prod')).toHaveAccessibleDescription('The server refuses this change.');
+  await expect(page.getByRole('dialog')).toBeHidden();
   expect((await demo.get('prod/catalog.service')).content.replicas).toBe(6);
 });
 
-test('resolve a concurrent edit', async ({ page, otherPage, demo, clicks }) => {
+test('resolve a concurrent edit', { tag: '@firefox' }, async ({ page, otherPage, demo, clicks }) => {
   await openAs(page, demo, 'ben');
   await link(page, /^identity.service in base/).click();
   await link(page, '800').click();
@@ -92,7 +93,7 @@ test('find who set a value, and why', async ({ page, demo, clicks }) => {
   expect(await clicks()).toBe(1);
 });
 
-test('undo a change that was made in a base', async ({ page, demo, clicks }) => {
+test('undo a change that was made in a base', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
   await openAs(page, demo, 'ben');
   await link(page, 'Activity').click();
   await button(page.getByRole('listitem').filter({ hasText: 'Fail faster when a carrier is down' }), 'Undo').click();
@@ -107,7 +108,7 @@ test('undo a change that was made in a base', async ({ page, demo, clicks }) => 
   expect(await clicks()).toBe(3);
 });
 
-test('promote three keys', async ({ page, demo, clicks }) => {
+test('promote three keys', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
   const keys = ['checkout.flags', 'checkout.limits', 'recommendations.model'];
   await openAs(page, demo, 'ben');
   await link(page, 'Compare').click();
@@ -123,7 +124,7 @@ test('promote three keys', async ({ page, demo, clicks }) => {
   expect(await clicks()).toBe(6);
 });
 
-test('tighten a schema, and see what breaks', async ({ page, demo, clicks }) => {
+test('tighten a schema, and see what breaks', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
   const { schema } = await demo.api('GET', '/projects/shop/schemas/service');
   schema.properties.replicas.maximum = 7;
   await openAs(page, demo, 'ana');
@@ -165,7 +166,7 @@ test('invite a viewer, who cannot edit and is told why', async ({ page, otherPag
   await expect(link(otherPage, 'Cluster')).toBeDisabled();
 });
 
-test('create and rotate an API key', async ({ page, demo, clicks }) => {
+test('create and rotate an API key', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
   const statusWith = async (key: string) => {
     const url = `${demo.url}/api/v1/projects/shop/environments/prod/configs/cart.service`;
     return (await fetch(url, { headers: { Authorization: `Bearer ${key}` } })).status;
@@ -173,6 +174,7 @@ test('create and rotate an API key', async ({ page, demo, clicks }) => {
   const takeSecret = async () => {
     const secret = await page.getByRole('group', { name: 'Secret' }).innerText();
     await button(page, 'Done').click();
+    await button(page, 'Close without copying').click();
     return secret;
   };
   await openAs(page, demo, 'ana');
@@ -184,7 +186,7 @@ test('create and rotate an API key', async ({ page, demo, clicks }) => {
   await button(page, 'Create API key').click();
   const first = await takeSecret();
   expect(await statusWith(first)).toBe(200);
-  expect(await clicks()).toBe(5);
+  expect(await clicks()).toBe(6);
 
   await button(page, 'Rotate cart').click();
   await field(page, 'The present secret stops working').selectOption('0');
@@ -192,7 +194,7 @@ test('create and rotate an API key', async ({ page, demo, clicks }) => {
   const second = await takeSecret();
   expect([await statusWith(first), await statusWith(second)]).toEqual([401, 200]);
   expect(await page.content()).not.toContain(second);
-  expect(await clicks()).toBe(8);
+  expect(await clicks()).toBe(10);
 
   await button(page, 'Grant to cart').click();
   await page.getByRole('checkbox', { name: 'config:secret:read' }).check();

@@ -92,7 +92,7 @@ test('markup in any field stays text', async ({ page, demo }) => {
   await shows('choice');
 
   // The copied command is the same change: a shell keeps each text whole.
-  await page.getByText('Copy as command or curl').click();
+  await page.getByText('Show command').click();
   const env = {
     ...demo.env,
     PATH: `${dirname(PROGRAM)}:${process.env.PATH}`,
@@ -103,7 +103,7 @@ test('markup in any field stays text', async ({ page, demo }) => {
   const { items } = await demo.api('GET', `${project}/activity`);
   expect(items[0].message).toBe(markup('$(false)'));
   await go(page, project);
-  await button(page, 'Copy as').click();
+  await button(page, 'Show command').click();
   for (const name of ['Command', 'curl']) {
     const command = await page.getByRole('group', { name, exact: true }).innerText();
     expect(execFileSync('bash', ['-c', command], { env, encoding: 'utf8', stdio: 'pipe' })).toContain(key);
@@ -137,10 +137,12 @@ test('a new project gets an environment, a config and an inferred schema', async
   await button(page, 'New project').click();
   await field(page, 'Name').fill('blog');
   await button(page, 'Create project').click();
-  await expect(page.getByText('This project has no configs yet')).toBeVisible();
+  const pages = page.getByRole('navigation', { name: 'Project' }).getByRole('link');
+  await expect(pages).toHaveText(['Get started', 'Configs', 'Flags', 'Access', 'Settings']);
+  await link(page, 'Configs').click();
   await button(page, 'New environment').click();
-  await field(page, 'Name').fill('prod');
-  await field(page, 'Inherits from').selectOption('default');
+  await field(page, 'Name').fill('canary');
+  await field(page, 'Inherits from').selectOption('prod');
   await button(page, 'Review').click();
   await confirm(page, 'Create environment');
 
@@ -150,13 +152,12 @@ test('a new project gets an environment, a config and an inferred schema', async
   await expect(page.getByRole('alert')).toContainText('A key has up to 255 letters');
   await field(page, 'Key').fill('site');
   await button(page, 'Continue').click();
-  await field(page, 'Name of a new member of the document').fill('title');
+  await field(page, 'Name of a new field of the document').fill('title');
   await button(page, 'Add').click();
   await expect(field(page, 'title')).toBeFocused();
-  await expect(field(page, 'title')).toHaveAccessibleDescription('Type: string.');
   await page.keyboard.type('News');
   await button(page, 'Review').click();
-  await confirm(page, 'Save to default', 'First');
+  await confirm(page, 'Save to base', 'First');
   await expect(link(page, '"News"')).toBeVisible();
 
   await link(page, 'Schemas').click();
@@ -200,10 +201,7 @@ test('a role with a scope sees which cells it may not read', async ({ page, demo
   await openAs(page, demo, 'ana', '/projects/shop/access');
   await button(page, 'Give a role').click();
   await field(page, 'User or group').fill('scoped@example.com');
-  await field(page, 'Only these environments').fill('devv');
-  await button(page, 'Save the role').click();
-  await expect(page.getByRole('alert')).toContainText('devv');
-  await field(page, 'Only these environments').fill('dev');
+  await field(page, 'dev').check();
   await button(page, 'Save the role').click();
   await expect(page.getByRole('dialog')).toBeHidden();
   await openAs(page, demo, 'scoped');

@@ -28,6 +28,7 @@ test('credentials get networks, rights show their grants, and a project is suspe
     await field(page, 'Only from these networks').fill('10.0.0.0/8, fd00::/8');
     await button(page, `Create ${kind}`).click();
     await button(page, 'Done').click();
+    await button(page, 'Close without copying').click();
     await expect(row(page, 'office')).toContainText('from 10.0.0.0/8, fd00::/8');
   }
 

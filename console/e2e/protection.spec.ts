@@ -90,6 +90,7 @@ test('two users protect production, propose, approve and schedule, and a webhook
   await button(ana, 'Create webhook').click();
   const secret = await ana.getByRole('group', { name: 'Secret' }).innerText();
   await button(ana, 'Done').click();
+  await button(ana, 'Close without copying').click();
 
   // A change in the base reaches production, so it is proposed too.
   await openAs(ben, demo, 'ben', editor('default'));
@@ -190,6 +191,7 @@ test('a webhook is tested, redelivers, and is changed, paused, rotated and delet
   await expect(page.getByRole('group', { name: 'Secret' })).toHaveText(/^whsec_/);
   await expect(page.getByRole('group', { name: 'Secret' })).not.toHaveText(secret);
   await button(page, 'Done').click();
+  await button(page, 'Close without copying').click();
   await button(page, 'Delete').click();
   await button(page.getByRole('dialog'), 'Delete').click();
   await expect(page.getByText('This project has no webhooks yet')).toBeVisible();

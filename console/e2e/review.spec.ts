@@ -51,7 +51,7 @@ test('a conflict is decided for its key alone, and an undone promotion is applie
   await expect(page.getByRole('main')).toBeFocused();
 });
 
-test('an approver has to acknowledge what is not in view', async ({ page, demo }) => {
+test('an approver has to acknowledge what is not in view', { tag: '@firefox' }, async ({ page, demo }) => {
   const { root, config } = await createProject(demo, 'unseen');
   const users: { id: string; email: string }[] = (await demo.api('GET', '/users?page_size=1000')).items;
   const ana = users.find(({ email }) => email === 'ana@example.com');
@@ -83,36 +83,36 @@ test('an approver has to acknowledge what is not in view', async ({ page, demo }
   await expect(page.getByRole('dialog')).toContainText(/This rollout would abort.*wait for 10m/);
 });
 
-test('chosen stages last until the rollout starts, and its abort offers the next steps', async ({
-  page,
-  demo,
-  instances,
-}) => {
-  const { root, editor, items } = await createProject(demo, 'started');
-  await instances.start(demo, root, 2);
-  await openAs(page, demo, ADMIN, editor);
-  await reviewItems(page, 500);
-  await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
-  await field(page, 'Message').fill('Larger groups');
-  await button(page, 'Back').click();
-  await button(page, /^Review/).click();
-  await expect(field(page, 'Message')).toHaveValue('Larger groups');
-  await field(page, 'Start the rollout now').check();
-  await expect(field(page, 'Now')).toHaveCount(0);
-  await confirm(page, 'Start rollout');
+test(
+  'chosen stages last until the rollout starts, and its abort offers the next steps',
+  { tag: '@firefox' },
+  async ({ page, demo, instances }) => {
+    const { root, editor, items } = await createProject(demo, 'started');
+    await instances.start(demo, root, 2);
+    await openAs(page, demo, ADMIN, editor);
+    await reviewItems(page, 500);
+    await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
+    await field(page, 'Message').fill('Larger groups');
+    await button(page, 'Back').click();
+    await button(page, /^Review/).click();
+    await expect(field(page, 'Message')).toHaveValue('Larger groups');
+    await field(page, 'Start the rollout now').check();
+    await expect(field(page, 'Now')).toHaveCount(0);
+    await confirm(page, 'Start rollout');
 
-  await expect(rollout(page)).toContainText(/The instance web-\d reported: <b>500<\/b> items do not fit/);
-  expect([instances.reachedBy(500).length, await items()]).toEqual([1, 10]);
-  const next = group(page, 'Next steps');
-  await expect(link(next, 'Edit and try again')).toHaveAttribute('href', /edit\?env=prod&key=limits&from=1$/);
-  await expect(button(next, 'Retry')).toBeEnabled();
-  await expect(link(next, 'Open limits in prod')).toBeVisible();
+    await expect(rollout(page)).toContainText(/The instance web-\d reported: <b>500<\/b> items do not fit/);
+    expect([instances.reachedBy(500).length, await items()]).toEqual([1, 10]);
+    const next = group(page, 'Next steps');
+    await expect(link(next, 'Edit and try again')).toHaveAttribute('href', /edit\?env=prod&key=limits&from=1$/);
+    await expect(button(next, 'Retry')).toBeEnabled();
+    await expect(link(next, 'Open limits in prod')).toBeVisible();
 
-  // Nobody reads a new config, so its review starts without stages and schedules.
-  await page.goto(`${demo.url}/ui${root}/edit?env=prod&key=first`);
-  await button(page, /^Review/).click();
-  await expect(button(page, 'More ways to make this change')).toBeVisible();
-  await expect(page.getByRole('radio')).toHaveCount(0);
-  await button(page, 'More ways to make this change').click();
-  await expect(field(page, 'Now')).toBeFocused();
-});
+    // Nobody reads a new config, so its review starts without stages and schedules.
+    await page.goto(`${demo.url}/ui${root}/edit?env=prod&key=first`);
+    await button(page, /^Review/).click();
+    await expect(button(page, 'More ways to make this change')).toBeVisible();
+    await expect(page.getByRole('radio')).toHaveCount(0);
+    await button(page, 'More ways to make this change').click();
+    await expect(field(page, 'Now')).toBeFocused();
+  },
+);

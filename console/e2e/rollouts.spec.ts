@@ -218,6 +218,7 @@ test('a join token enrols a host, which is deregistered, and a trust rule is sav
   const data = { token, instance: 'web-1', public_key: publicKey.export({ type: 'spki', format: 'pem' }) };
   await demo.api('POST', '/auth/enrol', data);
   await button(page, 'Done').click();
+  await button(page, 'Close without copying').click();
 
   await button(page, 'New trust rule').click();
   await field(page, 'Name').fill('pods');

@@ -142,7 +142,7 @@ test('an editor replaces a secret unseen, through a change request', async ({ pa
   await field(page, 'New value').fill('hunter3');
   await expectAccessible(page);
   await button(page, 'Review').click();
-  await page.getByText('Copy as command or curl').click();
+  await page.getByText('Show command').click();
   await expect(field(page, 'Command')).toHaveText('guardian set db --secret /password -p replaced -e prod --propose');
   await expect(field(page, 'curl')).toContainText('{"password":<secret>}');
   await expectNoLeak(dialog(page));
@@ -272,14 +272,15 @@ test('keys, join tokens and roles can get the permission', async ({ page, demo }
   const { root } = await createProject(demo, 'permitted');
   await openAs(page, demo, 'admin@localhost', '/access?tab=roles');
   await button(page, 'New role').click();
-  await expect(field(page, 'config:secret:read')).not.toBeChecked();
+  await expect(page.getByRole('checkbox', { name: 'config:secret:read' })).not.toBeChecked();
   for (const [tab, noun] of Object.entries({ 'api-keys': 'API key', enrolment: 'join token' })) {
     await page.goto(`${demo.url}/ui${root}/access?tab=${tab}`);
     await button(page, `New ${noun}`).click();
     await field(page, 'Name').fill('orders');
-    await field(page, 'config:secret:read').check();
+    await page.getByRole('checkbox', { name: 'config:secret:read' }).check();
     await button(page, `Create ${noun}`).click();
     await button(page, 'Done').click();
+    await button(page, 'Close without copying').click();
     await expect(row(page, 'orders')).toContainText('config:secret:read');
   }
 });

@@ -83,6 +83,7 @@ test('an authenticator app and a recovery code are second factors', async ({ pag
   await button(page, 'Confirm').click();
   const [recovery = ''] = (await page.getByRole('group', { name: 'Recovery codes' }).innerText()).split('\n');
   await button(page, 'Done').click();
+  await button(page, 'Close without copying').click();
 
   // Each code works once, so the app's next code is used.
   for (const code of [() => app.generate({ timestamp: Date.now() + 30_000 }), () => recovery]) {
@@ -115,6 +116,7 @@ test('a security key is a second factor, also for the command line', async ({ pa
   await button(page, 'Add the key').click();
   await expect(page.getByRole('group', { name: 'Recovery codes' })).toBeVisible();
   await button(page, 'Done').click();
+  await button(page, 'Close without copying').click();
   await button(page, 'Sign out').click();
 
   await signInWithPassword(page, 'key@example.com', password);

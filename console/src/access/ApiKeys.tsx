@@ -69,7 +69,8 @@ function Expiry({ expires_at, previous_secret_expires_at: previous }: Schemas['A
 }
 
 export function ApiKeys({ project }: { project: string }): ReactElement {
-  const refusal = useRefusals({ project })('project:key:write');
+  const refusals = useRefusals({ project });
+  const refusal = refusals('project:key:write', 'change');
   return (
     <Section
       title="API keys"
@@ -117,7 +118,7 @@ export function ApiKeys({ project }: { project: string }): ReactElement {
                 verb="Revoke"
                 what={key.name}
                 consequence="Every program that uses this key is refused at once."
-                refusal={refusal}
+                refusal={refusals('project:key:write')}
                 call={request('delete', `${KEYS}/{api_key}`, { path: { project, api_key: key.id } })}
               />
             </>

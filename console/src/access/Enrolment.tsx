@@ -1,6 +1,6 @@
 // How hosts, pods and jobs get access without an API key: join tokens, trust rules, and the enrolled instances.
 import type { ReactElement } from 'react';
-import { POLL_MS, usePaged, type Permission } from '../api/queries';
+import { POLL_MS, usePaged, useRefusals, type Permission } from '../api/queries';
 import { RawJson, request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { compact, parse } from '../json/text';
@@ -194,12 +194,13 @@ function createRule(project: string): void {
 }
 
 function JoinTokens({ project }: { project: string }): ReactElement {
+  const refusal = useRefusals({ project })('project:enrolment:write', 'change');
   return (
     <Section
       title="Join tokens"
       summary="A host spends one on its own key pair, and needs no other secret."
       actions={
-        <Button tone="primary" icon="plus" onClick={() => createToken(project)}>
+        <Button tone="primary" icon="plus" refusal={refusal} onClick={() => createToken(project)}>
           New join token
         </Button>
       }
@@ -233,12 +234,13 @@ function JoinTokens({ project }: { project: string }): ReactElement {
 }
 
 function TrustRules({ project }: { project: string }): ReactElement {
+  const refusal = useRefusals({ project })('project:enrolment:write', 'change');
   return (
     <Section
       title="Trust rules"
       summary="A pod or a CI job exchanges the token that it already has for a short-lived one."
       actions={
-        <Button icon="plus" onClick={() => createRule(project)}>
+        <Button icon="plus" refusal={refusal} onClick={() => createRule(project)}>
           New trust rule
         </Button>
       }

@@ -45,12 +45,13 @@ export function invite(project?: string): void {
 export function Invitations({ project }: { project?: string }): ReactElement {
   const noReader = useRefusals()('platform:user:read');
   const list = useRead(noReader ? undefined : request('get', '/invitations'));
-  const refusal = useRefusals({ project })(project ? 'project:member:write' : 'platform:user:write');
+  const refusals = useRefusals({ project });
+  const permission = project ? 'project:member:write' : 'platform:user:write';
   return (
     <Section
       title="Open invitations"
       actions={
-        <Button tone="primary" icon="plus" refusal={refusal} onClick={() => invite(project)}>
+        <Button tone="primary" icon="plus" refusal={refusals(permission, 'change')} onClick={() => invite(project)}>
           Invite
         </Button>
       }
@@ -82,7 +83,7 @@ export function Invitations({ project }: { project?: string }): ReactElement {
                     verb="Revoke"
                     what={`the invitation of ${email}`}
                     consequence="Its link stops working."
-                    refusal={refusal}
+                    refusal={refusals(permission)}
                     call={request('delete', '/invitations/{invitation}', { path: { invitation: id } })}
                   />
                 ),

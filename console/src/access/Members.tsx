@@ -50,7 +50,9 @@ function callsOf({ project, organisation }: Scope): Calls {
 export function Members({ scope }: { scope: Scope }): ReactElement {
   const { project, organisation } = scope;
   const calls = callsOf(scope);
-  const refusal = useRefusals({ project })(organisation ? 'platform:organisation:write' : 'project:member:write');
+  const refusals = useRefusals({ project });
+  const permission = organisation ? 'platform:organisation:write' : 'project:member:write';
+  const refusal = refusals(permission, 'change');
   const give = (member?: Schemas['RoleMember']): void =>
     ask({
       title: member ? `Role of ${member.email ?? member.subject}` : 'Give a role',
@@ -113,7 +115,7 @@ export function Members({ scope }: { scope: Scope }): ReactElement {
                 verb="Remove"
                 what={member.email ?? member.subject}
                 consequence="The role ends at once, on every node."
-                refusal={refusal}
+                refusal={refusals(permission)}
                 call={calls.remove(member.subject)}
               />
             </>

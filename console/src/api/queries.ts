@@ -32,7 +32,7 @@ export function reload(): Promise<void> {
 }
 
 /** A refusal ends the polling: each one is a record in the audit. */
-function polling(ms?: number): (query: { state: { error: Error | null } }) => number | undefined {
+export function polling(ms?: number): (query: { state: { error: Error | null } }) => number | undefined {
   return ({ state: { error } }) => (error instanceof ApiError && [403, 404].includes(error.status) ? undefined : ms);
 }
 

@@ -60,13 +60,13 @@ export function Contracts({ place, document }: { place: ConfigPlace; document?: 
     path: { project, environment },
     query: { key },
   });
-  const [contracts, refusal] = [useAll(call, POLL_MS), useRefusals(place)('config:contract:write')];
+  const [contracts, refusals] = [useAll(call, POLL_MS), useRefusals(place)];
   return (
     <Section
       title="Contracts"
       summary="Guardian refuses a change that one of these consumers cannot read."
       actions={
-        <Button icon="plus" refusal={refusal} onClick={() => register(place, document)}>
+        <Button icon="plus" refusal={refusals('config:contract:write')} onClick={() => register(place, document)}>
           Register a contract
         </Button>
       }
@@ -110,7 +110,7 @@ export function Contracts({ place, document }: { place: ConfigPlace; document?: 
                     verb="Delete"
                     what={`the contract of ${consumer}`}
                     consequence="Changes that this consumer cannot read are accepted from then on."
-                    refusal={refusal}
+                    refusal={refusals('config:contract:write', 'change')}
                     call={request('delete', CONTRACT, { path: { ...place, consumer } })}
                   />
                 </>

@@ -4,8 +4,8 @@ import { useRef, useState, type ReactElement } from 'react';
 import { reload } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import { ApiError } from '../api/transport';
-import { Diffs } from '../review/Effects';
-import { environmentsOf } from '../review/gaps';
+import { Diffs, Gaps } from '../review/Effects';
+import { environmentsOf, gapsOf } from '../review/gaps';
 import { At, Button, Checkbox, EnvironmentBadges, Field, Select } from '../ui/controls';
 import { Dialog, announce, closeDialog } from '../ui/dialogs';
 import { counted, sentence } from '../ui/format';
@@ -164,6 +164,7 @@ function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationP
             </strong>{' '}
             {saving.error && <strong>· {outcome(at)}</strong>}
             <p>{outlineOf(after)}</p>
+            <Gaps gaps={gapsOf(result.effects ?? [])} />
             <details>
               <summary>Differences from the flag before these steps</summary>
               <Diffs effects={result.effects ?? []} />

@@ -1,9 +1,8 @@
 // The counts of the instances in several environments, with one request for each.
 import { useQueries } from '@tanstack/react-query';
-import { POLL_MS } from '../api/queries';
+import { POLL_MS, polling } from '../api/queries';
 import { request } from '../api/request';
 import { send } from '../api/session';
-import { ApiError } from '../api/transport';
 import { rejectionsOf, type ByKey, type Rejection } from './readers';
 
 export const INSTANCES = '/projects/{project}/environments/{environment}/instances';
@@ -23,9 +22,7 @@ export function useFleets(project: string, environments: string[]): FleetCounts[
     return {
       queryKey: [call.url],
       queryFn: () => send(call),
-      // A refusal ends the polling: each one is a record in the audit.
-      refetchInterval: ({ state: { error } }: { state: { error: Error | null } }) =>
-        error instanceof ApiError && [403, 404].includes(error.status) ? false : POLL_MS,
+      refetchInterval: polling(POLL_MS),
     };
   });
   return useQueries({ queries }).map(({ data, error, isLoading }, at) => {

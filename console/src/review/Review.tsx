@@ -209,7 +209,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
         )}
         {!refusal && !isPlain && way.isPlannable && <Planning way={way} call={call()} isLocked={isLocked} />}
         <details>
-          <summary>Copy as command or curl</summary>
+          <summary>Show command</summary>
           <div className="stack">
             {change.commands?.(exact, trial.data?.result) ?? <Commands call={exact} />}
             {way.choice.name === 'start' && (

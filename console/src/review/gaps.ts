@@ -26,6 +26,8 @@ function gapOf(effect: Effect): string | undefined {
   if (effect.truncated) return 'Only the start of the differences is shown. More values may change.';
   if (text?.startsWith('--- not recorded')) return 'The earlier settings are not available, so every line looks new.';
   if (text || (text === '' && !patch?.length) || (kind !== 'config' && kind !== 'schema')) return undefined;
+  // A layer that hides a config has no document.
+  if (from_version !== undefined && effect.before === undefined && effect.after === undefined) return undefined;
   return from_version === undefined
     ? 'The earlier version is no longer kept, or you may not read it. Any value may change.'
     : 'The server gives no differences. Any value may change.';

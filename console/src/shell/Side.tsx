@@ -72,10 +72,11 @@ function ProjectLinks({ project }: { project: string }): ReactNode {
   const alerts = useOpenAlerts(project);
   const first = projectPages(project).filter(({ name }) => FIRST_PAGES.includes(name));
   const groups = Object.entries(projectGroups(project));
+  const isStarting = here === `/projects/${project}/start`;
   const isElsewhere = groups.some(([, pages]) =>
     pages.some((one) => !FIRST_PAGES.includes(one.name) && isAt(here, one)),
   );
-  if (details.data?.body.usage?.documents !== 0 || showsAll || isElsewhere || alerts?.items.length)
+  if ((!isStarting && details.data?.body.usage?.documents !== 0) || showsAll || isElsewhere || alerts?.items.length)
     return groups.map(([title, pages]) => <Links key={title} title={title} pages={pages} project={project} />);
   return (
     <>
