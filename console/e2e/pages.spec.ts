@@ -215,7 +215,7 @@ test('an operator moves the leadership, and pauses changes', async ({ page, own 
   await own.start();
   await openAs(page, own, 'admin@localhost', '/cluster');
   const before = await own.leader();
-  await button(page, /^Make .* the leader/)
+  await button(page, /^Make leader: /)
     .first()
     .click();
   await button(page, 'Transfer leadership').click();

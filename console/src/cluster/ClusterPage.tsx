@@ -82,7 +82,7 @@ function Members({ cluster, refusal }: { cluster: Schemas['Cluster']; refusal?: 
           Actions: (member) =>
             member.role === 'follower' && (
               <Button
-                aria-label={`Make ${member.name} the leader`}
+                aria-label={`Make leader: ${member.name}`}
                 refusal={refusal ?? (!member.reachable && 'The member does not answer.')}
                 onClick={() => makeLeader(member)}
               >
