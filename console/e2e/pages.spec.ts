@@ -92,7 +92,7 @@ test('markup in any field stays text', async ({ page, demo }) => {
   await shows('choice');
 
   // The copied command is the same change: a shell keeps each text whole.
-  await page.getByText('Show command').click();
+  await page.getByRole('dialog').getByText('Show command').click();
   const env = {
     ...demo.env,
     PATH: `${dirname(PROGRAM)}:${process.env.PATH}`,

@@ -142,7 +142,7 @@ test('an editor replaces a secret unseen, through a change request', async ({ pa
   await field(page, 'New value').fill('hunter3');
   await expectAccessible(page);
   await button(page, 'Review').click();
-  await page.getByText('Show command').click();
+  await page.getByRole('dialog').getByText('Show command').click();
   await expect(field(page, 'Command')).toHaveText('guardian set db --secret /password -p replaced -e prod --propose');
   await expect(field(page, 'curl')).toContainText('{"password":<secret>}');
   await expectNoLeak(dialog(page));
