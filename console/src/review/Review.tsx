@@ -9,6 +9,7 @@ import { request, withQuery, type ApiRequest, type Schemas } from '../api/reques
 import { send, useActor } from '../api/session';
 import { ApiError, hasCode, pause, type Reply } from '../api/transport';
 import { CHANGE, pathOf } from '../changes/change';
+import type { Plan } from '../rollout/plan';
 import { LeftOut } from '../secrets/notices';
 import { changeHref } from '../shell/links';
 import { Button, Field } from '../ui/controls';
@@ -44,6 +45,8 @@ export interface Change {
   isProposal?: boolean;
   /** The change request that this change replaces. */
   replaces?: number;
+  /** The review starts with these stages on. */
+  plan?: Plan;
   /** Runs after the change is made or proposed. */
   onDone?: () => void;
   /** Takes over if a precondition fails. */
@@ -104,7 +107,7 @@ function useEntered(
 }
 
 function Review({ opener, ...change }: Change & { opener?: number }): ReactElement {
-  const { title, submit, done, call, note, replaces, onDone, onConflict } = change;
+  const { title, submit, done, call, note, replaces, plan, onDone, onConflict } = change;
   const [[key], [, navigate]] = [useState(randomKey), useLocation()];
   const [{ message = change.message ?? '', choice: chosen = FIRST_CHOICE }, enter] = useEntered(change, opener);
   const [hasAllWays, setAllWays] = useState(chosen !== FIRST_CHOICE);
@@ -127,7 +130,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
     staleTime: Infinity,
     gcTime: 0,
   });
-  const way = useWay(trial.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces });
+  const way = useWay(trial.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces, plan });
   const described = trial.data && change.describe?.(trial.data.result);
   const isPlain = way.isPlain && !hasAllWays;
   const exact = withQuery(call(trial.data?.revision), { message: message.trim(), ...way.query });

@@ -50,6 +50,7 @@ interface Entries {
   onChoice: (next: Choice) => void;
   bypass: Bypass;
   replaces?: number;
+  plan?: Plan;
 }
 
 function isUnreadCreation({ result: { effects = [], impact } }: Verdict): boolean {
@@ -57,7 +58,8 @@ function isUnreadCreation({ result: { effects = [], impact } }: Verdict): boolea
   return !isRead && effects.every(({ action }) => action === 'create');
 }
 
-export function useWay(verdict: Verdict | undefined, { chosen, onChoice, bypass, replaces }: Entries): Way {
+export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
+  const { chosen, onChoice, bypass, replaces } = entries;
   const impact = verdict?.result.impact;
   // The first thing that changes decides what is offered. The server checks the others.
   const first = verdict?.result.effects?.find(({ kind }) => kind !== 'schema');
@@ -70,7 +72,7 @@ export function useWay(verdict: Verdict | undefined, { chosen, onChoice, bypass,
   const isGated = verdict !== undefined && mustPropose(verdict);
   const demands = impact?.policies.filter(({ min_plan }) => min_plan) ?? [];
   // An edit of a request starts with its plan.
-  const kept = replaced.data?.body.plan;
+  const kept = entries.plan ?? replaced.data?.body.plan;
   const wantsStages = !!impact?.readers && ((chosen.isStaged ?? !!kept) || demands.length > 0);
   const situation = {
     needsRequest: isGated || !!replaces,
