@@ -36,6 +36,27 @@ async fn a_dry_run_of_a_put_changes_nothing() {
 }
 
 #[tokio::test]
+async fn a_small_change_to_a_large_base_has_a_diff_in_every_environment() {
+    let project = project().await;
+    for name in ["dev", "prod"] {
+        let new = json!({ "name": name, "base": "default" });
+        project.client.post(&project.path("/environments")).json(&new).send().await.is(201);
+    }
+    let routes: Vec<String> = (0..6000).map(|n| format!("https://example.com/route/{n}")).collect();
+    project.create_config("a", &json!({ "a": 1, "routes": routes, "z": 1 })).await;
+    let body = json!({ "content": { "a": 2, "routes": routes, "z": 2 } });
+    let tried = format!("{}?dry_run=true", project.config("a"));
+    let answer = project.client.put(&tried).if_match(1).json(&body).send().await.is(200).json();
+    let effects = answer["effects"].as_array().expect("effects");
+    assert_eq!(effects.len(), 3);
+    for effect in effects {
+        let lines = effect["text"].as_str().expect("a diff").lines().skip(2);
+        let changed: Vec<&str> = lines.filter(|line| line.starts_with(['+', '-'])).collect();
+        assert_eq!(changed, ["-  \"a\": 1,", "+  \"a\": 2,", "-  \"z\": 1", "+  \"z\": 2"]);
+    }
+}
+
+#[tokio::test]
 async fn a_dry_run_makes_all_checks() {
     let project = project().await;
     project.create_schema("number", &json!({ "type": "number" })).await;

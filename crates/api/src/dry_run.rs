@@ -90,12 +90,19 @@ pub struct EffectBody {
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<serde_json::Value>))]
     pub after: Option<Document>,
-    /// The diff as a JSON Patch (RFC 6902); absent if the contents exceed 256 KiB in total.
+    /// The diff as a JSON Patch (RFC 6902); absent if `text` is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub patch: Option<Vec<DiffOperation>>,
-    /// The unified diff. For the environment `PROJECT/*`: a sentence with the number of documents.
+    /// The unified diff; absent if the caller may not read the earlier content, or with `too_large`. For the environment
+    /// `PROJECT/*`: a sentence with the number of documents.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
+    /// `true` if `text` is only the first MiB of the diff.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub truncated: Option<bool>,
+    /// `true` if the contents were not compared, because the change has more than 32 MiB of documents or 4 MiB of diffs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub too_large: Option<bool>,
     /// `true` if the config loses its inherited schema.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unbound: Option<bool>,

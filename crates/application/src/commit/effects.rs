@@ -1,6 +1,6 @@
 //! The effects of a dry run, limited to what the caller may read.
 
-use crate::documents::{Difference, Versions, difference};
+use crate::documents::Difference;
 use crate::error::Error;
 use crate::ports::View;
 use domain::{
@@ -8,8 +8,6 @@ use domain::{
     ResourceKind, Version,
 };
 
-/// Maximum total size of the contents that a dry run compares, in bytes. Comparing more would take too long.
-const COMPARED_BYTES_MAX: usize = 256 * 1024;
 /// Once the earlier documents in the dry run of a large transaction reach this size, in bytes, further effects have
 /// none. The size of the request does not limit them.
 const EARLIER_BYTES_MAX: usize = 16 * 1024 * 1024;
@@ -29,8 +27,10 @@ pub struct Effect {
     pub before: Option<Content>,
     /// The content afterwards, if any.
     pub after: Option<Content>,
-    /// The diff of the contents; `None` if the total content of the dry run is too large to compare.
+    /// The diff of the contents, if there are any and the caller may read them.
     pub difference: Option<Difference>,
+    /// Whether the diff is missing because the change as a whole is too large.
+    pub is_too_large: bool,
     /// Whether the config loses the schema that it inherited.
     pub unbound: bool,
     /// The number of inherited documents that would change and that the caller may not read. If it is not 0, the effect
@@ -52,7 +52,7 @@ pub(crate) type MayRead<'a> = dyn Fn(Permission, Resource<'_>) -> bool + Sync + 
 
 /// The changes that the events would make, limited to what the caller may read. If the caller may not read an entity
 /// that the request names, the entity is listed without stored values. Other entities that the caller may not read are
-/// left out.
+/// left out. The effects have no diffs yet.
 pub(crate) fn effects(
     view: &View,
     command: &Command,
@@ -84,40 +84,19 @@ pub(crate) fn effects(
             to_version: found.to_version.filter(|_| is_readable || found.action != EffectAction::Delete),
             before,
             after: found.after.cloned(),
+            is_too_large: is_readable && !has_room,
             ..Effect::plain(found.action, found.kind, found.name)
         });
     }
-    add_differences(&mut effects)?;
     Ok(effects)
 }
 
-/// Adds the diffs, unless the contents are too large.
-pub(crate) fn add_differences(effects: &mut [Effect]) -> Result<(), Error> {
-    let bytes = |content: &Option<Content>| content.as_ref().map_or(0, |content| content.as_str().len());
-    let all: usize = effects.iter().map(|effect| bytes(&effect.before) + bytes(&effect.after)).sum();
-    if all <= COMPARED_BYTES_MAX {
-        for effect in effects {
-            effect.difference = compared(effect)?;
-        }
-    }
-    Ok(())
-}
-
-fn compared(effect: &Effect) -> Result<Option<Difference>, Error> {
-    // An effect without `from_version` withholds the stored content, so there is nothing to compare.
-    if effect.from_version.is_none() || (effect.before.is_none() && effect.after.is_none()) {
-        return Ok(None);
-    }
-    let versions = Versions {
-        from: effect.from_version.unwrap_or_default(),
-        from_content: effect.before.clone(),
-        to: effect.to_version.unwrap_or_default(),
-        to_content: effect.after.clone(),
-    };
-    difference(&versions).map(Some)
-}
-
 impl Effect {
+    /// The size of both contents, in bytes.
+    pub(crate) fn bytes(&self) -> usize {
+        [&self.before, &self.after].into_iter().flatten().map(|content| content.as_str().len()).sum()
+    }
+
     /// An effect without versions and contents.
     pub(crate) fn plain(action: EffectAction, kind: ResourceKind, name: String) -> Self {
         Self {
@@ -129,6 +108,7 @@ impl Effect {
             before: None,
             after: None,
             difference: None,
+            is_too_large: false,
             unbound: false,
             unreadable: 0,
         }

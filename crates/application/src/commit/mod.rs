@@ -3,6 +3,7 @@
 
 mod change_result;
 mod committer;
+mod differences;
 mod effects;
 mod preview;
 mod scheduled_view;
@@ -11,8 +12,9 @@ mod trial_archive;
 
 pub use change_result::{ChangeResult, CommitMode};
 pub(crate) use committer::{CommitFuture, Committer, checked_size, with_digests};
+pub(crate) use differences::{COMPARED_BYTES_MAX, add_differences};
 pub use effects::Effect;
-pub(crate) use effects::{LayerEffects, add_differences};
+pub(crate) use effects::LayerEffects;
 pub(crate) use preview::{ChangePreview, apply_to_copy};
 pub(crate) use scheduled_view::{ScheduledView, require_first_step};
 pub(crate) use stopped::{WatchedSchedule, stop_warning};

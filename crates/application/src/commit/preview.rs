@@ -1,6 +1,7 @@
 //! Evaluates a command on a copy of the state, for dry runs and for checks.
 
 use super::change_result::{ChangeResult, CommitMode};
+use super::differences::add_differences;
 use super::effects::effects;
 use super::scheduled_view::ScheduledView;
 use super::stopped::WatchedSchedule;
@@ -40,8 +41,9 @@ impl ChangePreview {
         };
         let mut result = ChangeResult::of(replica, ctx, applied.outcome).await?;
         result.revision = before.state.revision();
-        result.mode =
-            CommitMode::DryRun(effects(&before, &proposal.command, applied.committed.as_ref(), &may_read)?);
+        let mut effects = effects(&before, &proposal.command, applied.committed.as_ref(), &may_read)?;
+        add_differences(ctx, &mut effects).await?;
+        result.mode = CommitMode::DryRun(effects);
         if ctx.route.schedule().is_none() && authority != Authority::Granted {
             result.warnings = WatchedSchedule::before(ctx, &before.state, &proposal.command).warnings(
                 ctx,

@@ -93,8 +93,12 @@ impl ChangeRequests {
                 Err(error) => return Err(error),
             });
         }
+        let is_tried = effects.is_some();
         let mut effects = effects.map_or_else(|| written(ctx, &view, request, &command, now), Ok)?;
-        label_effects(&mut effects, &mut command).await?;
+        if !is_tried {
+            add_differences(ctx, &mut effects).await?;
+        }
+        label_effects(ctx, &mut effects, &mut command).await?;
         effects.retain(|one| {
             matches!(one.kind, ResourceKind::Config | ResourceKind::Schema) || one.unreadable > 0
         });
@@ -177,9 +181,9 @@ fn written(
     let mut bytes = 0;
     for (number, target) in request.targets.iter().enumerate().filter(|(_, target)| !target.is_check()) {
         // The version that an earlier step did not make may be that of another change.
-        let is_shown = bytes < EARLIER_BYTES_MAX
-            && request.awaited().next().is_none()
-            && may_read(ctx, view, target, now);
+        let is_readable = request.awaited().next().is_none() && may_read(ctx, view, target, now);
+        let is_too_large = is_readable && bytes >= EARLIER_BYTES_MAX;
+        let is_shown = is_readable && !is_too_large;
         let (kind, name, before) = match &target.subject {
             ChangeSubject::Config(id) => {
                 let found =
@@ -207,9 +211,15 @@ fn written(
             (Some(_), _) => EffectAction::Update,
         };
         let to_version = from_version.map(Version::next);
-        effects.push(Effect { from_version, to_version, before, after, ..Effect::plain(action, kind, name) });
+        effects.push(Effect {
+            from_version,
+            to_version,
+            before,
+            after,
+            is_too_large,
+            ..Effect::plain(action, kind, name)
+        });
     }
-    add_differences(&mut effects)?;
     Ok(effects)
 }
 

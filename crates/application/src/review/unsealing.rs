@@ -53,7 +53,11 @@ impl ChangeRequests {
 }
 
 /// Shows in the effects of a request which secrets it unseals.
-pub(super) async fn label_effects(effects: &mut [Effect], command: &mut Command) -> Result<(), Error> {
+pub(super) async fn label_effects(
+    ctx: &RequestContext,
+    effects: &mut [Effect],
+    command: &mut Command,
+) -> Result<(), Error> {
     let mut writes = command.writes_mut();
     writes.retain(|write| write.sealing.deferred.is_some());
     for write in &writes {
@@ -63,9 +67,12 @@ pub(super) async fn label_effects(effects: &mut [Effect], command: &mut Command)
         for effect in of_key {
             if let Some(after) = &mut effect.after {
                 label_unsealed(after, write)?;
+            } else if effect.from_version.is_none() && effect.difference.take().is_some() {
+                // The diff was made from contents that are no longer at hand, and lacks the labels.
+                effect.is_too_large = true;
             }
             yield_now().await;
         }
     }
-    if writes.is_empty() { Ok(()) } else { add_differences(effects) }
+    if writes.is_empty() { Ok(()) } else { add_differences(ctx, effects).await }
 }

@@ -5,9 +5,11 @@ use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices, group_diff_ops};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-/// Maximum number of lines for a minimal diff, counted over both documents without their common prefix and suffix. If
-/// there are more lines, all of them count as changed.
+/// Up to this number of lines, the diff is always minimal. It is counted over both documents without their common prefix
+/// and suffix. More lines all count as changed, unless they are [similar](is_similar).
 const LINES_COMPARED_MAX: usize = 4000;
+/// Maximum number of comparisons of lines that decide whether two long texts are similar.
+const STEPS_MAX: usize = 2_000_000;
 /// Maximum length of a diff, in bytes. A longer diff is truncated at the end of a line.
 const TEXT_BYTES_MAX: usize = 1024 * 1024;
 /// Maximum size of an indented text of a document, in bytes. A larger document is not indented, because indenting
@@ -51,7 +53,7 @@ fn compared(old: &[&str], new: &[&str]) -> Vec<DiffOp> {
     let (old, new) = (&old[..old.len() - end], &new[..new.len() - end]);
     let mut operations = vec![DiffOp::Equal { old_index: 0, new_index: 0, len: begin }];
     let (old_len, new_len) = (old.len(), new.len());
-    if old_len + new_len <= LINES_COMPARED_MAX {
+    if old_len + new_len <= LINES_COMPARED_MAX || is_similar(old, new) {
         let mut numbers = BTreeMap::new();
         let mut number = |line| {
             let next = numbers.len();
@@ -67,6 +69,31 @@ fn compared(old: &[&str], new: &[&str]) -> Vec<DiffOp> {
     operations.push(DiffOp::Equal { old_index: begin + old_len, new_index: begin + new_len, len: end });
     operations.retain(|operation| !operation.old_range().is_empty() || !operation.new_range().is_empty());
     operations
+}
+
+/// Whether the search for the shortest edit script (Myers, 1986) ends within [`STEPS_MAX`]. The library can only be given
+/// a deadline, with which the result would depend on the machine.
+fn is_similar(old: &[&str], new: &[&str]) -> bool {
+    // For each number of insertions among the edits so far: how many old lines the best script has passed.
+    let mut passed = vec![0];
+    let mut steps = 0;
+    while steps < STEPS_MAX {
+        let edits = passed.len() - 1;
+        for (insertions, at) in passed.iter_mut().enumerate() {
+            let other = *at + insertions - (edits - insertions);
+            let pairs = old.get(*at..).unwrap_or_default().iter().zip(new.get(other..).unwrap_or_default());
+            let common = pairs.take_while(|(a, b)| a == b).count();
+            *at += common;
+            steps += common + 1;
+            if *at >= old.len() && other + common >= new.len() {
+                return true;
+            }
+        }
+        let by_deletion = passed.iter().map(|at| at + 1).chain([0]);
+        let by_insertion = [0].into_iter().chain(passed.iter().copied());
+        passed = by_deletion.zip(by_insertion).map(|(a, b)| a.max(b)).collect();
+    }
+    false
 }
 
 fn moved(operation: DiffOp, by: usize) -> DiffOp {
@@ -164,4 +191,21 @@ fn write(node: &JsonNode<'_>, indent: usize, depth: usize, out: &mut String) -> 
         }
     }
     indent == 0 || out.len() <= INDENTED_BYTES_MAX
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::parse;
+
+    #[test]
+    fn distant_changes_in_a_long_document_are_separate_hunks() {
+        let items = |ends: &str, middle: &str| format!("[{ends},{0}{middle}{0}{ends}]", "0,".repeat(20_000));
+        let (from, to) = (items("1", ""), items("2", "3,"));
+        let (from, to) = (parse(&from), parse(&to));
+        let side = |document| DiffSide { title: String::new(), document };
+        let (text, _) = unified(&side(from.as_ref()), &side(to.as_ref()));
+        let changed: Vec<&str> = text.lines().skip(2).filter(|line| line.starts_with(['+', '-'])).collect();
+        assert_eq!(changed, ["-  1,", "+  2,", "+  3,", "-  1", "+  2"]);
+    }
 }

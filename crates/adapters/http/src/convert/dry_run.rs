@@ -34,6 +34,8 @@ pub(crate) fn effect_body(effect: &Effect) -> EffectBody {
             0 => effect.difference.as_ref().map(|found| found.text.clone()),
             count => Some(format!("inherited documents that change and that you may not read: {count}")),
         },
+        truncated: effect.difference.as_ref().is_some_and(|found| found.truncated).then_some(true),
+        too_large: effect.is_too_large.then_some(true),
         unbound: effect.unbound.then_some(true),
     }
 }

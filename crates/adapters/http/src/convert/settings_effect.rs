@@ -50,6 +50,7 @@ pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Resul
         before,
         after,
         difference,
+        is_too_large: false,
         unbound: false,
         unreadable: 0,
     }))

@@ -1,7 +1,7 @@
 //! What the response says about the effective documents that a change affects.
 
 use super::{Comparison, DocumentSource};
-use crate::commit::{Effect, LayerEffects, add_differences};
+use crate::commit::{COMPARED_BYTES_MAX, Effect, LayerEffects, add_differences};
 use crate::error::Error;
 use crate::ports::View;
 use crate::request::yield_now;
@@ -11,7 +11,7 @@ use domain::{ConfigId, EffectAction, ResourceKind};
 /// environments.
 const CHANGED_LISTED_MAX: usize =
     domain::limits::TRANSACTION_OPERATIONS_MAX * domain::limits::ENVIRONMENTS_PER_CHAIN_MAX;
-/// Once the listed documents reach this size, in bytes, a dry run lists further documents by name only.
+/// Once the listed documents reach this size, in bytes, a dry run lists further documents without their content.
 const CHANGED_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// Maximum number of configs that a response lists as losing their inherited schema.
 const UNBOUND_LISTED_MAX: usize = 100;
@@ -57,17 +57,25 @@ impl Comparison<'_> {
                 _ => EffectAction::Update,
             };
             bytes += [&before, &after].into_iter().flatten().map(|text| text.as_str().len()).sum::<usize>();
-            let is_small = bytes <= CHANGED_BYTES_MAX;
+            let is_small = bytes <= COMPARED_BYTES_MAX;
             effects.push(Effect {
                 from_version: is_small.then(|| version(self.before)),
                 to_version: Some(version(&self.after)),
                 before: before.filter(|_| is_small),
                 after: after.filter(|_| is_small),
+                is_too_large: !is_small,
                 unbound,
                 ..Effect::plain(action, ResourceKind::Config, id.to_string())
             });
         }
-        add_differences(&mut effects)?;
+        add_differences(self.ctx, &mut effects).await?;
+        let mut listed = 0;
+        for effect in &mut effects {
+            listed += effect.bytes();
+            if listed > CHANGED_BYTES_MAX {
+                (effect.from_version, effect.before, effect.after) = (None, None, None);
+            }
+        }
         effects.extend(self.unreadable.map(|(project, unreadable)| Effect {
             unreadable,
             ..Effect::plain(EffectAction::Update, ResourceKind::Environment, format!("{project}/*"))

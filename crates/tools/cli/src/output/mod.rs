@@ -170,7 +170,16 @@ fn effect(effect: &EffectBody) -> String {
     let EffectBody { action, kind, name, .. } = effect;
     let text = effect.text.as_deref().unwrap_or_default();
     let kind = kind.replace('_', " ");
-    format!("would {action} {kind} {name}{version}\n{}", coloured(text)).trim_end().to_owned()
+    let gap = diff_gap(effect).unwrap_or_default();
+    format!("would {action} {kind} {name}{version}\n{}{gap}", coloured(text)).trim_end().to_owned()
+}
+
+/// What the diff of an effect leaves out, if anything.
+fn diff_gap(effect: &EffectBody) -> Option<&'static str> {
+    if effect.too_large == Some(true) {
+        return Some("WARNING: the change is too large to compare, so its differences here are not shown");
+    }
+    (effect.truncated == Some(true)).then_some("WARNING: the diff ends after 1 MiB; more has changed")
 }
 
 pub fn pretty_json<T: Serialize>(value: &T) -> Result<String> {

@@ -163,11 +163,15 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
 fn effect_text(effect: &EffectBody) -> String {
     let EffectBody { action, kind, name, .. } = effect;
     let unbound = if effect.unbound == Some(true) { " (loses its schema)" } else { "" };
+    let gap = super::diff_gap(effect);
     let diff = match &effect.text {
         Some(text) => coloured(&inert_lines(text, "")),
-        None if kind == "config" || kind == "schema" => "(no diff is available)".to_owned(),
+        None if gap.is_none() && (kind == "config" || kind == "schema") => {
+            "(no diff is available)".to_owned()
+        }
         None => String::new(),
     };
+    let diff = [diff.trim_end(), gap.unwrap_or_default()].join(if diff.is_empty() { "" } else { "\n" });
     format!("{action} {} {}{unbound}\n{diff}", kind.replace('_', " "), inert(name)).trim_end().to_owned()
 }
 
