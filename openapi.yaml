@@ -1333,13 +1333,17 @@ paths:
       summary: List the activity
       description: |-
         The retained changes to configs and bases that the caller may read, the newest first, without documents. The changes
-        of one transaction have the same `revision`. A page may be short although more follow.
+        of one transaction have the same `revision`. A page may be short or empty although more follow.
       operationId: list_activity
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
       - $ref: '#/components/parameters/EnvironmentQuery'
         description: Only the changes of this environment, and those of its bases that reached it.
       - $ref: '#/components/parameters/SinglePrefixQuery'
+      - $ref: '#/components/parameters/ActorQuery'
+        description: Only the changes of this author, as in `created_by`.
+      - $ref: '#/components/parameters/FromQuery'
+      - $ref: '#/components/parameters/UntilQuery'
       - $ref: '#/components/parameters/PageSizeQuery'
       - $ref: '#/components/parameters/PageTokenQuery'
       - $ref: '#/components/parameters/ConsistencyQuery'
@@ -2622,6 +2626,11 @@ paths:
           maxItems: 16
       - $ref: '#/components/parameters/SingleKeyQuery'
         description: Only the readers of this config, each with `runs`.
+      - name: by_key
+        in: query
+        description: '`true`: also count the readers of each config, in `by_key`.'
+        schema: {type: boolean}
+        example: false
       - $ref: '#/components/parameters/PageSizeQuery'
       - $ref: '#/components/parameters/PageTokenQuery'
       - $ref: '#/components/parameters/ConsistencyQuery'
@@ -4957,6 +4966,15 @@ components:
         state: {$ref: '#/components/schemas/CandidateState', description: 'An `applied` may later become `rejected`.'}
       additionalProperties: false
     CandidateState: {type: string, description: Whether an instance runs a candidate., enum: [applied, rejected]}
+    CellDifference:
+      type: object
+      description: A value in which a cell of the matrix differs.
+      required: [pointer]
+      properties:
+        pointer: {type: string, description: The first 200 characters of its JSON Pointer.}
+        preview:
+          type: string
+          description: The first 200 characters of its JSON text; absent if the cell's document lacks the value.
     ChainAnchor:
       type: object
       description: The last pruned entry of the audit chain.
@@ -5728,11 +5746,17 @@ components:
         patch:
           type: array
           items: {$ref: '#/components/schemas/DiffOperation'}
-          description: The diff as a JSON Patch (RFC 6902); absent if the contents exceed 256 KiB in total.
+          description: The diff as a JSON Patch (RFC 6902); absent if `text` is.
         text:
           type: string
-          description: 'The unified diff. For the environment `PROJECT/*`: a sentence with the number of documents.'
+          description: |-
+            The unified diff; absent if the caller may not read the earlier content, or with `too_large`. For the environment
+            `PROJECT/*`: a sentence with the number of documents.
         to_version: {type: integer, format: int64, description: The version after., minimum: 0}
+        too_large:
+          type: boolean
+          description: '`true` if the contents were not compared, because the change has more than 32 MiB of documents or 4 MiB of diffs.'
+        truncated: {type: boolean, description: '`true` if `text` is only the first MiB of the diff.'}
         unbound: {type: boolean, description: '`true` if the config loses its inherited schema.'}
     EndLine:
       type: object
@@ -6353,6 +6377,9 @@ components:
       description: A page of the instances of an environment.
       required: [items, next_page_token, counts, silent_watchers, complete]
       properties:
+        by_key:
+          $ref: '#/components/schemas/InstancesByKey'
+          description: 'With `by_key=true`: the readers of each config.'
         complete:
           type: boolean
           description: False while this node has just started or hears nothing from another member.
@@ -6454,6 +6481,28 @@ components:
         stopping: {type: boolean, description: Whether the process was asked to stop. Its end then counts as a goodbye.}
       additionalProperties: false
       example: {applied_revision: 1042, boot_id: 7f3a9c, labels: {zone: a}}
+    InstancesByKey:
+      type: object
+      description: |-
+        The selected instances that are not lost, counted by what they read, as far as the caller may read it. The readers of
+        a config are the sum of its entry in `keys` and of the `prefixes` that its key has.
+      required: [keys, prefixes, rejections, truncated]
+      properties:
+        keys:
+          type: array
+          items: {$ref: '#/components/schemas/KeyReaders'}
+          description: The keys that instances name.
+        prefixes:
+          type: array
+          items: {$ref: '#/components/schemas/PrefixReaders'}
+          description: The prefixes that instances read.
+        rejections:
+          type: array
+          items: {$ref: '#/components/schemas/KeyRejection'}
+          description: The stable configs that instances refuse.
+        truncated:
+          type: boolean
+          description: Whether a list was cut after the 2,000 entries with the most instances.
     Invitation:
       type: object
       description: An invitation, without its token.
@@ -6615,6 +6664,21 @@ components:
       items: {$ref: '#/components/schemas/PatchOperation'}
       description: Operations on a document (RFC 6902), applied in order, all or none.
       maxItems: 128
+    KeptValue:
+      type: object
+      description: A value that a promotion leaves unchanged.
+      required: [key, pointer]
+      properties:
+        key:
+          type: string
+          description: The key of a config that the promotion selects.
+          maxLength: 255
+          pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+        pointer:
+          type: string
+          description: The position in the content, as a JSON Pointer; empty for the whole config.
+          pattern: ^(/([^/~]|~[01])*)*$
+      additionalProperties: false
     KeyChallenge:
       type: object
       description: How a sign-in can be completed, besides a recovery code.
@@ -6638,6 +6702,21 @@ components:
       required: [options]
       properties: {options: {type: object, description: 'The options for `navigator.credentials.create`.'}}
       example: {options: {challenge: 4hT8}}
+    KeyReaders:
+      type: object
+      description: The instances that name a key.
+      required: [key, instances]
+      properties:
+        instances: {type: integer, format: int64, description: Their number., minimum: 0}
+        key: {type: string, description: The config key.}
+    KeyRejection:
+      type: object
+      description: The instances that refuse a stable config.
+      required: [key, instances, reason]
+      properties:
+        instances: {type: integer, format: int64, description: Their number., minimum: 0}
+        key: {type: string, description: The config key.}
+        reason: {type: string, description: The reason that the first of them gives.}
     KeyResponse:
       type: object
       description: The second step of a sign-in, with a security key.
@@ -6762,6 +6841,14 @@ components:
       description: A key in an environment.
       required: [state]
       properties:
+        difference_count:
+          type: integer
+          description: 'For `differs`: the number of such values; 0 if only the order of members differs.'
+          minimum: 0
+        differences:
+          type: array
+          items: {$ref: '#/components/schemas/CellDifference'}
+          description: 'For `differs`: the first five values in which the document differs.'
         preview: {type: string, description: 'The first 200 characters of the own layer, or of the inherited document.'}
         source: {type: string, description: 'For `inherited`: the environment of the topmost layer.'}
         state:
@@ -7846,6 +7933,13 @@ components:
       additionalProperties: false
       example: {approvals: 1}
     PolicyResult: {allOf: [{$ref: '#/components/schemas/Policy'}, {$ref: '#/components/schemas/DryRun'}]}
+    PrefixReaders:
+      type: object
+      description: The instances that read all keys with a prefix.
+      required: [prefix, instances]
+      properties:
+        instances: {type: integer, format: int64, description: Their number., minimum: 0}
+        prefix: {type: string, description: 'The prefix; empty for all keys.'}
     Problem:
       type: object
       description: An error (RFC 9457). Some codes have further members.
@@ -8138,6 +8232,11 @@ components:
           description: The source environment.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+        keep:
+          type: array
+          items: {$ref: '#/components/schemas/KeptValue'}
+          description: Values of `to` to leave unchanged in one config each, such as those of single conflicts.
+          maxItems: 2000
         keys:
           type: array
           items:

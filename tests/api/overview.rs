@@ -76,6 +76,7 @@ async fn the_matrix_has_the_state_of_each_cell_at_one_revision() {
     ];
     assert_eq!(lines(&rows, ROW), all);
     assert_eq!(rows[0]["cells"][1]["preview"], r#"{"host":"Primary"}"#);
+    assert_eq!(rows[0]["cells"][1]["differences"], json!([{ "pointer": "/host", "preview": "\"Primary\"" }]));
     assert_eq!(
         lines(&singly(&project.client, &project.path("/matrix?differences=true")).await, ROW),
         all[..2]
@@ -95,6 +96,38 @@ async fn the_matrix_has_the_state_of_each_cell_at_one_revision() {
         .send()
         .await
         .refused(404, "environment_not_found");
+}
+
+#[tokio::test]
+async fn a_cell_without_a_base_lists_its_first_differences() {
+    let project = shop().await;
+    let content = json!({ "host": "local", "pool": { "max": 6 }, "z1": 1, "z2": 2, "z3": 3, "z4": 4 });
+    put(&project, "lab/db", &json!({ "content": content })).await;
+    let cell = &singly(&project.client, &project.path("/matrix?prefix=db")).await[0]["cells"][2];
+    let listed = lines(cell["differences"].as_array().expect("differences"), &["/pointer", "/preview"]);
+    assert_eq!(listed, ["/pool/max 6", "/zones", "/z1 1", "/z2 2", "/z3 3"]);
+    assert_eq!(cell["difference_count"], 6);
+}
+
+#[tokio::test]
+async fn the_activity_is_filtered_by_author_and_time() {
+    let project = shop().await;
+    let writer = json!({ "name": "ci", "permissions": ["config:document:read", "config:document:write"] });
+    let writer = project.create_key(&writer).await.1;
+    for key in ["first", "second"] {
+        writer.put(&project.config(key)).if_absent().json(&json!({ "content": 1 })).send().await.is(201);
+        put(&project, "default/first", &json!({ "content": key })).await;
+    }
+    let all = singly(&project.client, &project.path("/activity?prefix=")).await;
+    let text = |item: &Value, name: &str| item[name].as_str().expect("a text").to_owned();
+    let (actor, time) = (text(&all[1], "created_by"), text(&all[3], "created_at"));
+    let own = singly(&project.client, &project.path(&format!("/activity?actor={actor}"))).await;
+    assert_eq!(lines(&own, &["/key"]), ["second", "first"]);
+    let (since, before): (Vec<_>, Vec<_>) =
+        all.into_iter().partition(|item| text(item, "created_at") >= time);
+    assert!(!before.is_empty());
+    assert_eq!(singly(&project.client, &project.path(&format!("/activity?from={time}"))).await, since);
+    assert_eq!(singly(&project.client, &project.path(&format!("/activity?until={time}"))).await, before);
 }
 
 #[tokio::test]

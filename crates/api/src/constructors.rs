@@ -7,17 +7,18 @@ use crate::{
     BindingsBody, BootstrapBody, CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut,
     ContractPut, DiscardSeedBody, Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange,
     EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, HealthStateBody,
-    InstanceAssertionBody, InstanceHealthBody, InstanceReportBody, InvitationRole, KeyChallengeRequestBody,
-    KeyResponseBody, LogFilterChange, LoginBody, MemberChange, MemberPut, MetricCheckBody,
-    NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody, NewCommentBody,
-    NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody, NewProject, NewSchema,
-    NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OrganisationPut, PasswordBody,
-    PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyExceptionBody, PolicyPut,
-    ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange, RedeliveryBody,
-    RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange, RollbackBody, RolloutPlanBody,
-    RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret, SecretPolicyChange,
-    SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody, TransactionBody, TransactionOperationBody,
-    TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody, WeeklyFreezeBody,
+    InstanceAssertionBody, InstanceHealthBody, InstanceReportBody, InvitationRole, KeptValueBody,
+    KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody, MemberChange, MemberPut,
+    MetricCheckBody, NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody,
+    NewCommentBody, NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody, NewProject,
+    NewSchema, NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OrganisationPut,
+    PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyExceptionBody,
+    PolicyPut, ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange,
+    RedeliveryBody, RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange, RollbackBody,
+    RolloutPlanBody, RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret,
+    SecretPolicyChange, SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody, TransactionBody,
+    TransactionOperationBody, TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody,
+    WeeklyFreezeBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -62,6 +63,7 @@ constructors! {
     InstanceAssertionBody(assertion: Secret;)
     InstanceHealthBody(state: HealthStateBody; reason)
     InvitationRole(role: String; project, organisation)
+    KeptValueBody(key: String, pointer: String;)
     KeyChallengeRequestBody(challenge: Secret;)
     KeyResponseBody(challenge: Secret, credential: Document;)
     LogFilterChange(filter: String;)
@@ -92,7 +94,7 @@ constructors! {
     PlanStepBody(; create_environment, update_environment, put_schema, transaction)
     PolicyExceptionBody(; keys, prefixes, schema, approvals, min_plan)
     ProjectChange(; display_name, quotas, retention)
-    PromotionBody(from: String, to: String; keys, prefix, after_revision, strategy, exclude, deletes,
+    PromotionBody(from: String, to: String; keys, prefix, after_revision, strategy, exclude, keep, deletes,
         expected_revision, message)
     PurgeBody(; before, environments)
     PurgePolicyChange(; after_days)

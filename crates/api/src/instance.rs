@@ -211,6 +211,57 @@ pub struct InstanceListBody {
     pub silent_readers: Vec<SilentReaderBody>,
     /// False while this node has just started or hears nothing from another member.
     pub complete: bool,
+    /// With `by_key=true`: the readers of each config.
+    #[serde(default, deserialize_with = "crate::members::present", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = InstancesByKeyBody, required = false))]
+    pub by_key: Option<InstancesByKeyBody>,
+}
+
+/// The selected instances that are not lost, counted by what they read, as far as the caller may read it. The readers of
+/// a config are the sum of its entry in `keys` and of the `prefixes` that its key has.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct InstancesByKeyBody {
+    /// The keys that instances name.
+    pub keys: Vec<KeyReadersBody>,
+    /// The prefixes that instances read.
+    pub prefixes: Vec<PrefixReadersBody>,
+    /// The stable configs that instances refuse.
+    pub rejections: Vec<KeyRejectionBody>,
+    /// Whether a list was cut after the 2,000 entries with the most instances.
+    pub truncated: bool,
+}
+
+/// The instances that name a key.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct KeyReadersBody {
+    /// The config key.
+    pub key: String,
+    /// Their number.
+    pub instances: u64,
+}
+
+/// The instances that read all keys with a prefix.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct PrefixReadersBody {
+    /// The prefix; empty for all keys.
+    pub prefix: String,
+    /// Their number.
+    pub instances: u64,
+}
+
+/// The instances that refuse a stable config.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct KeyRejectionBody {
+    /// The config key.
+    pub key: String,
+    /// Their number.
+    pub instances: u64,
+    /// The reason that the first of them gives.
+    pub reason: String,
 }
 
 /// The clients that read with one API key through one drop-in endpoint.

@@ -106,8 +106,8 @@ pub use history::{HistoryItem, HistoryVersion};
 pub use instance::{
     CHANGE_REQUESTS_HEADER, CandidateReportBody, CandidateStateBody, HealthStateBody, INSTANCE_HEADER,
     InstanceBody, InstanceCountsBody, InstanceHealthBody, InstanceListBody, InstanceReportBody,
-    REPORT_AFTER_HEADER, RESTART_HEADER, RejectedKeyBody, RunningVersionBody, SignalCountsBody,
-    SilentReaderBody,
+    InstancesByKeyBody, KeyReadersBody, KeyRejectionBody, PrefixReadersBody, REPORT_AFTER_HEADER,
+    RESTART_HEADER, RejectedKeyBody, RunningVersionBody, SignalCountsBody, SilentReaderBody,
 };
 pub use job::{JobBody, JobListBody, JobProgressBody, JobRunBody};
 pub use join_token::{
@@ -120,8 +120,9 @@ pub use limited::{LimitedListBody, LimitedPrincipalBody, SignInDelayBody};
 pub use list::List;
 pub use member::{MemberPut, RoleMemberBody};
 pub use overview::{
-    ActionItem, ActivityItem, Authored, BlameBody, BlameValueBody, ChangedKeysBody, MatrixBody,
-    MatrixCellBody, MatrixColumnBody, MatrixRowBody, ProjectEventBody, SearchItem, SearchMatchBody,
+    ActionItem, ActivityItem, Authored, BlameBody, BlameValueBody, CellDifferenceBody, ChangedKeysBody,
+    MatrixBody, MatrixCellBody, MatrixColumnBody, MatrixRowBody, ProjectEventBody, SearchItem,
+    SearchMatchBody,
 };
 pub use patch::{DiffBody, DiffOperation, JsonPatch, PatchOperation};
 pub use personal_data::{PersonalDataBody, PersonalFactBody};
@@ -136,8 +137,8 @@ pub use project::{
     SuspensionBody, SuspensionPut, UsageBody,
 };
 pub use promotion::{
-    ComparedConfigBody, ConfigDifferenceBody, DifferenceList, DifferenceState, PromotionAnswer,
-    PromotionBody, PromotionConflictBody, PromotionStrategyBody, SecretPlaceBody,
+    ComparedConfigBody, ConfigDifferenceBody, DifferenceList, DifferenceState, KeptValueBody,
+    PromotionAnswer, PromotionBody, PromotionConflictBody, PromotionStrategyBody, SecretPlaceBody,
 };
 pub use purge::{PurgeBody, PurgePolicyBody, PurgePolicyChange, PurgeReportBody};
 pub use role::{AccessRoleBody, AccessRolePut};

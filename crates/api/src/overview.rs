@@ -69,6 +69,23 @@ pub struct MatrixCellBody {
     /// The first 200 characters of the own layer, or of the inherited document.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preview: Option<String>,
+    /// For `differs`: the first five values in which the document differs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub differences: Vec<CellDifferenceBody>,
+    /// For `differs`: the number of such values; 0 if only the order of members differs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub difference_count: Option<usize>,
+}
+
+/// A value in which a cell of the matrix differs.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct CellDifferenceBody {
+    /// The first 200 characters of its JSON Pointer.
+    pub pointer: String,
+    /// The first 200 characters of its JSON text; absent if the cell's document lacks the value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub preview: Option<String>,
 }
 
 /// A key that contains the text, or whose documents do.

@@ -107,6 +107,10 @@ pub struct PromotionBody {
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(max_items = 128, pattern = "pointer"))]
     pub exclude: Vec<String>,
+    /// Values of `to` to leave unchanged in one config each, such as those of single conflicts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 2000))]
+    pub keep: Vec<KeptValueBody>,
     /// `true`: also delete configs that `from` deleted.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(required = false))]
@@ -117,6 +121,19 @@ pub struct PromotionBody {
     /// The reason for the change, at most 1000 bytes.
     #[cfg_attr(feature = "openapi", schema(max_length = 1000, pattern = "text"))]
     pub message: Option<String>,
+}
+
+/// A value that a promotion leaves unchanged.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct KeptValueBody {
+    /// The key of a config that the promotion selects.
+    #[cfg_attr(feature = "openapi", schema(max_length = 255, pattern = "config key"))]
+    pub key: String,
+    /// The position in the content, as a JSON Pointer; empty for the whole config.
+    #[cfg_attr(feature = "openapi", schema(pattern = "pointer"))]
+    pub pointer: String,
 }
 
 /// The resolution of conflicts in a promotion.

@@ -71,6 +71,15 @@ impl KeyFilter {
 }
 
 impl KeyRange {
+    pub(crate) fn is_exact(&self) -> bool {
+        self.exact
+    }
+
+    /// The key or the prefix.
+    pub(crate) fn into_text(self) -> String {
+        self.text
+    }
+
     pub(crate) fn covers(&self, key: &ConfigKey) -> bool {
         if self.exact { key.as_str() == self.text } else { key.as_str().starts_with(&self.text) }
     }

@@ -1,5 +1,6 @@
 //! Reads of the fleet. Keys and reasons in a report are shown only to a caller who may read those configs.
 
+use super::by_key::InstancesByKey;
 use super::instances::Fleet;
 use super::report::{CandidateVerdict, InstanceReport, KnownInstance};
 use super::standing::{InstanceCounts, InstanceJudge, InstanceState};
@@ -16,6 +17,9 @@ use domain::{
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
+
+/// The work of counting one report, as the size of a document that takes as long, in bytes.
+const REPORT_WORK_BYTES: usize = 256;
 
 /// The instances that a list selects.
 #[derive(Clone, Debug, Default)]
@@ -101,6 +105,35 @@ impl Fleet {
             silent_readers: self.table().silent_readers(&view.state, environment, reader.now),
             is_complete,
         })
+    }
+
+    /// The readers of each config among the selected instances that are not lost, as far as the caller may read the
+    /// configs. Needs the same permission as [`Self::list`].
+    pub async fn by_key(
+        &self,
+        ctx: &RequestContext,
+        environment: &EnvironmentId,
+        filter: &InstanceFilter,
+        freshness: Freshness,
+    ) -> Result<InstancesByKey, Error> {
+        let config = filter.key.as_ref().map(|key| environment.config(key));
+        let view = self.readable(ctx, environment, config.as_ref(), freshness).await?;
+        let (found, _) = self.select(&view.state, environment, filter);
+        let live = found.into_iter().filter(|(_, state)| *state != InstanceState::Lost);
+        let reports: Vec<_> = live.map(|(instance, _)| instance.report).collect();
+        let bytes = reports.len() * REPORT_WORK_BYTES;
+        let mut counted = ctx.work(bytes, move || InstancesByKey::count(&reports)).await?;
+        let reader = FleetReader { ctx, view: &view, environment, now: self.replica.now() };
+        if !reader.may_read(Resource::Configs(environment, "")) {
+            let has_key = |key: &ConfigKey| reader.may_read(Resource::Config(&environment.config(key)));
+            counted.keys.retain(|(key, _)| has_key(key));
+            counted.rejections.retain(|one| has_key(&one.key));
+            counted.prefixes.retain(|(prefix, _)| {
+                prefix.is_empty() || reader.may_read(Resource::Configs(environment, prefix))
+            });
+        }
+        counted.truncate();
+        Ok(counted)
     }
 
     /// The instance with this id; `None` if there is none, or it has left. Of the instances of several credentials, the

@@ -5,6 +5,7 @@
 
 mod alerts;
 mod boot;
+mod by_key;
 mod counters;
 mod history;
 mod instances;
@@ -22,6 +23,7 @@ mod table;
 mod time;
 
 pub(crate) use boot::CandidateTrial;
+pub use by_key::{InstancesByKey, KeyRejection};
 pub(crate) use counters::counted_since;
 pub(crate) use history::{InstanceHistory, ProcessEnd, ProcessSpan, is_single};
 pub use instances::Fleet;

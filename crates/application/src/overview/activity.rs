@@ -11,12 +11,40 @@ use crate::error::Error;
 use crate::layers::{EffectiveChange, last_cause};
 use crate::ports::{Freshness, View};
 use crate::request::{Page, PageRequest, RequestContext, yield_now};
-use domain::{ConfigId, ConfigKey, ConfigRevision, EnvironmentId, EnvironmentName, Revision, Version};
+use domain::{
+    Actor, ConfigId, ConfigKey, ConfigRevision, EnvironmentId, EnvironmentName, Revision, Timestamp, Version,
+};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// Number of configs that are examined between two yields.
 const BATCH_CONFIGS: usize = 4096;
+/// With a filter, a page ends early after this many changes were examined.
+const EXAMINED_MAX: usize = 2000;
+
+/// The changes that the activity lists. The default selects all.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct ActivityFilter {
+    /// The author, as text.
+    pub actor: Option<String>,
+    /// The earliest time, inclusive.
+    pub from: Option<Timestamp>,
+    /// The latest time, exclusive.
+    pub until: Option<Timestamp>,
+}
+
+impl ActivityFilter {
+    fn covers(&self, by: &Actor, at: Timestamp) -> bool {
+        self.actor.as_ref().is_none_or(|actor| *actor == by.to_string())
+            && self.until.is_none_or(|until| at < until)
+            && !self.starts_after(at)
+    }
+
+    /// Recorded times never decrease, so no older change is selected either.
+    fn starts_after(&self, at: Timestamp) -> bool {
+        self.from.is_some_and(|from| at < from)
+    }
+}
 
 /// A page of changes.
 pub type Activity = Page<EffectiveChange, ActivityPosition>;
@@ -112,13 +140,15 @@ impl Overview {
         &self,
         ctx: &RequestContext,
         part: &ProjectPart,
+        filter: &ActivityFilter,
         page: PageRequest<ActivityPosition>,
         freshness: Freshness,
     ) -> Result<Activity, Error> {
         let view = self.replica.view(freshness).await?;
         let reaches = part.reaches(ctx, &view, self.replica.now())?;
         let viewer = reaches.first().filter(|_| part.environments.len() == 1).map(|reach| &reach.id);
-        let mut candidates = NewestChanges { after: page.after, size: page.size, first: BTreeMap::new() };
+        let size = if *filter == ActivityFilter::default() { page.size } else { EXAMINED_MAX.max(page.size) };
+        let mut candidates = NewestChanges { after: page.after, size, first: BTreeMap::new() };
         for reach in &reaches {
             let sources = if viewer.is_some() { view.state.chain(&reach.id) } else { vec![reach.id.clone()] };
             for source in &sources {
@@ -126,7 +156,11 @@ impl Overview {
             }
         }
         let (mut items, mut last) = (Vec::new(), None);
-        for _ in 0..page.size {
+        let mut is_over = false;
+        for _ in 0..size {
+            if is_over || items.len() == page.size {
+                break;
+            }
             let Some((position, version)) = candidates.first.pop_first() else { break };
             let environment =
                 EnvironmentId { project: part.project.clone(), name: position.environment.clone() };
@@ -137,7 +171,10 @@ impl Overview {
                 for layer in versions {
                     if layer.version != version {
                         candidates.offer(ActivityPosition::of(&id, layer.revision), layer.version);
-                    } else if has_reached(&view, viewer, &layer).await? {
+                        continue;
+                    }
+                    is_over = filter.starts_after(layer.at);
+                    if filter.covers(&layer.by, layer.at) && has_reached(&view, viewer, &layer).await? {
                         items.push(EffectiveChange::Layer(ConfigRevision { content: None, ..layer }));
                     }
                 }
@@ -145,11 +182,14 @@ impl Overview {
             } else if let Some(link) =
                 view.state.environment(&environment).and_then(|one| one.link_at(position.revision.0, None))
             {
-                items.push(EffectiveChange::Base { link: link.clone(), environment });
+                is_over = filter.starts_after(link.at);
+                if filter.covers(&link.by, link.at) {
+                    items.push(EffectiveChange::Base { link: link.clone(), environment });
+                }
             }
             last = Some(position);
         }
-        let next = last.filter(|_| !candidates.first.is_empty());
+        let next = last.filter(|_| !is_over && !candidates.first.is_empty());
         Ok(Page { items, next, revision: view.state.revision(), stale_for_ms: view.stale_for_ms })
     }
 }

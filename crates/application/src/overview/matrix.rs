@@ -1,13 +1,18 @@
 //! The matrix: the keys of a project by its environments.
 
 use super::key_walk::KeyWalk;
-use super::{Overview, ProjectPart, preview};
+use super::{Overview, ProjectPart, compute, preview};
 use crate::documents::history;
 use crate::error::Error;
 use crate::layers::ResolvedConfig;
 use crate::ports::Freshness;
 use crate::request::{Page, PageRequest, RequestContext};
+use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{ConfigKey, Content, EnvironmentName, LayerMode, Version};
+use exact_json::{changes, parse};
+
+/// Maximum number of differences that a cell lists.
+const DIFFERENCES_MAX: usize = 5;
 
 /// A page of the matrix.
 #[derive(Clone, Debug)]
@@ -45,6 +50,18 @@ pub struct MatrixCell {
     pub variant: Option<usize>,
     /// The start of the own layer, or of the inherited document.
     pub preview: Option<String>,
+    /// The first values in which the document differs from the reference.
+    pub differences: Vec<CellDifference>,
+    /// The number of such values.
+    pub difference_count: usize,
+}
+
+/// A value in which a cell differs from its reference.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct CellDifference {
+    pub pointer: String,
+    /// The start of its JSON text; `None` if only the reference has the value.
+    pub preview: Option<String>,
 }
 
 /// What an environment has for a key.
@@ -64,7 +81,15 @@ pub enum CellState {
 
 impl MatrixCell {
     fn empty(state: CellState) -> Self {
-        Self { state, version: None, source: None, variant: None, preview: None }
+        Self {
+            state,
+            version: None,
+            source: None,
+            variant: None,
+            preview: None,
+            differences: Vec::new(),
+            difference_count: 0,
+        }
     }
 }
 
@@ -94,7 +119,7 @@ impl Overview {
         while let Some(key) = walk.next(rows.len())? {
             let configs = walk.configs(&key).await?;
             let mut cells = cells(&walk, &key, &configs).await?;
-            mark_differences(&mut cells, &columns);
+            mark_differences(ctx, &mut cells, &columns, &configs).await?;
             let served = cells
                 .iter()
                 .zip(&columns)
@@ -143,27 +168,43 @@ async fn cells(
             config.content.clone()
         };
         cells.push(MatrixCell {
-            state: if is_inherited { CellState::Inherited } else { CellState::Own },
             version: (!is_inherited).then_some(config.version),
             source: layers.first().filter(|_| is_inherited).map(|layer| layer.environment.clone()),
             variant: Some(variant),
             preview: shown.map(|content| preview(content.as_str())),
+            ..MatrixCell::empty(if is_inherited { CellState::Inherited } else { CellState::Own })
         });
     }
     Ok(cells)
 }
 
 /// Compares each cell that has its own layer with its reference.
-fn mark_differences(cells: &mut [MatrixCell], columns: &[MatrixColumn]) {
-    let variants: Vec<_> = cells.iter().map(|cell| cell.variant).collect();
-    let first_root =
-        variants.iter().zip(columns).find_map(|(variant, column)| variant.filter(|_| column.base.is_none()));
-    let of_base =
-        |base: &EnvironmentName| variants[columns.iter().position(|column| column.name == *base)?];
-    for (cell, column) in cells.iter_mut().zip(columns) {
-        let reference = column.base.as_ref().map_or(first_root, of_base);
-        if cell.state == CellState::Own && reference.is_some() && reference != cell.variant {
-            cell.state = CellState::Differs;
+async fn mark_differences(
+    ctx: &RequestContext,
+    cells: &mut [MatrixCell],
+    columns: &[MatrixColumn],
+    configs: &[Option<ResolvedConfig>],
+) -> Result<(), Error> {
+    let content = |at: usize| configs[at].as_ref().and_then(|config| config.content.clone());
+    let first_root = (0..columns.len()).find(|at| columns[*at].base.is_none() && configs[*at].is_some());
+    for (at, column) in columns.iter().enumerate() {
+        let of_base = |base: &EnvironmentName| columns.iter().position(|column| column.name == *base);
+        let Some(reference) = column.base.as_ref().map_or(first_root, of_base) else { continue };
+        if cells[at].state != CellState::Own || cells[reference].variant == cells[at].variant {
+            continue;
         }
+        let (Some(from), Some(to)) = (content(reference), content(at)) else { continue };
+        let bytes = from.as_str().len() + to.as_str().len();
+        let compare = move || Some(changes(&parse(from.as_str())?, &parse(to.as_str())?, DOCUMENT_BYTES_MAX));
+        let found = compute(ctx, bytes, compare).await?;
+        let listed = found.iter().take(DIFFERENCES_MAX).map(|change| CellDifference {
+            pointer: preview(&change.path),
+            preview: change.value.as_deref().map(preview),
+        });
+        let cell = &mut cells[at];
+        cell.state = CellState::Differs;
+        cell.differences = listed.collect();
+        cell.difference_count = found.len();
     }
+    Ok(())
 }

@@ -18,10 +18,10 @@ pub use access::{
 };
 pub use access_probe::BaseAccess;
 pub use actions::{ActionTarget, AllowedAction};
-pub use activity::{Activity, ActivityPosition};
+pub use activity::{Activity, ActivityFilter, ActivityPosition};
 pub use blame::{Blame, BlamedValue};
 pub use follower::{ChangedKeys, ProjectChanges, ProjectFollower, ProjectTopic};
-pub use matrix::{CellState, Matrix, MatrixCell, MatrixColumn, MatrixRow};
+pub use matrix::{CellDifference, CellState, Matrix, MatrixCell, MatrixColumn, MatrixRow};
 pub use reach::ProjectPart;
 pub use search::{FoundConfig, FoundValue};
 
@@ -37,8 +37,6 @@ const PREVIEW_CHARS_MAX: usize = 200;
 pub struct Overview {
     pub(crate) replica: LocalReplica,
 }
-
-impl Overview {}
 
 /// The start of a text, with an ellipsis if it is cut.
 fn preview(text: &str) -> String {

@@ -175,6 +175,7 @@ async fn small_changes_merge_large_layers_in_turns() {
         since: None,
         strategy: None,
         exclude: BTreeSet::new(),
+        keep: std::collections::BTreeMap::new(),
         deletes: false,
         portion: application::Portion::Whole,
         expected: None,
@@ -196,4 +197,25 @@ async fn a_page_of_the_effective_history_has_a_bounded_cost() {
     let rest =
         configs.effective_history(admin, &id, page(100, first.next, None), FRESH).await.expect("readable");
     assert_eq!((first.items.len(), rest.items.len(), rest.next), (19, 6, None));
+}
+
+#[tokio::test]
+async fn effects_beyond_the_budget_of_diffs_say_so_and_small_ones_keep_theirs() {
+    let world = World::new().await;
+    let step = |number: usize| Step::Put {
+        id: config(&format!("k{number}")),
+        content: content(&format!("\"{}\"", "x".repeat(if number < 6 { 900_000 } else { 1 }))),
+        mode: None,
+        binding: BindingChange::Keep,
+        expected: Precondition::Absent,
+        kind: ChangeKind::Update,
+    };
+    let all = Transact { steps: (0..7).map(step).collect(), message: Message::default() };
+    let dry_run = RequestContext { dry_run: true, ..world.test.admin.clone() };
+    let tried = world.test.application.transactions.transact(&dry_run, all).await;
+    let mode = tried.and_then(WriteOutcome::changed).expect("accepted").mode;
+    let application::CommitMode::DryRun(effects) = mode else { panic!("not a dry run") };
+    let too_large: Vec<bool> = effects.iter().map(|one| one.is_too_large).collect();
+    assert_eq!(too_large, [false, false, false, false, false, true, false]);
+    assert!(effects.iter().all(|one| one.difference.is_none() == one.is_too_large));
 }

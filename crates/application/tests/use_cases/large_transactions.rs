@@ -69,6 +69,7 @@ impl World {
                     since: Some(start),
                     strategy: None,
                     exclude: BTreeSet::new(),
+                    keep: std::collections::BTreeMap::new(),
                     deletes: false,
                     expected: None,
                     portion,

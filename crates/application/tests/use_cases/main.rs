@@ -9,6 +9,7 @@ mod failures;
 mod fleet;
 mod fleet_time;
 mod inherited_bindings;
+mod kept_values;
 mod large_documents;
 mod large_transactions;
 mod layer_reads;

@@ -11,10 +11,10 @@ use domain::{
     BindingChange, ChangeKind, Content, LayerMode, Message, Permission, Precondition, Rejection, Revision,
     Version,
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A promotion from `staging` to `prod`; both have the base `default`.
-fn promote(keys: &[&str]) -> Promote {
+pub fn promote(keys: &[&str]) -> Promote {
     let keys: BTreeSet<_> = keys.iter().map(|key| config(key).key).collect();
     let prefixes = if keys.is_empty() { BTreeSet::from([String::new()]) } else { BTreeSet::new() };
     Promote {
@@ -24,6 +24,7 @@ fn promote(keys: &[&str]) -> Promote {
         since: None,
         strategy: None,
         exclude: BTreeSet::new(),
+        keep: BTreeMap::new(),
         deletes: false,
         expected: None,
         portion: application::Portion::Whole,
@@ -32,7 +33,7 @@ fn promote(keys: &[&str]) -> Promote {
 }
 
 impl World {
-    async fn staged() -> Self {
+    pub async fn staged() -> Self {
         let world = Self::new().await;
         for name in ["staging", "prod"] {
             world.environment(name, Some("default"), false).await.expect("created");
@@ -41,7 +42,7 @@ impl World {
         world
     }
 
-    async fn promoted(&self, request: Promote) -> Result<ChangeResult<TransactionResult>, Error> {
+    pub async fn promoted(&self, request: Promote) -> Result<ChangeResult<TransactionResult>, Error> {
         self.test
             .application
             .transactions
@@ -56,7 +57,7 @@ impl World {
 }
 
 /// The keys of the results.
-fn keys(done: &ChangeResult<TransactionResult>) -> Vec<String> {
+pub fn keys(done: &ChangeResult<TransactionResult>) -> Vec<String> {
     done.item.results.iter().map(|result| result.id.key.to_string()).collect()
 }
 

@@ -3,13 +3,14 @@
 use super::history::effective_item;
 use application::EffectiveChange;
 use application::overview::{
-    ActivityPosition, AllowedAction, Blame, CellState, FoundConfig, MatrixCell, MatrixColumn, MatrixRow,
-    ProjectChanges, ProjectTopic,
+    ActivityPosition, AllowedAction, Blame, CellDifference, CellState, FoundConfig, MatrixCell, MatrixColumn,
+    MatrixRow, ProjectChanges, ProjectTopic,
 };
 use domain::{ConfigKey, EnvironmentName, Revision};
 use guardian_api::{
-    ActionItem, ActivityItem, Authored, BlameBody, BlameValueBody, ChangedKeysBody, HistoryItem,
-    MatrixCellBody, MatrixColumnBody, MatrixRowBody, ProjectEventBody, SearchItem, SearchMatchBody,
+    ActionItem, ActivityItem, Authored, BlameBody, BlameValueBody, CellDifferenceBody, ChangedKeysBody,
+    HistoryItem, MatrixCellBody, MatrixColumnBody, MatrixRowBody, ProjectEventBody, SearchItem,
+    SearchMatchBody,
 };
 use std::cmp::Reverse;
 
@@ -36,12 +37,15 @@ fn cell_body(cell: MatrixCell) -> MatrixCellBody {
         CellState::Hidden => "hidden",
         CellState::NoAccess => "no_access",
     };
+    let difference = |CellDifference { pointer, preview }| CellDifferenceBody { pointer, preview };
     MatrixCellBody {
         state: state.to_owned(),
         version: cell.version.map(|version| version.0),
         source: cell.source.map(|name| name.to_string()),
         variant: cell.variant,
         preview: cell.preview,
+        differences: cell.differences.into_iter().map(difference).collect(),
+        difference_count: (cell.state == CellState::Differs).then_some(cell.difference_count),
     }
 }
 

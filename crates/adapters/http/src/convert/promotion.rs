@@ -15,6 +15,7 @@ use guardian_api::{
     ComparedConfigBody, ConfigDifferenceBody, DifferenceState, PromotionBody, PromotionConflictBody,
     PromotionStrategyBody,
 };
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of values that a promotion may exclude.
 const EXCLUDED_MAX: usize = 128;
@@ -74,6 +75,14 @@ pub(crate) fn promotion(
         let rule = format!("must have at most {EXCLUDED_MAX} items");
         return Err(invalid("exclude", &rule).with("limit", EXCLUDED_MAX));
     }
+    if body.keep.len() > TRANSACTION_OPERATIONS_MAX {
+        let rule = format!("must have at most {TRANSACTION_OPERATIONS_MAX} items");
+        return Err(invalid("keep", &rule).with("limit", TRANSACTION_OPERATIONS_MAX));
+    }
+    let mut keep: BTreeMap<ConfigKey, BTreeSet<String>> = BTreeMap::new();
+    for kept in body.keep {
+        keep.entry(ConfigKey::parse(&kept.key)?).or_default().insert(kept.pointer);
+    }
     let keys = body.keys.iter().map(|key| ConfigKey::parse(key)).collect::<Result<_, _>>()?;
     Ok(Promote {
         from: environment(&body.from)?,
@@ -86,6 +95,7 @@ pub(crate) fn promotion(
             PromotionStrategyBody::Copy => PromotionStrategy::Copy,
         }),
         exclude: body.exclude.into_iter().collect(),
+        keep,
         deletes: body.deletes,
         expected: body.expected_revision.map(Revision),
         portion,

@@ -61,7 +61,7 @@ impl AuditSearch {
     }
 }
 
-fn filter<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+pub(super) fn filter<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
     parsed(deserializer, |text| {
         // No record contains control characters, and not every database accepts them.
         if text.chars().any(char::is_control) {

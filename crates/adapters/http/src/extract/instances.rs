@@ -61,6 +61,10 @@ pub(crate) struct InstanceListQuery {
     #[param(value_type = Option<String>, max_length = 255, pattern = "config key", example = "checkout.limits")]
     #[serde(deserialize_with = "key")]
     key: Option<ConfigKey>,
+    /// `true`: also count the readers of each config, in `by_key`.
+    #[param(value_type = Option<bool>, example = false)]
+    #[serde(deserialize_with = "super::query::flag")]
+    pub(crate) by_key: bool,
 }
 
 impl InstanceListQuery {

@@ -1,10 +1,12 @@
 //! Query parameters of the reads across a project.
 
+use super::audit::filter;
+use super::history::time;
 use super::query::{flag, invalid, parsed, revision_or_zero};
 use crate::problem::Problem;
 use application::overview::ActionTarget;
 use domain::limits::CONFIG_KEY_BYTES_MAX;
-use domain::{ConfigKey, EnvironmentId, EnvironmentName, ProjectName, Revision};
+use domain::{ConfigKey, EnvironmentId, EnvironmentName, ProjectName, Revision, Timestamp};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeSet;
@@ -67,6 +69,18 @@ pub(crate) struct ActivityQuery {
     #[param(value_type = Option<String>, max_length = 255, pattern = "key prefix", example = "checkout.")]
     #[serde(deserialize_with = "prefix")]
     pub(crate) prefix: String,
+    /// Only the changes of this author, as in `created_by`.
+    #[param(value_type = Option<String>, max_length = 512, pattern = "^[^\\x00-\\x1f\\x7f-\\x9f]*$", example = "system")]
+    #[serde(deserialize_with = "filter")]
+    pub(crate) actor: Option<String>,
+    /// The earliest time (RFC 3339), inclusive.
+    #[param(value_type = Option<String>, format = DateTime, example = "2026-11-21T00:00:00Z")]
+    #[serde(deserialize_with = "time")]
+    pub(crate) from: Option<Timestamp>,
+    /// The latest time (RFC 3339), exclusive.
+    #[param(value_type = Option<String>, format = DateTime, example = "2026-11-22T00:00:00Z")]
+    #[serde(deserialize_with = "time")]
+    pub(crate) until: Option<Timestamp>,
 }
 
 /// The part of a document.

@@ -14,7 +14,7 @@ use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
-use application::overview::{Matrix, ProjectPart};
+use application::overview::{ActivityFilter, Matrix, ProjectPart};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::ConfigKey;
@@ -106,7 +106,7 @@ async fn search_configs(
 /// List the activity
 ///
 /// The retained changes to configs and bases that the caller may read, the newest first, without documents. The changes
-/// of one transaction have the same `revision`. A page may be short although more follow.
+/// of one transaction have the same `revision`. A page may be short or empty although more follow.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/activity", tag = "configs",
     params(ProjectPath, ActivityQuery, PageQuery, ReadQuery),
     responses((status = 200, description = "A page of changes", body = List<ActivityItem>), ActivityRefusals))]
@@ -121,9 +121,12 @@ async fn list_activity(
 ) -> Result<Response, Problem> {
     let environments = query.environment.into_iter().collect();
     let part = ProjectPart { project: path.project, environments, prefix: query.prefix };
-    let list = listing(&uri, &part, "");
+    let filter = ActivityFilter { actor: query.actor, from: query.from, until: query.until };
+    // Without a filter, page tokens stay valid on members of an earlier release.
+    let rest = if filter == ActivityFilter::default() { String::new() } else { format!("{filter:?}") };
+    let list = listing(&uri, &part, &rest);
     let (request, freshness) = list.request(&page, read.freshness(), position)?;
-    let page = api.app.overview.activity(&ctx, &part, request, freshness).await?;
+    let page = api.app.overview.activity(&ctx, &part, &filter, request, freshness).await?;
     let items: Vec<ActivityItem> = page.items.iter().map(activity_item).collect();
     let items = authored(&api, &ctx, &part.project, freshness, items).await;
     let items = reviewed(items, page.items.iter().map(application::EffectiveChange::layer));

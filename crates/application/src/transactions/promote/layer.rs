@@ -37,6 +37,10 @@ impl PromotedLayer<'_> {
         left_out: &mut Vec<(domain::ConfigKey, String)>,
     ) -> Result<Option<Step>, Error> {
         let state = &self.view.state;
+        let kept = self.request.keep.get(&self.to.key).cloned().unwrap_or_default();
+        if kept.contains("") {
+            return Ok(None);
+        }
         let base = self.base().await?;
         let Some(source) = state.config(&self.from) else {
             return self.deletion(base.as_ref(), prefer, conflicts);
@@ -71,7 +75,7 @@ impl PromotedLayer<'_> {
         }
         let bytes = content_bytes(base.iter().chain([&theirs]).chain(&ours));
         let to = self.to.clone();
-        let exclude = self.request.exclude.clone();
+        let exclude = &self.request.exclude | &kept;
         let copies = self.copies();
         let merge = LayerMerge { to, exclude, copies, secrets, prefer, base, theirs, ours: ours.clone() };
         let mut listed = std::mem::take(conflicts);

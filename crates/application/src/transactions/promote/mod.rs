@@ -22,9 +22,9 @@ use crate::request::{RequestContext, yield_now};
 use crate::write::{Attempts, WriteOutcome};
 use conflicts::ConflictList;
 use domain::{ConfigKey, EnvironmentId, Message, Permission, Precondition, Rejection, Revision, Version};
-use exact_json::MergeSide;
+use exact_json::{MergeSide, ThreeWayMerge};
 use layer::PromotedLayer;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How to resolve a conflict, which arises if both environments changed the same value.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -50,12 +50,28 @@ pub struct Promote {
     pub strategy: Option<PromotionStrategy>,
     /// JSON Pointers to values of the target that the promotion must not change.
     pub exclude: BTreeSet<String>,
+    /// More such pointers for single configs. The empty pointer leaves the whole config as it is.
+    pub keep: BTreeMap<ConfigKey, BTreeSet<String>>,
     /// Whether to delete configs that the source deleted.
     pub deletes: bool,
     /// The revision at which the promotion was planned. No config in the promotion may have changed since then.
     pub expected: Option<Revision>,
     pub portion: Portion,
     pub message: Message,
+}
+
+impl Promote {
+    fn check_kept(&self) -> Result<(), Error> {
+        let invalid = |message| Error::Invalid { field: "keep", message };
+        for (key, pointers) in &self.keep {
+            if !self.filter.covers(key) {
+                return Err(invalid(format!("names {key}, which the promotion does not select")));
+            }
+            ThreeWayMerge::new(pointers.clone(), None)
+                .map_err(|(pointer, rule)| invalid(format!("{pointer:?} {rule}")))?;
+        }
+        Ok(())
+    }
 }
 
 impl Transactions {
@@ -71,6 +87,7 @@ impl Transactions {
                 message: "must differ from the source environment".to_owned(),
             });
         }
+        request.check_kept()?;
         if let Some(earlier) = self.writer.replayed(ctx).await? {
             let answer = |earlier| async {
                 let view = self.replica.view(Freshness::LINEARIZABLE).await?;

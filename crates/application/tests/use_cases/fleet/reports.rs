@@ -154,6 +154,38 @@ async fn keys_and_reasons_need_the_right_to_read_them() {
 }
 
 #[tokio::test]
+async fn an_instance_counts_once_for_each_config_that_the_caller_may_read() {
+    let members = FleetMembers::new().await;
+    let rejected = vec![(key("team/a"), "ours".to_owned()), (key("vault"), "theirs".to_owned())];
+    let prefixes = ["v".to_owned(), "va".to_owned()].into();
+    let reads = KeyFilter::new([key("team/a"), key("other"), key("vault")].into(), prefixes);
+    for id in ["a", "b"] {
+        let rejecting =
+            InstanceReport { reads: reads.clone(), rejected: rejected.clone(), ..report(id, "1") };
+        members.report(A, rejecting).await;
+    }
+    for id in ["all", "gone"] {
+        members.report(A, InstanceReport { reads: KeyFilter::default(), ..report(id, "1") }).await;
+    }
+    members.goodbye(&members.test.admin, A, "gone").await;
+    let team = members.caller(Some("team/")).await;
+    for (caller, expected) in [
+        (&members.test.admin, "other 2, team/a 2, v* 2, * 1, team/a 2 ours, vault 2 theirs"),
+        (&team, "team/a 2, * 1, team/a 2 ours"),
+    ] {
+        let (within, filter) = (crate::world::environment("default"), InstanceFilter::default());
+        let counted =
+            members.app(A).fleet.by_key(caller, &within, &filter, application::ports::Freshness::STALE);
+        let counted = counted.await.expect("permitted");
+        let keys = counted.keys.iter().map(|(key, count)| format!("{key} {count}"));
+        let prefixes = counted.prefixes.iter().map(|(prefix, count)| format!("{prefix}* {count}"));
+        let rejections =
+            counted.rejections.iter().map(|one| format!("{} {} {}", one.key, one.instances, one.reason));
+        assert_eq!(keys.chain(prefixes).chain(rejections).collect::<Vec<_>>().join(", "), expected);
+    }
+}
+
+#[tokio::test]
 async fn a_flood_is_refused_and_evicts_no_live_instance() {
     let members = FleetMembers::new().await;
     let flooder = members.caller(None).await;

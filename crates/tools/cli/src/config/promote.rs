@@ -82,6 +82,7 @@ async fn promote(invocation: &Invocation, args: PromoteArgs) -> Result {
             Strategy::Copy => PromotionStrategyBody::Copy,
         }),
         exclude: args.exclude,
+        keep: Vec::new(),
         deletes: args.deletes,
         expected_revision: None,
         message: args.change.message.clone(),

@@ -4,7 +4,7 @@ use crate::problem::{Code, Problem};
 use crate::times::rfc3339;
 use application::fleet::{
     CandidateVerdict, InstanceCounts, InstanceHealth, InstanceReport, InstanceState, InstanceVitals,
-    ListedInstance, RunningVersion,
+    InstancesByKey, KeyRejection, ListedInstance, RunningVersion,
 };
 use application::{KeyFilter, RequestContext};
 use domain::limits::LABELS_MAX;
@@ -13,7 +13,8 @@ use domain::{
 };
 use guardian_api::{
     CandidateReportBody, CandidateStateBody, HealthStateBody, InstanceBody, InstanceCountsBody,
-    InstanceHealthBody, InstanceReportBody, RejectedKeyBody, RunningVersionBody, SignalCountsBody,
+    InstanceHealthBody, InstanceReportBody, InstancesByKeyBody, KeyReadersBody, KeyRejectionBody,
+    PrefixReadersBody, RejectedKeyBody, RunningVersionBody, SignalCountsBody,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -242,5 +243,23 @@ pub(super) fn counts_body(counts: &InstanceCounts) -> InstanceCountsBody {
         behind: counts.of(InstanceState::Behind),
         rejected: counts.of(InstanceState::Rejected),
         lost: counts.of(InstanceState::Lost),
+    }
+}
+
+pub(super) fn by_key_body(counted: InstancesByKey) -> InstancesByKeyBody {
+    let keys =
+        counted.keys.iter().map(|(key, count)| KeyReadersBody { key: key.to_string(), instances: *count });
+    let prefixes =
+        counted.prefixes.into_iter().map(|(prefix, instances)| PrefixReadersBody { prefix, instances });
+    let rejection = |KeyRejection { key, instances, reason }| KeyRejectionBody {
+        key: key.to_string(),
+        instances,
+        reason,
+    };
+    InstancesByKeyBody {
+        keys: keys.collect(),
+        prefixes: prefixes.collect(),
+        rejections: counted.rejections.into_iter().map(rejection).collect(),
+        truncated: counted.is_truncated,
     }
 }

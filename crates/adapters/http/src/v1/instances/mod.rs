@@ -74,10 +74,17 @@ async fn list_instances(
     Query(page): Query<PageQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
+    let counts_keys = query.by_key;
     let filter = query.filter();
     let list = Listing::new(uri.path(), &format!("{filter:?}"));
     let (page, freshness) = list.request(&page, freshness(&read, &uri), position)?;
-    let found = api.app.fleet.list(&ctx, &path.id(), &filter, page, freshness).await?;
+    let environment = path.id();
+    let found = api.app.fleet.list(&ctx, &environment, &filter, page, freshness).await?;
+    let by_key = if counts_keys {
+        Some(api.app.fleet.by_key(&ctx, &environment, &filter, freshness).await?)
+    } else {
+        None
+    };
     let page = found.page;
     let next = page.next.map(|(name, credential)| format!("{name} {credential}"));
     let body = InstanceListBody {
@@ -87,6 +94,7 @@ async fn list_instances(
         silent_watchers: found.silent_watchers,
         silent_readers: found.silent_readers.iter().map(bodies::reader_body).collect(),
         complete: found.is_complete,
+        by_key: by_key.map(bodies::by_key_body),
     };
     Ok(Reply::json(StatusCode::OK, &body)?
         .compressible()
