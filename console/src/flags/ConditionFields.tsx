@@ -32,7 +32,7 @@ interface Props {
 export function ConditionFields({ condition, label, onChange, onRemove }: Props): ReactElement {
   const { attribute, operator, type, value } = condition;
   const [{ takes }, values] = [OPERATORS[operator], valuesOf(condition)];
-  const change = (next: Partial<Condition>): void => onChange({ ...condition, ...next });
+  const change = (next: Partial<Condition>): void => onChange({ ...condition, isLenient: undefined, ...next });
   // A field that is still empty is not marked. The form says that it is missing.
   const faults = [attribute && attributeFault(condition), value && valueFault(condition)];
   const operators = Object.entries(OPERATORS).filter(([name]) => name === operator || !LOOSE.includes(name));
@@ -86,6 +86,12 @@ export function ConditionFields({ condition, label, onChange, onRemove }: Props)
       )}
       {!isList && !faults[1] && value !== value.trim() && (
         <small className="whole">The value starts or ends with a space, which counts.</small>
+      )}
+      {condition.isLenient && (
+        <div className="row whole">
+          <small>In this condition, an empty text and false count as 0, and true as 1.</small>
+          <Button onClick={() => change({})}>Match only numbers</Button>
+        </div>
       )}
       {holdsWithout(condition) && <small className="whole">A context without this attribute also matches.</small>}
     </div>

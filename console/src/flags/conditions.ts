@@ -38,6 +38,8 @@ export interface Condition {
   type: 'text' | 'number' | 'boolean';
   /** As it was typed. A list has one value on each line. */
   value: string;
+  /** A saved comparison of numbers in which an empty text or a boolean may match. It keeps its text until it is edited. */
+  isLenient?: boolean;
 }
 
 const WHOLE = String.raw`(0|[1-9]\d*)`;
@@ -79,13 +81,25 @@ export function valueFault(condition: Condition): string | undefined {
   return large ? `${large} is too large to compare exactly. Use text, here and in the application.` : undefined;
 }
 
+/** JsonLogic compares null, false and a blank text as 0, and true as 1. */
+function numberText({ attribute, operator, value, isLenient }: Condition): string {
+  const [limit, subject] = [Number(value), JSON.stringify({ var: attribute })];
+  const isPassed = (number: number): boolean => (operator.startsWith('<') ? number < limit : number > limit);
+  const test = `{"${operator}":[${subject},${value}]}`;
+  if (isLenient && isPassed(0)) return `{"${operator}":[${JSON.stringify({ var: [attribute, 'missing'] })},${value}]}`;
+  if (isLenient || ![0, 1].some((number) => isPassed(number) || (operator.endsWith('=') && number === limit))) {
+    return test;
+  }
+  // `cat` is empty for null and a blank text. It comes last, because it fails for booleans, arrays and objects.
+  return `{"and":[${test},{"!==":[${subject},true]},{"!==":[${subject},false]},{"cat":[${subject},""]}]}`;
+}
+
 function conditionText(condition: Condition): string {
-  const { operator, attribute, value } = condition;
+  const { operator, attribute } = condition;
   const { takes } = OPERATORS[operator];
+  if (takes === 'number') return numberText(condition);
   const values = valuesOf(condition).map((one) => (typeOf(condition) === 'text' ? JSON.stringify(one) : one));
-  // A missing attribute would count as 0. Where that matches, it gets a default that is no number.
-  const matchesZero = takes === 'number' && (operator.startsWith('<') ? Number(value) > 0 : Number(value) < 0);
-  const subject = JSON.stringify({ var: matchesZero ? [attribute, 'missing'] : attribute });
+  const subject = JSON.stringify({ var: attribute });
   if (takes === 'version') return `{"sem_ver":[${subject},"${operator.replace('version ', '')}",${values.join()}]}`;
   if (takes !== 'list') return `{"${operator}":[${subject},${values.join()}]}`;
   const test = `{"in":[${subject},[${values.join()}]]}`;
@@ -113,11 +127,19 @@ function guess(text: string, node: Node): Condition | undefined {
   return { attribute, operator, value, type: type === 'number' || type === 'boolean' ? type : 'text' };
 }
 
+function conditionOf(text: string, node: Node): Condition | undefined {
+  const found = guess(text, nodeAt(node, ['and', 0]) ?? node);
+  if (!found || attributeFault(found) || valueFault(found)) return undefined;
+  const saved = compact(textOf(text, node));
+  return [found, { ...found, isLenient: true }].find((one) => conditionText(one) === saved);
+}
+
 /** The conditions of a test; nothing if the builder cannot show exactly this test. */
 export function conditionsOf(text: string): Condition[] | undefined {
   const { tree } = parse(text);
-  const conditions = (nodeAt(tree, ['and'])?.children ?? (tree ? [tree] : []))
-    .flatMap((node) => guess(text, node) ?? [])
-    .filter((condition) => !attributeFault(condition) && !valueFault(condition));
+  const only = tree && conditionOf(text, tree);
+  const conditions = only
+    ? [only]
+    : (nodeAt(tree, ['and'])?.children ?? []).flatMap((node) => conditionOf(text, node) ?? []);
   return conditions.length > 0 && conditionsText(conditions) === compact(text) ? conditions : undefined;
 }

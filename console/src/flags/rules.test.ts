@@ -11,6 +11,8 @@ const condition = (operator: Operator, type: Condition['type'], value: string, a
   type,
   value,
 });
+const guarded = (comparison: string): string =>
+  `{"and":[${comparison},{"!==":[{"var":"a"},true]},{"!==":[{"var":"a"},false]},{"cat":[{"var":"a"},""]}]}`;
 
 test.each([
   [condition('===', 'text', '42'), '{"===":[{"var":"a"},"42"]}'],
@@ -21,8 +23,13 @@ test.each([
   [condition('not in', 'number', '1.10\n1e3'), '{"!":{"in":[{"var":"a"},[1.10,1e3]]}}'],
   [condition('ends_with', 'text', ' "\\'), '{"ends_with":[{"var":"a"}," \\"\\\\"]}'],
   [condition('>=', 'number', '18446744073709551617'), '{">=":[{"var":"a"},18446744073709551617]}'],
-  [condition('<', 'number', '18'), '{"<":[{"var":["a","missing"]},18]}'],
-  [condition('>', 'number', '-1'), '{">":[{"var":["a","missing"]},-1]}'],
+  [condition('<', 'number', '18'), guarded('{"<":[{"var":"a"},18]}')],
+  [condition('<=', 'number', '0'), guarded('{"<=":[{"var":"a"},0]}')],
+  [condition('>=', 'number', '1'), guarded('{">=":[{"var":"a"},1]}')],
+  [condition('>', 'number', '1'), '{">":[{"var":"a"},1]}'],
+  [{ ...condition('<', 'number', '18'), isLenient: true }, '{"<":[{"var":["a","missing"]},18]}'],
+  [{ ...condition('>', 'number', '-1'), isLenient: true }, '{">":[{"var":["a","missing"]},-1]}'],
+  [{ ...condition('>=', 'number', '0'), isLenient: true }, '{">=":[{"var":"a"},0]}'],
   [condition('version >=', 'text', '1.10'), '{"sem_ver":[{"var":"a"},">=","1.10"]}'],
 ])('%j is written and read as %s', (one, text) => {
   expect(conditionsText([one])).toBe(text);
