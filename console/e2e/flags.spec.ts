@@ -48,8 +48,7 @@ test(
     // The base gets a rule while the percentages are edited.
     await field(page, 'Everyone gets').selectOption({ label: 'percentages of the users' });
     await field(page, '% on').fill('10');
-    await expect(button(page, 'Review')).toHaveAccessibleDescription('The percentages add up to 10, not to 100.');
-    await field(page, '% off').fill('90');
+    await expect(field(page, '% off')).toHaveValue('90');
     const written = `{"or":[{"==":[{"var":"plan"},"${MARKUP}"]},{">":[{"var":"n"},1.50e3]}]}`;
     const base = `"state":"ENABLED","variants":{"on":true,"off":false},"defaultVariant":"on"`;
     const body = `{"content":{${base},"targeting":{"if":[${written},"on"]}}}`;
@@ -76,6 +75,7 @@ test(
     await expect(rule(1)).toContainText('3 values');
     await expectAccessible(page);
     await button(page, 'Review').click();
+    await expect(page.getByRole('dialog')).toContainText('Rule 3: If age is less than 18 and app is at least version');
     await confirm(page, 'Save to prod', 'Target');
     expect(await demo.text('GET', config('prod'))).toContain(written);
 
@@ -88,7 +88,8 @@ test(
       [young, 'on'],
       [{ ...young, shop: 42 }, 'on'],
       [{ ...young, shop: '42' }, 'off'],
-      [{ ...young, age: 18 }, 'off'],
+      ...[0, '0', '17'].map((age): [object, string] => [{ ...young, age }, 'on']),
+      ...[18, '', ' ', 'x', null, false, true, [], {}].map((age): [object, string] => [{ ...young, age }, 'off']),
       [{ ...young, app: '1.9.0' }, 'off'],
       [{ app: '1.10.0' }, 'off'],
       [{ age: 17 }, 'off'],
@@ -110,6 +111,13 @@ test(
     await confirm(page, 'Kill flag');
     await expect(cells).toContainText(['Killed', 'Killed']);
     expect(await variants(young, { plan: MARKUP })).toEqual(['off', 'off']);
+    await link(page, 'shop/banner').click();
+    await button(page, 'Evaluate for this context').click();
+    await expect(evaluation.last()).toContainText('The flag is killed');
+    await button(page, 'Schedule steps').click();
+    await expect(page.getByRole('dialog')).toContainText('The flag is killed, and these steps do not turn it on.');
+    await button(page, 'Cancel').click();
+    await link(page, 'All flags').click();
     await toggle.click();
     await confirm(page, 'Turn on');
     await check();
@@ -164,6 +172,7 @@ test('steps are scheduled and withdrawn, a rollout cannot kill an unread flag, a
   await expect(dialog).toContainText('will not run either: #3.');
   await button(dialog, 'Withdraw').click();
   await expect(coming).toContainText(['On: 10% on', 'It will not run']);
+  await expect(page.getByRole('heading', { name: 'Steps that will not run' })).toBeVisible();
 
   const min_plan = { stages: [{ percent: 100, bake_seconds: 1 }], untested: 'refuse' };
   await demo.api('PUT', `${root}/environments/prod/policy`, { approvals: 0, min_plan });

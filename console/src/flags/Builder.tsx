@@ -6,7 +6,17 @@ import { Notice } from '../ui/states';
 import { ConditionFields } from './ConditionFields';
 import { USER, type Condition } from './conditions';
 import { mayBeUndecided, resultsOf, type Definition } from './definition';
-import { CODE, SPLIT, isSplit, percentOf, resultFault, type Result, type Rule, type Variant } from './rules';
+import {
+  CODE,
+  SPLIT,
+  isSplit,
+  percentOf,
+  resultFault,
+  withPercent,
+  type Result,
+  type Rule,
+  type Variant,
+} from './rules';
 import { IN_CODE } from './words';
 
 const BLANK: Condition = { attribute: '', operator: '===', type: 'text', value: '' };
@@ -57,7 +67,7 @@ function ResultFields({ label, result, variants, others, onChange }: ResultProps
             inputMode="numeric"
             aria-invalid={!!fault}
             value={percentOf(result, id)}
-            onChange={(event) => onChange({ ...result, percents: { ...result.percents, [id]: event.target.value } })}
+            onChange={(event) => onChange(withPercent(result, variants, id, event.target.value))}
           />
         ))}
       {fault && <p className="refused whole">{fault}</p>}

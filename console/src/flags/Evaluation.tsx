@@ -4,11 +4,13 @@ import { useState, type ReactElement } from 'react';
 import type { ApiRequest, ConfigPlace } from '../api/request';
 import { send } from '../api/session';
 import type { Reply } from '../api/transport';
+import type { Layer } from '../config/source';
 import { compact, parse } from '../json/text';
 import { Button, TextArea } from '../ui/controls';
 import { Facts, Section } from '../ui/layout';
 import { Failure, Notice } from '../ui/states';
 import { providerPath } from './Connect';
+import { killOf } from './kill';
 import { OFF_MEANS } from './words';
 
 interface Answer {
@@ -22,14 +24,15 @@ const REASONS = new Map([
   ['DEFAULT', 'The targeting chose none, so this is the default variant'],
 ]);
 
-function Result({ reply }: { reply: Reply<Answer> }): ReactElement {
+function Result({ reply, document }: { reply: Reply<Answer>; document: string }): ReactElement {
   const { reason, variant } = reply.body;
   if (reason === 'DISABLED') return <Notice>This flag is off. {OFF_MEANS}</Notice>;
   if (!variant) return <Notice>This flag has no default variant. {OFF_MEANS}</Notice>;
+  const isKilled = reason === 'TARGETING_MATCH' && killOf(document)?.variant === variant;
   const facts = {
     Variant: <code>{variant}</code>,
     Value: <code>{reply.raw('value')}</code>,
-    Reason: REASONS.get(reason) ?? reason,
+    Reason: isKilled ? 'The flag is killed, so everyone gets this variant' : (REASONS.get(reason) ?? reason),
   };
   return (
     <div role="status">
@@ -38,8 +41,8 @@ function Result({ reply }: { reply: Reply<Answer> }): ReactElement {
   );
 }
 
-/** The result is read again when `revision` changes. */
-export function Evaluation({ place, revision }: { place: ConfigPlace; revision: number }): ReactElement {
+/** The result is read again when the flag changes. */
+export function Evaluation({ place, flag }: { place: ConfigPlace; flag: Layer }): ReactElement {
   const [typed, setTyped] = useState('{ "targetingKey": "user-1" }');
   const [asked, setAsked] = useState<{ context: string; count: number }>();
   const call: ApiRequest<Answer> = {
@@ -50,7 +53,7 @@ export function Evaluation({ place, revision }: { place: ConfigPlace; revision: 
   };
   const isAsked = asked?.context === typed;
   const answer = useQuery({
-    queryKey: [call.url, call.body, asked, revision],
+    queryKey: [call.url, call.body, asked, flag.meta.revision],
     queryFn: () => send(call),
     enabled: isAsked,
     gcTime: 0,
@@ -78,7 +81,12 @@ export function Evaluation({ place, revision }: { place: ConfigPlace; revision: 
             Evaluate for this context
           </Button>
         </footer>
-        {isAsked && (answer.error ? <Failure error={answer.error} /> : answer.data && <Result reply={answer.data} />)}
+        {isAsked &&
+          (answer.error ? (
+            <Failure error={answer.error} />
+          ) : (
+            answer.data && <Result reply={answer.data} document={flag.text} />
+          ))}
       </form>
     </Section>
   );

@@ -10,10 +10,11 @@ import { counted } from '../ui/format';
 import { Section } from '../ui/layout';
 import { Failure, Notice } from '../ui/states';
 import { Builder, type FieldsProps } from './Builder';
-import { reviewEdits } from './changes';
+import { Outcome, reviewEdits } from './changes';
 import { definitionOf, editsOf, faultOf, isOn, isUsed, keepingKill, merged, writtenParts } from './definition';
 import type { Definition } from './definition';
 import { killOf } from './kill';
+import { edited } from './layer';
 import { CODE, idOf, type Variant } from './rules';
 import { stateOf } from './words';
 
@@ -112,7 +113,12 @@ export function FlagForm({ place, source, document, refusal }: Props): ReactElem
         title: `Change ${key} in ${environment}`,
         submit: `Save to ${environment}`,
         done: `${key} is saved in ${environment}.`,
-        note: loss,
+        note: loss && (
+          <>
+            {loss}
+            <Outcome after={edited(document, keepingKill(document, form))} />
+          </>
+        ),
         onConflict: () => void reload(),
         onDone: () => setDraft(undefined),
       }),

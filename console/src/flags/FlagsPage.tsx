@@ -13,7 +13,7 @@ import { request, type ConfigPlace, type Schemas } from '../api/request';
 import { hasCode } from '../api/transport';
 import { useSource, type Layer } from '../config/source';
 import { FLAG_SCHEMA, isBuiltIn } from '../schemas/builtIn';
-import { configHref, editorHref, flagHref, useQueryString } from '../shell/links';
+import { configHref, editorHref, flagHref, href, useQueryString } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, Field, Select, When } from '../ui/controls';
 import { showDialog, tell } from '../ui/dialogs';
 import { isProduction } from '../ui/format';
@@ -27,6 +27,7 @@ import { definitionOf, isOn } from './definition';
 import { Evaluation } from './Evaluation';
 import { FlagForm } from './FlagForm';
 import { FlagTable } from './FlagTable';
+import { useFlags } from './listing';
 import { ComingChanges } from './pending';
 import { ScheduleDialog } from './ScheduleDialog';
 import { servingOf, stateOf } from './words';
@@ -127,6 +128,24 @@ function ScheduleButton({ place, flag: { meta, text } }: { place: ConfigPlace; f
   );
 }
 
+/** Links to Compare, from each environment that has its own layer of a flag that is missing here. */
+function Promotions({ place, names }: { place: ConfigPlace; names: string[] }): ReactElement {
+  const { project, environment: to, key } = place;
+  const columns = useFlags(project, names, key, 1).data?.columns ?? [];
+  const sources = columns.filter(({ flags }) => flags.has(key) && !flags.get(key)?.meta.inherited);
+  return (
+    <>
+      {sources.map(({ environment: from }) => (
+        <p key={from}>
+          <Link href={href(`/projects/${project}/compare`, { from, to, prefix: key })}>
+            Promote it from {from} on the page Compare
+          </Link>
+        </p>
+      ))}
+    </>
+  );
+}
+
 function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactElement {
   const { project, environment, key } = place;
   const [source, refusal] = [useSource(place), useReviewRefusals(place)('config:document:write')];
@@ -159,6 +178,7 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
             return (
               <Empty title={`${environment} has no such flag`}>
                 A flag is a config that is bound to the schema <code>{FLAG_SCHEMA.name}</code>.
+                {!data.effective && <Promotions place={place} names={names} />}
               </Empty>
             );
           }
@@ -185,7 +205,7 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
                 )}
                 <div className="stack">
                   <ComingChanges place={place} actions={<ScheduleButton place={place} flag={flag} />} />
-                  <Evaluation place={place} revision={meta.revision} />
+                  <Evaluation place={place} flag={flag} />
                 </div>
               </div>
             </>

@@ -18,7 +18,7 @@ import { StagedSteps } from './rollouts';
 import { CODE, idOf, nameOf } from './rules';
 import { planSchedule, submitStep, type PlannedSchedule } from './scheduling';
 import { scheduleFault, type Schedule, type Step } from './steps';
-import { outlineOf, servingOf, stateOf } from './words';
+import { outlineOf, stateOf, stepTitleOf } from './words';
 
 function firstSchedule(document: string): Schedule {
   const { variants, undecided } = definitionOf(document);
@@ -87,6 +87,12 @@ function Fields({ document, schedule, onChange }: FieldsProps): ReactElement {
           Add a step
         </Button>
       </div>
+      {!isOn(document) && !schedule.turnsOn && (
+        <Notice tone="warn">
+          The flag is {stateOf(document).toLowerCase()}, and these steps do not turn it on. Their percentages reach no
+          user until it is on.
+        </Notice>
+      )}
       {!isOn(document) && (
         <Checkbox
           label="Turn the flag on with the first step"
@@ -112,7 +118,7 @@ function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationP
   const saving = useMutation({
     mutationFn: async () => {
       for (const [at, step] of steps.entries()) {
-        const text = `${message.trim()} (step ${at + 1} of ${steps.length}: ${servingOf(step.after)})`;
+        const text = `${message.trim()} (step ${at + 1} of ${steps.length}: ${stepTitleOf(step.after)})`;
         const id = await submitStep(place, step, text, at === 0 ? revision : undefined);
         setIds((earlier) => [...earlier, id]);
       }

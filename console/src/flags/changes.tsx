@@ -14,8 +14,22 @@ import { isOn, targetingOf } from './definition';
 import { killOf, killRule, offVariantOf } from './kill';
 import { edited, switched, type Edit } from './layer';
 import { SlowKill } from './rollouts';
-import { OFF_MEANS, outlineOf } from './words';
+import { OFF_MEANS, outlineOf, rulesInWords } from './words';
 import { flagOf, putOf, readBelow, readHeirs, transactionOf, writeOf } from './writes';
+
+/** What a flag does after a change, in words. */
+export function Outcome({ after }: { after: string }): ReactElement {
+  return (
+    <Notice>
+      <strong>After this change</strong> <p>{outlineOf(after)}</p>
+      {rulesInWords(after).map((words, at) => (
+        <p key={at} className="flag-words">
+          Rule {at + 1}: {words}
+        </p>
+      ))}
+    </Notice>
+  );
+}
 
 /** Opens the review of edits to a flag as it is in `source`. `after` is the flag that results. */
 export async function reviewEdits(
@@ -47,11 +61,7 @@ export async function reviewEdits(
   });
   const note = (
     <>
-      {change.note || (
-        <Notice>
-          <strong>After this change</strong> <p>{outlineOf(after)}</p>
-        </Notice>
-      )}
+      {change.note || <Outcome after={after} />}
       {misses.length > 0 && (
         <Notice tone="warn">This does not reach every environment. {[...new Set(misses)].join(' ')}</Notice>
       )}

@@ -7,7 +7,7 @@ import { consequenceOf } from './heirs';
 import { edited, editedLayer, switched } from './layer';
 import { SPLIT } from './rules';
 import { scheduleFault, stepEdits, type Schedule } from './steps';
-import { outlineOf } from './words';
+import { outlineOf, rulesInWords, stepTitleOf } from './words';
 
 const flag = (targeting?: string, variants = '{"on":true,"off":false}', fallback = 'off'): string =>
   `{"state":"ENABLED","variants":${variants},"defaultVariant":"${fallback}"${targeting ? `,"targeting":${targeting}` : ''}}`;
@@ -45,7 +45,7 @@ test.each([
   [RULE, 'On: 1 rule, then off.'],
   [`{"if":[${TEST},"off",null]}`, 'On: 1 rule, then off.'],
   [`{"if":[${TEST},"off","on"]}`, 'On: 1 rule, then on.'],
-  [killed(split(5)), 'Killed: Everyone gets off.'],
+  [killed(split(5)), 'Killed: Everyone gets off. Once it is on: 5% on, 95% off. Without a targetingKey: off.'],
 ])('the targeting %s reads "%s", and an untouched form changes nothing', (targeting, words) => {
   expect(outlineOf(flag(targeting))).toBe(words);
   expect(editsOf(flag(targeting), definitionOf(flag(targeting)))).toEqual([]);
@@ -149,7 +149,7 @@ function heir(base: string, layer: string, revision = 1): ConfigSource {
 test.each([`{"targeting":${split(25)}}`, '{"targeting":null}'])('a kill and its end reach the layer %s', (own) => {
   const [on, off, environment] = [flag(), flag(killed()), 'base'];
   const { layer = own } = consequenceOf({ environment, before: on, after: off }, heir(on, own));
-  expect(outlineOf(overlay(off, layer))).toBe('Killed: Everyone gets off.');
+  expect(outlineOf(overlay(off, layer))).toContain('Killed: Everyone gets off.');
   const revival = { environment, before: off, after: on, revision: 1 };
   expect(overlay(on, consequenceOf(revival, heir(off, layer)).layer ?? layer)).toBe(overlay(on, own));
   expect(consequenceOf(revival, heir(off, layer, 2))).toEqual({ miss: 'stays killed' });
@@ -172,6 +172,27 @@ test.each([
 ])('a step changes only the fallback of %s', (document, turnsOn, rule) => {
   const after = edited(document, stepEdits(document, { ...SCHEDULE, turnsOn }, { time: '', percent: '10' }));
   expect([textAt(after, ['targeting']), textAt(after, ['defaultVariant'])]).toEqual([rule, '"off"']);
+});
+
+test('the title of a step names its percentages, also if they reach nobody', () => {
+  const documents = [flag(split(10)), flag(killed(split(10))), edited(flag(split(10)), [switched(false)])];
+  expect(documents.map(stepTitleOf)).toEqual([
+    '10% on, 90% off',
+    '10% on, 90% off, but the flag stays killed',
+    '10% on, 90% off, but the flag stays off',
+  ]);
+});
+
+test('rules are said in words, whether the flag is on, killed or off', () => {
+  const both = '{"and":[{">=":[{"var":"age"},18]},{"in":[{"var":"plan"},["pro","team"]]}]}';
+  const rule = `{"if":[${both},${split(10)},${TEST},"on"]}`;
+  for (const document of [flag(rule), flag(killed(rule)), edited(flag(rule), [switched(false)])]) {
+    expect(outlineOf(document)).toContain('2 rules, then off.');
+    expect(rulesInWords(document)).toEqual([
+      'If age is at least 18 and plan is one of “pro”, “team”, users get 10% on, 90% off.',
+      'If a hand-written condition holds, users get on.',
+    ]);
+  }
 });
 
 test('a step never removes a hand-written fallback', () => {

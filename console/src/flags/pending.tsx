@@ -125,6 +125,15 @@ function Step({
 export function ComingChanges({ place, actions }: { place: ConfigPlace; actions: ReactNode }): ReactElement {
   const pending = usePending(place.project);
   const changes = pending.of(place.environment, place.key);
+  const [live, stopped] = [changes.filter(({ stale }) => !stale), changes.filter(({ stale }) => stale)];
+  const list = (some: ChangeRequest[]): ReactNode =>
+    some.length > 0 && (
+      <ol className="stack">
+        {some.map((change) => (
+          <Step key={change.id} change={change} place={place} all={pending.query.data ?? []} />
+        ))}
+      </ol>
+    );
   return (
     <Section
       title="Coming changes"
@@ -132,19 +141,15 @@ export function ComingChanges({ place, actions }: { place: ConfigPlace; actions:
       summary={
         changes.some(({ state }) => state === 'rolling')
           ? 'A rollout locks the flag until it ends or is aborted.'
-          : changes.some(({ stale }) => !stale)
+          : live.length > 0
             ? 'Any other change to the flag stops these, also a kill.'
-            : pending.query.data && changes.length === 0 && 'No change is scheduled or proposed.'
+            : pending.query.data && 'No change is scheduled or proposed.'
       }
     >
       <PendingGaps pending={pending} />
-      {changes.length > 0 && (
-        <ol className="stack">
-          {changes.map((change) => (
-            <Step key={change.id} change={change} place={place} all={pending.query.data ?? []} />
-          ))}
-        </ol>
-      )}
+      {list(live)}
+      {stopped.length > 0 && <h3>Steps that will not run</h3>}
+      {list(stopped)}
     </Section>
   );
 }

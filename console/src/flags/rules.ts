@@ -62,6 +62,13 @@ export const idOf = (variants: Variant[], name: unknown): string | undefined =>
 export const percentOf = ({ percents }: Result, id: string): string => percents?.[id] ?? '0';
 export const isSplit = ({ choice, written }: Result): boolean => choice === SPLIT && written === undefined;
 
+/** The result with a typed share. Of two variants, the other one gets the rest. */
+export function withPercent(result: Result, variants: Variant[], id: string, percent: string): Result {
+  const hasRest = variants.length === 2 && /^\d+$/.test(percent) && Number(percent) <= 100;
+  const rest = hasRest ? Object.fromEntries(variants.map((one) => [one.id, String(100 - Number(percent))])) : {};
+  return { ...result, percents: { ...result.percents, ...rest, [id]: percent } };
+}
+
 const shareOf = (buckets: Bucket[], id: string): number =>
   buckets.reduce((sum, [own, percent]) => sum + (own === id ? percent : 0), 0);
 
