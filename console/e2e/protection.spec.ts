@@ -78,6 +78,7 @@ test('two users protect production, propose, approve and schedule, and a webhook
   await button(ana, 'Back').click();
   await expect(ana.getByRole('checkbox', { name: 'ana@example.com' })).toBeChecked();
   await button(ana, 'Review').click();
+  await expect(ana.getByRole('dialog')).toContainText('Only 1 user may approve here');
   await confirm(ana, 'Save the policy');
   await expect(ana.getByRole('row').filter({ has: ana.getByRole('img', { name: 'protected' }) })).toHaveText(
     /^prod1Ana/,

@@ -92,11 +92,14 @@ test(
     await openAs(page, demo, ADMIN, editor);
     await reviewItems(page, 500);
     await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
+    await page.getByRole('checkbox', { name: 'Roll out in stages' }).uncheck();
+    await expect(field(page, 'Now')).toBeChecked();
+    await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
     await field(page, 'Message').fill('Larger groups');
     await button(page, 'Back').click();
     await button(page, /^Review/).click();
     await expect(field(page, 'Message')).toHaveValue('Larger groups');
-    await field(page, 'Start the rollout now').check();
+    await expect(field(page, 'Start the rollout now')).toBeChecked();
     await expect(field(page, 'Now')).toHaveCount(0);
     await confirm(page, 'Start rollout');
 

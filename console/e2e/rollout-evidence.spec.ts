@@ -36,6 +36,7 @@ test('a sick instance holds nothing up, and a guard undoes a change that fails l
   await button(page, 'Remove stage 1').click();
   await field(page, 'Bake').fill('0s');
   await field(page, 'Guard afterwards').fill('1h');
+  await field(page, 'As a change request').check();
   await confirm(page, 'Propose', 'Larger groups');
   await choose(page, 'Start rollout');
   await expect(stages(page)).toHaveText([/Passed/, /Guard Watching: .* left/]);

@@ -33,6 +33,7 @@ test('a bad change stops in its first cohort, and the fleet shows who rejects a 
   await field(group(page, 'Stage 1'), 'Of the labels').fill('zone=b');
   await expect(group(page, 'Stage 1')).toContainText('1 instance');
   await expectFitsDarkPhone(page);
+  await field(page, 'As a change request').check();
   await confirm(page, 'Propose', 'Larger groups');
 
   // An edit keeps the plan.

@@ -114,7 +114,7 @@ test('a secret is revealed for a moment, and a value is made secret and plain', 
 
   await button(page, 'Make secret: /host').click();
   await expect(dialog(page)).toContainText(
-    'The old plaintext of /host stays in the history and in backups. Replace it',
+    'The old plaintext of /host stays in the history and in backups. Revoke the old value',
   );
   await expect(field(page, 'Command')).toContainText('guardian set db --seal /host');
   await button(dialog(page), 'Make secret').click();

@@ -6,7 +6,7 @@ import { useRead } from '../api/queries';
 import { request } from '../api/request';
 import { useActor } from '../api/session';
 import type { Reply } from '../api/transport';
-import { Diffs, Gaps, foldedCount } from '../review/Effects';
+import { Bindings, Diffs, Gaps, foldedCount } from '../review/Effects';
 import { environmentsOf, gapsOf, isEffective, requestGaps } from '../review/gaps';
 import { Readers } from '../review/readers';
 import { Rollout } from '../rollout/Rollout';
@@ -122,6 +122,7 @@ function Differences({ change, gaps, onWhole }: DifferencesProps): ReactElement 
       <Gaps gaps={gaps} />
       {!change.rollout && <Readers readers={impact.readers} />}
       {isLive && <SecretWarnings effects={effects} />}
+      <Bindings effects={effects} />
       <Diffs effects={effects} onWhole={onWhole} />
       {effects.length === 0 && <p>It names {targets.map(targetText).join(', ')}.</p>}
       {same.length > 0 && (
@@ -161,6 +162,7 @@ function facts(change: ChangeRequest): Record<string, ReactNode> {
 
 function Request({ change }: { change: ChangeRequest }): ReactElement {
   const [revision, { project, id, effects }] = [useRevision(change), change];
+  const isOwn = useActor() === change.created_by;
   const [isUnfolded, setUnfolded] = useState(false);
   const [missing, folded] = useMemo(() => [gapsOf(effects ?? []), foldedCount(effects ?? [])] as const, [effects]);
   const gaps = [...requestGaps(change), ...missing];
@@ -179,7 +181,9 @@ function Request({ change }: { change: ChangeRequest }): ReactElement {
       >
         <CopyAs call={request('get', CHANGE, { path: { project, change: id } })} />
         {revision && <Button to={revision}>Edit</Button>}
-        {change.state === 'open' ? <Ending change={change} /> : !isTakenBack(change) && <Sequel change={change} />}
+        {change.state === 'open'
+          ? isOwn && <Ending change={change} />
+          : !isTakenBack(change) && <Sequel change={change} />}
       </PageHead>
       {change.stale && <Stale change={change} />}
       {change.plan && <Rollout change={change} plan={change.plan} />}

@@ -55,10 +55,11 @@ function apply(change: ChangeRequest): void {
   });
 }
 
-/** Approve and apply. A change that is only partly in view is approved only with an acknowledgement. */
+/** Approve, apply and reject. A change that is only partly in view is approved only with an acknowledgement. */
 export function Advancing({ change, isPartial }: { change: ChangeRequest; isPartial: boolean }): ReactElement {
   const [isAcknowledged, setAcknowledged] = useState(false);
-  const [notApprove, notApply] = [approvalRefusal(change, useActor()), applyRefusal(change)];
+  const actor = useActor();
+  const [notApprove, notApply] = [approvalRefusal(change, actor), applyRefusal(change)];
   const approval = useMutation({
     mutationFn: () =>
       send(request('post', `${CHANGE}/approvals`, { path: pathOf(change), body: { digest: change.digest } })),
@@ -92,6 +93,7 @@ export function Advancing({ change, isPartial }: { change: ChangeRequest; isPart
         <Button tone={notApply ? undefined : 'primary'} refusal={notApply} onClick={() => apply(change)}>
           {change.plan ? 'Start rollout' : 'Apply'}
         </Button>
+        {actor !== change.created_by && <Ending change={change} />}
       </footer>
     </>
   );

@@ -82,6 +82,7 @@ function reviewPromotion(project: string, body: Promotion, onDone: () => void): 
         line.
       </Notice>
     ),
+    purpose: 'It gets a new version, which records the promotion.',
     describe: ({ effects }) => {
       const outcome = outcomeOf(body, effects);
       return {

@@ -3,7 +3,7 @@ import { diffArrays } from 'diff';
 import { useState, type ReactElement } from 'react';
 import { subjectOf } from '../access/fields';
 import { useAll, useRefusals } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { request, type ApiRequest, type Schemas } from '../api/request';
 import { review } from '../review/Review';
 import { FIRST_PLAN, planLines, type Plan } from '../rollout/plan';
 import { PlanFields } from '../rollout/PlanFields';
@@ -11,6 +11,7 @@ import { Button, Checkbox, Field } from '../ui/controls';
 import { ask, type FormValues } from '../ui/dialogs';
 import { absolute, actorName, listed, localTime, utcTime } from '../ui/format';
 import { ExceptionFields, exceptionLines, matchText, type Exception } from './exceptions';
+import { NoSpare, lacksApprovers } from './NoSpare';
 import { WeeklyFields, weeklyOf, weeklyText } from './weekly';
 
 export const POLICY = '/projects/{project}/environments/{environment}/policy';
@@ -167,13 +168,23 @@ export function askForPolicy(project: string, environment: string, policy?: Poli
         throw new Error(`Choose at least ${body.approvals} approvers, or none.`);
       if (!body.exceptions.every(matchText)) throw new Error('Give each exception keys, prefixes or a schema.');
       const headers = { 'If-Match': `"${policy?.version ?? 0}"` };
+      const put = (approvals: number): ApiRequest =>
+        request('put', POLICY, { path: { project, environment }, headers, body: { ...body, approvals } });
       review({
         title,
         submit: 'Save the policy',
         done: `The policy of ${environment} is saved.`,
         message: policy ? undefined : title,
         diff: diffOf(policy, body, (id) => values.text(`name of ${id}`) || (typed[others.indexOf(id)] ?? id)),
-        call: () => request('put', POLICY, { path: { project, environment }, headers, body }),
+        describe: (result) => ({
+          note: body.approvals > 0 && !lacksApprovers(result) && (
+            <NoSpare
+              approvals={body.approvals}
+              stricter={body.approvals === approvers.length ? undefined : put(body.approvals + 1)}
+            />
+          ),
+        }),
+        call: () => put(body.approvals),
       });
     },
   });

@@ -1,18 +1,24 @@
 // What a dry run says that a change would do. Environments with the same differences share one diff.
-import { useState, type ReactElement, type ReactNode } from 'react';
-import type { Schemas } from '../api/request';
+import { useMemo, useState, type ReactElement, type ReactNode } from 'react';
+import { useAll, useRefusals } from '../api/queries';
+import { request, type Schemas } from '../api/request';
 import { SecretWarnings } from '../secrets/notices';
+import { useProjectName } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
-import { Diff, isLong } from '../ui/Diff';
+import { Diff, isLong, visible } from '../ui/Diff';
 import { counted, sentence } from '../ui/format';
 import { Icon } from '../ui/Icon';
 import { Failures, Notice } from '../ui/states';
+import { bindingChanges, bindingSentences } from './bindings';
 import type { DryRun } from './dryRun';
-import { environmentsOf, gapsOf, grouped, isUnreadable } from './gaps';
+import { changedFields } from './fields';
+import { environmentsOf, gapsOf, grouped, isUnreadable, named, type Group } from './gaps';
 import './review.css';
 
 /** More effects than this start closed. */
 const OPEN_MAX = 10;
+/** More changed fields than this are counted. */
+const FIELDS_MAX = 10;
 
 export function isNothing(dryRun: DryRun): boolean {
   return dryRun.unchanged === true || (dryRun.effects ?? []).every(({ action }) => action === 'unchanged');
@@ -20,9 +26,12 @@ export function isNothing(dryRun: DryRun): boolean {
 
 /** The number of diffs that start closed or cut. */
 export function foldedCount(effects: Schemas['Effect'][]): number {
-  return grouped(effects).filter(
-    ({ effect }, at) => !isUnreadable(effect) && (at >= OPEN_MAX || isLong(effect.text ?? '')),
-  ).length;
+  return foldedIn(groupsOf(effects));
+}
+
+function foldedIn(groups: Group[]): number {
+  return groups.filter(({ effect }, at) => !isUnreadable(effect) && (at >= OPEN_MAX || isLong(effect.text ?? '')))
+    .length;
 }
 
 /** Says what a review cannot show. */
@@ -41,10 +50,58 @@ export function Gaps({ gaps }: { gaps: string[] }): ReactNode {
   );
 }
 
-/** `onWhole` runs when the user unfolds all of them. */
-export function Diffs({ effects, onWhole }: { effects: Schemas['Effect'][]; onWhole?: () => void }): ReactElement {
+/** The changes to schemas and modes, which no diff of a document shows. */
+export function Bindings({ effects = [], unbound }: Pick<DryRun, 'effects' | 'unbound'>): ReactNode {
+  const sentences = bindingSentences(bindingChanges(effects, unbound));
+  if (sentences.length === 0) return null;
+  return (
+    <Notice tone="warn">
+      {sentences.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
+    </Notice>
+  );
+}
+
+/** An effect has only the id of an API key. */
+function KeyName({ id }: { id: string }): ReactElement {
+  const project = useProjectName();
+  const refusal = useRefusals({ project })('project:key:read');
+  const keys = useAll(
+    project && !refusal ? request('get', '/projects/{project}/api-keys', { path: { project } }) : undefined,
+  );
+  return <code title={id}>{keys.data?.find((key) => key.id === id)?.name ?? id}</code>;
+}
+
+interface DiffsProps {
+  effects: Schemas['Effect'][];
+  /** What the change does to a config that it writes although no value changes. */
+  purpose?: string;
+  /** Runs when the user unfolds all of them. */
+  onWhole?: () => void;
+}
+
+/** The groups of effects, each with what there is to say besides its diff. */
+function groupsOf(effects: Schemas['Effect'][], purpose?: string): Group[] {
+  const bindings = bindingChanges(effects);
+  const remark = (effect: Schemas['Effect']): string => {
+    if (effect.text) {
+      const fields = named(changedFields(effect), FIELDS_MAX);
+      return fields && `${effect.patch ? 'Changed fields:' : 'The changed fields include'} ${visible(fields)}`;
+    }
+    if (effect.kind !== 'config') return '';
+    if (effect.unbound) return 'No value changes. It loses its inherited schema.';
+    if (bindings.get(effect.name.replace(/^[^/]*\//, ''))?.length)
+      return 'No value changes, but its schema or the way it inherits does.';
+    return `No value changes. ${purpose ?? 'The server does not say whether its schema or the way it inherits does.'}`;
+  };
+  return grouped(effects, remark);
+}
+
+export function Diffs({ effects, purpose, onWhole }: DiffsProps): ReactElement {
   const [isWhole, setWhole] = useState(false);
-  const [groups, folded] = [grouped(effects), isWhole ? 0 : foldedCount(effects)];
+  const groups = useMemo(() => groupsOf(effects, purpose), [effects, purpose]);
+  const folded = isWhole ? 0 : foldedIn(groups);
   const unfold = (): void => {
     setWhole(true);
     onWhole?.();
@@ -60,12 +117,20 @@ export function Diffs({ effects, onWhole }: { effects: Schemas['Effect'][]; onWh
           </div>
         </Notice>
       )}
-      {groups.map(({ effect, name, environments, gap }, at) => (
+      {groups.map(({ effect, name, environments, gap, remark }, at) => (
         <details key={at} className="panel effect" open={isWhole || at < OPEN_MAX}>
           <summary>
-            {isUnreadable(effect) ? 'Other documents' : <code>{name}</code>}
+            {isUnreadable(effect) ? (
+              'Other documents'
+            ) : effect.kind === 'api_key' ? (
+              <KeyName id={name} />
+            ) : (
+              <code>{name}</code>
+            )}
             <Badge tone={effect.action === 'delete' ? 'bad' : undefined}>
-              {effect.action}
+              {effect.action === 'update' && effect.kind === 'config' && effect.text === '' && !gap
+                ? 'same values'
+                : effect.action}
               {effect.kind !== 'config' && !isUnreadable(effect) && ` ${effect.kind.replace('api_key', 'API key')}`}
             </Badge>
             {gap && <Badge tone="bad">{effect.text && !isUnreadable(effect) ? 'incomplete' : 'not shown'}</Badge>}
@@ -74,10 +139,8 @@ export function Diffs({ effects, onWhole }: { effects: Schemas['Effect'][]; onWh
             </span>
           </summary>
           {gap && <p>{gap}</p>}
-          {effect.text
-            ? !isUnreadable(effect) && <Diff text={effect.text} isWhole={isWhole} onWhole={unfold} />
-            : effect.kind === 'config' &&
-              !gap && <p className="muted">No value changes. Its schema or the way it inherits may change.</p>}
+          {remark && (effect.text || !gap) && <p className="muted">{remark}</p>}
+          {effect.text && !isUnreadable(effect) && <Diff text={effect.text} isWhole={isWhole} onWhole={unfold} />}
         </details>
       ))}
     </>
@@ -88,19 +151,28 @@ export function Diffs({ effects, onWhole }: { effects: Schemas['Effect'][]; onWh
 export function Effects({
   result,
   diff,
+  purpose,
   children,
 }: {
   result: DryRun;
   diff?: string;
+  purpose?: string;
   children: ReactNode;
 }): ReactElement {
-  const { effects = [], unbound = [], warnings = [], failures, failing_documents } = result;
+  const { effects = [], unbound, warnings = [], failures, failing_documents, impact } = result;
+  const shown = useMemo(
+    () => (result.effects ?? []).map((effect) => ({ ...effect, text: effect.text ?? diff })),
+    [result, diff],
+  );
   if (isNothing(result)) return <Notice>Nothing would change.</Notice>;
-  const reached = environmentsOf(effects);
-  const shown = effects.map((effect) => ({ ...effect, text: effect.text ?? diff }));
+  const [listed, gaps] = [environmentsOf(effects), gapsOf(shown)];
+  // The policies of all these environments apply, also where no value changes.
+  const reached = [...new Set([...listed, ...(impact?.environments ?? [])])];
+  const changed = environmentsOf(effects.filter(({ text }) => text !== ''));
+  const isCertain = gaps.length === 0 && listed.length > 0 && reached.length > listed.length;
   return (
     <>
-      <Gaps gaps={gapsOf(shown)} />
+      <Gaps gaps={gaps} />
       <Notice tone="good">
         <div className="row">
           The server accepts this change.
@@ -113,13 +185,9 @@ export function Effects({
             </span>
           )}
         </div>
+        {isCertain && <p>No value changes in {reached.filter((name) => !changed.includes(name)).join(', ')}.</p>}
       </Notice>
-      {unbound.length > 0 && (
-        <Notice tone="warn">
-          These configs lose their schema:{' '}
-          {unbound.map(({ environment, key }) => `${key} in ${environment}`).join(', ')}.
-        </Notice>
-      )}
+      <Bindings effects={effects} unbound={unbound} />
       {warnings.map((warning, at) => (
         <Notice key={at} tone="warn">
           {typeof warning === 'string' ? (
@@ -139,7 +207,7 @@ export function Effects({
       )}
       <SecretWarnings effects={effects} />
       {children}
-      <Diffs effects={shown} />
+      <Diffs effects={shown} purpose={purpose} />
     </>
   );
 }

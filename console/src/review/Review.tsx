@@ -21,6 +21,7 @@ import { FIRST_CHOICE, type Choice } from './choice';
 import { dryRun, type Bypass, type DryRun } from './dryRun';
 import { Effects, isNothing } from './Effects';
 import { Bypasses, Planning, Readers } from './readers';
+import { Stopped } from './Stopped';
 import { Unread } from './Unread';
 import { Demands, WayFields, useWay } from './ways';
 
@@ -36,9 +37,11 @@ export interface Change {
   onMessage?: (text: string) => void;
   note?: ReactNode;
   /** A further note and a more exact confirmation, from the result of the dry run. */
-  describe?: (result: DryRun) => { note: ReactNode; done: string };
+  describe?: (result: DryRun) => { note: ReactNode; done?: string };
   /** The differences of a change whose dry run has none. */
   diff?: string;
+  /** What the change does to a config that it writes although no value changes. A dry run does not tell. */
+  purpose?: string;
   /** Shows the request for copying, if it may have secrets. `result` is that of its dry run. */
   commands?: (call: ApiRequest, result?: DryRun) => ReactNode;
   /** Whether it is known that the caller may only propose. */
@@ -192,14 +195,10 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
             />
           </>
         ) : trial.data ? (
-          <Effects result={trial.data.result} diff={change.diff}>
+          <Effects result={trial.data.result} diff={change.diff} purpose={change.purpose}>
             <Unread impact={trial.data.result.impact} way={way} />
             <Demands verdict={trial.data} bypass={bypass} />
-            {trial.data.result.impact?.warnings?.map((warning) => (
-              <Notice key={warning} tone="warn">
-                Unless you schedule it as a later step: {warning}.
-              </Notice>
-            ))}
+            <Stopped warnings={trial.data.result.impact?.warnings} isScheduled={way.choice.name === 'schedule'} />
             <Readers readers={trial.data.result.impact?.readers} />
           </Effects>
         ) : (

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { heldWay, offeredWays, type Situation, type WayName } from './choice';
+import { heldWay, offeredWays, withStages, type Situation, type WayName } from './choice';
 
 const FREE: Situation = {
   needsRequest: false,
@@ -21,4 +21,9 @@ test.each<[Partial<Situation>, WayName, string, WayName]>([
 ])('%o with %s offers %s', (more, chosen, names, held) => {
   const offered = offeredWays({ ...FREE, ...more }, chosen);
   expect([offered.join(' '), heldWay(offered, chosen)]).toEqual([names, held]);
+});
+
+test('a change that is made now stays so with and without stages, and so does a request', () => {
+  expect([withStages('now', true), withStages('start', false)]).toEqual(['start', 'now']);
+  expect([withStages('propose', true), withStages('schedule', false)]).toEqual(['propose', 'schedule']);
 });

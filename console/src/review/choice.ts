@@ -39,3 +39,9 @@ export function offeredWays(situation: Situation, chosen: WayName): WayName[] {
 /** A way that is no longer offered becomes a request, which changes nothing by itself. */
 export const heldWay = (offered: WayName[], chosen: WayName): WayName =>
   offered.includes(chosen) ? chosen : 'propose';
+
+/** The way after the stages are turned on or off. */
+export function withStages(name: WayName, isStaged: boolean): WayName {
+  if (name !== 'now' && name !== 'start') return name;
+  return isStaged ? 'start' : 'now';
+}

@@ -14,8 +14,8 @@ test.each<[Partial<Schemas['Effect']>, RegExp]>([
   [{ too_large: true }, /^limits in prod: .*too large/],
   [{ text: '+1', truncated: true }, /Only the start/],
   [{ from_version: undefined }, /no longer kept, or you may not read/],
-  [{}, /gives no differences/],
-  [{ kind: 'schema', name: 'shop/retry' }, /^retry: /],
+  [{ after: {} }, /gives no differences/],
+  [{ kind: 'schema', name: 'shop/retry', after: {} }, /^retry: /],
   [{ kind: 'environment', name: 'shop/*', text: 'may not read: 12' }, /^It changes 12 inherited documents/],
   [{ kind: 'policy', text: '--- not recorded (no document)\n+++ proposed\n+1' }, /earlier settings/],
 ])('%o is a gap', (more, words) => expect(gapsOf([effect(more)])).toEqual([expect.stringMatching(words)]));
@@ -37,4 +37,15 @@ test('an open request is whole only if its dry run has passed', () => {
   expect(requestGaps({ ...open, checks: [] })).toHaveLength(1);
   expect(requestGaps({ ...open, stale: true })[0]).toMatch(/stale/);
   expect(requestGaps({ ...open, state: 'applied', effects: [] })).toHaveLength(1);
+});
+
+test('a value that becomes secret may also have been replaced', () => {
+  const [before, after] = [{ host: 'a' }, { host: 'guardian:secret:v1:x' }];
+  const sealing = effect({ before, after, text: '-  "host": "(hidden)"\n+  "host": "(secret)"' });
+  const open = { state: 'open', stale: false, checks: [{ name: 'valid', passed: true, detail: '' }] };
+  expect(requestGaps({ ...open, effects: [sealing] })).toEqual([
+    expect.stringMatching(/^\/host of limits in prod: .*may also have been replaced/),
+  ]);
+  expect(requestGaps({ ...open, effects: [{ ...sealing, before: undefined }] })[0]).toMatch(/^limits in prod: /);
+  expect(requestGaps({ ...open, effects: [{ ...sealing, before: after }] })).toEqual([]);
 });

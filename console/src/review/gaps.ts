@@ -1,6 +1,7 @@
 // The effects of a change as a review lists them, and what that list cannot show.
 import type { Schemas } from '../api/request';
-import { counted } from '../ui/format';
+import { newlySealed } from '../secrets/secrecy';
+import { counted, valueName } from '../ui/format';
 
 type Effect = Schemas['Effect'];
 
@@ -11,6 +12,7 @@ export interface Group {
   environments: string[];
   /** Why its differences are missing, or not whole. */
   gap?: string;
+  remark?: string;
 }
 
 /** The one effect that stands for all inherited documents which the caller may not read. */
@@ -33,14 +35,18 @@ function gapOf(effect: Effect): string | undefined {
     : 'The server gives no differences. Any value may change.';
 }
 
-export function grouped(effects: Effect[]): Group[] {
+/** Effects share a group only if they get the same remark. */
+export function grouped(effects: Effect[], remarkOf?: (effect: Effect) => string): Group[] {
   const groups = new Map<string, Group>();
   for (const effect of effects.filter(({ action }) => action !== 'unchanged')) {
     const [, first = effect.name, ...rest] = effect.name.split('/');
     const isConfig = effect.kind === 'config';
     const [name, gap] = [isConfig ? rest.join('/') : first, gapOf(effect)];
-    const id = [effect.kind, effect.action, name, gap, effect.text?.replace(/^--- .*\n\+\+\+ .*\n/, '')].join('\n');
-    const group = groups.get(id) ?? { effect, name, environments: [], gap };
+    const remark = remarkOf?.(effect);
+    const id = [effect.kind, effect.action, name, gap, remark, effect.text?.replace(/^--- .*\n\+\+\+ .*\n/, '')].join(
+      '\n',
+    );
+    const group = groups.get(id) ?? { effect, name, environments: [], gap, remark };
     if (isConfig) group.environments.push(first);
     groups.set(id, group);
   }
@@ -52,8 +58,11 @@ export function environmentsOf(effects: Effect[]): string[] {
   return [...new Set(grouped(effects).flatMap((group) => group.environments))];
 }
 
-/** More names than this are counted in a sentence. */
-const NAMED_MAX = 5;
+/** The first names of a list, and the number of the others. */
+export function named(all: string[], max = 5): string {
+  const rest = all.length > max ? ` and ${(all.length - max).toLocaleString('en')} more` : '';
+  return all.slice(0, max).join(', ') + rest;
+}
 
 /** What cannot be shown, in one sentence for each reason. */
 export function gapsOf(effects: Effect[]): string[] {
@@ -62,10 +71,22 @@ export function gapsOf(effects: Effect[]): string[] {
     const place = environments.length > 0 ? `${name} in ${environments.join(' and ')}` : name;
     if (gap) names.set(gap, isUnreadable(effect) ? [] : [...(names.get(gap) ?? []), place]);
   }
-  return [...names].map(([gap, all]) => {
-    const rest = all.length > NAMED_MAX ? ` and ${all.length - NAMED_MAX} more` : '';
-    return all.length > 0 ? `${all.slice(0, NAMED_MAX).join(', ')}${rest}: ${gap}` : gap;
-  });
+  return [...names].map(([gap, all]) => (all.length > 0 ? `${named(all)}: ${gap}` : gap));
+}
+
+/** Only its author knows whether a value that becomes secret is still the same. */
+function sealingGaps(effects: Effect[]): string[] {
+  const places = effects
+    .filter(({ text }) => text?.includes('"(hidden)"'))
+    .flatMap((effect) => {
+      const [, environment, ...key] = effect.name.split('/');
+      const place = `${key.join('/')} in ${environment}`;
+      if (effect.before === undefined) return effect.action === 'update' ? [place] : [];
+      return newlySealed(effect).map(({ pointer }) => `${valueName(pointer)} of ${place}`);
+    });
+  const gap =
+    'The value becomes secret, and may also have been replaced. Guardian does not show which, so ask the author.';
+  return places.length > 0 ? [`${named(places)}: ${gap}`] : [];
 }
 
 /** Whether the effects of a request are those on what the environments get, and not only on the layers that it writes. */
@@ -78,7 +99,8 @@ export function requestGaps(
   change: Pick<Schemas['ChangeRequest'], 'state' | 'stale' | 'checks' | 'effects'>,
 ): string[] {
   if (!change.effects?.length) return ['The server gives no differences for this request.'];
-  if (change.state !== 'open' || isEffective(change)) return [];
+  const sealing = sealingGaps(change.effects);
+  if (change.state !== 'open' || isEffective(change)) return sealing;
   const cause = change.stale ? 'The request is stale' : 'The request cannot be tried out now';
-  return [`${cause}. You see only what it writes, and not what each environment would get.`];
+  return [`${cause}. You see only what it writes, and not what each environment would get.`, ...sealing];
 }

@@ -12,6 +12,7 @@ import { counted } from '../ui/format';
 import { Icon } from '../ui/Icon';
 import { Failure, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
+import { withStages } from './choice';
 import { dryRun, type Bypass } from './dryRun';
 import type { Way } from './ways';
 
@@ -71,9 +72,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
         }
         checked={plan !== undefined}
         disabled={demanding.length > 0}
-        onChange={({ target }) =>
-          choose({ isStaged: target.checked, name: choice.name === 'schedule' ? 'schedule' : 'propose' })
-        }
+        onChange={({ target }) => choose({ isStaged: target.checked, name: withStages(choice.name, target.checked) })}
       />
       {plan && (
         <>

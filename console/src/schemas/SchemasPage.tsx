@@ -12,7 +12,7 @@ import { CopyAs } from '../ui/CopyAs';
 import { ask } from '../ui/dialogs';
 import { author } from '../ui/format';
 import { PageHead, PagedList, PagedTable, Tabs } from '../ui/layout';
-import { Empty, Failures, Loaded } from '../ui/states';
+import { Empty, Failures, Loaded, Notice } from '../ui/states';
 import { BUILT_IN_REFUSAL, FLAG_SCHEMA, isBuiltIn } from './builtIn';
 import { DeleteSchema } from './DeleteSchema';
 import { Unbind } from './Unbind';
@@ -130,6 +130,12 @@ function bind({ project, schema }: Props['path'], environments: Schemas['Environ
         submit: 'Bind',
         done: 'The configs are bound.',
         message: `Bind to ${schema}`,
+        purpose: `It gets the schema ${schema}.`,
+        note: (
+          <Notice>
+            The schema {schema} checks these configs afterwards, and any config that inherits its schema from them.
+          </Notice>
+        ),
         call: () => call,
       });
     },

@@ -30,6 +30,7 @@ async function reviewUnbinding({ project, schema }: Props, environment: string):
     submit: `Unbind ${counted(keys.length, 'config')}`,
     done: `The schema ${schema} no longer checks ${counted(keys.length, 'config')}.`,
     message: `Unbind from ${schema}`,
+    purpose: `It loses the schema ${schema}.`,
     note: (
       <Notice tone="warn">
         No schema checks these configs afterwards.

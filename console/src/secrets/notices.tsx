@@ -2,11 +2,9 @@
 import { useMemo, type ReactElement, type ReactNode } from 'react';
 import { useEnvironments } from '../api/queries';
 import type { Schemas } from '../api/request';
-import { isSealed } from '../json/secret';
-import { stepsOf, textAt } from '../json/text';
 import { valueName } from '../ui/format';
 import { Notice } from '../ui/states';
-import { sealedAfter } from './secrecy';
+import { newlySealed, sealedAfter } from './secrecy';
 
 export function WithheldReason({ name, base }: Schemas['Environment']): ReactElement {
   return (
@@ -38,27 +36,27 @@ function NotInherited({ project, effects }: { project: string; effects: Schemas[
     ));
 }
 
-/** The pointers that have plaintext before a change, and ciphertext after it. */
-function newlySealed(effect: Schemas['Effect']): string[] {
-  const before = JSON.stringify(effect.before ?? null);
-  return [...sealedAfter(effect).keys()].filter((pointer) => {
-    const old = textAt(before, stepsOf(pointer)) ?? 'null';
-    return old !== 'null' && !isSealed(old);
-  });
-}
-
 export function SecretWarnings({ effects: all }: { effects: Schemas['Effect'][] }): ReactNode {
   const effects = useMemo(() => all.filter((effect) => sealedAfter(effect).size > 0), [all]);
   const project = effects[0]?.name.split('/')[0];
   if (!project) return null;
-  const sealed = [...new Set(effects.flatMap(newlySealed))];
+  const sealed = [
+    ...new Set(
+      effects.flatMap((effect) =>
+        newlySealed(effect)
+          .filter(({ old }) => old !== 'null')
+          .map(({ pointer }) => pointer),
+      ),
+    ),
+  ];
   return (
     <>
       {sealed.length > 0 && (
         <Notice tone="warn">
           <p>
             The old plaintext of <code>{sealed.map(valueName).join(', ')}</code> stays in the history and in backups.{' '}
-            <strong>Replace it next:</strong> store a new value, and revoke the old one.
+            <strong>Revoke the old value.</strong> Unless this change also replaces it, store a new one first. The
+            differences hide both values, and look the same either way.
           </p>
           <p>
             To read this config, applications then need the right to read secrets (<code>config:secret:read</code>).

@@ -1,7 +1,7 @@
 // Which values of an edit are secret, and the edit without their plaintext.
 import type { ConfigPlace, Schemas } from '../api/request';
 import { inherit } from '../editor/layer';
-import { sealedValues } from '../json/secret';
+import { isSealed, sealedValues } from '../json/secret';
 import type { Shape } from '../json/shape';
 import { setAt, stepsOf, textAt } from '../json/text';
 import type { DryRun } from '../review/dryRun';
@@ -17,6 +17,15 @@ export interface Secrecy {
 /** The ciphertext of a config after a change, by pointer. */
 export function sealedAfter({ kind, after }: Schemas['Effect']): Map<string, string> {
   return sealedValues(kind === 'config' ? JSON.stringify(after ?? null) : '');
+}
+
+/** The values that are plaintext before a change, with that text, and ciphertext after it. */
+export function newlySealed(effect: Schemas['Effect']): { pointer: string; old: string }[] {
+  const before = JSON.stringify(effect.before ?? null);
+  return [...sealedAfter(effect).keys()].flatMap((pointer) => {
+    const old = effect.before === undefined ? undefined : textAt(before, stepsOf(pointer));
+    return old === undefined || isSealed(old) ? [] : [{ pointer, old }];
+  });
 }
 
 /** The pointers that are sealed after a write, by its dry run. */

@@ -17,7 +17,7 @@ function onResize(listener: () => void): () => void {
 const kindOf = (line = ''): string => ({ '+': 'added', '-': 'removed', '@': 'gap' })[line.charAt(0)] ?? '';
 
 /** Characters that are invisible, or that reorder the text around them, as their JSON escapes. */
-const visible = (line?: string): string | undefined =>
+export const visible = (line?: string): string | undefined =>
   line?.replace(
     /[\p{Bidi_Control}\u00ad\u200b\u2060\ufeff]/gu,
     (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,

@@ -1,0 +1,30 @@
+// The warning that a policy needs every user who may approve, so that none of them can get a change of their own approved.
+import { skipToken, useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import type { ApiRequest } from '../api/request';
+import { dryRun, type DryRun } from '../review/dryRun';
+import { counted } from '../ui/format';
+import { Notice } from '../ui/states';
+
+export const lacksApprovers = ({ warnings = [] }: DryRun): boolean =>
+  warnings.some((warning) => typeof warning === 'string' && warning.includes('demands more approvals'));
+
+/**
+ * The server's own warning counts the author among the approvers, so `stricter` asks it about one approval more. It is
+ * absent if the policy itself names no spare approver.
+ */
+export function NoSpare({ approvals, stricter }: { approvals: number; stricter?: ApiRequest }): ReactNode {
+  const trial = useQuery({
+    queryKey: ['dry run', stricter],
+    queryFn: stricter ? () => dryRun(stricter) : skipToken,
+    gcTime: 0,
+  });
+  if (stricter && !(trial.data && lacksApprovers(trial.data.result))) return null;
+  return (
+    <Notice tone="warn">
+      Only {counted(approvals, 'user')} may approve here, and nobody approves their own request. Until there are more, a
+      change by {approvals === 1 ? 'that user' : 'one of them'} can pass this policy, or loosen it, only as an emergency
+      change.
+    </Notice>
+  );
+}

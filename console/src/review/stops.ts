@@ -1,0 +1,23 @@
+// The scheduled requests that a change stops, from the warnings of its dry run.
+
+export interface Stop {
+  id: number;
+  /** Absent if the caller may not read the request. */
+  time?: string;
+  /** Whether an abort of the rollout would save it. */
+  isConditional: boolean;
+}
+
+const STOP =
+  /^with this change, change request (\d+), which is scheduled(?: for (\S+))?, can no longer be applied(, unless the rollout is aborted)?$/;
+const TOTAL = /^this change stops (\d+) scheduled requests in all$/;
+
+/** The server names only the first few. `others` are the warnings of any other kind. */
+export function stopsOf(warnings: string[]): { stops: Stop[]; total: number; others: string[] } {
+  const stops = warnings.flatMap((warning) => {
+    const [, id, time, condition] = STOP.exec(warning) ?? [];
+    return id ? [{ id: Number(id), time, isConditional: !!condition }] : [];
+  });
+  const total = Math.max(stops.length, ...warnings.map((warning) => Number(TOTAL.exec(warning)?.[1] ?? 0)));
+  return { stops, total, others: warnings.filter((warning) => !STOP.test(warning) && !TOTAL.test(warning)) };
+}
