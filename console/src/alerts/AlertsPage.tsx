@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { POLL_MS, usePaged } from '../api/queries';
 import { request, withQuery } from '../api/request';
 import { Gaps, RejectionRow } from '../attention/rows';
+import { leading } from '../fleet/readers';
 import { useFleets } from '../fleet/useFleets';
 import { useQueryString } from '../shell/links';
 import { Badge, Select, When } from '../ui/controls';
@@ -10,7 +11,7 @@ import { CopyAs } from '../ui/CopyAs';
 import { actorName } from '../ui/format';
 import { PageHead, PagedTable } from '../ui/layout';
 import { Empty } from '../ui/states';
-import { ALERTS, rejectingIn } from './kinds';
+import { ALERTS, messageOf, rejectingIn } from './kinds';
 import { Acknowledge, AlertSteps, AlertTitle, type AlertProps } from './parts';
 import './alerts.css';
 
@@ -22,7 +23,7 @@ function RejectedKeys({ project, environment }: { project: string; environment: 
     <>
       {rejections.length > 0 && (
         <ul className="troubles" aria-label={`Rejected configs of ${environment}`}>
-          {rejections.map((rejection) => (
+          {leading(rejections).map((rejection) => (
             <RejectionRow key={rejection.key} project={project} rejection={rejection} />
           ))}
         </ul>
@@ -42,7 +43,7 @@ function Subject({ project, alert }: AlertProps): ReactElement {
   return (
     <>
       <AlertTitle project={project} alert={alert} />
-      {alert.message}
+      {messageOf(alert)}
       {environment && <RejectedKeys project={project} environment={environment} />}
     </>
   );

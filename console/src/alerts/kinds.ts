@@ -1,6 +1,7 @@
 // For each kind of alert: its title, the page of its cause, and what to do there.
 import type { Schemas } from '../api/request';
 import { changeHref, fleetHref, href } from '../shell/links';
+import { absolute } from '../ui/format';
 
 export const ALERTS = '/projects/{project}/alerts';
 
@@ -17,6 +18,12 @@ export interface Lead {
 /** The environment in which instances reject a config, if the alert is about that and is not resolved. */
 export function rejectingIn({ kind, state, environment }: Schemas['Alert']): string | undefined {
   return kind === 'instances_rejecting' && state !== 'resolved' ? environment : undefined;
+}
+
+/** The message of an alert, with its times in the zone of the browser. */
+export function messageOf({ message }: Schemas['Alert']): string {
+  const times = /\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g;
+  return message.replace(times, (time) => (isNaN(Date.parse(time)) ? time : absolute(time)));
 }
 
 /** Nothing for a kind of a later release. */

@@ -1,6 +1,7 @@
 // What needs attention in a project, the most urgent first. It is absent if all is known and well.
 import { useEffect, useState, type ReactElement } from 'react';
 import { rejectingIn } from '../alerts/kinds';
+import { leading } from '../fleet/readers';
 import { Button } from '../ui/controls';
 import { AlertRow, Gaps, RejectionRow, RequestRow, RolloutRow } from './rows';
 import type { Trouble } from './useTrouble';
@@ -14,7 +15,7 @@ const SLOW_MS = 1000;
 export function Attention({ project, trouble }: { project: string; trouble: Trouble }): ReactElement {
   const { fleets, changes, toApprove, toFinish, alerts, gaps, isLoading } = trouble;
   const [limit, setLimit] = useState(FIRST_ROWS);
-  const rejections = fleets.flatMap((fleet) => fleet.rejections);
+  const rejections = fleets.flatMap((fleet) => leading(fleet.rejections));
   const rows = [
     ...rejections.map((one) => (
       <RejectionRow key={`${one.environment}/${one.key}`} project={project} rejection={one} />

@@ -1,11 +1,13 @@
 // The rows of a list of troubles. Each links to its cause, and has its next step.
-import { useState, type ReactElement, type ReactNode } from 'react';
+import { Fragment, useState, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
+import { messageOf } from '../alerts/kinds';
 import { Acknowledge, AlertSteps, AlertTitle, type AlertProps } from '../alerts/parts';
-import { POLL_MS, useRead, useReviewRefusals } from '../api/queries';
-import { request } from '../api/request';
-import { CHANGE, StateBadge, pathOf, subject, titleOf, type ChangeRequest } from '../changes/change';
+import { POLL_MS, useAll, useEnvironmentList, useRead, useReviewRefusals } from '../api/queries';
+import { request, type ConfigPlace } from '../api/request';
+import { CHANGE, CHANGES, StateBadge, pathOf, subject, titleOf, type ChangeRequest } from '../changes/change';
 import type { Rejection } from '../fleet/readers';
+import { chainOf } from '../matrix/cells';
 import { changeHref, configHref, fleetHref } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { actorName, sentence } from '../ui/format';
@@ -37,13 +39,58 @@ function Row({ icon, tone, head, detail, children }: RowProps): ReactElement {
   );
 }
 
+const COMPANY = {
+  cause: 'This config is the likely cause. Rejected along with it:',
+  suspect: 'It is not clear which config is the cause. Rejected for the same reason:',
+  along: 'This config is probably not the cause. Rejected for the same reason, the likely cause first:',
+};
+
+/** The other configs that are rejected for the same reason. */
+function Company({ place, rejection: { role, group } }: { place: ConfigPlace; rejection: Rejection }): ReactNode {
+  if (role === 'alone') return null;
+  return (
+    <span className="line">
+      {' '}
+      {COMPANY[role]}
+      {group
+        .filter((key) => key !== place.key)
+        .map((key, at) => (
+          <Fragment key={key}>
+            {at > 0 ? ', ' : ' '}
+            <Link href={configHref({ ...place, key })}>{key}</Link>
+          </Fragment>
+        ))}
+    </span>
+  );
+}
+
+/** The open requests that change the config, since one of them may be the fix. */
+function Pending({ place: { project, environment, key } }: { place: ConfigPlace }): ReactNode {
+  const open = useAll(request('get', CHANGES, { path: { project }, query: { state: 'open' } }), POLL_MS);
+  const layers = chainOf(environment, useEnvironmentList(project).data ?? []);
+  const isNear = (one: ChangeRequest['targets'][number]): boolean =>
+    one.kind === 'config' && one.name === key && layers.includes(one.environment ?? '');
+  return open.data
+    ?.filter(({ stale, targets }) => !stale && targets.some(isNear))
+    .map((change) => (
+      <span key={change.id} className="line">
+        {' '}
+        A request changes this config already:{' '}
+        <Link href={changeHref(project, change.id)}>
+          #{change.id} {titleOf(change)}
+        </Link>{' '}
+        <StateBadge change={change} />
+      </span>
+    ));
+}
+
 export function RejectionRow({ project, rejection }: { project: string; rejection: Rejection }): ReactElement {
-  const { environment, key, summary, reason } = rejection;
+  const { environment, key, summary, reason, role } = rejection;
   const place = { project, environment, key };
   const [isBusy, setBusy] = useState(false);
   const undo = async (): Promise<void> => {
     setBusy(true);
-    await openLazily(async () => (await import('./undoRejected')).undoRejected(place));
+    await openLazily(async () => (await import('./undoRejected')).undoRejected(place, role === 'cause'));
     setBusy(false);
   };
   const head = (
@@ -57,8 +104,15 @@ export function RejectionRow({ project, rejection }: { project: string; rejectio
       </Link>
     </div>
   );
+  const detail = (
+    <>
+      {reason}
+      <Company place={place} rejection={rejection} />
+      <Pending place={place} />
+    </>
+  );
   return (
-    <Row icon="alert" tone="bad" head={head} detail={reason}>
+    <Row icon="alert" tone={role === 'along' ? 'warn' : 'bad'} head={head} detail={detail}>
       <Button
         icon="undo"
         aria-label={`Undo the change of ${key} in ${environment}`}
@@ -144,7 +198,7 @@ export function RequestRow({ change, isOwn }: { change: ChangeRequest; isOwn?: b
 export function AlertRow(props: AlertProps): ReactElement {
   const detail = (
     <>
-      <When at={props.alert.created_at} /> · {props.alert.message}
+      <When at={props.alert.created_at} /> · {messageOf(props.alert)}
     </>
   );
   return (

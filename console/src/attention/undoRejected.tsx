@@ -107,14 +107,17 @@ function undo(place: ConfigPlace, change: Change): Promise<void> {
   );
 }
 
-/** `place` is the config that instances reject. The change may have been made in one of its bases. */
-export async function undoRejected(place: ConfigPlace): Promise<void> {
+/**
+ * `place` is the config that instances reject. The change may have been made in one of its bases. `isCause` says that it
+ * stands out among the configs that are rejected with it.
+ */
+export async function undoRejected(place: ConfigPlace, isCause: boolean): Promise<void> {
   const query = { layer: 'effective', page_size: SUSPECTS_MAX } as const;
   const [history, evidence] = await Promise.all([
     send(request('get', `${CONFIG}/history`, { path: place, query })),
     readEvidence(place),
   ]);
-  const { changes, doubt } = suspectsOf(history.body.items, evidence);
+  const { changes, doubt } = suspectsOf(history.body.items, isCause ? { ...evidence, isAmongOthers: false } : evidence);
   if (changes[0] && !doubt) return undo(place, changes[0]);
   tell(
     `Undo a change of ${place.key} in ${place.environment}`,

@@ -1,11 +1,14 @@
 // The counts of the instances in several environments, with one request for each.
 import { useQueries } from '@tanstack/react-query';
 import { POLL_MS, polling } from '../api/queries';
-import { request } from '../api/request';
+import { CONFIG, request } from '../api/request';
 import { send } from '../api/session';
+import { tiedKeys } from './blame';
 import { rejectionsOf, type ByKey, type Rejection } from './readers';
 
 export const INSTANCES = '/projects/{project}/environments/{environment}/instances';
+/** An instance reports at most so many rejected configs. */
+const DOCUMENTS_MAX = 16;
 
 export interface FleetCounts {
   environment: string;
@@ -25,7 +28,19 @@ export function useFleets(project: string, environments: string[]): FleetCounts[
       refetchInterval: polling(POLL_MS),
     };
   });
-  return useQueries({ queries }).map(({ data, error, isLoading }, at) => {
+  const fleets = useQueries({ queries });
+  const tied = environments.flatMap((environment, at) =>
+    tiedKeys(fleets[at]?.data?.body.by_key?.rejections ?? [])
+      .slice(0, DOCUMENTS_MAX)
+      .map((key) => ({ project, environment, key })),
+  );
+  const texts = useQueries({
+    queries: tied.map((path) => {
+      const call = request('get', CONFIG, { path });
+      return { queryKey: [call.url, 'text'], queryFn: async () => (await send(call)).raw('content') ?? 'null' };
+    }),
+  });
+  return fleets.map(({ data, error, isLoading }, at) => {
     const [environment, counts] = [environments[at] ?? '', data?.body.by_key];
     const gaps = [
       error?.message,
@@ -34,6 +49,11 @@ export function useFleets(project: string, environments: string[]): FleetCounts[
       counts?.truncated && 'They read more keys than the server counts.',
     ];
     const gap = gaps.find(Boolean) || undefined;
-    return { environment, counts, rejections: rejectionsOf(environment, counts), gap, isLoading };
+    const documents = new Map(
+      tied.flatMap((place, index) =>
+        place.environment === environment ? [[place.key, texts[index]?.data] as const] : [],
+      ),
+    );
+    return { environment, counts, rejections: rejectionsOf(environment, counts, documents), gap, isLoading };
   });
 }

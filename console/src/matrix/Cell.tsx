@@ -69,7 +69,11 @@ export function Cell(props: Props): ReactElement {
     );
   }
   const rejection = fleet?.rejections.find(({ key }) => key === place.key);
-  const alarm = rejection && `Rejected by ${rejection.share}`;
+  const isBlamed = rejection && rejection.role !== 'along';
+  const alarm = isBlamed
+    ? `${rejection.instances.toLocaleString('en')} reject${rejection.instances === 1 ? 's' : ''} it`
+    : rejection && 'also rejected';
+  const Alarm = isBlamed ? 'strong' : 'span';
   const lines = fields.slice(0, alarm ? LINES - 1 : LINES);
   const phrase = lines.length > 0 ? undefined : cell.source ? `same as ${cell.source}` : word;
   const marks = marksOf(props, differences - lines.length);
@@ -78,20 +82,21 @@ export function Cell(props: Props): ReactElement {
   const visible = [alarm, phrase, ...lines.map(fieldText), ...marks.map(({ text }) => text)].filter(Boolean).join(' ');
   const title = [
     rejection && `${rejection.summary}: ${rejection.reason}`,
+    rejection?.role === 'along' && `The likely cause is ${rejection.group[0]}.`,
     cell.source && `Inherited from ${cell.source}`,
     ...fields.map(fieldText),
     ...meanings,
   ];
   return (
-    <div role="cell" className={rejection ? 'rejected' : cell.state}>
+    <div role="cell" className={isBlamed ? 'rejected' : cell.state}>
       <Link
         href={configHref(place)}
         aria-label={`${place.key} in ${place.environment}: ${visible === word ? word : `${word}, ${visible}`}`}
         title={title.filter(Boolean).join('\n') || undefined}
       >
-        <Icon name={rejection ? 'alert' : icon} />
+        <Icon name={isBlamed ? 'alert' : icon} />
         <span className="lines">
-          {alarm && <strong className="clipped">{alarm}</strong>} {phrase && <span className="clipped">{phrase}</span>}
+          {alarm && <Alarm className="clipped">{alarm}</Alarm>} {phrase && <span className="clipped">{phrase}</span>}
           {lines.map(({ name, value }, at) => (
             <Fragment key={at}>
               {' '}
