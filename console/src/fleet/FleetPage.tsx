@@ -12,6 +12,7 @@ import { counted, isProduction } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { PageHead, PagedList, Table } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
+import { ErrorRates } from './ErrorRates';
 import { Health } from './Health';
 import { KeyLink, Reads, type InstanceProps } from './Reads';
 import { SilentReaders } from './SilentReaders';
@@ -237,9 +238,22 @@ function Fleet({ project, names }: { project: string; names: string[] }): ReactE
       >
         {(items) => (
           <>
+            {!list.query.isPlaceholderData && (
+              <ErrorRates
+                key={call.url}
+                project={project}
+                environment={environment}
+                poll={{ at: list.query.dataUpdatedAt, instances: items }}
+                isPartial={isFiltered || list.query.hasNextPage}
+              />
+            )}
             {key && !list.query.isPlaceholderData && (
               <Versions items={items} name={key} hasMore={list.query.hasNextPage} />
             )}
+            <p className="muted">
+              “Current” and “Healthy” do not mean that requests succeed: the instance runs the newest configs, and
+              passes its own health check.
+            </p>
             <Instances project={project} environment={environment} items={items} />
           </>
         )}

@@ -21,7 +21,7 @@ export function Health({ instance }: { instance: Schemas['Instance'] }): ReactEl
       {health?.reason && <small>{health.reason}</small>}
       {Object.entries(signals).map(([name, { total, bad }]) => (
         <small key={name}>
-          {name}: {percentage(bad / Math.max(total, 1))} of {counted(total, 'event')} failed
+          {name}: {percentage(bad / Math.max(total, 1))} of {counted(total, 'event')} failed since its start
         </small>
       ))}
     </>
