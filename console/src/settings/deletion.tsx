@@ -10,6 +10,7 @@ import { tell } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { Failure, Notice } from '../ui/states';
 import { confirmName } from './confirmName';
+import { LeftBehind } from './LeftBehind';
 
 /** The limit of a transaction. */
 const OPERATIONS_MAX = 2000;
@@ -90,6 +91,7 @@ function remove(target: Target): void {
         content: (
           <>
             <Notice tone="warn">{lost}</Notice>
+            {kind === 'environment' && <LeftBehind project={project} environment={name} />}
             {operations.length > 0 && (
               <p>
                 It has {counted(operations.length, 'config')} of its own. You review their deletion first, and then that
