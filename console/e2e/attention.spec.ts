@@ -42,7 +42,7 @@ test(
     await expect(attention(page).getByRole('listitem')).toHaveText([
       /limits.*prod.*3 of 3 instances reject it.*<b>500<\/b> items do not fit/,
     ]);
-    await expect(link(page, /^limits in prod/)).toHaveText('Rejected by 3 of 3 seconds: 9 3');
+    await expect(link(page, /^limits in prod/)).toHaveText('3 reject it seconds: 9 3');
     await expect(link(page, /^limits in default/)).toHaveText('seconds: 5');
     const names = new AxeBuilder({ page }).setLegacyMode().include('main').withRules('label-content-name-mismatch');
     expect((await names.analyze()).violations).toEqual([]);
@@ -53,9 +53,25 @@ test(
     expect([await content(), await clicks()]).toEqual([{ items: 10, seconds: 9 }, 3]);
     await expect(button(page, UNDO)).toBeHidden();
 
+    // A change of several configs is undone as one, and the undo of a part names the rest.
+    const put = { op: 'put', environment: 'prod', expected_version: 'any' };
+    const operations = [
+      { ...put, key: 'limits', mode: 'merge', content: { seconds: 1 } },
+      { ...put, key: 'other', content: { on: true } },
+    ];
+    await demo.api('POST', `${root}/transactions`, { operations, message: 'Both' });
+    await page.goto(`${demo.url}/ui${root}/activity`);
+    await button(page.getByRole('listitem').filter({ hasText: /limits.*Both/ }), 'Undo').click();
+    await expect(page.getByRole('dialog')).toContainText('also touched other in prod');
+    await page.keyboard.press('Escape');
+    await button(page, /^Undo all/).click();
+    await confirm(page, 'Undo the change');
+    expect(await content()).toEqual({ items: 10, seconds: 9 });
+    await expect(demo.api('GET', `${root}/environments/prod/configs/other`)).rejects.toThrow('404');
+
     // What cannot be read does not look healthy.
     await page.route('**/instances?by_key*', (route) => route.fulfill({ status: 500 }));
-    await page.reload();
+    await page.goto(`${demo.url}/ui${root}`);
     await expect(page.getByText(/the instances of prod, default could not be fully checked/)).toBeVisible();
   },
 );
@@ -111,6 +127,12 @@ test('under a policy, a bad request is undone in an emergency, and alerts lead o
     /Emergency change.*Carts fail/,
     /The rollout of #1 was aborted.*Edit and try again/,
   ]);
+
+  await link(page, 'Settings').click();
+  await button(page, 'Delete prod').click();
+  await link(page.getByRole('dialog'), '#4 Another config').click();
+  await expect(page.getByRole('dialog')).toBeHidden();
+  await page.goto(`${demo.url}/ui${root}`);
 
   for (const step of ['3/abort', '4/withdraw']) await demo.api('POST', `${root}/changes/${step}`);
   for (const id of [1, 3, 4]) await button(page, `Acknowledge alert ${id}`).click();

@@ -14,7 +14,7 @@ import { useDebounced } from '../ui/useDebounced';
 import { useAuthors } from './authors';
 import { ChangeEntry } from './ChangeEntry';
 import { period } from './period';
-import { undo } from './undo';
+import { undo, undoAll } from './undo';
 
 const ACTIVITY = '/projects/{project}/activity';
 
@@ -86,10 +86,13 @@ function Entry({
   project,
   change,
   viewer,
+  leadsOthers,
 }: {
   project: string;
   change: Schemas['ActivityItem'];
   viewer: string;
+  /** Whether it is the first of several entries of one revision. */
+  leadsOthers: boolean;
 }): ReactElement {
   const environment = change.environment ?? '';
   const refusal = useWriteRefusal(project, environment);
@@ -97,6 +100,11 @@ function Entry({
   const place = { project, environment, key: change.key };
   return (
     <ChangeEntry change={change} seenFrom={{ ...place, environment: viewer || environment }}>
+      {leadsOthers && (
+        <Button refusal={refusal} onClick={() => undoAll(project, change)}>
+          Undo all of revision {change.revision}
+        </Button>
+      )}
       <Button refusal={refusal} onClick={() => undo(place, change)}>
         Undo
       </Button>
@@ -181,12 +189,15 @@ export default function ActivityPage({ project }: { project: string }): ReactEle
         >
           {(changes) => (
             <ol className="panel" aria-label="Changes">
-              {changes.map((change) => (
+              {changes.map((change, at) => (
                 <Entry
                   key={`${change.revision}/${change.environment}/${change.key}`}
                   project={project}
                   change={change}
                   viewer={environment}
+                  leadsOthers={
+                    changes[at - 1]?.revision !== change.revision && changes[at + 1]?.revision === change.revision
+                  }
                 />
               ))}
             </ol>
