@@ -21,7 +21,7 @@ export function rejectingIn({ kind, state, environment }: Schemas['Alert']): str
 }
 
 /** The message of an alert, with its times in the zone of the browser. */
-export function messageOf({ message }: Schemas['Alert']): string {
+export function messageOf({ message = '' }: { message?: string }): string {
   const times = /\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g;
   return message.replace(times, (time) => (isNaN(Date.parse(time)) ? time : absolute(time)));
 }
