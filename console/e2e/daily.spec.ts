@@ -39,7 +39,7 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   const content = (key: string) => demo.text('GET', `${config('prod', key)}/content?reveal=true`);
   await openAs(page, demo, ADMIN, `${root}/import?env=prod`);
   await drop(page, {
-    '.env': '\ufeffAPI_TOKEN=hunter2\r\nHOME=$HOME\r\n',
+    '.env': '\ufeffAPI_TOKEN=hunter2\r\nHOME=$HOME\r\nDIR="C:\\new"\r\n',
     'db.yaml': 'pool: 500',
     'twice.json': '{"a":1,\n"a":2}',
   });
@@ -47,6 +47,8 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   await expect(button(page, 'Review')).toBeDisabled();
   await button(page, 'Remove twice.json').click();
   await button(page, 'Keep variables as text').click();
+  await expect(card('.env')).toContainText('The backslashes in DIR are read as escapes');
+  await button(page, 'Keep backslashes as text').click();
   await field(card('.env'), 'Key').fill('my app');
   await expect(card('.env')).toContainText('A key has up to 255 letters');
   await field(card('.env'), 'Key').fill('app');
@@ -65,7 +67,7 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   expect(imported).toBe('{"pool":1.10,"tls":true,"id":18446744073709551617,"password":"stored-one"}');
   expect(await demo.api('GET', config('prod', 'app'))).toMatchObject({
     secrets: ['/API_TOKEN'],
-    content: { HOME: '$HOME' },
+    content: { HOME: '$HOME', DIR: 'C:\\new' },
   });
 
   await page.goto(`${demo.url}/ui${root}/import?tab=export`);

@@ -113,7 +113,10 @@ export function ConfigFiles(props: Props): ReactElement {
             error={error ?? refusalOf(refused, at)}
             environment={environment}
             onChange={(next) => change(chosen.id, next)}
-            onKeepVariables={() => void readFile(chosen.file, true).then((reading) => change(chosen.id, { reading }))}
+            onKeep={(next) => {
+              const keeps = { ...chosen.keeps, ...next };
+              void readFile(chosen.file, keeps).then((reading) => change(chosen.id, { reading, keeps }));
+            }}
             onRemove={() => setFiles((all) => all.filter(({ id }) => id !== chosen.id))}
           />
         ))}

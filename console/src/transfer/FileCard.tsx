@@ -4,6 +4,7 @@ import type { ConfigSource } from '../config/source';
 import { Badge, Button, Checkbox, Field, Select } from '../ui/controls';
 import { valueName } from '../ui/format';
 import { Failure, Notice } from '../ui/states';
+import type { Keeps } from './files/flat';
 import type { Reading } from './files/read';
 import type { Choices, Plan } from './plan';
 import { inspect, isWithin } from './suspects';
@@ -12,6 +13,7 @@ export interface ChosenFile extends Choices {
   id: number;
   file: File;
   reading: Reading;
+  keeps?: Keeps;
 }
 
 export interface FileState {
@@ -26,11 +28,36 @@ export interface FileState {
 interface Props extends FileState {
   environment: string;
   onChange: (next: Partial<Choices>) => void;
-  onKeepVariables: () => void;
+  onKeep: (next: Keeps) => void;
   onRemove: () => void;
 }
 
 const Pointers = ({ all }: { all: string[] }): ReactElement => <code>{all.map(valueName).join(', ')}</code>;
+
+function Escapes({ chosen: { reading, keeps }, onKeep }: Props): ReactNode {
+  if (!reading.escaped) return null;
+  const names = <code>{reading.escaped.join(', ')}</code>;
+  const isKept = !!keeps?.backslashes;
+  return (
+    <Notice tone={isKept ? undefined : 'warn'}>
+      <div className="stack">
+        {isKept ? (
+          <p>The backslashes in {names} stay as the file has them.</p>
+        ) : (
+          <p>
+            The backslashes in {names} are read as escapes, and are not stored: <code>\n</code> becomes a line break,
+            and <code>\t</code> a tab. That breaks a path such as <code>C:\new</code>.
+          </p>
+        )}
+        <div>
+          <Button onClick={() => onKeep({ backslashes: !isKept })}>
+            {isKept ? 'Read backslashes as escapes' : 'Keep backslashes as text'}
+          </Button>
+        </div>
+      </div>
+    </Notice>
+  );
+}
 
 function StoredSecrets({ chosen, plan: { secrets, canKeep }, onChange }: Props & { plan: Plan }): ReactNode {
   const { kept, replaced, removed } = secrets;
@@ -128,7 +155,7 @@ function effectOf({ own, effective }: ConfigSource, { base, operation }: Plan, e
 }
 
 export function FileCard(props: Props): ReactElement {
-  const { chosen, keyFault, error, source, plan, environment, onChange, onKeepVariables, onRemove } = props;
+  const { chosen, keyFault, error, source, plan, environment, onChange, onKeep, onRemove } = props;
   const { json, exported, hasVariables } = chosen.reading;
   const fault = exported
     ? 'An export of Guardian is imported on its own. Remove it, or the other files.'
@@ -146,9 +173,10 @@ export function FileCard(props: Props): ReactElement {
       {fault && <Failure error={new Error(fault)} />}
       {hasVariables && (
         <div>
-          <Button onClick={onKeepVariables}>Keep variables as text</Button>
+          <Button onClick={() => onKeep({ variables: true })}>Keep variables as text</Button>
         </div>
       )}
+      <Escapes {...props} />
       {json !== undefined && (
         <div className="filters">
           <Field

@@ -5,6 +5,21 @@ interface Entry {
   name: string;
   value: string;
   line: number;
+  /** Whether it has a backslash that may not be meant as an escape, as in `C:\new`. */
+  isEscaped: boolean;
+}
+
+/** What the user has declared to be text. */
+export interface Keeps {
+  variables?: boolean;
+  /** Only in the fields that `escaped` names. */
+  backslashes?: boolean;
+}
+
+export interface Flat {
+  json: string;
+  /** The fields in which an escape gives a control character, or a backslash before a letter is dropped. */
+  escaped?: string[];
 }
 
 /** Only some readers of a `.env` file replace `$NAME`, so the user has to say that it is text. */
@@ -24,12 +39,21 @@ function distinct(entries: Entry[]): Entry[] {
   return entries;
 }
 
-function objectOf(entries: Entry[]): string {
-  return `{${entries.map(({ name, value }) => `${JSON.stringify(name)}:${JSON.stringify(value)}`).join(',')}}`;
+function objectOf(entries: Entry[]): Flat {
+  const json = `{${entries.map(({ name, value }) => `${JSON.stringify(name)}:${JSON.stringify(value)}`).join(',')}}`;
+  const escaped = entries.filter(({ isEscaped }) => isEscaped).map(({ name }) => name);
+  return { json, escaped: escaped.length > 0 ? escaped : undefined };
 }
 
+/** Whether a text has one of these escapes. A doubled backslash starts none. */
+const hasEscape = (text: string, escapes: RegExp): boolean => escapes.test(text.replaceAll('\\\\', ''));
+
 /** The value at the start of `text`, and how many characters it takes up to the end of its last line. */
-function envValue(text: string, line: number): { value: string; length: number; hasVariable: boolean } {
+function envValue(
+  text: string,
+  line: number,
+  keeps: Keeps,
+): { value: string; length: number; hasVariable: boolean; isEscaped?: boolean } {
   const quote = /^[ \t]*(['"`“„‘])/.exec(text)?.[1];
   if (!quote) {
     const [whole = ''] = text.split('\n', 1);
@@ -45,10 +69,11 @@ function envValue(text: string, line: number): { value: string; length: number; 
     throw new FileFault('Text follows the closing quote. Put the whole value in one pair of quotes.', line);
   if (quote === "'") return { value: inner, length: whole.length, hasVariable: false };
   const value = inner.replace(/\\([nrt\\"$`])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
-  return { value, length: whole.length, hasVariable: VARIABLE.test(inner.replace(/\\./gs, ' ')) };
+  const [hasVariable, isEscaped] = [VARIABLE.test(inner.replace(/\\./gs, ' ')), hasEscape(inner, /\\[nrt]/)];
+  return { value: isEscaped && keeps.backslashes ? inner : value, length: whole.length, hasVariable, isEscaped };
 }
 
-export function readEnv(source: string, keepsVariables: boolean): string {
+export function readEnv(source: string, keeps: Keeps): Flat {
   const entries: Entry[] = [];
   for (let [rest, line] = [source.replace(/\r\n?/g, '\n'), 1]; rest;) {
     const [first = ''] = rest.split('\n', 1);
@@ -56,13 +81,13 @@ export function readEnv(source: string, keepsVariables: boolean): string {
     if (!/^[ \t]*(#|$)/.test(first)) {
       const [left, name = ''] = /^[ \t]*(?:export[ \t]+)?([\p{Alphabetic}\p{N}_.-]+)[ \t]*=/u.exec(first) ?? [];
       if (!left) throw new FileFault('A line must be NAME=VALUE. A name has only letters, digits and _ . -', line);
-      const { value, length, hasVariable } = envValue(rest.slice(left.length), line);
-      if (hasVariable && !keepsVariables)
+      const { value, length, hasVariable, isEscaped = false } = envValue(rest.slice(left.length), line, keeps);
+      if (hasVariable && !keeps.variables)
         throw new VariableFault(
           `The value of ${name} has a variable such as $NAME. Write its value, or keep it as text.`,
           line,
         );
-      entries.push({ name, value, line });
+      entries.push({ name, value, line, isEscaped });
       end = left.length + length;
     }
     line += rest.slice(0, end).split('\n').length;
@@ -83,7 +108,7 @@ function unescaped(text: string, line: number): string {
 }
 
 /** As `java.util.Properties` reads them. Sorted, as by `guardian import`, so that another order changes no config. */
-export function readProperties(source: string): string {
+export function readProperties(source: string, keeps: Keeps): Flat {
   const lines = source.split(/\r\n?|\n/).map((line) => line.replace(/^[ \t\f]+/, ''));
   const entries: Entry[] = [];
   let hasSections = false;
@@ -99,7 +124,9 @@ export function readProperties(source: string): string {
     const [, name = '', value = ''] = /^((?:\\.|[^\\=: \t\f])*)[ \t\f]*[=:]?[ \t\f]*(.*)/s.exec(text) ?? [];
     if (hasSections && /^spring\.(config\.activate\.|profiles)/.test(name))
       throw new FileFault('The file has sections for profiles of Spring. Use guardian import --from spring.', line);
-    entries.push({ name: unescaped(name, line), value: unescaped(value, line), line });
+    const isDoubtful = (part: string): boolean => hasEscape(part, /\\(?!u)[\p{L}\p{N}]|\\u00[01]/u);
+    const read = (part: string): string => (keeps.backslashes && isDoubtful(part) ? part : unescaped(part, line));
+    entries.push({ name: read(name), value: read(value), line, isEscaped: [name, value].some(isDoubtful) });
   }
   return objectOf(distinct(entries).sort((a, b) => (a.name < b.name ? -1 : 1)));
 }

@@ -43,7 +43,7 @@ test.each([
   const wide = (source: string) => Buffer.from(source, 'utf16le');
   const utf32 = new Uint8Array(Uint32Array.from(windows, (one) => one.codePointAt(0) ?? 0).buffer);
   for (const content of [text, windows, wide(text), wide(windows), wide(windows).swap16(), utf32]) {
-    expect(await read(name, content)).toEqual({ json });
+    expect(await read(name, content)).toMatchObject({ json });
   }
 });
 
@@ -99,9 +99,18 @@ test.each<[string, string | Uint8Array, string]>([
 });
 
 test('variables stay text on request, properties may be Latin-1, and an export is known by its content', async () => {
-  expect(await readFile(new File(['A=${B}'], '.env'), true)).toEqual({ json: '{"A":"${B}"}' });
+  expect(await readFile(new File(['A=${B}'], '.env'), { variables: true })).toEqual({ json: '{"A":"${B}"}' });
   expect(await read('a.properties', bytes('a=gr\xfcn'))).toEqual({ json: '{"a":"grün"}' });
   expect((await read('backup.txt', `${HEADER}{"end":{}}\r\n`)).exported?.configs.get('e/k')?.line).toContain('1.10');
+});
+
+test.each([
+  ['.env', String.raw`A="C:\new\table"|B="C:\\new"|C=C:\new`, ['A'], ['C:\\new\\table', 'C:\\new', 'C:\\new']],
+  ['a.properties', String.raw`A=C:\new|B=C:\data|C=C\:\\new\u00fc`, ['A', 'B'], ['C:\\new', 'C:\\data', 'C:\\newü']],
+])('%s names the fields that lose a backslash, and keeps it on request', async (name, lines, escaped, [A, B, C]) => {
+  const file = new File([lines.replaceAll('|', '\n')], name);
+  expect(await readFile(file)).toEqual({ json: expect.stringContaining('"A":"C:\\new'), escaped });
+  expect(await readFile(file, { backslashes: true })).toEqual({ json: JSON.stringify({ A, B, C }), escaped });
 });
 
 test('a file gets the key that the command line gives it', () => {

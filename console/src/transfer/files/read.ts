@@ -3,7 +3,7 @@
 import type { Schemas } from '../../api/request';
 import { decode } from './decode';
 import { FileFault } from './fault';
-import { VariableFault, readEnv, readProperties } from './flat';
+import { VariableFault, readEnv, readProperties, type Flat, type Keeps } from './flat';
 import { readJson } from './json';
 
 const MIB = 1024 * 1024;
@@ -19,8 +19,7 @@ export interface ExportFile {
 }
 
 /** One of `json`, `exported` and `fault`. */
-export interface Reading {
-  json?: string;
+export interface Reading extends Partial<Flat> {
   exported?: ExportFile;
   fault?: string;
   /** Whether the fault is a `$NAME` in a `.env` file. */
@@ -53,7 +52,7 @@ function syntaxOf(name: string): string {
   return extension ?? (/^\.env\./i.test(name) ? 'env' : '');
 }
 
-async function convert(file: File, keepsVariables: boolean): Promise<Reading> {
+async function convert(file: File, keeps: Keeps): Promise<Reading> {
   const syntax = syntaxOf(file.name);
   if (file.size > EXPORT_BYTES_MAX) throw new FileFault('The file is larger than 256 MiB.');
   const bytes = await file.arrayBuffer().catch(() => {
@@ -66,13 +65,13 @@ async function convert(file: File, keepsVariables: boolean): Promise<Reading> {
   if (!syntax)
     throw new FileFault('The console reads files whose names end in .json, .yaml, .yml, .env, .properties or .ndjson.');
   if (file.size > CONFIG_BYTES_MAX) throw new FileFault('The file is too large: a config has at most 1 MiB.');
-  if (syntax === 'env') return { json: readEnv(text, keepsVariables) };
-  if (syntax === 'properties') return { json: readProperties(text) };
+  if (syntax === 'env') return readEnv(text, keeps);
+  if (syntax === 'properties') return readProperties(text, keeps);
   return { json: syntax.startsWith('json') ? readJson(text) : (await import('./yaml')).readYaml(text) };
 }
 
-export function readFile(file: File, keepsVariables = false): Promise<Reading> {
-  return convert(file, keepsVariables).catch((error: Error) => ({
+export function readFile(file: File, keeps: Keeps = {}): Promise<Reading> {
+  return convert(file, keeps).catch((error: Error) => ({
     fault: error instanceof RangeError ? 'The document is nested too deeply.' : error.message,
     hasVariables: error instanceof VariableFault,
   }));
