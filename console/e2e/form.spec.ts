@@ -12,6 +12,7 @@ const NUMBERS = ['8080', '1.10', '-0', '1e3', '18446744073709551617', '-2.50E-7'
 const WORDS = [
   '10.0.0.1',
   '007',
+  '12e345',
   'true',
   'false',
   'null',
@@ -63,9 +64,11 @@ function meant(value: Value, isSorted = false): string | undefined {
   if (kind === 'object') return `{${(isSorted ? parts.sort() : parts).join(',')}}`;
   if (kind === 'array') return `[${parts.join(',')}]`;
   if (kind === 'null') return 'null';
-  if (kind === 'number') return literalType(typed.trim()) === 'number' ? typed.trim() : undefined;
+  if (kind === 'number')
+    return literalType(typed.trim()) === 'number' && Number.isFinite(Number(typed)) ? typed.trim() : undefined;
   if (kind === 'boolean') return literalType(typed) === 'boolean' ? typed : undefined;
-  return kind === 'auto' && (literalType(typed) ?? 'string') !== 'string' ? typed : JSON.stringify(typed);
+  const isText = (literalType(typed) ?? 'string') === 'string' || /\de/i.test(typed);
+  return kind === 'auto' && !isText ? typed : JSON.stringify(typed);
 }
 
 /** Reads JSON, and keeps the text of numbers and the order of fields. */

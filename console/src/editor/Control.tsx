@@ -1,7 +1,7 @@
 // The input for one value, and the choice of its type. Both show an entry, and give the next one.
 import type { AriaAttributes, ReactElement } from 'react';
 import type { Shape } from '../json/shape';
-import { compact } from '../json/text';
+import { NUMBER, compact } from '../json/text';
 import { KIND_NAMES, detected, type Entry, type Kind } from './entry';
 import { TextBox } from './TextBox';
 
@@ -15,7 +15,7 @@ interface Props extends AriaAttributes {
 /** JSON as a choice shows it. Text keeps its quotes if it could be mistaken for another type. */
 function worded(choice: string): string {
   const text = choice.startsWith('"') ? String(JSON.parse(choice)) : '';
-  return text && detected(text) === 'string' ? text : choice;
+  return text && detected(text) === 'string' && !NUMBER.test(text) ? text : choice;
 }
 
 export function Control({ entry, shape, onEntry, ...rest }: Props): ReactElement {

@@ -1,6 +1,6 @@
 // What a user typed into one field, with the type that it is meant to have, and the JSON that this gives.
 import type { Shape } from '../json/shape';
-import { NUMBER, compact, parse, pretty } from '../json/text';
+import { NUMBER, TOO_LARGE, compact, parse, pretty, rangeFault } from '../json/text';
 
 /** With `auto`, the text decides the type. With `json`, the user types JSON. */
 export type Kind = 'auto' | 'string' | 'number' | 'boolean' | 'null' | 'object' | 'array' | 'json';
@@ -24,9 +24,12 @@ export const KIND_NAMES: Record<Kind, string> = {
   json: 'JSON',
 };
 
-/** The type that text has without a choice. Only what JSON itself writes that way is no text: not `007` or `True`. */
+/**
+ * The type that text has without a choice. Only what JSON itself writes that way is no text: not `007` or `True`.
+ * `1234e56` is text too, because it is more likely a hash than a number.
+ */
 export function detected(typed: string): Kind {
-  if (NUMBER.test(typed)) return 'number';
+  if (NUMBER.test(typed) && !/e/i.test(typed)) return 'number';
   return typed === 'true' || typed === 'false' ? 'boolean' : typed === 'null' ? 'null' : 'string';
 }
 
@@ -40,7 +43,8 @@ export function jsonOf({ kind, typed }: Entry): { text?: string; fault?: string 
     case 'string':
       return { text: JSON.stringify(typed) };
     case 'number':
-      return NUMBER.test(typed.trim()) ? { text: typed.trim() } : { fault: 'Type a number, such as 8080 or -1.5.' };
+      if (!NUMBER.test(typed.trim())) return { fault: 'Type a number, such as 8080 or -1.5.' };
+      return rangeFault(typed) ? { fault: `${TOO_LARGE}.` } : { text: typed.trim() };
     case 'boolean':
       return detected(typed) === 'boolean' ? { text: typed } : { fault: 'Choose true or false.' };
     case 'null':
@@ -51,7 +55,9 @@ export function jsonOf({ kind, typed }: Entry): { text?: string; fault?: string 
       return { text: '[]' };
     case 'json': {
       const { fault } = parse(typed);
-      return fault ? { fault: `This is not JSON. ${fault.message}.` } : { text: compact(typed) };
+      if (fault) return { fault: `This is not JSON. ${fault.message}.` };
+      const excess = rangeFault(typed);
+      return excess ? { fault: `${excess.message}.` } : { text: compact(typed) };
     }
   }
 }

@@ -49,6 +49,18 @@ export function parse(text: string): { tree?: Node; fault?: TextFault } {
   return { fault: { from: first.offset, to: first.offset + first.length, message: `Line ${line}: ${words}` } };
 }
 
+export const TOO_LARGE = 'This number is too large. The limit is about 1.8e308';
+
+/** The first number in valid JSON that the server refuses for its size. */
+export function rangeFault(text: string): TextFault | undefined {
+  for (const { 0: token, index: from } of text.matchAll(TOKEN)) {
+    if (!NUMBER.test(token) || Number.isFinite(Number(token))) continue;
+    const message = `Line ${text.slice(0, from).split('\n').length}: ${TOO_LARGE}. Put text in quotes`;
+    return { from, to: from + token.length, message };
+  }
+  return undefined;
+}
+
 export function textOf(text: string, node: Node): string {
   return text.slice(node.offset, node.offset + node.length);
 }

@@ -1,7 +1,7 @@
 // JSON text as YAML 1.2, and back. Numbers and quoted strings keep their text in both directions.
 import type { Node } from 'jsonc-parser';
 import { isMap, isNode, isScalar, isSeq, parseDocument } from 'yaml';
-import { NUMBER, members, parse, pointerOf, textOf, type Path, type TextFault } from './text';
+import { NUMBER, TOO_LARGE, members, parse, pointerOf, textOf, type Path, type TextFault } from './text';
 
 /** A string that needs no quotes, also for readers of YAML 1.1. */
 const PLAIN = /^"(?!(true|false|null|yes|no|on|off|y|n)")[a-z_][\w./-]*"$/i;
@@ -69,7 +69,8 @@ export function fromYaml(yaml: string): YamlReading {
     }
     if (isKey) return JSON.stringify(source);
     if (typeof node.value !== 'number') return JSON.stringify(node.value);
-    return NUMBER.test(source) ? source : refuse(from, to, `Write ${source} as a decimal number, or in quotes`);
+    if (!NUMBER.test(source)) return refuse(from, to, `Write ${source} as a decimal number, or in quotes`);
+    return Number.isFinite(node.value) ? source : refuse(from, to, `${TOO_LARGE}. Put text in quotes`);
   };
   const json = convert(document.contents, []);
   return fault ? { fault, ranges } : { json, ranges };
