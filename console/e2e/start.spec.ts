@@ -16,6 +16,7 @@ test('a new project leads to an application that reports', async ({ page, demo }
   await field(dialog, 'Name').fill('My Shop');
   await expect(dialog.getByRole('alert')).toContainText('lower case');
   await button(dialog, 'Use my-shop').click();
+  await expect(field(dialog, 'Display name')).toHaveValue('My Shop');
   await page.route('**/my-shop/environments', (route) =>
     route.request().postData()?.includes('staging') ? route.abort() : route.continue(),
   );
@@ -29,6 +30,9 @@ test('a new project leads to an application that reports', async ({ page, demo }
   await button(page, 'Write a config').click();
   await field(dialog, 'Key').fill('web/app');
   await field(dialog, 'Document').fill('{"id": 18446744073709551617}');
+  await page.keyboard.press('Escape');
+  await button(page, 'Write a config').click();
+  await expect(field(dialog, 'Document')).toHaveValue('{"id": 18446744073709551617}');
   await button(dialog, 'Review').click();
   await confirm(page, 'Save to base');
   await expect(step).toContainText('Create an API key');

@@ -18,6 +18,9 @@ export function NameField({ hint, fixed }: Props): ReactElement {
   // While the user types, a last hyphen is no fault yet.
   const isShown = !!fault && (wasRefused || !!nameFault(`${name}a`));
   const accept = (): void => {
+    // What was typed is a good display name, if the form has an empty one.
+    const display = input.current?.form?.elements.namedItem('display');
+    if (display instanceof HTMLInputElement) display.value ||= name.trim();
     setName(suggestion);
     input.current?.focus();
   };

@@ -1,10 +1,41 @@
 // The dialog that writes a first config, without leaving the steps.
+import type { ChangeEvent, ReactElement } from 'react';
 import { CONFIG, RawJson, request, type Schemas } from '../api/request';
 import { checkUnused } from '../config/source';
-import { compact, parse } from '../json/text';
+import { removeDraft, useDraft } from '../editor/draft';
+import { compact, parse, rangeFault } from '../json/text';
 import { review } from '../review/Review';
 import { Field, Select, TextArea } from '../ui/controls';
 import { ask } from '../ui/dialogs';
+
+const EXAMPLE = { key: 'app.settings', environment: '', document: '{\n  "greeting": "Hello"\n}' };
+
+const draftId = (project: string): string => `first config ${project}`;
+
+/** What is typed stays in the tab until it is saved. */
+function Fields({ project, options }: { project: string; options: [string, string][] }): ReactElement {
+  const { draft = EXAMPLE, setDraft } = useDraft<typeof EXAMPLE>(draftId(project));
+  const kept = (
+    name: keyof typeof EXAMPLE,
+  ): { name: string; defaultValue: string; onChange: (event: ChangeEvent<{ value: string }>) => void } => ({
+    name,
+    defaultValue: draft[name],
+    onChange: ({ target }) => setDraft({ ...draft, [name]: target.value }),
+  });
+  return (
+    <>
+      <Field label="Key" required hint="Your application asks for this key." {...kept('key')} />
+      <Select label="Environment" options={options} {...kept('environment')} />
+      <TextArea
+        label="Document"
+        required
+        rows={6}
+        hint="JSON, without passwords. Add those later in the editor, where you can make a field secret."
+        {...kept('document')}
+      />
+    </>
+  );
+}
 
 export function askForFirstConfig(project: string, environments: Schemas['Environment'][]): void {
   const options = environments.map(({ name }): [string, string] => {
@@ -14,24 +45,13 @@ export function askForFirstConfig(project: string, environments: Schemas['Enviro
   ask({
     title: 'Write a config',
     submit: 'Review',
-    content: (
-      <>
-        <Field label="Key" name="key" required defaultValue="app.settings" hint="Your application asks for this key." />
-        <Select label="Environment" name="environment" options={options} />
-        <TextArea
-          label="Document"
-          name="document"
-          required
-          rows={6}
-          defaultValue={'{\n  "greeting": "Hello"\n}'}
-          hint="JSON, without passwords. Add those later in the editor, where you can make a field secret."
-        />
-      </>
-    ),
+    content: <Fields project={project} options={options} />,
     action: async ({ text }) => {
       const path = { project, environment: text('environment'), key: text('key').trim() };
       const { fault } = parse(text('document'));
       if (fault) throw new Error(`The document is not JSON. ${fault.message}`);
+      const excess = rangeFault(text('document'));
+      if (excess) throw new Error(excess.message);
       await checkUnused(path);
       const body = { content: new RawJson(compact(text('document'))) };
       review({
@@ -40,6 +60,7 @@ export function askForFirstConfig(project: string, environments: Schemas['Enviro
         done: `${path.key} is saved.`,
         message: `Create ${path.key}`,
         call: () => request('put', CONFIG, { path, body, headers: { 'If-None-Match': '*' } }),
+        onDone: () => removeDraft(draftId(project)),
       });
     },
   });
