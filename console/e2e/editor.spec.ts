@@ -37,6 +37,7 @@ for (const view of ['Form', 'JSON', 'YAML']) {
 test('the text editor completes from the schema, and marks errors in place', async ({ page, demo }) => {
   await openAs(page, demo, 'ben', editor('orders.service', 'staging'));
   await button(page, 'JSON').click();
+  await expect(link(page, 'Show the inherited document')).toHaveAttribute('href', /env=base&key=orders.service$/);
   await replaceText(field(page, 'Document'), '{}');
   // On a slow machine, keys arrive before the page has rendered the previous ones.
   const browser = await page.context().newCDPSession(page);
@@ -191,9 +192,10 @@ test('several drafts are one change, which survives a conflict and starts again 
   await expect(field(page, 'port')).toHaveValue('8080');
   await link(page, 'Continue to drafts').click();
   await button(page, 'Review and propose 2 configs').click();
+  await expect(field(page, 'Message')).toHaveValue('');
   await page.getByLabel('As an emergency change').check();
   await field(page, 'Reason for the emergency').fill('Test');
-  await confirm(page, 'Make emergency change');
+  await confirm(page, 'Make emergency change', 'Another host');
   await expect(page.getByText('This tab has no drafts')).toBeVisible();
   const [db, web] = await Promise.all(
     ['prod/db', 'prod/web%2Fserver'].map((name) => demo.api('GET', `${config(name)}?reveal=true`)),

@@ -4,8 +4,9 @@ import { useState, type ReactElement } from 'react';
 import { reload } from '../api/queries';
 import type { ApiRequest, Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
+import { draftId } from '../editor/configDraft';
 import { useDraft } from '../editor/draft';
-import { PlanReminder } from '../editor/FromRequest';
+import { Unbinding } from '../editor/notices';
 import { dryRun, mustPropose } from '../review/dryRun';
 import { review } from '../review/Review';
 import { Badge, Button, Checkbox, EnvironmentBadge } from '../ui/controls';
@@ -111,6 +112,7 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
       call: () => call,
       message: message.draft ?? chosen.find((row) => row.message)?.message,
       onMessage: message.setDraft,
+      plan: parts.map(({ draft }) => draft.from?.plan).find(Boolean),
       note: (
         <>
           {losses.map((row) => (
@@ -118,7 +120,9 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
               <strong>{nameOf(row)}:</strong> {row.loss}
             </Notice>
           ))}
-          <PlanReminder from={parts.find(({ draft }) => draft.from?.hasPlan)?.draft.from} />
+          {parts.map(({ place, draft }) => (
+            <Unbinding key={draftId(place)} place={place} draft={draft} />
+          ))}
         </>
       ),
       commands: transactionCommands(parts),

@@ -2,7 +2,7 @@
 import { request, type ApiRequest, type ConfigPlace, type Schemas } from '../api/request';
 import { writeOf, type Draft } from '../editor/configDraft';
 import { unfinished } from '../editor/fields';
-import { compact, parse } from '../json/text';
+import { compact, parse, rangeFault } from '../json/text';
 
 export interface Part {
   place: ConfigPlace;
@@ -14,13 +14,15 @@ export interface Part {
 /** Whether saving the draft would do anything. */
 export function isChanged({ text, yaml, entries, mode, schema, seal, origin }: Draft): boolean {
   const isNew = !origin.precondition['If-Match'];
-  const hasMore = !!(schema ?? seal?.length) || !!(yaml?.fault ?? unfinished(entries));
+  const hasMore = schema !== undefined || !!seal?.length || !!(yaml?.fault ?? unfinished(entries));
   return isNew || hasMore || mode !== origin.mode || compact(text) !== compact(origin.text);
 }
 
 /** Why a draft is not what its editor shows. */
 export function faultOf({ text, yaml, entries }: Draft): string | undefined {
-  return (yaml?.fault ?? parse(text).fault) ? 'It has a syntax error. Edit it to correct that.' : unfinished(entries);
+  return (yaml?.fault ?? parse(text).fault ?? rangeFault(text))
+    ? 'It has a syntax error. Edit it to correct that.'
+    : unfinished(entries);
 }
 
 export function transaction(project: string, parts: Part[]): ApiRequest {

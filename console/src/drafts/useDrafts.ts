@@ -36,7 +36,8 @@ export interface Row extends Listed {
 function lossOf({ draft, isLost }: Found<Draft>): string | undefined {
   const lost = draft ? lostSecrets(draft).map(valueName) : [];
   const secrets =
-    lost.length > 0 && `A reload has lost the secret that you typed for ${lost.join(', ')}. Type it again.`;
+    lost.length > 0 &&
+    `A reload has lost the secret that you typed for ${lost.join(', ')}. Type it again. If its field was new, add that again.`;
   return [isLost && LOST, secrets].filter(Boolean).join(' ') || undefined;
 }
 
@@ -51,7 +52,7 @@ function list(project: string, actor: string): Listed[] {
       : hasSecrets
         ? 'A reload would lose any secret that you typed.'
         : undefined;
-    const message = findDraft<string>(messageId(place), actor).draft ?? draft?.from?.message;
+    const message = findDraft<string>(messageId(place), actor).draft;
     return {
       id,
       place,

@@ -7,7 +7,7 @@ import { CONFIG, request, type ApiRequest, type ConfigPlace, type Schemas } from
 import { ApiError, hasCode } from '../api/transport';
 import type { ConfigSource } from '../config/source';
 import { ANY } from '../json/shape';
-import { parse, pretty } from '../json/text';
+import { parse, pretty, rangeFault } from '../json/text';
 import { dryRun, mustPropose, type Verdict } from '../review/dryRun';
 import { review } from '../review/Review';
 import { writeCommands } from '../secrets/commands';
@@ -31,9 +31,10 @@ import {
 import { DocumentForm } from './DocumentForm';
 import { draftIds, useDraft } from './draft';
 import { unfinished, type Fields } from './fields';
-import { FromRequest, PlanReminder } from './FromRequest';
+import { FromRequest } from './FromRequest';
 import { LayerChoices } from './LayerChoices';
 import { Merge } from './Merge';
+import { OnlyOverrides, Unbinding } from './notices';
 import { SecretNotes } from './SecretNotes';
 
 const TextEditor = lazy(() => import('./TextEditor'));
@@ -67,7 +68,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
   const settled = useDebounced(draft.text, 300);
   // Parsing a large document after each keystroke would delay the next one.
   const text = isLarge ? settled : draft.text;
-  const fault = useMemo(() => draft.yaml?.fault ?? parse(text).fault, [draft.yaml?.fault, text]);
+  const fault = useMemo(() => draft.yaml?.fault ?? parse(text).fault ?? rangeFault(text), [draft.yaml?.fault, text]);
   const [view, setView] = useState<View>(draft.yaml ? 'YAML' : isLarge || fault ? 'JSON' : 'Form');
   const [isPasting, setPasting] = useState(false);
 
@@ -120,8 +121,9 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       submit: `Save to ${place.environment}`,
       done: `${place.key} is saved in ${place.environment}.`,
       call: put,
-      message: message.draft ?? draft.from?.message,
-      note: <PlanReminder from={draft.from} />,
+      message: message.draft,
+      note: <Unbinding place={place} draft={draft} />,
+      plan: draft.from?.plan,
       onMessage: message.setDraft,
       commands: writeCommands(place, source, secrecy),
       isProposal,
@@ -195,7 +197,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       {isLarge && secrecy.hasSecrets && hasDraft && (
         <Notice tone="warn">The draft of a large document with secrets is not stored. A reload would lose it.</Notice>
       )}
-      {!fault && <SecretNotes draft={draft} own={source.own?.text} />}
+      {!fault && <SecretNotes draft={draft} source={source} />}
       {isOutdated && (
         <Merge
           key={JSON.stringify(latest.precondition)}
@@ -218,6 +220,9 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
         </div>
       )}
       {shape.error && !hasCode(shape.error, 'forbidden') && <Failure error={shape.error} retry={shape.refetch} />}
+      {view !== 'Form' && draft.mode === 'merge' && (
+        <OnlyOverrides place={place} source={source} canReadBase={base !== undefined} />
+      )}
       {view !== 'Form' ? (
         <Suspense fallback={<Loading />}>
           <TextEditor

@@ -5,6 +5,7 @@ import { CHECKING, useAll, useEnvironmentList, useRefusals, useReviewRefusals } 
 import { CONFIG, request, type ConfigPlace } from '../api/request';
 import { OpenRequests } from '../changes/OpenRequests';
 import { Replaced } from '../changes/Replaced';
+import { Rejections } from '../config/instances';
 import { readBase, useSource } from '../config/source';
 import { withBuiltIn } from '../schemas/builtIn';
 import { useQueryString } from '../shell/links';
@@ -12,6 +13,7 @@ import { EnvironmentBadge } from '../ui/controls';
 import { PageHead } from '../ui/layout';
 import { Failure, Loading, Notice } from '../ui/states';
 import { Editor } from './Editor';
+import { LocksFromAbove } from './notices';
 import './editor.css';
 
 export default function EditorPage({ place }: { place: ConfigPlace }): ReactElement {
@@ -44,6 +46,8 @@ export default function EditorPage({ place }: { place: ConfigPlace }): ReactElem
       />
       {error && <Failure error={error} retry={source.refetch} />}
       {isReady && refusal && refusal !== CHECKING && <Notice tone="warn">{refusal}</Notice>}
+      <Rejections place={place} />
+      <LocksFromAbove place={place} />
       {replaces ? <Replaced project={project} id={replaces} /> : <OpenRequests place={place} />}
       {isReady ? (
         <Editor

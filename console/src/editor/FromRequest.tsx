@@ -1,5 +1,5 @@
 // Above the editor: starts the draft from a change request, and says so, or why not. It never replaces a draft unasked.
-import { useEffect, useEffectEvent, useMemo, useRef, type ReactElement, type ReactNode } from 'react';
+import { useEffect, useEffectEvent, useMemo, useRef, type ReactElement } from 'react';
 import { Link } from 'wouter';
 import { useRead } from '../api/queries';
 import { request, type ConfigPlace } from '../api/request';
@@ -21,18 +21,6 @@ interface Props {
   /** The draft, if there is one. */
   draft?: Draft;
   onStart: (draft: Draft) => void;
-}
-
-/** For the review, which does not start with the plan of the request. */
-export function PlanReminder({ from }: Pick<Draft, 'from'>): ReactNode {
-  return (
-    from?.hasPlan && (
-      <Notice tone="warn">
-        #{from.id} was planned as a rollout in stages. This change does not take over that plan: choose the stages
-        below, if you want them again.
-      </Notice>
-    )
-  );
 }
 
 export function FromRequest({ from, place, source, base, draft, onStart }: Props): ReactElement {
@@ -90,6 +78,7 @@ export function FromRequest({ from, place, source, base, draft, onStart }: Props
   return (
     <Notice>
       <p>This draft starts from the document that {title} proposed. Correct it, and then review it.</p>
+      {body.plan && <p>The review starts with the stages of its rollout.</p>}
       {!proposed.isCompared && <p>The config may have changed since then. Look for that in the review.</p>}
       {base !== undefined && (
         <p>

@@ -14,6 +14,9 @@ interface Props extends Pick<ConfigDraft, 'draft' | 'fresh' | 'setDraft'> {
   schemas: Schemas['SchemaRef'][];
 }
 
+/** The choice that unbinds a schema. No schema has this name. */
+const UNBIND = '-';
+
 export function LayerChoices({ draft, fresh, setDraft, source, hasBase, schemas }: Props): ReactElement {
   const [bound, flaw] = [source.effective?.meta.schema ?? undefined, unfinished(draft.entries)];
   const startOf = (mode: Draft['mode']): string =>
@@ -42,12 +45,15 @@ export function LayerChoices({ draft, fresh, setDraft, source, hasBase, schemas 
       {schemas.length > 0 && (
         <Select
           label="Schema"
-          value={draft.schema ?? ''}
+          value={draft.schema === null ? UNBIND : (draft.schema ?? '')}
           disabled={!!flaw}
           title={flaw}
-          onChange={(event) => setDraft({ ...draft, schema: event.target.value || undefined, entries: undefined })}
+          onChange={({ target: { value } }) =>
+            setDraft({ ...draft, schema: value === UNBIND ? null : value || undefined, entries: undefined })
+          }
           options={[
             ['', bound ? schemaLabel(bound) : 'None'],
+            ...(bound ? [[UNBIND, 'None'] satisfies [string, string]] : []),
             ...schemas.map(({ name }) => name).filter((name) => name !== bound?.name),
           ]}
         />

@@ -6,6 +6,7 @@ import { writableLayer, type ConfigSource, type WritableLayer } from '../config/
 import { plainSecrets, sealedValues } from '../json/secret';
 import { ANY } from '../json/shape';
 import { compact, pretty, stepsOf, textAt, type TextFault } from '../json/text';
+import type { Plan } from '../rollout/plan';
 import { reverted, type Secrecy } from '../secrets/secrecy';
 import { href } from '../shell/links';
 import { removeDraft, useDraft } from './draft';
@@ -21,8 +22,8 @@ export interface Draft {
   /** What is typed into the form. The text lacks each entry that has a fault. */
   entries?: Entries;
   mode: WritableLayer['mode'];
-  /** The schema to bind, if the user chose one. */
-  schema?: string;
+  /** The schema to bind, if the user chose one. With `null`, the config loses its schema. */
+  schema?: string | null;
   /** The pointers that the user made secret. */
   seal?: string[];
   /** The pointers that dry runs have sealed. */
@@ -30,7 +31,7 @@ export interface Draft {
   /** The pointers whose typed secrets a reload has lost. */
   lost?: string[];
   /** The change request that the draft started from. */
-  from?: { id: number; message: string; hasPlan: boolean };
+  from?: { id: number; plan?: Plan };
 }
 
 export const draftId = ({ project, environment, key }: ConfigPlace): string => `${project}/${environment}/${key}`;
@@ -63,7 +64,7 @@ export function writeOf({ text, mode, schema }: Draft, named: string[]): Write {
   return {
     content: new RawJson(compact(text)),
     mode,
-    schema: schema ? { name: schema } : undefined,
+    schema: typeof schema === 'string' ? { name: schema } : schema,
     secrets: secrets.length > 0 ? secrets : undefined,
   };
 }
@@ -113,7 +114,8 @@ export function useConfigDraft(
   }, [source]);
   const draft = state.draft ?? fresh;
   const chosen = schemas.find(({ name }) => name === draft.schema);
-  const schema = chosen ? { name: chosen.name, version: chosen.version } : (source.effective?.meta.schema ?? undefined);
+  const bound = draft.schema === null ? undefined : (source.effective?.meta.schema ?? undefined);
+  const schema = chosen ? { name: chosen.name, version: chosen.version } : bound;
   const shape = useShape(place.project, schema);
   const sealed = useMemo(() => sealedIn(source, base), [source, base]);
   const secrecyOf = ({ seal = [], found = [] }: Draft): Secrecy => {

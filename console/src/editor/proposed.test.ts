@@ -9,7 +9,7 @@ const PRECONDITION = { 'If-Match': '"2.7"' };
 
 /** The draft for a config whose layer is `own`, from a request with these members in its effect. */
 function check(state: string, own: string, effect: string, key = 'db'): Proposed {
-  const text = `{"id":3,"state":"${state}","target_count":1,"targets":[{"kind":"config","name":"db","environment":"prod"}],
+  const text = `{"id":3,"state":"${state}","plan":{"stages":[{"percent":5}]},"target_count":1,"targets":[{"kind":"config","name":"db","environment":"prod"}],
     "effects":[{"kind":"config","name":"shop/prod/db",${effect}}]}`;
   const layer = (document: string): Layer => ({ text: document, meta: { mode: 'merge' } }) as Layer;
   const source: ConfigSource = { own: layer(own), effective: layer(overlay(BASE, own)), precondition: PRECONDITION };
@@ -27,6 +27,11 @@ test.each([
 ])('a request that is %s gives its layer', (state, effect) => {
   const { draft } = check(state, '{"a":2}', effect);
   expect([compact(draft?.text ?? ''), draft?.origin.precondition]).toEqual(['{"a":2.50,"b":null}', PRECONDITION]);
+});
+
+test('the draft has the plan of the request', () => {
+  const { draft } = check('aborted', '{}', '"before":{},"after":{"a":3}');
+  expect(draft?.from).toEqual({ id: 3, plan: { stages: [{ percent: 5 }] } });
 });
 
 test('a later change of the config has to be merged', () => {

@@ -40,7 +40,7 @@ export function proposedDraft(
   { project, environment, key }: ConfigPlace,
   { source, latest, base }: { source: ConfigSource; latest: WritableLayer; base?: string },
 ): Proposed {
-  const { id, message, plan, state, stale, targets, target_count, effects = [] } = reply.body;
+  const { id, plan, state, stale, targets, target_count, effects = [] } = reply.body;
   const isTarget = targets.some((one) => one.kind === 'config' && one.name === key && one.environment === environment);
   const at = effects.findIndex(({ kind, name }) => kind === 'config' && name === `${project}/${environment}/${key}`);
   const action = effects[at]?.action;
@@ -63,7 +63,7 @@ export function proposedDraft(
     text,
     mode: latest.mode,
     seal: [...sealedValues(text).keys()],
-    from: { id, message, hasPlan: !!plan },
+    from: { id, plan },
   };
   return { draft, isCompared: isLive || before !== undefined || action === 'create' };
 }
