@@ -87,7 +87,7 @@ function groupsOf(effects: Schemas['Effect'][], purpose?: string): Group[] {
   const remark = (effect: Schemas['Effect']): string => {
     if (effect.text) {
       const fields = named(changedFields(effect), FIELDS_MAX);
-      return fields && `${effect.patch ? 'Changed fields:' : 'The changed fields include'} ${visible(fields)}`;
+      return fields && `Changed fields: ${visible(fields)}`;
     }
     if (effect.kind !== 'config') return '';
     if (effect.unbound) return 'No value changes. It loses its inherited schema.';

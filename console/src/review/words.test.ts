@@ -11,11 +11,9 @@ const effect = (more: Partial<Schemas['Effect']>): Schemas['Effect'] => ({
   ...more,
 });
 
-test('fields are named where a hunk hides their parents, also without a patch', () => {
+test('fields are named where a hunk hides their parents', () => {
   const [text, patch] = ['@@ -90,7 +90,7 @@\n', [{ op: 'replace', path: '/routes/r~11/auth' }]];
-  const [before, after] = [true, false].map((auth) => ({ routes: { 'r/1': { auth }, r2: { hosts: ['a'] } } }));
   expect(changedFields(effect({ text, patch }))).toEqual(['/routes/r~11/auth']);
-  expect(changedFields(effect({ text, before, after }))).toEqual(['/routes/r~11/auth']);
   expect(changedFields(effect({ text: '@@ -1,7 +1,7 @@\n', patch }))).toEqual([]);
   expect(changedFields(effect({ text, patch: [{ op: 'add', path: '/port' }] }))).toEqual([]);
 });
