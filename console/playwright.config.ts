@@ -24,7 +24,11 @@ export default defineConfig({
       testMatch: '*.spec.ts',
       grep: /@firefox/,
       // This channel drives an unmodified Firefox, through WebDriver BiDi.
-      use: { browserName: 'firefox', channel: 'moz-firefox', launchOptions: { executablePath: process.env.GUARDIAN_FIREFOX } },
+      use: {
+        browserName: 'firefox',
+        channel: 'moz-firefox',
+        launchOptions: { executablePath: process.env.GUARDIAN_FIREFOX },
+      },
     },
     { name: 'pictures', testDir: 'e2e', testMatch: 'pictures.ts' },
     { name: 'benchmark', testDir: 'e2e', testMatch: 'benchmark.ts' },

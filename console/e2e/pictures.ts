@@ -103,6 +103,7 @@ test('a rollout', async ({ page, own }) => {
     await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
     await expect(page.getByRole('group', { name: 'Stage 3' })).toContainText('36 instances');
     await inEveryLook(page, 'rollout-proposal');
+    await field(page, 'As a change request').check();
     await confirm(page, 'Propose', message);
     await expect(button(page, 'Start rollout')).toBeVisible();
     await inEveryLook(page, 'rollout-plan');

@@ -6,9 +6,10 @@ import type { ConfigPlace } from '../api/request';
 import { ApiError } from '../api/transport';
 import { Diffs, Gaps } from '../review/Effects';
 import { environmentsOf, gapsOf } from '../review/gaps';
+import { Stopped } from '../review/Stopped';
 import { At, Button, Checkbox, EnvironmentBadges, Field, Select } from '../ui/controls';
 import { Dialog, announce, closeDialog } from '../ui/dialogs';
-import { counted, sentence } from '../ui/format';
+import { counted } from '../ui/format';
 import { Failure, Notice } from '../ui/states';
 import { CODE_OPTION, variantOptions } from './Builder';
 import { USER } from './conditions';
@@ -157,11 +158,7 @@ function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationP
           waits, and so do the later steps.
         </Notice>
       )}
-      {[...warnings].map((warning) => (
-        <Notice key={warning} tone="warn">
-          {sentence(warning)}
-        </Notice>
-      ))}
+      <Stopped warnings={[...warnings]} isScheduled />
       <ol className="stack" aria-label="Steps">
         {steps.map(({ time, after, result }, at) => (
           <li key={time}>
