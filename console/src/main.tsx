@@ -10,9 +10,15 @@ import './ui/controls.css';
 import './ui/content.css';
 import './shell/shell.css';
 
+// Firefox fails the files that are still loading when the user leaves. A reload would then cancel that navigation.
+const LEAVING_MS = 5000;
+let leftAt = -Infinity;
+window.addEventListener('beforeunload', () => void (leftAt = performance.now()));
+const isLeaving = (): boolean => performance.now() - leftAt < LEAVING_MS;
+
 // During an upgrade, a node may lack a file that the page of another node names. Drafts survive the reload.
 window.addEventListener('vite:preloadError', () => {
-  if (Date.now() - Number(sessionStorage.getItem('reloaded')) > 60_000) {
+  if (!isLeaving() && Date.now() - Number(sessionStorage.getItem('reloaded')) > 60_000) {
     sessionStorage.setItem('reloaded', String(Date.now()));
     location.reload();
   }
@@ -20,7 +26,7 @@ window.addEventListener('vite:preloadError', () => {
 
 const root = document.getElementById('root');
 if (root) {
-  createRoot(root).render(
+  createRoot(root, { onCaughtError: (error) => isLeaving() || console.error(error) }).render(
     <QueryClientProvider client={cache}>
       <Router base={BASE}>
         <App />
