@@ -1,5 +1,6 @@
 // The browser tests drive the real program (GUARDIAN_BIN) in the machine's Chromium. scripts/console runs them.
 import { defineConfig } from '@playwright/test';
+import { join } from 'node:path';
 
 export default defineConfig({
   outputDir: 'results/failures',
@@ -23,11 +24,17 @@ export default defineConfig({
       testDir: 'e2e',
       testMatch: '*.spec.ts',
       grep: /@firefox/,
-      // This channel drives an unmodified Firefox, through WebDriver BiDi.
+      // This channel drives an unmodified Firefox, through WebDriver BiDi. From 1.65 on, Playwright sends a command that
+      // Firefox ESR 153 lacks.
       use: {
         browserName: 'firefox',
+        // For a screenshot, Playwright adds a style that the content security policy refuses.
+        screenshot: 'off',
         channel: 'moz-firefox',
-        launchOptions: { executablePath: process.env.GUARDIAN_FIREFOX },
+        launchOptions: {
+          executablePath: process.env.GUARDIAN_FIREFOX,
+          downloadsPath: join(import.meta.dirname, 'results/failures/downloads'),
+        },
       },
     },
     { name: 'pictures', testDir: 'e2e', testMatch: 'pictures.ts' },

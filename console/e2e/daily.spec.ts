@@ -1,9 +1,8 @@
 // The daily jobs: import, export, settings and deletions, and the filters of the activity.
 import type { Page } from '@playwright/test';
-import { readFileSync } from 'node:fs';
 import type { Cluster } from './kit/cluster';
 import { ADMIN } from './kit/rollouts';
-import { button, confirm, expect, field, link, openAs, test } from './kit/test';
+import { button, confirm, downloaded, expect, field, link, openAs, test } from './kit/test';
 
 /** A project whose `prod` inherits from `default`. It overrides `db`, which has a schema and a secret. */
 async function createProject(demo: Cluster, name: string) {
@@ -74,8 +73,7 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   await page.route('**/api/v1/**/export', (route) => route.fulfill({ body: '{"export":{}}\n' }), { times: 1 });
   await button(page, 'Download').click();
   await expect(page.getByRole('alert')).toContainText('cut off, so no file was saved');
-  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download').click()]);
-  const exported = readFileSync(await download.path(), 'utf8');
+  const exported = await downloaded(button(page, 'Download'));
   expect(exported).not.toContain('stored-one');
   await demo.api('PUT', `${config('prod', 'db')}?overwrite=true`, { mode: 'merge', content: { pool: 7 } });
   await demo.api('PUT', `${config('prod', 'extra')}?overwrite=true`, { content: 1 });

@@ -1,7 +1,7 @@
 // What is saved is what was typed: random edits in the real form, against a model that shares no code with it.
 // GUARDIAN_SEED chooses the cases, and GUARDIAN_FORM_CASES their number. Every second case has a base.
 import type { Locator, Page } from '@playwright/test';
-import { button, confirm, expect, field, openAs, test } from './kit/test';
+import { button, confirm, expect, field, isFirefox, openAs, test } from './kit/test';
 
 const SEED = Number(process.env.GUARDIAN_SEED ?? Date.now() % 1e9);
 const CASES = Number(process.env.GUARDIAN_FORM_CASES ?? 2);
@@ -158,7 +158,8 @@ class User {
       if (where === 'a') await keyboard.press('Delete');
     } else if (how === 'keys') {
       for (const key of text) await (key === '\n' ? keyboard.press('Shift+Enter') : keyboard.type(key));
-    } else if (how === 'paste') {
+    } else if (how === 'paste' || isFirefox(this.page.context())) {
+      // In Firefox, Playwright only imitates `insertText`.
       await this.page.evaluate((pasted) => navigator.clipboard.writeText(pasted), text);
       await keyboard.press('ControlOrMeta+v');
     } else await keyboard.insertText(text);

@@ -2,7 +2,8 @@
 // content security policy, and on a finding of axe in its last state.
 import AxeBuilder from '@axe-core/playwright';
 import { test as base, expect, type BrowserContext, type Locator, type Page } from '@playwright/test';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { Cluster } from './cluster';
 
 export { expect };
@@ -39,6 +40,26 @@ export const button = (scope: Page | Locator, name: string | RegExp): Locator =>
 export const link = (scope: Page | Locator, name: string | RegExp): Locator =>
   scope.getByRole('link', { name, exact: true });
 export const field = (scope: Page | Locator, name: string): Locator => scope.getByLabel(name, { exact: true });
+
+export const isFirefox = (context: BrowserContext): boolean => context.browser()?.browserType().name() === 'firefox';
+
+/** The text of the file that a click saves. */
+export async function downloaded(trigger: Locator): Promise<string> {
+  const page = trigger.page();
+  if (!isFirefox(page.context())) {
+    const [download] = await Promise.all([page.waitForEvent('download'), trigger.click()]);
+    return readFileSync(await download.path(), 'utf8');
+  }
+  // Playwright has no event for a file that Firefox saves from a blob.
+  const folder = base.info().project.use.launchOptions?.downloadsPath ?? '';
+  mkdirSync(folder, { recursive: true });
+  const before = readdirSync(folder);
+  const added = () => readdirSync(folder).filter((name) => !before.includes(name));
+  const read = () => added().map((name) => (name.endsWith('.part') ? '' : readFileSync(join(folder, name), 'utf8')));
+  await trigger.click();
+  await expect.poll(read).toEqual([expect.stringMatching(/./)]);
+  return read().join();
+}
 
 /** Types into a field as a user does: with a click, unless it has the focus. */
 export async function type(input: Locator, text: string): Promise<void> {
@@ -77,6 +98,18 @@ export async function openAs(page: Page, cluster: Cluster, user: string, path = 
   await settled(page);
 }
 
+/** In Firefox, Playwright fills a field by assigning its value. React remembers such a value, and would see no change. */
+function showFillsToReact(): void {
+  const show = ({ isTrusted, target }: Event) => {
+    if (isTrusted || !(target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement)) return;
+    if (target.type === 'file') return;
+    const { value } = target;
+    target.value = value ? '' : ' ';
+    Reflect.set(Object.getPrototypeOf(target), 'value', value, target);
+  };
+  addEventListener('input', show, true);
+}
+
 async function watch(context: BrowserContext, errors: string[]): Promise<void> {
   context.on('weberror', (error) => errors.push(String(error.error().stack)));
   context.on('console', (message) => {
@@ -89,6 +122,7 @@ async function watch(context: BrowserContext, errors: string[]): Promise<void> {
     errors.push(`a script opened a dialog: ${dialog.message()}`);
     void dialog.dismiss();
   });
+  if (isFirefox(context)) await context.addInitScript(showFillsToReact);
   await context.addInitScript(() => {
     document.addEventListener('securitypolicyviolation', (event) => console.error(`CSP: ${event.violatedDirective}`));
   });
