@@ -2,8 +2,9 @@
 
 Three nodes of each system run on this machine, and get the same load in alternating turns. A ratio is the median of the
 ratios of the turns. Every write is a change, and is flushed to disk. Guardian has its default settings, including the
-access log; the report names the limits that are raised for the load. nginx answers reads from memory, as the limit of
-HTTP. Watchers are compared with etcd only. The load generator (tests/bench) takes these further options:
+access log. The clients use several API keys and source addresses, and the report names any limit that is raised for
+them. nginx answers reads from memory, as the limit of HTTP. Watchers are compared with etcd only. etcd is built from
+tests/bench/etcd on first use. The load generator (tests/bench) takes these further options:
 
     always      [--configs 1000] [--turns 4] [--settling 6] [--threads 1] [--json FILE]
     requests    [--operations idle,write,linearizable-read,stale-read] [--seconds 4] [--warm-up 1]
@@ -13,10 +14,8 @@ HTTP. Watchers are compared with etcd only. The load generator (tests/bench) tak
 examples:
   scripts/bench etcd --systems guardian,etcd --operations stale-read --clients 64
   scripts/bench etcd --watchers 10000
-  scripts/bench etcd --only guardian --watchers max --watch-endpoints all --turns 1
+  scripts/bench etcd --only guardian --watchers max --turns 1
 """
-import math
-import os
 import resource
 from argparse import ArgumentParser, ArgumentTypeError, Namespace
 from pathlib import Path
@@ -27,12 +26,8 @@ from .options import add_number, positive
 
 SYSTEMS = ["guardian", *peers.STARTS]
 WATCHABLE = ["guardian", "etcd"]
-# The highest rate limit. With 0, a node would skip the limiter and its headers.
-RATE_MAX = 1_000_000
-CONNECTIONS_PER_ADDRESS_DEFAULT = 2000
-WATCH_OPEN_PER_SECOND_DEFAULT = 20_000
-# The default and the maximum of `http.watchers_max`. One API key may use a quarter.
-WATCHERS_DEFAULT, WATCHERS_MAX, KEY_SHARE = 10_000, 100_000, 4
+# One project may use half of the highest `http.watchers_max`.
+PROJECT_WATCHERS_MAX = 50_000
 # A node keeps 416 descriptors and a sixteenth of all for itself. The rest of this number is for other connections.
 DESCRIPTORS_SPARE = 750
 
@@ -60,8 +55,8 @@ def add_options(parser: ArgumentParser) -> None:
     parser.add_argument("--clients", type=numbers, default="1,16,64,256", metavar="LIST", help="default: %(default)s")
     parser.add_argument("--watchers", type=sizes, default=[], metavar="LIST",
                         help="measure these numbers of watchers instead of requests; `max` is all that the nodes hold")
-    parser.add_argument("--watch-endpoints", choices=["leader", "all"], default="leader",
-                        help="the nodes that the watchers use; default: leader")
+    parser.add_argument("--watch-endpoints", choices=["leader", "all"], default="all",
+                        help="the nodes that the watchers use; default: all")
     add_number(parser, "--nodes", 3, "the nodes of Guardian, if it runs without peers")
 
 
@@ -84,30 +79,19 @@ def plan_watchers(options: Namespace) -> tuple[list[str], dict[str, int]]:
     """The arguments of the load generator, and the limits of Guardian that would refuse the watchers."""
     files = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
     nodes = options.nodes if options.watch_endpoints == "all" else 1
-    most = nodes * min(files - files // 16 - DESCRIPTORS_SPARE, WATCHERS_MAX // KEY_SHARE)
+    most = nodes * min(files - files // 16 - DESCRIPTORS_SPARE, PROJECT_WATCHERS_MAX)
     counts = [count or most for count in options.watchers]
     if max(counts) > most:
-        raise SystemExit(f"--watchers: {nodes} node(s) with {files} open files each hold {most} watchers of one key; "
+        raise SystemExit(f"--watchers: {nodes} node(s) with {files} open files each hold {most} watchers; "
                          "see --watch-endpoints and --nodes")
-    limits = {}
-    if (slots := KEY_SHARE * math.ceil(max(counts) / nodes)) > WATCHERS_DEFAULT:
-        limits["http.watchers_max"] = slots
-    if max(counts) > WATCH_OPEN_PER_SECOND_DEFAULT:
-        limits["limits.watch_open_per_second"] = RATE_MAX
-    return ["--watchers", ",".join(map(str, counts)), "--watch-endpoints", options.watch_endpoints], limits
-
-
-def plan_requests(options: Namespace) -> tuple[list[str], dict[str, int]]:
-    """As `plan_watchers`. All clients share one API key and one address."""
-    limits = {"limits.read_per_second": RATE_MAX, "limits.write_per_second": RATE_MAX}
-    if max(options.clients) >= CONNECTIONS_PER_ADDRESS_DEFAULT:
-        limits["http.connections_per_address"] = 0
-    return ["--clients", ",".join(map(str, options.clients))], limits
+    arguments = ["--watchers", ",".join(map(str, counts)), "--watch-endpoints", options.watch_endpoints]
+    return arguments, generator.watcher_limits(max(counts), nodes)
 
 
 def measure(harness: Harness, options: Namespace) -> None:
     systems = choose_systems(options)
-    arguments, limits = plan_watchers(options) if options.watchers else plan_requests(options)
+    clients = ["--clients", ",".join(map(str, options.clients))]
+    arguments, limits = plan_watchers(options) if options.watchers else (clients, {})
     generator.program()  # No build runs beside the nodes.
     arguments += generator.header(harness, "guardian" in systems)
     programs = {"guardian": harness.program} if "guardian" in systems else {}
@@ -122,9 +106,5 @@ def measure(harness: Harness, options: Namespace) -> None:
     for name, program in programs.items():
         arguments += [f"--{name}", str(harness.dev(24000, options.nodes, variables, program).folder / "dev.json")]
     if programs:
-        arguments += [f"--changed=guardian: {name} = {value}" for name, value in limits.items()]
-        arguments += [f"--changed=guardian: {name} from the environment" for name in os.environ
-                      if name.startswith(("GUARDIAN__", "TOKIO_")) and name not in variables]
-    if "consul" in systems:
-        arguments += [f"--changed=consul: limits.http_max_conns_per_client = {peers.CONSUL_CONNECTIONS}"]
+        arguments += generator.changed(limits)
     generator.run(harness, options, arguments)

@@ -1,17 +1,21 @@
 """Runs the load generator (tests/bench), which measures, prints and judges by itself."""
 import functools
+import math
 import os
 import shlex
 import subprocess
 import sys
 from argparse import ArgumentParser, Namespace
+from collections.abc import Mapping
 from pathlib import Path
 
-from .harness import MANY_CLIENTS, ROOT, Command, DevCluster, Harness, built, require
+from .harness import MANY_CLIENTS, ROOT, Command, DevCluster, Harness, built
 
 # Far more than the longest documented run takes.
 DONE_WITHIN_S = 12 * 3600
 EXIT_USAGE = 2
+# The default of `http.watchers_max`.
+WATCHERS_DEFAULT = 10_000
 
 
 @functools.cache
@@ -26,13 +30,18 @@ def add_options(parser: ArgumentParser, comparison: bool = False) -> None:
         parser.add_argument("--only", choices=["guardian", "etcd"], help="measure one system only")
 
 
-def systems(options: Namespace) -> tuple[bool, bool]:
-    """Whether a comparison measures Guardian, and whether it measures etcd."""
-    if options.only != "guardian":
-        require("etcd", "scripts/setup installs it")
-    if options.only:
-        options.forwarded.append(f"--only={options.only}")
-    return options.only != "etcd", options.only != "guardian"
+def watcher_limits(watchers: int, nodes: int) -> dict[str, int]:
+    """The settings that must change for so many watchers of one project, which may use half of a node's slots."""
+    slots = 2 * math.ceil(watchers / nodes)
+    return {"http.watchers_max": slots} if slots > WATCHERS_DEFAULT else {}
+
+
+def changed(settings: Mapping[str, int]) -> list[str]:
+    """The arguments that name Guardian's changed settings in the report, with those of the environment."""
+    lines = [f"{name} = {value}" for name, value in settings.items()]
+    lines += [f"{name} from the environment" for name in os.environ if name.startswith("GUARDIAN__")]
+    lines += [f"{name} = {value}" for name, value in os.environ.items() if name.startswith("TOKIO_")]
+    return [f"--changed=guardian: {line}" for line in lines]
 
 
 def start_guardian(harness: Harness) -> DevCluster:

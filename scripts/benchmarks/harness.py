@@ -137,12 +137,14 @@ class Harness(contextlib.ExitStack[None]):
 
     def dev(self, port: int, count: int = 3, variables: Mapping[str, str] | None = None,
             program: Path | None = None, options: Sequence[str] = ()) -> DevCluster:
-        """Starts `guardian dev`, and waits until its nodes are ready."""
+        """Starts `guardian dev`, and waits until its nodes are ready. Each node has a worker thread for every core, as
+        with `guardian server`, unless TOKIO_WORKER_THREADS is set."""
         port = free_port(port, [offset + node for offset in (0, PEER_PORT_OFFSET) for node in range(count)])
         home = self.folder / f"dev-{port}"
         folder = home / "cluster"
         command: Command = [program or self.program, "dev", f"--nodes={count}", f"--port={port}", "--data-dir", folder]
-        process = self.spawn([*command, *options], home.name, variables)
+        threads = os.environ.get("TOKIO_WORKER_THREADS") or str(len(os.sched_getaffinity(0)))
+        process = self.spawn([*command, *options], home.name, {"TOKIO_WORKER_THREADS": threads, **(variables or {})})
         wait_until(lambda: (folder / "dev.json").exists() or process.poll() is not None, "guardian dev is not ready")
         if process.poll() is not None:
             raise SystemExit(f"guardian dev exited with {process.returncode}")

@@ -9,23 +9,24 @@ import subprocess
 
 from nodes import free_ports
 
-from .harness import ROOT, Harness
+from .harness import ROOT, Command, Harness
 
 CONSUL_VERSION = "1.7.3"
-# All clients share one address, from which Consul accepts 200 connections by default.
-CONSUL_CONNECTIONS = 10_000
 DOCUMENT_BYTES = 256
-ADVICE = {"etcd": "scripts/setup installs it", "consul": "it needs micromamba", "nginx": "scripts/setup installs it"}
+ADVICE = {"etcd": "its build needs Go", "consul": "it needs micromamba", "nginx": "scripts/setup installs it"}
+# Each command prints the path of a program, and installs it on first use.
+INSTALLS = {"etcd": "tests/bench/etcd/build",
+            "consul": f". scripts/lib/conda.sh; bin=$(conda_programs consul consul={CONSUL_VERSION}) && "
+                      'echo "$bin/consul"'}
 
 
 @functools.cache
 def find(name: str) -> str | None:
-    """The program of a peer. Consul is installed from conda-forge on first use."""
-    if name != "consul":
+    """The program of a peer."""
+    if name not in INSTALLS:
         return shutil.which(name) or shutil.which(name, path="/usr/sbin")
-    command = ["bash", "-c", f". scripts/lib/conda.sh; conda_programs consul consul={CONSUL_VERSION}"]
-    result = subprocess.run(command, cwd=ROOT, text=True, stdout=subprocess.PIPE, check=False)
-    return f"{result.stdout.strip()}/consul" if result.returncode == 0 else None
+    result = subprocess.run(["bash", "-c", INSTALLS[name]], cwd=ROOT, text=True, stdout=subprocess.PIPE, check=False)
+    return result.stdout.strip() if result.returncode == 0 else None
 
 
 def program(name: str) -> str:
@@ -34,18 +35,24 @@ def program(name: str) -> str:
     return found
 
 
-def etcd(harness: Harness, port: int) -> dict[str, int]:
+def etcd_commands(harness: Harness, port: int) -> dict[str, Command]:
+    """The command of each node, by its client URL. It also restarts the node."""
     urls = [f"http://127.0.0.1:{port}" for port in free_ports(port, 6)]
     members = ",".join(f"n{number}={peer}" for number, peer in enumerate(urls[3:]))
     return {
-        client: harness.spawn([
-            program("etcd"), "--name", f"n{number}", "--data-dir", harness.folder / f"etcd{number}", "--logger", "zap",
+        client: [
+            program("etcd"), "--name", f"n{number}", "--data-dir", harness.folder / f"etcd{number}",
             "--log-level", "error", "--listen-client-urls", client, "--advertise-client-urls", client,
             "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", members,
             "--initial-cluster-state", "new", "--initial-cluster-token", "bench",
-        ], f"etcd{number}").pid
+        ]
         for number, (client, peer) in enumerate(zip(urls[:3], urls[3:], strict=True))
     }
+
+
+def etcd(harness: Harness, port: int) -> dict[str, int]:
+    commands = etcd_commands(harness, port).items()
+    return {url: harness.spawn(command, f"etcd{number}").pid for number, (url, command) in enumerate(commands)}
 
 
 def consul(harness: Harness, port: int) -> dict[str, int]:
@@ -58,7 +65,6 @@ def consul(harness: Harness, port: int) -> dict[str, int]:
             "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "disable_update_check": True, "log_level": "warn",
             "ports": {"http": http, "server": server, "serf_lan": serf, "serf_wan": -1, "dns": -1, "grpc": -1},
             "retry_join": [f"127.0.0.1:{other}" for other in ports[6:] if other != serf], "retry_interval": "1s",
-            "limits": {"http_max_conns_per_client": CONSUL_CONNECTIONS},
         }))
         process = harness.spawn([program("consul"), "agent", "-config-file", settings], name)
         pids[f"http://127.0.0.1:{http}"] = process.pid

@@ -11,7 +11,7 @@ from argparse import ArgumentParser, Namespace
 
 from nodes import free_port
 
-from . import generator
+from . import generator, peers
 from .harness import Harness
 
 
@@ -20,7 +20,12 @@ def add_options(parser: ArgumentParser) -> None:
 
 
 def measure(harness: Harness, options: Namespace) -> None:
-    guardian, _ = generator.systems(options)
-    arguments = generator.header(harness, guardian) + (["--guardian", str(harness.program)] if guardian else [])
+    arguments = generator.header(harness, options.only != "etcd")
+    if options.only != "etcd":
+        arguments += ["--guardian", str(harness.program)]
+    if options.only != "guardian":
+        arguments += ["--etcd", peers.program("etcd")]
+    if options.only:
+        arguments.append(f"--only={options.only}")
     port = free_port(25000, [0, 1, 2, 3, 10, 11, 1010, 1011])
     generator.run(harness, options, ["scale", f"--port={port}", *arguments])

@@ -1,18 +1,22 @@
 //! The interface of a system under test: a cluster of three nodes, and a client that sends one request at a time and
 //! checks the response. The interface is the same for all systems.
 
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
 use clap::ValueEnum;
 use serde::Serialize;
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 
 use crate::settings::Endpoints;
 
 /// Time limit for every node to serve a linearizable read.
 const READY_WITHIN: Duration = Duration::from_mins(1);
+/// The number of loopback addresses from which clients connect, so that they stay below the limits for one address.
+const SOURCES: usize = 251;
 
 /// The systems that `--only` selects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ValueEnum)]
@@ -129,9 +133,18 @@ pub fn authorities(urls: &[String]) -> Result<Vec<String>> {
     urls.iter().map(|url| authority(url).map(str::to_owned)).collect()
 }
 
-/// Opens a TCP connection with `TCP_NODELAY`.
+/// Opens a TCP connection from the next of the source addresses.
 pub async fn dial(authority: &str) -> Result<TcpStream> {
-    let stream = TcpStream::connect(authority).await.with_context(|| format!("connect to {authority}"))?;
+    static DIALED: AtomicUsize = AtomicUsize::new(0);
+    let connected = dial_as(DIALED.fetch_add(1, Ordering::Relaxed), authority.parse()?).await;
+    connected.with_context(|| format!("connect to {authority}"))
+}
+
+/// Opens a TCP connection with `TCP_NODELAY`, from the source address of client number `client`.
+pub async fn dial_as(client: usize, address: SocketAddr) -> Result<TcpStream> {
+    let socket = TcpSocket::new_v4()?;
+    socket.bind(([127, 1, 0, u8::try_from(1 + client % SOURCES)?], 0).into())?;
+    let stream = socket.connect(address).await?;
     stream.set_nodelay(true)?;
     Ok(stream)
 }

@@ -48,8 +48,9 @@ impl Contender {
             ("before", &settings.before, &settings.before_version),
         ] {
             if let Some(path) = path.as_ref().filter(|_| settings.wants(System::Guardian)) {
-                let guardian = Guardian::open(path)?;
+                let mut guardian = Guardian::open(path)?;
                 guardian.wait_ready().await.context(name)?;
+                guardian.use_client_keys().await.context(name)?;
                 all.push(Self { name, version: version.clone(), servers: Servers::Guardian(guardian) });
             }
         }

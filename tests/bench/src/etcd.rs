@@ -1,6 +1,6 @@
 //! etcd through its v3 gRPC API: `Put` and `Range` on one HTTP/2 connection for each client.
 //!
-//! The messages are those of etcd 3.4's `rpc.proto` and `kv.proto`, cut down to the fields in use (unknown
+//! The messages are those of etcd's `rpc.proto` and `kv.proto`, cut down to the fields in use (unknown
 //! fields are skipped). [`EtcdLoadClient`] sends the requests of the comparison. [`EtcdClient`] is tonic's
 //! client, for messages of any size.
 
@@ -61,12 +61,18 @@ pub struct PutResponse {
 
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct RangeResponse {
+    #[prost(message, optional, tag = "1")]
+    pub header: Option<Header>,
     #[prost(message, repeated, tag = "2")]
     pub kvs: Vec<KeyValue>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct KeyValue {
+    #[prost(bytes = "bytes", tag = "1")]
+    pub key: Bytes,
+    #[prost(int64, tag = "3")]
+    pub mod_revision: i64,
     #[prost(bytes = "bytes", tag = "5")]
     pub value: Bytes,
 }
@@ -169,8 +175,8 @@ impl EtcdClient {
     }
 
     /// Puts a value under any key.
-    pub async fn put_any(&mut self, key: &'static str, value: String) -> Result<()> {
-        let request = PutRequest { key: Bytes::from_static(key.as_bytes()), value: value.into() };
+    pub async fn put_any(&mut self, key: &str, value: String) -> Result<()> {
+        let request = PutRequest { key: Bytes::copy_from_slice(key.as_bytes()), value: value.into() };
         let _: PutResponse = self.unary(PUT, request).await?;
         Ok(())
     }

@@ -205,12 +205,12 @@ pub async fn create_keys<C: Client>(clients: Vec<C>, keys: usize) -> Result<()> 
 }
 
 /// A random seed for each client, not zero; the same in every run and for all systems.
-fn seed(client: usize) -> u64 {
+pub fn seed(client: usize) -> u64 {
     next((client as u64 + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15))
 }
 
 /// Marsaglia's xorshift64, which takes a few cycles per key.
-fn next(mut state: u64) -> u64 {
+pub fn next(mut state: u64) -> u64 {
     state ^= state << 13;
     state ^= state >> 7;
     state ^ (state << 17)

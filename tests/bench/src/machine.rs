@@ -40,6 +40,15 @@ impl Machine {
             fdatasync_p99_us: flush.value_at_quantile(0.99),
         })
     }
+
+    /// Prints its lines of a report's header.
+    pub fn print(&self) {
+        println!("machine    {} cores ({}), Linux {}", self.cores, self.cpu, self.kernel);
+        println!(
+            "disk       {}, 256-byte append + fdatasync: p50 {} us, p99 {} us",
+            self.filesystem, self.fdatasync_p50_us, self.fdatasync_p99_us
+        );
+    }
 }
 
 fn fdatasync(folder: &Path) -> Result<Histogram<u64>> {

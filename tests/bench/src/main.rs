@@ -1,6 +1,5 @@
-//! The load generator of the benchmarks. `scripts/bench etcd` and `scripts/bench scale` use it to compare Guardian with
-//! its peers. The subcommands `agents`, `overload` and `snapshots` measure only Guardian; `scripts/bench agents`,
-//! `scripts/bench overload` and `scripts/bench snapshot` run them.
+//! The load generator of the benchmarks. `scripts/bench etcd`, `scale` and `storm` use it to compare Guardian with its
+//! peers. `scripts/bench agents`, `growth`, `overload` and `snapshot` use it to measure only Guardian.
 //!
 //! Without a subcommand, the program compares running clusters. It puts load on the clusters in turn with the same
 //! kind of client, checks every response, and prints one table. A wrong response fails the run.
@@ -13,6 +12,7 @@ mod contender;
 mod cpu;
 mod document;
 mod etcd;
+mod fleet;
 mod guardian;
 mod load;
 mod machine;
@@ -21,12 +21,14 @@ mod overload;
 mod report;
 mod run;
 mod scale;
+mod server;
 mod settings;
 mod snapshots;
 mod stopwatch;
 mod turns;
 mod watch;
 mod wire;
+mod worker;
 
 use anyhow::Result;
 use clap::Parser;
@@ -46,6 +48,9 @@ fn main() -> Result<()> {
         Some(settings::Command::Agents(settings)) => runtime.block_on(agents::run(settings)),
         Some(settings::Command::Snapshots(settings)) => runtime.block_on(snapshots::run(settings)),
         Some(settings::Command::Overload(settings)) => runtime.block_on(overload::run(settings)),
+        Some(settings::Command::Storm(settings)) => runtime.block_on(fleet::storm::run(settings)),
+        Some(settings::Command::Growth(settings)) => runtime.block_on(fleet::growth::run(settings)),
+        Some(settings::Command::Instances) => runtime.block_on(fleet::instance::serve()),
         Some(settings::Command::Listen) => runtime.block_on(watch::listen()),
         None => runtime.block_on(run::run(&settings)),
     }

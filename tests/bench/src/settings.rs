@@ -8,7 +8,7 @@ use clap::{Parser, Subcommand, ValueEnum};
 
 use crate::cluster::{Operation, System};
 use crate::document::{KEYS, KEYS_MAX};
-use crate::{agents, overload, scale, snapshots};
+use crate::{agents, fleet, overload, scale, snapshots};
 
 /// The nodes that the clients use; always the same choice for all systems.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -68,6 +68,13 @@ pub enum Command {
     Snapshots(snapshots::Settings),
     /// A cluster under more load than it can serve.
     Overload(overload::Settings),
+    /// A fleet that starts at once, gets a change, and loses a node.
+    Storm(fleet::storm::Settings),
+    /// A rollout to a small fleet and to a large one.
+    Growth(fleet::growth::Settings),
+    /// Holds instances for the benchmark that starts it.
+    #[command(hide = true)]
+    Instances,
     /// Holds watchers for the comparison that starts it.
     #[command(hide = true)]
     Listen,
@@ -92,7 +99,7 @@ pub struct Settings {
     #[arg(long, value_delimiter = ',')]
     pub watchers: Vec<usize>,
     /// The nodes that the watchers use.
-    #[arg(long, value_enum, default_value = "leader")]
+    #[arg(long, value_enum, default_value = "all")]
     pub watch_endpoints: Endpoints,
     /// Changes of the watched key in each turn.
     #[arg(long, default_value_t = 25)]

@@ -15,7 +15,7 @@ use super::Settings;
 use super::file::{document, now_us, wait};
 use super::fleet::{file, write_settings};
 use crate::guardian::{Guardian, text};
-use crate::scale::server::{End, Memory, Server};
+use crate::server::{End, Memory, Server};
 
 const CONFIGS: usize = 100;
 const BYTES: usize = 10_000;

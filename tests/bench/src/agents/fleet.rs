@@ -10,7 +10,7 @@ use anyhow::{Context, Result};
 
 use super::Settings;
 use crate::guardian::Guardian;
-use crate::scale::server::{End, Server};
+use crate::server::{End, Server};
 
 /// The name of the settings file in the folder of an agent.
 const SETTINGS: &str = "agent.toml";

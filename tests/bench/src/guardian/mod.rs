@@ -10,6 +10,7 @@ mod tests;
 
 use std::fs;
 use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
@@ -19,12 +20,15 @@ use http::{Method, StatusCode, Uri};
 use hyper::client::conn::http1::handshake;
 use hyper_util::rt::TokioIo;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, authority, dial};
 use crate::document::{SCHEMA, schema};
 pub use client::GuardianClient;
 pub use load_client::GuardianLoadClient;
+
+/// The number of API keys that the clients of a comparison share.
+pub const API_KEYS: usize = 8;
 
 /// The file `dev.json` that `guardian dev` writes.
 #[derive(Debug, Deserialize)]
@@ -46,6 +50,9 @@ struct DevNode {
 pub struct Guardian {
     dev: Dev,
     pids: Vec<u32>,
+    /// Load clients and watchers take these in turn.
+    client_keys: Vec<String>,
+    keys_taken: AtomicUsize,
 }
 
 impl Guardian {
@@ -58,7 +65,52 @@ impl Guardian {
     fn new(dev: Dev) -> Result<Self> {
         ensure!(!dev.nodes.is_empty(), "dev.json names no nodes");
         let pids = dev.nodes.iter().map(|node| node.pid).collect();
-        Ok(Self { dev, pids })
+        Ok(Self { client_keys: vec![dev.api_key.clone()], keys_taken: AtomicUsize::new(0), dev, pids })
+    }
+
+    /// Waits for a cluster of `guardian init`, and creates a project in it.
+    pub async fn with_project(urls: &[String], pids: &[u32], api_key: &str) -> Result<Self> {
+        let nodes = urls.iter().zip(pids).map(|(url, &pid)| DevNode { url: url.clone(), pid }).collect();
+        let (project, environment) = ("demo".to_owned(), "default".to_owned());
+        let guardian = Self::new(Dev { nodes, api_key: api_key.to_owned(), project, environment })?;
+        guardian.wait_ready().await?;
+        guardian
+            .call(0, Method::POST, "/api/v1/projects", Some(json!({"name": guardian.dev.project})))
+            .await?;
+        Ok(guardian)
+    }
+
+    /// Creates [`API_KEYS`] keys with these permissions, and waits until every node knows them.
+    pub async fn create_api_keys(&self, permissions: &[&str]) -> Result<Vec<String>> {
+        let (path, mut keys) = (format!("{}/api-keys", self.project_path()), Vec::new());
+        for number in 0..API_KEYS {
+            let body = json!({"name": format!("bench {number}"), "permissions": permissions});
+            let created = self.call(0, Method::POST, &path, Some(body)).await?;
+            keys.push(created["key"].as_str().context("an API key without a secret")?.to_owned());
+        }
+        for node in 0..self.nodes() {
+            self.call(node, Method::GET, &format!("{}/configs", self.environment_path()), None).await?;
+        }
+        Ok(keys)
+    }
+
+    /// Gives the load clients and the watchers keys of their own, in place of the administrator's.
+    pub async fn use_client_keys(&mut self) -> Result<()> {
+        let permissions = ["config:document:read", "config:document:write", "config:schema:read"];
+        self.client_keys = self.create_api_keys(&permissions).await?;
+        Ok(())
+    }
+
+    /// One request of the administrator, which must succeed.
+    pub async fn call(&self, node: usize, method: Method, path: &str, body: Option<Value>) -> Result<Value> {
+        let mut client = self.connect(node).await?;
+        let (headers, body) = match body {
+            Some(body) => (client.headers.body.clone(), body.to_string().into()),
+            None => (client.headers.read.clone(), Bytes::new()),
+        };
+        let (status, answer) = client.send(method, path.parse()?, headers, body).await?;
+        ensure!(status.is_success(), "{path}: {status} {}", text(&answer));
+        Ok(serde_json::from_slice(&answer)?)
     }
 
     pub async fn connect(&self, node: usize) -> Result<GuardianClient> {
@@ -128,23 +180,11 @@ impl Guardian {
         authority(&self.dev.nodes[node].url)
     }
 
-    /// The address of a node, and the HTTP request that watches a key prefix on that node.
-    pub fn watch_request(&self, node: usize, prefix: &str) -> Result<(&str, String)> {
-        let Dev { api_key, nodes, .. } = &self.dev;
-        let authority = authority(&nodes[node].url)?;
-        let path = format!("{}/watch?prefix={prefix}", self.environment_path());
-        let request =
-            format!("GET {path} HTTP/1.1\r\nHost: {authority}\r\nAuthorization: Bearer {api_key}\r\n\r\n");
-        Ok((authority, request))
-    }
-
-    async fn get(&self, node: usize, path: &'static str) -> Result<Bytes> {
-        let mut client = self.connect(node).await?;
-        let headers = client.headers.read.clone();
-        let (status, answer) =
-            client.send(Method::GET, Uri::from_static(path), headers, Bytes::new()).await?;
-        ensure!(status == StatusCode::OK, "GET {path}: {status} {}", text(&answer));
-        Ok(answer)
+    /// For each client key, the HTTP request that watches a key prefix.
+    pub fn watch_requests(&self, prefix: &str) -> Vec<String> {
+        let start = format!("GET {}/watch?prefix={prefix} HTTP/1.1", self.environment_path());
+        let request = |key| format!("{start}\r\nHost: localhost\r\nAuthorization: Bearer {key}\r\n\r\n");
+        self.client_keys.iter().map(request).collect()
     }
 }
 
@@ -160,15 +200,18 @@ impl Cluster for Guardian {
     }
 
     async fn load_client(&self, node: usize) -> Result<GuardianLoadClient> {
-        GuardianLoadClient::open(self.authority(node)?, &self.environment_path(), self.api_key()).await
+        let key = &self.client_keys[self.keys_taken.fetch_add(1, Ordering::Relaxed) % self.client_keys.len()];
+        GuardianLoadClient::open(self.authority(node)?, &self.environment_path(), key).await
     }
 
     async fn check_ready(&self, node: usize) -> Result<()> {
-        self.get(node, "/readyz").await.map(|_| ())
+        let (status, answer) = self.connect(node).await?.get(Uri::from_static("/readyz")).await?;
+        ensure!(status == StatusCode::OK, "/readyz: {status} {}", text(&answer));
+        Ok(())
     }
 
     async fn leads(&self, node: usize) -> Result<bool> {
-        let cluster: Value = serde_json::from_slice(&self.get(node, "/api/v1/cluster").await?)?;
+        let cluster = self.call(node, Method::GET, "/api/v1/cluster", None).await?;
         Ok(!cluster["leader_id"].is_null() && cluster["leader_id"] == cluster["node_id"])
     }
 }

@@ -10,6 +10,7 @@ use anyhow::Result;
 use serde::Serialize;
 
 use crate::contender::SUBJECT;
+use crate::guardian::API_KEYS;
 use crate::machine::Machine;
 use crate::settings::Settings;
 use crate::turns::Spread;
@@ -60,23 +61,15 @@ impl Report {
     }
 
     pub fn print_header(&self) {
-        let machine = &self.machine;
         println!("command    {}", self.command);
         println!("versions   {}", self.versions.join(", "));
-        println!("machine    {} cores ({}), Linux {}", machine.cores, machine.cpu, machine.kernel);
-        println!(
-            "disk       {}, 256-byte append + fdatasync: p50 {} us, p99 {} us",
-            machine.filesystem, machine.fdatasync_p50_us, machine.fdatasync_p99_us
-        );
+        self.machine.print();
         println!("values     256 bytes over {} keys; every write a change, flushed on a majority", self.keys);
         println!(
-            "guardian   HTTP/1.1 over plain TCP, API key, JSON Schema check, history, audit, access log"
+            "guardian   HTTP/1.1 over plain TCP, {API_KEYS} API keys, JSON Schema check, history, audit, access log"
         );
         println!("peers      etcd: gRPC; Consul and nginx: HTTP/1.1; no sign-in, no TLS, no access log");
-        println!("settings   the defaults{}", if self.changed_settings.is_empty() { "" } else { ", except" });
-        for setting in &self.changed_settings {
-            println!("           {setting}");
-        }
+        print_settings(&self.changed_settings);
         println!("turns      median (lowest to highest) [each turn]; the order of the systems alternates");
     }
 
@@ -142,6 +135,18 @@ impl Report {
             println!("           {error}");
         }
     }
+}
+
+/// Prints the settings that differ from the defaults, as lines of a header.
+pub fn print_settings(changed: &[String]) {
+    println!("settings   the defaults{}", if changed.is_empty() { "" } else { ", except" });
+    for setting in changed {
+        println!("           {setting}");
+    }
+}
+
+fn print_cpu(system: &str, servers: &[f64], generator: &[f64]) {
+    println!("  {system:<9} CPU seconds in each turn: servers {servers:.2?}, generator {generator:.2?}");
 }
 
 /// Compares Guardian with each other system, under names such as `guardian_to_etcd`.

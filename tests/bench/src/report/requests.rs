@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::Result;
 use serde::Serialize;
 
-use super::{count, ratios};
+use super::{count, print_cpu, ratios};
 use crate::cluster::Operation;
 use crate::load::Outcome;
 use crate::turns::Spread;
@@ -18,17 +18,26 @@ pub struct Cell {
     total: Outcome,
     rounds: Vec<f64>,
     cpu_us_by_round: Vec<f64>,
+    cpu_seconds_by_round: Vec<(f64, f64)>,
 }
 
 impl Cell {
     pub fn new(name: &'static str, nodes: usize) -> Result<Self> {
-        Ok(Self { name, nodes, total: Outcome::new()?, rounds: Vec::new(), cpu_us_by_round: Vec::new() })
+        Ok(Self {
+            name,
+            nodes,
+            total: Outcome::new()?,
+            rounds: Vec::new(),
+            cpu_us_by_round: Vec::new(),
+            cpu_seconds_by_round: Vec::new(),
+        })
     }
 
     /// Adds a round.
     pub fn add(&mut self, round: Outcome) -> Result<()> {
         self.rounds.push(count(round.latency_us.len()) / round.seconds);
         self.cpu_us_by_round.push(1e6 * round.in_all.cpu_seconds / count(round.operations.max(1)));
+        self.cpu_seconds_by_round.push((round.server_cpu_seconds, round.client_cpu_seconds));
         self.total.add(round)
     }
 
@@ -44,6 +53,8 @@ impl Cell {
             max_us: latency.max(),
             server_cpu_us_per_op: Spread::new(self.cpu_us_by_round.clone()).median,
             server_cpu_us_per_op_by_round: self.cpu_us_by_round.clone(),
+            server_cpu_seconds_by_round: self.cpu_seconds_by_round.iter().map(|round| round.0).collect(),
+            client_cpu_seconds_by_round: self.cpu_seconds_by_round.iter().map(|round| round.1).collect(),
             client_cpu_us_per_op: 1e6 * self.total.client_cpu_seconds / count(latency.len().max(1)),
             written_bytes_per_op_and_node: count(in_all.written_bytes)
                 / operations
@@ -68,6 +79,9 @@ pub struct Numbers {
     /// CPU time of the three nodes together, including the background work after writes.
     server_cpu_us_per_op: f64,
     server_cpu_us_per_op_by_round: Vec<f64>,
+    /// CPU time of the nodes together, and of the load generator, in the measured window of each round.
+    server_cpu_seconds_by_round: Vec<f64>,
+    client_cpu_seconds_by_round: Vec<f64>,
     /// CPU time of the load generator.
     client_cpu_us_per_op: f64,
     /// Bytes that each node wrote to disk, including the background work after writes.
@@ -140,6 +154,9 @@ impl Row {
         println!("\n{load:<30}    ops/s   p50 us   p99 us    cli     srv      B   oth");
         for (name, numbers) in &self.systems {
             println!("  {name:<28} {}", numbers.text());
+        }
+        for (name, numbers) in &self.systems {
+            print_cpu(name, &numbers.server_cpu_seconds_by_round, &numbers.client_cpu_seconds_by_round);
         }
         for (pair, Ratio { ops_per_second, server_cpu_per_op, p50, p99 }) in &self.ratios {
             let (pair, cpu) = (pair.replace('_', " "), server_cpu_per_op.median);

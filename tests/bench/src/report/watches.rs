@@ -7,7 +7,7 @@ use anyhow::Result;
 use hdrhistogram::Histogram;
 use serde::Serialize;
 
-use super::{count, ratios};
+use super::{count, print_cpu, ratios};
 use crate::settings::Settings;
 use crate::turns::Spread;
 
@@ -25,8 +25,9 @@ pub struct WatchTurn {
     /// Of all nodes, once the watches are open.
     pub resident_kb: u64,
     pub server_cpu_us_per_open: f64,
-    pub server_cpu_us_per_event: f64,
-    pub client_cpu_us_per_event: f64,
+    /// CPU time of the nodes together, and of the watchers, for all changes.
+    pub server_cpu_seconds: f64,
+    pub client_cpu_seconds: f64,
     pub idle_cpu_percent: Option<f64>,
 }
 
@@ -39,8 +40,8 @@ impl WatchTurn {
             opening: Duration::ZERO,
             resident_kb: 0,
             server_cpu_us_per_open: 0.0,
-            server_cpu_us_per_event: 0.0,
-            client_cpu_us_per_event: 0.0,
+            server_cpu_seconds: 0.0,
+            client_cpu_seconds: 0.0,
             idle_cpu_percent: None,
         })
     }
@@ -82,8 +83,12 @@ impl WatchCell {
             all_ms: self.latency(|turn| &turn.all_us)?,
             opening_seconds: self.spread(|turn| turn.opening.as_secs_f64()),
             server_cpu_us_per_open: self.spread(|turn| turn.server_cpu_us_per_open),
-            server_cpu_us_per_event: self.spread(|turn| turn.server_cpu_us_per_event),
-            client_cpu_us_per_event: self.spread(|turn| turn.client_cpu_us_per_event),
+            server_cpu_us_per_event: self
+                .spread(|turn| 1e6 * turn.server_cpu_seconds / count(turn.event_us.len())),
+            client_cpu_us_per_event: self
+                .spread(|turn| 1e6 * turn.client_cpu_seconds / count(turn.event_us.len())),
+            server_cpu_seconds: self.spread(|turn| turn.server_cpu_seconds),
+            client_cpu_seconds: self.spread(|turn| turn.client_cpu_seconds),
             kb_per_watcher: (watchers >= MEMORY_WATCHERS_MIN).then(|| grown_kb / count(watchers as u64)),
             idle_cpu_percent: self.turns.iter().find_map(|turn| turn.idle_cpu_percent),
         })
@@ -108,6 +113,8 @@ struct WatchNumbers {
     server_cpu_us_per_open: Spread,
     server_cpu_us_per_event: Spread,
     client_cpu_us_per_event: Spread,
+    server_cpu_seconds: Spread,
+    client_cpu_seconds: Spread,
     kb_per_watcher: Option<f64>,
     idle_cpu_percent: Option<f64>,
 }
@@ -179,6 +186,9 @@ impl WatchRow {
                 None => format!("{:>10}", "-"),
             });
             println!("{:>8} {name:<8}{}", self.watchers, figures.concat());
+        }
+        for (name, numbers) in &self.systems {
+            print_cpu(name, &numbers.server_cpu_seconds.by_round, &numbers.client_cpu_seconds.by_round);
         }
         for (pair, figures) in &self.ratios {
             for (figure, ratio) in figures {

@@ -7,10 +7,10 @@ use anyhow::{Result, ensure};
 use bytes::Bytes;
 
 use super::document::{BYTES, key_name, write};
-use super::server::Server;
 use super::system::{Creator, Node, until};
 use crate::cluster::{Client, Cluster as _, Operation, System};
 use crate::etcd::{EtcdClient, Header, PUT, PutRequest, PutResponse, RANGE, RangeRequest, RangeResponse};
+use crate::server::Server;
 
 const TRANSACT: &str = "/etcdserverpb.KV/Txn";
 /// etcd's storage quota, enough for every size. The default of 2 GB is barely enough for a million configs.
@@ -46,12 +46,11 @@ pub struct EtcdNode {
 
 impl EtcdNode {
     /// Starts an empty node in `folder` on `port` and the next port.
-    pub async fn start(folder: PathBuf, port: u16) -> Result<Self> {
+    pub async fn start(program: &Path, folder: PathBuf, port: u16) -> Result<Self> {
         let (client, peer) = (format!("http://127.0.0.1:{port}"), format!("http://127.0.0.1:{}", port + 1));
         let arguments = [
             ("--name", "scale"),
             ("--data-dir", &folder.display().to_string()),
-            ("--logger", "zap"),
             ("--log-level", "error"),
             ("--listen-client-urls", &client),
             ("--advertise-client-urls", &client),
@@ -62,7 +61,7 @@ impl EtcdNode {
         ];
         let arguments = arguments.iter().flat_map(|(name, value)| [name.into(), (*value).into()]).collect();
         let log = folder.with_extension("log");
-        let server = Server::start(Path::new("etcd"), arguments, log)?;
+        let server = Server::start(program, arguments, log)?;
         let node = Self { server, folder, etcd: crate::etcd::Etcd::new(&[client], Vec::new())? };
         until(|| node.ready()).await?;
         Ok(node)

@@ -11,10 +11,10 @@ use http::{Method, StatusCode, Uri};
 use serde_json::{Value, json};
 
 use super::document::{BYTES, SCHEMA, key_name, schema, write};
-use super::server::{End, Server};
 use super::system::{Creator, Node, until};
 use crate::cluster::{Client, Cluster as _, Operation, System};
 use crate::guardian::{Guardian, GuardianClient, text};
+use crate::server::{End, Server};
 
 /// Time limit for `guardian dev` to form the cluster.
 const FORMED_WITHIN: Duration = Duration::from_mins(1);

@@ -8,7 +8,6 @@ mod document;
 mod etcd;
 mod guardian;
 mod report;
-pub mod server;
 mod settings;
 mod system;
 
@@ -21,10 +20,10 @@ use tokio::time::Instant;
 use crate::cluster::{Operation, System};
 use crate::load::{Outcome, Window, measure};
 use crate::machine::Machine;
+use crate::server::{End, Memory};
 use etcd::EtcdNode;
 use guardian::{GuardianNode, Read};
 use report::{Growth, Listing, Report};
-use server::{End, Memory};
 pub use settings::Settings;
 use system::{Creator as _, Node, Restart};
 
@@ -69,8 +68,9 @@ async fn grow(settings: &Settings, report: &mut Report) -> Result<()> {
     let base_configs = settings.sizes[0];
     let (mut of_etcd, mut of_guardian) = (None, None);
     if settings.wants(System::Etcd) {
-        let grown = EtcdNode::start(folder("etcd"), settings.port).await.context("etcd")?;
-        let base = EtcdNode::start(folder("etcd-base"), settings.port + 2).await.context("etcd")?;
+        let grown = EtcdNode::start(&settings.etcd, folder("etcd"), settings.port).await.context("etcd")?;
+        let base =
+            EtcdNode::start(&settings.etcd, folder("etcd-base"), settings.port + 2).await.context("etcd")?;
         report.versions.push(format!("etcd {}", grown.version().await?));
         of_etcd = Some(Pair { grown, base, configs: 0, base_configs });
     }

@@ -4,12 +4,12 @@ use anyhow::Result;
 
 use super::document::BYTES;
 use super::guardian::Read;
-use super::server::Memory;
 use super::system::Restart;
 use super::{Settings, median};
 use crate::cluster::System;
 use crate::load::Outcome;
 use crate::machine::Machine;
+use crate::server::Memory;
 
 /// The results of one system at one size.
 #[derive(Debug)]

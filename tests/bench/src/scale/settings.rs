@@ -49,6 +49,9 @@ pub struct Settings {
     /// The program `guardian`. Set by the script.
     #[arg(long, default_value = "target/release/guardian")]
     pub guardian: PathBuf,
+    /// The program `etcd`. Set by the script.
+    #[arg(long, default_value = "etcd")]
+    pub etcd: PathBuf,
     /// Guardian's version, for the header. Set by the script.
     #[arg(long, default_value = "unknown")]
     pub guardian_version: String,

@@ -8,8 +8,8 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use tokio::time::Instant;
 
-use super::server::{End, Server, disk_bytes};
 use crate::cluster::{Client, System};
+use crate::server::{End, Server, disk_bytes};
 
 /// Time limit until a node responds.
 const ANSWERS_WITHIN: Duration = Duration::from_mins(5);

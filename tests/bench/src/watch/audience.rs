@@ -1,70 +1,53 @@
 //! All watchers of one turn: starts the listener processes, and collects their times.
 
-use std::process::Stdio;
-use std::time::Duration;
+use std::net::SocketAddr;
 
-use anyhow::{Context, Result, ensure};
-use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader, Lines};
-use tokio::process::{Child, ChildStdout, Command};
-use tokio::time::timeout;
+use anyhow::{Context, Result};
 
-use super::listener::{Plan, Target};
+use super::listener::{Plan, Protocol};
+use crate::worker::Worker;
 
-/// Time limit for the watches of one process to open, and for one change to reach them.
-const DEADLINE: Duration = Duration::from_mins(2);
-
-pub struct Audience {
-    processes: Vec<Child>,
-    outputs: Vec<Lines<BufReader<ChildStdout>>>,
-}
+pub struct Audience(Vec<Worker>);
 
 impl Audience {
     /// Opens the watches. They receive every change that is made after this call returns.
-    pub async fn open(targets: &[Target], watchers: usize, per_process: usize) -> Result<Self> {
-        let mut audience = Self { processes: Vec::new(), outputs: Vec::new() };
+    pub async fn open(
+        addresses: &[SocketAddr],
+        protocol: &Protocol,
+        watchers: usize,
+        per_process: usize,
+    ) -> Result<Self> {
+        let mut workers = Vec::new();
         for first in (0..watchers).step_by(per_process) {
-            let plan = Plan { targets: targets.to_vec(), watchers: first..watchers.min(first + per_process) };
-            // This path stays valid when a build replaces the program.
-            let mut process = Command::new("/proc/self/exe")
-                .arg("listen")
-                .stdin(Stdio::piped())
-                .stdout(Stdio::piped())
-                .kill_on_drop(true)
-                .spawn()?;
-            let line = serde_json::to_string(&plan)? + "\n";
-            process.stdin.as_mut().context("no input")?.write_all(line.as_bytes()).await?;
-            let mut output = BufReader::new(process.stdout.take().context("no output")?).lines();
-            next_line(&mut output).await.context("open the watches")?;
-            audience.processes.push(process);
-            audience.outputs.push(output);
+            let watchers = first..watchers.min(first + per_process);
+            let mut worker = Worker::start("listen")?;
+            worker
+                .send(&Plan { addresses: addresses.to_vec(), protocol: protocol.clone(), watchers })
+                .await?;
+            worker.receive::<Vec<u64>>().await.context("open the watches")?;
+            workers.push(worker);
         }
-        Ok(audience)
+        Ok(Self(workers))
     }
 
     pub fn pids(&self) -> Vec<u32> {
-        self.processes.iter().filter_map(Child::id).collect()
+        self.0.iter().filter_map(Worker::pid).collect()
     }
 
     /// Waits until every watcher has the next change, and returns when each got it.
     pub async fn arrivals_us(&mut self) -> Result<Vec<u64>> {
-        let mut lines = Vec::new();
-        for output in &mut self.outputs {
-            lines.push(next_line(output).await.context("wait for a change")?);
+        let mut times = Vec::new();
+        for worker in &mut self.0 {
+            times.extend(worker.receive::<Vec<u64>>().await.context("wait for a change")?);
         }
-        let times = lines.iter().map(|line| serde_json::from_str::<Vec<u64>>(line));
-        Ok(times.collect::<Result<Vec<_>, _>>()?.concat())
+        Ok(times)
     }
 
     /// Closes the watches. Fails if one has ended before.
     pub async fn close(self) -> Result<()> {
-        for mut process in self.processes {
-            drop(process.stdin.take());
-            ensure!(timeout(DEADLINE, process.wait()).await??.success(), "a watcher failed");
+        for worker in self.0 {
+            worker.close().await?;
         }
         Ok(())
     }
-}
-
-async fn next_line(output: &mut Lines<BufReader<ChildStdout>>) -> Result<String> {
-    timeout(DEADLINE, output.next_line()).await??.context("a watcher failed")
 }

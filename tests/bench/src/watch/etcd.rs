@@ -1,10 +1,9 @@
 //! etcd's watch: one stream on a connection of its own.
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
-use tokio::net::TcpStream;
 
-use super::value::{KEY, number};
+use crate::etcd::KeyValue;
 use crate::wire::GrpcConnection;
 
 const WATCH: &str = "/etcdserverpb.Watch/Watch";
@@ -12,19 +11,28 @@ const WATCH: &str = "/etcdserverpb.Watch/Watch";
 #[derive(Clone, PartialEq, prost::Message)]
 struct WatchRequest {
     #[prost(message, optional, tag = "1")]
-    create: Option<WatchCreate>,
+    create: Option<KeyRange>,
 }
 
+/// The keys of a watch. Without a revision, it is also the request that reads them.
 #[derive(Clone, PartialEq, prost::Message)]
-struct WatchCreate {
+pub struct KeyRange {
     #[prost(bytes = "bytes", tag = "1")]
-    key: Bytes,
+    pub key: Bytes,
+    /// The first key after the range; empty for one key.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub end: Bytes,
+    /// The first watched revision; 0 for the next one.
+    #[prost(int64, tag = "3")]
+    pub start_revision: i64,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct WatchResponse {
     #[prost(bool, tag = "3")]
     created: bool,
+    #[prost(bool, tag = "4")]
+    canceled: bool,
     #[prost(message, repeated, tag = "11")]
     events: Vec<Event>,
 }
@@ -32,30 +40,22 @@ struct WatchResponse {
 #[derive(Clone, PartialEq, prost::Message)]
 struct Event {
     #[prost(message, optional, tag = "2")]
-    kv: Option<Value>,
-}
-
-#[derive(Clone, PartialEq, prost::Message)]
-struct Value {
-    #[prost(bytes = "bytes", tag = "5")]
-    value: Bytes,
+    kv: Option<KeyValue>,
 }
 
 pub struct EtcdWatch(GrpcConnection);
 
 impl EtcdWatch {
-    pub async fn open(stream: TcpStream) -> Result<Self> {
-        let mut connection = GrpcConnection::new(stream)?;
-        let create = WatchRequest { create: Some(WatchCreate { key: Bytes::from_static(KEY.as_bytes()) }) };
-        let first: WatchResponse = connection.streaming(WATCH, &create).await?;
-        ensure!(first.created, "the watch was not created");
+    pub async fn open(mut connection: GrpcConnection, keys: KeyRange) -> Result<Self> {
+        let first: WatchResponse = connection.streaming(WATCH, &WatchRequest { create: Some(keys) }).await?;
+        ensure!(first.created && !first.canceled, "the watch was not created");
         Ok(Self(connection))
     }
 
-    /// Waits for the next change, and returns its number.
-    pub async fn next(&mut self) -> Result<u64> {
-        let WatchResponse { events, .. } = self.0.message().await?;
-        let [event] = &events[..] else { bail!("{} events for one change", events.len()) };
-        number(&event.kv.as_ref().context("an event without a value")?.value)
+    /// Waits for the next changes.
+    pub async fn next(&mut self) -> Result<Vec<KeyValue>> {
+        let WatchResponse { events, canceled, .. } = self.0.message().await?;
+        ensure!(!canceled, "the watch was canceled");
+        events.into_iter().map(|event| event.kv.context("an event without a value")).collect()
     }
 }

@@ -9,6 +9,7 @@ mod guardian;
 mod listener;
 mod turn;
 mod value;
+mod watchable;
 
 use std::time::Duration;
 
@@ -19,7 +20,9 @@ use crate::cpu;
 use crate::report::{WatchCell, WatchRow};
 use crate::settings::Settings;
 use crate::turns::order;
+pub use etcd::{EtcdWatch, KeyRange};
 pub use listener::listen;
+pub use watchable::Watchable;
 
 /// Measures the systems in turns, and prints the results for each number of watchers.
 pub async fn compare(settings: &Settings, systems: &[Contender]) -> Result<Vec<WatchRow>> {

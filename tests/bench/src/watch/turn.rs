@@ -5,17 +5,16 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail, ensure};
 use tokio::time::sleep;
 
+use super::Watchable;
 use super::audience::Audience;
-use super::listener::{Protocol, Target, now_us};
+use super::listener::Protocol;
 use super::value::{KEY, value};
-use crate::cluster::Cluster;
 use crate::contender::{Contender, Servers};
 use crate::cpu;
-use crate::etcd::Etcd;
-use crate::guardian::Guardian;
 use crate::report::{WatchTurn, count};
 use crate::settings::Settings;
 use crate::stopwatch::CpuStopwatch;
+use crate::worker::now_us;
 
 /// The pause after all watchers have a change.
 const PACE: Duration = Duration::from_millis(100);
@@ -26,37 +25,6 @@ const CLOSED_WITHIN: Duration = Duration::from_mins(1);
 /// The descriptors that the nodes may open meanwhile for other purposes.
 const DESCRIPTORS_SPARE: usize = 100;
 
-/// A system that can be watched.
-trait Watchable: Cluster {
-    fn target(&self, node: usize) -> Result<Target>;
-
-    /// Connects to a node. The result writes a value to the watched key.
-    async fn writer(&self, node: usize) -> Result<impl AsyncFnMut(String) -> Result<()>>;
-}
-
-impl Watchable for Etcd {
-    fn target(&self, node: usize) -> Result<Target> {
-        Ok(Target { address: self.authority(node).parse()?, protocol: Protocol::Etcd })
-    }
-
-    async fn writer(&self, node: usize) -> Result<impl AsyncFnMut(String) -> Result<()>> {
-        let mut client = self.connect(node).await?;
-        Ok(async move |value| client.put_any(KEY, value).await)
-    }
-}
-
-impl Watchable for Guardian {
-    fn target(&self, node: usize) -> Result<Target> {
-        let (authority, request) = self.watch_request(node, KEY)?;
-        Ok(Target { address: authority.parse()?, protocol: Protocol::Guardian { request } })
-    }
-
-    async fn writer(&self, node: usize) -> Result<impl AsyncFnMut(String) -> Result<()>> {
-        let mut client = self.connect(node).await?;
-        Ok(async move |value: String| self.put_unbound(&mut client, KEY, &value).await)
-    }
-}
-
 /// After the changes, the watchers stay connected for `idle`.
 pub async fn turn(
     system: &Contender,
@@ -65,34 +33,38 @@ pub async fn turn(
     idle: Duration,
 ) -> Result<WatchTurn> {
     match &system.servers {
-        Servers::Etcd(etcd) => measure(etcd, settings, watchers, idle).await,
-        Servers::Guardian(guardian) => measure(guardian, settings, watchers, idle).await,
+        Servers::Etcd(etcd) => measure(etcd, Protocol::Etcd, settings, watchers, idle).await,
+        Servers::Guardian(guardian) => {
+            let protocol = Protocol::Guardian { requests: guardian.watch_requests(KEY) };
+            measure(guardian, protocol, settings, watchers, idle).await
+        }
         Servers::Consul(_) | Servers::Nginx(_) => bail!("this system has no watch streams"),
     }
 }
 
 async fn measure(
     cluster: &impl Watchable,
+    protocol: Protocol,
     settings: &Settings,
     watchers: usize,
     idle: Duration,
 ) -> Result<WatchTurn> {
     let (nodes, pids) = (cluster.select_nodes(settings.watch_endpoints).await?, cluster.pids());
-    let targets = nodes.iter().map(|node| cluster.target(*node)).collect::<Result<Vec<_>>>()?;
-    cluster.writer(nodes[0]).await?(value(0)).await?;
+    let addresses = nodes.iter().map(|node| cluster.address(*node)).collect::<Result<Vec<_>>>()?;
+    cluster.writer(nodes[0], KEY).await?(value(0)).await?;
     // An etcd follower that has not applied this write would send it as an event.
     cluster.wait_ready().await?;
     let mut turn = WatchTurn::new()?;
 
     let (servers, started) = (CpuStopwatch::start(pids)?, Instant::now());
     let per_process = settings.watchers_per_process.min(watchers.div_ceil(settings.threads));
-    let mut audience = Audience::open(&targets, watchers, per_process).await?;
+    let mut audience = Audience::open(&addresses, &protocol, watchers, per_process).await?;
     turn.opening = started.elapsed();
     turn.server_cpu_us_per_open = 1e6 * servers.seconds()? / count(watchers as u64);
     sleep(CALM).await;
     turn.resident_kb = cpu::resident_kb(pids)?;
 
-    let mut write = cluster.writer(nodes[0]).await?;
+    let mut write = cluster.writer(nodes[0], KEY).await?;
     let (servers, clients) = (CpuStopwatch::start(pids)?, CpuStopwatch::start(&audience.pids())?);
     for number in 1..=settings.changes {
         let sent_us = now_us()?;
@@ -107,8 +79,8 @@ async fn measure(
         turn.all_us.record(since(last_us)?)?;
         sleep(PACE).await;
     }
-    turn.server_cpu_us_per_event = 1e6 * servers.seconds()? / count(turn.event_us.len());
-    turn.client_cpu_us_per_event = 1e6 * clients.seconds()? / count(turn.event_us.len());
+    turn.server_cpu_seconds = servers.seconds()?;
+    turn.client_cpu_seconds = clients.seconds()?;
 
     if !idle.is_zero() {
         // Heartbeats come in one wave, an interval after the last change. The pause puts all of it into the window.

@@ -97,7 +97,11 @@ impl GrpcConnection {
                 let length = length.get_u32() as usize;
                 if self.messages.len() >= MESSAGE_PREFIX_BYTES + length {
                     self.messages.advance(MESSAGE_PREFIX_BYTES);
-                    return Ok(A::decode(self.messages.split_to(length).freeze())?);
+                    // The message takes the buffer with it, so that a waiting connection holds none.
+                    let rest = BytesMut::from(&self.messages[length..]);
+                    let mut message = std::mem::replace(&mut self.messages, rest);
+                    message.truncate(length);
+                    return Ok(A::decode(message.freeze())?);
                 }
             }
             ensure!(self.is_call_open, "{} ended without a message", self.path);

@@ -50,15 +50,12 @@ impl HttpConnection {
 
     /// Sends a request and returns the body of the response. Any status but `expected` is an error.
     pub async fn exchange(&mut self, request: &[u8], expected: u16) -> Result<&[u8]> {
-        self.stream.write(request).await?;
-        let status = self.stream.line().await?.strip_prefix(b"HTTP/1.1 ").and_then(|rest| rest.get(..3));
-        let status: u16 = from_utf8(status.context("no status line")?)?.parse()?;
+        self.header.clear();
+        let keep = |line: &[u8]| self.header.extend(self.header_name.and_then(|name| field(line, name)));
+        let head = ResponseHead::request(&mut self.stream, request, keep).await?;
         self.body.clear();
-        match self.read_headers().await? {
-            Some(length) => self.body.extend_from_slice(self.stream.take(length).await?),
-            None => self.read_chunks().await?,
-        }
-        ensure!(status == expected, "{status} {:.500}", String::from_utf8_lossy(&self.body));
+        head.read_body(&mut self.stream, &mut self.body).await?;
+        ensure!(head.status == expected, "{} {:.500}", head.status, String::from_utf8_lossy(&self.body));
         Ok(&self.body)
     }
 
@@ -66,39 +63,60 @@ impl HttpConnection {
     pub fn header(&self) -> &str {
         &self.header
     }
+}
 
-    /// Returns the length of the body, or `None` if it comes in chunks.
-    async fn read_headers(&mut self) -> Result<Option<usize>> {
-        self.header.clear();
-        let mut length = Some(0);
+pub struct ResponseHead {
+    pub status: u16,
+    /// The length of the body, or `None` if it comes in chunks.
+    length: Option<usize>,
+}
+
+impl ResponseHead {
+    /// Sends a request, and reads the response up to its body. `header` gets the lines that are not about the length.
+    pub async fn request(
+        stream: &mut BufferedStream,
+        request: &[u8],
+        mut header: impl FnMut(&[u8]),
+    ) -> Result<Self> {
+        stream.write(request).await?;
+        let status = stream.line().await?.strip_prefix(b"HTTP/1.1 ").and_then(|rest| rest.get(..3));
+        let mut head =
+            Self { status: from_utf8(status.context("no status line")?)?.parse()?, length: Some(0) };
         loop {
-            let line = self.stream.line().await?;
+            let line = stream.line().await?;
             if line.is_empty() {
-                return Ok(length);
+                return Ok(head);
             } else if let Some(value) = field(line, "content-length:") {
-                length = Some(value.parse()?);
+                head.length = Some(value.parse()?);
             } else if field(line, "transfer-encoding:").is_some() {
-                length = None;
-            } else if let Some(value) = self.header_name.and_then(|name| field(line, name)) {
-                self.header.push_str(value);
+                head.length = None;
+            } else {
+                header(line);
             }
         }
     }
 
-    async fn read_chunks(&mut self) -> Result<()> {
-        loop {
-            let length = usize::from_str_radix(from_utf8(self.stream.line().await?)?, 16)?;
-            self.body.extend_from_slice(self.stream.take(length).await?);
-            ensure!(self.stream.line().await?.is_empty(), "unexpected bytes after a chunk");
-            if length == 0 {
-                return Ok(());
-            }
+    /// Appends the whole body to `body`.
+    pub async fn read_body(&self, stream: &mut BufferedStream, body: &mut Vec<u8>) -> Result<()> {
+        match self.length {
+            Some(length) => body.extend_from_slice(stream.take(length).await?),
+            None => while read_chunk(stream, body).await? {},
         }
+        stream.release();
+        Ok(())
     }
 }
 
+/// Appends the next chunk to `body`. Returns whether the body goes on.
+pub async fn read_chunk(stream: &mut BufferedStream, body: &mut Vec<u8>) -> Result<bool> {
+    let length = usize::from_str_radix(from_utf8(stream.line().await?)?, 16)?;
+    body.extend_from_slice(stream.take(length).await?);
+    ensure!(stream.line().await?.is_empty(), "unexpected bytes after a chunk");
+    Ok(length > 0)
+}
+
 /// The value of a header line, if the line starts with `name`.
-fn field<'a>(line: &'a [u8], name: &str) -> Option<&'a str> {
+pub fn field<'a>(line: &'a [u8], name: &str) -> Option<&'a str> {
     let (start, value) = line.split_at_checked(name.len())?;
     start.eq_ignore_ascii_case(name.as_bytes()).then(|| from_utf8(value.trim_ascii()).ok())?
 }

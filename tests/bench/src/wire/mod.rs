@@ -11,4 +11,4 @@ mod tests;
 
 pub use buffer::BufferedStream;
 pub use grpc::GrpcConnection;
-pub use http::{HttpConnection, RequestTemplate};
+pub use http::{HttpConnection, RequestTemplate, ResponseHead, field, read_chunk};

@@ -1,0 +1,225 @@
+//! The reports of an instance of Guardian, as an SDK without a health function sends them: one at a time, on a second
+//! connection, after each state and each move, and otherwise when the node has asked for the next one.
+
+use std::cell::Cell;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, anyhow};
+use serde_json::Value;
+use tokio::sync::Notify;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+
+use super::Access;
+use super::member::{Member, Refusal};
+use super::state::StatePart;
+use crate::fleet::configs::PREFIX;
+use crate::wire::{BufferedStream, ResponseHead, field};
+
+const SDK: &str = concat!("bench/", env!("CARGO_PKG_VERSION"));
+const USUAL_INTERVAL: Duration = Duration::from_secs(15);
+const INTERVAL_MIN: Duration = Duration::from_millis(100);
+const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The number of goodbyes that are under way together.
+const LEAVING: usize = 32;
+
+/// A connection for reports, and the number of its node.
+type Link = Option<(usize, BufferedStream)>;
+
+pub struct Reporter {
+    pub member: Rc<Member>,
+    pub revision: Cell<u64>,
+    environment_path: String,
+    /// The headers of every request.
+    headers: String,
+    boot_id: String,
+    /// The id of the present candidate, and since when the application runs it. Until then it is pending.
+    candidate: Cell<Option<(u64, Option<Instant>)>>,
+    /// `wanted` grows with each news. `answered` is its value at the last accepted report.
+    wanted: Cell<u64>,
+    answered: Cell<u64>,
+    news: Notify,
+}
+
+impl Reporter {
+    pub fn new(member: Rc<Member>, access: &Access) -> Self {
+        let key = &access.api_keys[member.number / member.host.addresses.len() % access.api_keys.len()];
+        Self {
+            revision: Cell::new(0),
+            environment_path: access.environment_path.clone(),
+            headers: format!("Host: localhost\r\nAuthorization: Bearer {key}\r\nGuardian-Client: {SDK}\r\n"),
+            boot_id: format!("{:016x}{:016x}", std::process::id(), member.number),
+            candidate: Cell::new(None),
+            wanted: Cell::new(0),
+            answered: Cell::new(0),
+            news: Notify::new(),
+            member,
+        }
+    }
+
+    pub fn stream_request(&self, last_id: &str) -> String {
+        let Self { environment_path, headers, .. } = self;
+        let resume = if last_id.is_empty() { String::new() } else { format!("Last-Event-ID: {last_id}\r\n") };
+        format!(
+            "GET {environment_path}/watch?form=state&prefix={PREFIX}&reveal=true HTTP/1.1\r\n{headers}{resume}\
+             Accept: text/event-stream\r\nGuardian-Instance: \"{}\";service=\"checkout\";zone=\"{}\"\r\n\r\n",
+            self.id(),
+            self.zone()
+        )
+    }
+
+    /// The stream has a new node. Reports begin only with the first state.
+    pub fn moved(&self) {
+        if self.wanted.get() > 0 {
+            self.announce();
+        }
+    }
+
+    pub fn take(&self, state: &StatePart) {
+        self.revision.set(state.revision);
+        let known = self.candidate.get();
+        self.candidate
+            .set(state.candidate.map(|new| known.filter(|(id, _)| *id == new.id).unwrap_or((new.id, None))));
+        self.announce();
+    }
+
+    pub fn is_settled(&self) -> bool {
+        self.answered.get() == self.wanted.get()
+    }
+
+    pub async fn run(self: Rc<Self>) {
+        self.news.notified().await;
+        let (mut link, mut failures) = (None, 0);
+        loop {
+            let (wanted, candidate) = (self.wanted.get(), self.candidate.get());
+            let sent = self.send(&mut link, failures, &self.report()).await;
+            // The application gets a candidate after the report that names it as pending.
+            if let Some((id, None)) = candidate.filter(|_| candidate == self.candidate.get()) {
+                self.candidate.set(Some((id, Some(Instant::now()))));
+                self.announce();
+            }
+            match sent {
+                Ok(interval) => {
+                    self.member.host.count("reports");
+                    self.answered.set(wanted);
+                    failures = 0;
+                    let jitter = if interval < USUAL_INTERVAL { 0.0 } else { 0.2 };
+                    let pause = self.member.jittered(interval.max(INTERVAL_MIN), jitter);
+                    let news = async {
+                        while self.is_settled() {
+                            self.news.notified().await;
+                        }
+                    };
+                    let _ = timeout(pause, news).await;
+                }
+                Err(error) => {
+                    self.member.host.count(&format!("a report failed: {}", error.root_cause()));
+                    sleep(self.member.pause(failures, &error)).await;
+                    failures += 1;
+                }
+            }
+        }
+    }
+
+    fn announce(&self) {
+        self.wanted.update(|wanted| wanted + 1);
+        self.news.notify_one();
+    }
+
+    fn id(&self) -> String {
+        format!("host-{}:checkout:0", self.member.number)
+    }
+
+    fn zone(&self) -> &'static str {
+        ["a", "b"][self.member.number % 2]
+    }
+
+    fn report(&self) -> String {
+        let Self { environment_path, headers, boot_id, .. } = self;
+        let candidates = match self.candidate.get() {
+            None => r#""pending":[]"#.to_owned(),
+            Some((id, None)) => format!(r#""pending":[{id}]"#),
+            Some((id, Some(since))) => format!(
+                r#""changes":[{{"id":{id},"state":"applied","proven_ms":{}}}],"pending":[]"#,
+                since.elapsed().as_millis()
+            ),
+        };
+        let body = format!(
+            "{{\"boot_id\":\"{boot_id}\",\"sdk\":\"{SDK}\",\"applied_revision\":{},\
+             \"labels\":{{\"service\":\"checkout\",\"zone\":\"{}\"}},\"prefixes\":[\"{PREFIX}\"],{candidates},\
+             \"health\":{{\"state\":\"ok\"}}}}",
+            self.revision.get(),
+            self.zone()
+        );
+        format!(
+            "PUT {environment_path}/instances/{} HTTP/1.1\r\n{headers}Content-Type: application/json\r\n\
+             Content-Length: {}\r\n\r\n{body}",
+            self.id(),
+            body.len()
+        )
+    }
+
+    /// Sends a request to the node of the stream, or after failures to the next ones. Returns the pause that the node
+    /// asks for.
+    async fn send(&self, link: &mut Link, failures: usize, request: &str) -> Result<Duration> {
+        let node = (self.member.node.get() + failures) % self.member.host.addresses.len();
+        let sending = async {
+            let mut stream = match link.take().filter(|(at, stream)| *at == node && !stream.is_closed()) {
+                Some((_, stream)) => stream,
+                None => BufferedStream::new(self.member.dial(node).await?),
+            };
+            let pause = exchange(&mut stream, request, "guardian-report-after-ms:").await?;
+            stream.release();
+            *link = Some((node, stream));
+            Ok(pause)
+        };
+        timeout(REPORT_TIMEOUT, sending).await.map_err(|_| anyhow!("no response in {REPORT_TIMEOUT:?}"))?
+    }
+}
+
+/// Sends a request, and reads the head of a successful response. Returns the time in the header `name`, or zero.
+pub async fn exchange(stream: &mut BufferedStream, request: &str, name: &str) -> Result<Duration> {
+    let (mut ms, mut seconds, mut is_later) = (None, None, false);
+    let header = |line: &[u8]| {
+        ms = field(line, name).and_then(|value| value.parse().ok()).or(ms);
+        seconds = field(line, "retry-after:").and_then(|value| value.parse().ok()).or(seconds);
+        is_later |= field(line, "guardian-retry:") == Some("later");
+    };
+    let head = ResponseHead::request(stream, request.as_bytes(), header).await?;
+    if head.status < 300 {
+        return Ok(Duration::from_millis(ms.unwrap_or(0)));
+    }
+    let mut body = Vec::new();
+    head.read_body(stream, &mut body).await?;
+    let code = serde_json::from_slice::<Value>(&body)?["code"]
+        .as_str()
+        .context("a refusal without a code")?
+        .to_owned();
+    Err(Refusal {
+        status: head.status,
+        code,
+        later: is_later.then(|| Duration::from_secs(seconds.unwrap_or(0))),
+    }
+    .into())
+}
+
+/// Takes the instances out of the fleet, so that the next turn finds none of them lost or restarted.
+pub async fn say_goodbye(reporters: &[Rc<Reporter>]) -> Result<()> {
+    let mut tasks = JoinSet::new();
+    for first in 0..LEAVING {
+        let leaving: Vec<_> = reporters.iter().skip(first).step_by(LEAVING).cloned().collect();
+        tasks.spawn_local(async move {
+            let mut links: Vec<Link> = Vec::new();
+            for reporter in leaving {
+                let Reporter { member, environment_path, headers, boot_id, .. } = &*reporter;
+                let path = format!("{environment_path}/instances/{}?boot_id={boot_id}", reporter.id());
+                let request = format!("DELETE {path} HTTP/1.1\r\n{headers}\r\n");
+                links.resize_with(member.host.addresses.len(), || None);
+                reporter.send(&mut links[member.node.get()], 0, &request).await.context("say goodbye")?;
+            }
+            anyhow::Ok(())
+        });
+    }
+    tasks.join_all().await.into_iter().collect()
+}
