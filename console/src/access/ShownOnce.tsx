@@ -1,7 +1,7 @@
 // The dialog of a secret that the server shows only once. Until the secret is copied, nothing closes it without a question.
 import { useEffect, useState, type ReactElement, type ReactNode } from 'react';
 import { useActor } from '../api/session';
-import { Button } from '../ui/controls';
+import { Button, Copyable } from '../ui/controls';
 import { Dialog, closeDialog, showDialog } from '../ui/dialogs';
 import { Notice } from '../ui/states';
 
@@ -42,13 +42,13 @@ function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): React
   const actor = useActor();
   const isOwn = (owner ?? actor) === actor;
   const [isAsking, setAsking] = useState(owner !== undefined);
-  const [result, setResult] = useState('');
+  const [isCopied, setCopied] = useState(false);
   useEffect(() => {
     if (!isOwn) return discard();
     const copied = (): void => {
       if (!String(getSelection()).includes(text)) return;
       unsaved = undefined;
-      setResult('Copied');
+      setCopied(true);
     };
     const leaving = (event: Event): void => unsaved && event.preventDefault();
     document.addEventListener('copy', copied);
@@ -60,36 +60,18 @@ function ShownOnce({ secret, owner }: { secret: Secret; owner?: string }): React
       if (unsaved === secret) queueMicrotask(() => showDialog(<ShownOnce secret={secret} owner={actor} />));
     };
   }, [secret, text, actor, isOwn]);
-  const copy = async (): Promise<void> => {
-    try {
-      await navigator.clipboard.writeText(text);
-      unsaved = undefined;
-      setResult('Copied');
-    } catch {
-      setResult('Select the text to copy it');
-    }
+  const onCopied = (): void => {
+    unsaved = undefined;
+    setCopied(true);
   };
   const dismiss = (): void => (unsaved ? setAsking(true) : closeDialog());
-  const isQuestion = isAsking && result !== 'Copied';
+  const isQuestion = isAsking && !isCopied;
   if (!isOwn) return null;
   return (
     <Dialog title={title} kind={kind} onDismiss={dismiss}>
       <div className="stack">
         <Notice tone="warn">Copy it now. It is shown only once. {about}</Notice>
-        <div className="copyable">
-          <div className="row">
-            <strong>{label}</strong>
-            <span className="muted push" role="status">
-              {result}
-            </span>
-            <Button icon="copy" aria-label={`Copy ${label}`} onClick={() => void copy()}>
-              Copy
-            </Button>
-          </div>
-          <pre role="group" aria-label={label} tabIndex={0}>
-            {text}
-          </pre>
-        </div>
+        <Copyable label={label} text={text} isCopied={isCopied} onCopied={onCopied} />
         {below}
         <footer className="row" ref={isQuestion ? showQuestion : undefined}>
           {isQuestion && <strong role="alert">You have not copied it, and cannot see it again.</strong>}

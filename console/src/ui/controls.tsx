@@ -177,13 +177,22 @@ export function When({ at }: { at: string | number }): ReactElement {
   );
 }
 
+interface CopyableProps {
+  label: string;
+  text: string;
+  /** Whether the text was copied, with the button or in another way. */
+  isCopied?: boolean;
+  onCopied?: () => void;
+}
+
 /** Text to take elsewhere, such as a secret that is shown once. */
-export function Copyable({ label, text }: { label: string; text: string }): ReactElement {
+export function Copyable({ label, text, isCopied, onCopied }: CopyableProps): ReactElement {
   const [result, setResult] = useState('');
   const copy = async (): Promise<void> => {
     try {
       await navigator.clipboard.writeText(text);
       setResult('Copied');
+      onCopied?.();
     } catch {
       setResult('Select the text to copy it');
     }
@@ -193,7 +202,7 @@ export function Copyable({ label, text }: { label: string; text: string }): Reac
       <div className="row">
         <strong>{label}</strong>
         <span className="muted push" role="status">
-          {result}
+          {isCopied ? 'Copied' : result}
         </span>
         <Button icon="copy" aria-label={`Copy ${label}`} onClick={() => void copy()}>
           Copy
