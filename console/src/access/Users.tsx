@@ -5,7 +5,7 @@ import { request, type ApiRequest, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { duration } from '../rollout/plan';
 import { Badge, Button, Field, When } from '../ui/controls';
-import { announce, ask, closeDialog } from '../ui/dialogs';
+import { ask, conclude } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
@@ -109,8 +109,7 @@ function manage(user: Schemas['User'], isLocked: boolean): void {
       const call = choices[text('action')];
       if (typeof call !== 'object') return call?.();
       await send(call);
-      closeDialog();
-      announce(`${user.email} is changed.`);
+      await conclude(`${user.email} is changed.`);
     },
   });
 }

@@ -7,7 +7,7 @@ import { request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { createCredential } from '../sign-in/webauthn';
 import { Button, Copyable, Field, When } from '../ui/controls';
-import { announce, ask, closeDialog, type FormValues } from '../ui/dialogs';
+import { ask, conclude, type FormValues } from '../ui/dialogs';
 import { Section, Table } from '../ui/layout';
 import { Empty, Loaded } from '../ui/states';
 
@@ -97,8 +97,7 @@ function addKey(): void {
       const body = { name: values.text('name'), credential: await createCredential(options) };
       const { recovery_codes } = (await send(request('post', '/auth/security-keys', { body }))).body;
       if (recovery_codes.length > 0) return showRecoveryCodes(recovery_codes);
-      closeDialog();
-      announce('The key is added.');
+      await conclude('The key is added.');
     },
   });
 }

@@ -26,8 +26,9 @@ export const cache = new QueryClient({
   },
 });
 
-/** Reads again what is on the page, after a change. */
+/** Reads again what is on the page, after a change. What other pages have read is dropped, so none starts with it. */
 export function reload(): Promise<void> {
+  cache.removeQueries({ predicate: (query) => query.getObserversCount() === 0 });
   return cache.invalidateQueries({ predicate: ({ queryKey }) => queryKey[0] !== 'dry run' });
 }
 

@@ -8,7 +8,7 @@ import { Diffs, Gaps } from '../review/Effects';
 import { environmentsOf, gapsOf } from '../review/gaps';
 import { Stopped } from '../review/Stopped';
 import { At, Button, Checkbox, EnvironmentBadges, Field, Select } from '../ui/controls';
-import { Dialog, announce, closeDialog } from '../ui/dialogs';
+import { Dialog, announce, closeDialog, conclude } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { Failure, Notice } from '../ui/states';
 import { CODE_OPTION, variantOptions } from './Builder';
@@ -124,13 +124,13 @@ function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationP
         setIds((earlier) => [...earlier, id]);
       }
     },
-    onSuccess: () => {
-      closeDialog();
-      announce(`${counted(steps.length, 'step')} of ${place.key} ${steps.length === 1 ? 'is' : 'are'} scheduled.`);
+    onSuccess: () =>
+      conclude(`${counted(steps.length, 'step')} of ${place.key} ${steps.length === 1 ? 'is' : 'are'} scheduled.`),
+    onError: () => {
+      // The user may have closed the dialog meanwhile.
+      announce(`Not all steps of ${place.key} are scheduled.`);
+      void reload();
     },
-    // The user may have closed the dialog meanwhile.
-    onError: () => announce(`Not all steps of ${place.key} are scheduled.`),
-    onSettled: () => void reload(),
   });
   const impact = steps[0]?.result.impact;
   const warnings = new Set(steps.flatMap(({ result }) => result.impact?.warnings ?? []));

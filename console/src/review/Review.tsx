@@ -4,7 +4,6 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type MouseEvent, type ReactElement, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { useLocation } from 'wouter';
-import { reload } from '../api/queries';
 import { request, withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { send, useActor } from '../api/session';
 import { ApiError, hasCode, pause, type Reply } from '../api/transport';
@@ -14,7 +13,7 @@ import { LeftOut } from '../secrets/notices';
 import { changeHref } from '../shell/links';
 import { Button, Field } from '../ui/controls';
 import { Commands } from '../ui/CopyAs';
-import { Dialog, announce, closeDialog, goBack, showStep } from '../ui/dialogs';
+import { Dialog, closeDialog, conclude, goBack, showStep } from '../ui/dialogs';
 import { sentence } from '../ui/format';
 import { Failure, Loading, Notice } from '../ui/states';
 import { FIRST_CHOICE, type Choice } from './choice';
@@ -145,15 +144,13 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       const isStarting = way.choice.name === 'start';
       return { proposed, text: isStarting ? await start(proposed, key) : `The change is proposed as #${proposed.id}.` };
     },
-    onSuccess: ({ proposed, text }) => {
-      const here = location.href;
+    onSuccess: async ({ proposed, text }) => {
       last = undefined;
-      closeDialog();
-      announce(text);
+      await conclude(text);
+      const here = location.href;
       onDone?.();
       // The request's page takes the place of a page that `onDone` has opened.
       if (proposed) navigate(changeHref(proposed.project, proposed.id), { replace: location.href !== here });
-      void reload();
     },
     // A policy, a freeze, a contract or a rollout has begun since the dry run.
     onError: (error) =>

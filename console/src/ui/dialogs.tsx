@@ -2,6 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { useEffect, useId, useRef, useSyncExternalStore, type ReactElement, type ReactNode } from 'react';
 import { reload } from '../api/queries';
+import { pause } from '../api/transport';
 import { Button } from './controls';
 import { Failure } from './states';
 
@@ -82,6 +83,23 @@ export function announce(text: string): void {
   toast.set(only(<div className="toast">{text}</div>));
   clearTimeout(toastTimer);
   toastTimer = window.setTimeout(() => toast.set([]), TOAST_MS);
+}
+
+/** The longest wait for the page after a change. */
+const RELOAD_MS_MAX = 15_000;
+
+/**
+ * Ends the dialog that has made a change, once the page shows that change. A user who got the page back earlier would
+ * build the next change on the old version, and have a conflict with their own.
+ */
+export async function conclude(done: string): Promise<void> {
+  const own = dialog.get();
+  await Promise.race([reload(), pause(RELOAD_MS_MAX)]);
+  // The cache notifies the page from a timer.
+  await pause(0);
+  // Another dialog may be open by now.
+  if (dialog.get() === own) closeDialog();
+  announce(done);
 }
 
 export function Dialog({
@@ -183,10 +201,8 @@ interface Question extends Omit<FormProps, 'action' | 'beside' | 'children'> {
 export function ask({ title, content, action, done, ...form }: Question): void {
   const run = async (values: FormValues): Promise<void> => {
     await action(values);
-    void reload();
-    if (done === undefined) return;
-    closeDialog();
-    announce(done);
+    if (done === undefined) void reload();
+    else await conclude(done);
   };
   showDialog(
     <Dialog title={title}>
