@@ -132,9 +132,13 @@ test('under a policy, a bad request is undone in an emergency, and alerts lead o
   await button(page, 'Delete prod').click();
   await link(page.getByRole('dialog'), '#4 Another config').click();
   await expect(page.getByRole('dialog')).toBeHidden();
-  await page.goto(`${demo.url}/ui${root}`);
 
   for (const step of ['3/abort', '4/withdraw']) await demo.api('POST', `${root}/changes/${step}`);
-  for (const id of [1, 3, 4]) await button(page, `Acknowledge alert ${id}`).click();
+  await page.goto(`${demo.url}/ui${root}`);
+  for (const id of [1, 3, 4]) {
+    await button(page, `Acknowledge alert ${id}`).click();
+    // The other rows move when this one goes.
+    await expect(button(page, `Acknowledge alert ${id}`)).toBeHidden();
+  }
   await expect(attention(page)).toBeHidden();
 });

@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import type { Cluster } from './kit/cluster';
 import { ADMIN } from './kit/rollouts';
-import { button, confirm, downloaded, expect, field, link, openAs, test } from './kit/test';
+import { button, confirm, downloaded, expect, expectAnnounced, field, link, openAs, test } from './kit/test';
 
 /** A project whose `prod` inherits from `default`. It overrides `db`, which has a schema and a secret. */
 async function createProject(demo: Cluster, name: string) {
@@ -88,8 +88,7 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   await expect(changes).toContainText('"pool": 1.10');
   await expect(button(page, 'Import')).toBeDisabled();
   await field(page, 'Type imported to confirm the deletions').fill('imported');
-  await button(page, 'Import').click();
-  await expect(page.getByText('all.ndjson is imported.')).toBeVisible();
+  await expectAnnounced(page, 'all.ndjson is imported.', () => button(page, 'Import').click());
   expect(await content('db')).toBe(imported);
 
   await demo.api('PUT', `${root}/environments/prod/policy`, { approvals: 1 });

@@ -1,6 +1,18 @@
 // Nothing is lost or changed by looking, by a reload, or by a node that dies.
+import { setTimeout } from 'node:timers/promises';
 import { configPath } from './kit/cluster';
-import { button, confirm, expect, expectAccessible, field, link, openAs, replaceText, test } from './kit/test';
+import {
+  accepted,
+  button,
+  confirm,
+  expect,
+  expectAccessible,
+  field,
+  link,
+  openAs,
+  replaceText,
+  test,
+} from './kit/test';
 
 const EXACT =
   '{"z":1.0,"10":12345678901234567890,"2":[1e3,-0,0.10],"text":"r\\u00e9sum\\u00e9 \\/","no":"no","__proto__":{},"n":1}';
@@ -108,6 +120,35 @@ test('the matrix is live, and the history rolls back', async ({ page, demo }) =>
   expect((await demo.get('dev/live.value')).content).toEqual({ n: 1 });
 });
 
+test('on a slow network, each change builds on the one before it', async ({ page, demo }) => {
+  const root = '/projects/slow';
+  const config = `${root}/environments/default/configs/counter`;
+  await demo.api('POST', '/projects', { name: 'slow' });
+  await demo.api('PUT', `${config}?overwrite=true`, { content: { n: 1 } });
+  await openAs(page, demo, 'admin@localhost', `${root}/config?env=default&key=counter`);
+  await link(page, '1').click();
+  await field(page, 'n').fill('2');
+  await button(page, 'Review').click();
+  let isSlow = true;
+  await page.route(
+    (url) => url.pathname.includes(config),
+    async (route) => {
+      if (isSlow && route.request().method() === 'GET') await setTimeout(1500);
+      await route.continue();
+    },
+  );
+  await confirm(page, 'Save to default', 'Count');
+
+  // This does not wait: the page never shows the old version or the old value again.
+  const shown = await page.getByRole('main').innerText();
+  expect(shown).toContain('default v2');
+  expect(await link(page, '1').count()).toBe(0);
+  await button(page, 'Delete').click();
+  isSlow = false;
+  await confirm(page, 'Delete', 'Enough');
+  await expect(demo.api('GET', config)).rejects.toThrow('404');
+});
+
 test('a node that dies during a save gives one version', async ({ own, page }) => {
   await own.start(['--nodes', '1']);
   const path = '/projects/demo/environments/default/configs/counter';
@@ -168,6 +209,7 @@ test('several drafts are one change, which survives a conflict and starts again 
   await button(page, 'Review and propose 2 configs').click();
   await field(page, 'Message').fill('Move both');
   await expect(field(page, 'curl')).toContainText('"pin":<secret>');
+  await accepted(page);
   await demo.api('PUT', `${config('prod/db')}?overwrite=true&emergency=Test`, { content: { pool: 3 }, mode: 'merge' });
   await confirm(page, 'Propose');
   await expect(button(page, 'Review 2 configs')).toHaveAccessibleDescription('Edit db in prod first, or leave it out.');

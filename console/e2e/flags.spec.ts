@@ -106,6 +106,8 @@ test(
     const cells = page.getByRole('table', { name: 'Flags' }).getByRole('cell');
     await expect(cells).toContainText(['1 rule, then on', '3 rules, then 10% on, 90% off']);
     const toggle = page.getByRole('switch', { name: 'shop/banner in default' });
+    // Unlike a click, a key does not wait until the rights are checked.
+    await expect(toggle).toBeEnabled();
     await toggle.press('Space');
     await expect(page.getByRole('dialog')).toContainText('everyone gets the variant off, which is false');
     await confirm(page, 'Kill flag');

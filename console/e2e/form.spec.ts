@@ -222,7 +222,7 @@ class User {
 }
 
 test('random edits in the form save what was meant', { tag: '@firefox' }, async ({ page, demo }) => {
-  test.setTimeout(120_000 * CASES);
+  test.setTimeout(test.info().timeout * CASES);
   await demo.api('POST', '/projects', { name: 'typed' });
   await demo.api('POST', '/projects/typed/environments', { name: 'above', base: 'default' });
   await page.context().grantPermissions(['clipboard-write']);

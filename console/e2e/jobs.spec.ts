@@ -1,5 +1,17 @@
 // The jobs that users come for. Each starts at the matrix, and states the clicks that it takes.
-import { button, confirm, expect, expectAccessible, field, link, openAs, replaceText, test, type } from './kit/test';
+import {
+  accepted,
+  button,
+  confirm,
+  expect,
+  expectAccessible,
+  field,
+  link,
+  openAs,
+  replaceText,
+  test,
+  type,
+} from './kit/test';
 
 test('find a key by a value in it', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
   await openAs(page, demo, 'dara');
@@ -58,7 +70,7 @@ test('resolve a concurrent edit', { tag: '@firefox' }, async ({ page, otherPage,
   await link(page, '800').click();
   await type(field(page, 'timeout_ms'), '900');
   await button(page, 'Review').click();
-  await expect(page.getByText('The server accepts this change.')).toBeVisible();
+  await accepted(page);
 
   await openAs(otherPage, demo, 'chen', '/projects/shop/edit?env=base&key=identity.service');
   await field(otherPage, 'timeout_ms').fill('1000');
@@ -206,10 +218,15 @@ test('watch the leader die, and another take over', async ({ own, page, clicks }
   await own.start();
   await openAs(page, own, 'admin@localhost', '/projects/demo');
   await link(page, 'Cluster').click();
-  const first = await own.leader();
-  if (!first) throw new Error('there is no leader');
   const leaders = page.getByRole('row').filter({ has: page.getByText('leader', { exact: true }) });
-  await expect(leaders).toContainText(first.name);
+  // A busy machine can cause an election at any time, so both sides are read anew.
+  let first = own.served;
+  const showsLeader = async () => {
+    const [leader, rows] = [await own.leader(), await leaders.allInnerTexts()];
+    first = leader ?? first;
+    return leader !== undefined && rows.length === 1 && rows.join().includes(leader.name);
+  };
+  await expect.poll(showsLeader).toBe(true);
   expect(await clicks()).toBe(1);
   // An election since the start may have made the console's own node the leader.
   if (first === own.served)

@@ -139,6 +139,8 @@ test('a new project gets an environment, a config and an inferred schema', async
   await button(page, 'Create project').click();
   const pages = page.getByRole('navigation', { name: 'Project' }).getByRole('link');
   await expect(pages).toHaveText(['Get started', 'Configs', 'Flags', 'Access', 'Settings']);
+  // The next dialog offers the environments that the console has read.
+  await expect(page.locator('.steps .environment')).toHaveText(['base', 'dev', 'staging', 'prod']);
   await link(page, 'Configs').click();
   await button(page, 'New environment').click();
   await field(page, 'Name').fill('canary');

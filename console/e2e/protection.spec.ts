@@ -7,7 +7,17 @@ import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Cluster } from './kit/cluster';
-import { button, confirm, expect, expectAccessible, field, link, openAs, test as base } from './kit/test';
+import {
+  button,
+  confirm,
+  expect,
+  expectAccessible,
+  expectAnnounced,
+  field,
+  link,
+  openAs,
+  test as base,
+} from './kit/test';
 
 interface Receiver {
   /** Makes it refuse every further message. */
@@ -174,8 +184,7 @@ test('a webhook is tested, redelivers, and is changed, paused, rotated and delet
   await button(page, /^Skip msg_/)
     .first()
     .click();
-  await button(page, 'Skip the event').click();
-  await expect(page.getByText('The event is skipped.')).toBeVisible();
+  await expectAnnounced(page, 'The event is skipped.', () => button(page, 'Skip the event').click());
 
   await button(page, 'Change').click();
   await field(page, 'alert.*').check();

@@ -1,6 +1,6 @@
 // Reviews that never mislead: what they cannot show, promotions, and choices that must last.
 import { ADMIN, createProject, group, reviewItems, rollout, test } from './kit/rollouts';
-import { button, confirm, expect, field, link, openAs } from './kit/test';
+import { button, confirm, expect, expectAnnounced, field, link, openAs } from './kit/test';
 
 test('a conflict is decided for its key alone, and an undone promotion is applied again', async ({ page, demo }) => {
   const root = '/projects/promoted';
@@ -29,8 +29,7 @@ test('a conflict is decided for its key alone, and an undone promotion is applie
   await page.keyboard.press('Enter');
   await expect(field(page, 'Message')).toHaveValue('More of b');
   await expect(group(page, 'Keys that stay')).toContainText('a: you chose to keep the values of prod');
-  await confirm(page, 'Promote');
-  await expect(page.getByText('Promoted 1 key from staging to prod.')).toBeVisible();
+  await expectAnnounced(page, 'Promoted 1 key from staging to prod.', () => confirm(page, 'Promote'));
   expect([await replicas('a'), await replicas('b')]).toEqual([9, 4]);
 
   await expect(key('b')).toBeHidden();

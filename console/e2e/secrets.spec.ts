@@ -93,10 +93,11 @@ test('a secret is masked on every page, and a promotion leaves it out', async ({
 test('a secret is revealed for a moment, and a value is made secret and plain', async ({ page, demo }) => {
   const { at, revealed } = await createProject(demo, 'revealed');
   const traces = await recordTraces(page);
-  await page.clock.install();
+  // The clock can only be paused at a later time, so it starts further back than a test can take.
+  await page.clock.install({ time: Date.now() - 2 * test.info().timeout });
   await openAs(page, demo, 'ana', at('default'));
   await expect(button(page, 'Reveal /password')).toBeEnabled();
-  await page.clock.pauseAt(Date.now() + 60_000);
+  await page.clock.pauseAt(Date.now());
   for (const hide of [
     () => button(page, 'Hide /password').click(),
     () => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange'))),

@@ -5,7 +5,18 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TOTP } from 'otpauth';
 import { PROGRAM, ROOT, freePorts } from './kit/cluster';
-import { button, confirm, expect, expectAccessible, field, link, openAs, signInWithPassword, test } from './kit/test';
+import {
+  button,
+  confirm,
+  expect,
+  expectAccessible,
+  field,
+  link,
+  openAs,
+  settled,
+  signInWithPassword,
+  test,
+} from './kit/test';
 
 test('the link of guardian dev signs in once, and is in no log', async ({ page, otherPage, own }) => {
   await own.start(['--nodes', '1']);
@@ -213,6 +224,8 @@ test('an API key works while the identity database is away', async ({ own, page 
     expect(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage, document.cookie]))).not.toContain(
       own.dev.api_key,
     );
+    // What is still loading now would never end.
+    await settled(page);
     await page.route('**/api/**', () => undefined);
   } finally {
     node.kill('SIGKILL');

@@ -74,10 +74,26 @@ export async function replaceText(editor: Locator, text: string): Promise<void> 
   await editor.page().keyboard.insertText(text);
 }
 
-/** Finishes an open review with a message and a click. */
+/** Expects that an action leads to a confirmation. The page records it, because it is shown only for a few seconds. */
+export async function expectAnnounced(page: Page, text: string, action: () => Promise<void>): Promise<void> {
+  const shown = await page.locator('#root > [role=status]').evaluateHandle((outlet: HTMLElement) => {
+    const texts: string[] = [];
+    new MutationObserver(() => texts.push(outlet.innerText)).observe(outlet, { childList: true });
+    return texts;
+  });
+  await action();
+  await expect.poll(() => shown.jsonValue()).toContain(text);
+}
+
+/** Waits until the dry run of an open review has succeeded. */
+export async function accepted(page: Page): Promise<void> {
+  await expect(page.getByRole('dialog').getByText('The server accepts this change.')).toBeVisible();
+}
+
+/** Finishes an open review with a message and a click. The page then shows the change. */
 export async function confirm(page: Page, submit: string, message?: string): Promise<void> {
   const dialog = page.getByRole('dialog');
-  await expect(dialog.getByText('The server accepts this change.')).toBeVisible();
+  await accepted(page);
   if (message !== undefined) await type(field(dialog, 'Message'), message);
   await button(dialog, submit).click();
   await expect(dialog).toBeHidden();
