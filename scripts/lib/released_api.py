@@ -3,6 +3,7 @@ import http.client
 import json
 import time
 from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -20,6 +21,12 @@ def wait(what: str, done: Callable[[], bool], pause_s: float = 0.05) -> None:
         if time.monotonic() > until:
             raise SystemExit(f"{what}: not within {WAIT_S} s")
         time.sleep(pause_s)
+
+
+def side_by_side(*steps: Callable[[], object]) -> None:
+    with ThreadPoolExecutor(len(steps)) as pool:
+        for result in [pool.submit(step) for step in steps]:
+            result.result()
 
 
 def omit(text: str, members: Sequence[str]) -> str:

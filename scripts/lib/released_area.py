@@ -46,12 +46,18 @@ class Area(ABC):
         body = {"operations": [put_operation(key, content)], "message": f"change {key}", **members}
         return int(self.send("POST", "/changes", body, headers)["id"])
 
+    def approve_as(self, headers: Headers, change: int) -> int:
+        digest = self.send("GET", f"/changes/{change}?brief=true")["digest"]
+        self.send("POST", f"/changes/{change}/approvals", {"digest": digest}, headers)
+        return change
+
     def wait_for(self, path: str, member: str, value: Any) -> None:
         wait(f"{self.path}{path} has the {member} {value}", lambda: self.send("GET", path).get(member) == value, 0.1)
 
     def record_changes(self) -> None:
         for change in self.send("GET", "/changes")["items"]:
-            is_closed = change["state"] not in ("open", "rolling")
+            is_guarded = (change.get("guard") or {}).get("state") == "watching"
+            is_closed = change["state"] not in ("open", "rolling") and not is_guarded
             # The progress of a rollout depends on reports, which are only in memory.
             without = COMPUTED if is_closed else (*COMPUTED, "rollout")
             self.api.record(f"{self.path}/changes/{change['id']}", lasting=is_closed, restored=is_closed,

@@ -1,11 +1,9 @@
 """What format 3 adds to the released data, in the order in which it is written."""
 import hashlib
 import json
-from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from released_api import Api, bearer, wait
+from released_api import Api, bearer, side_by_side, wait
 from released_area import Area
 from released_documents import Documents, Losses, Secrets
 from released_integrations import RECEIVER_ADDRESS, Enrolment, Webhooks, start_receiver
@@ -15,12 +13,6 @@ from released_reviews import Contracts, FailedCheck, FleetAlerts, Reviews, Rollo
 from released_users import PASSWORD, Administrator, anonymous, create_user, sign_in
 
 ORIGIN = "http://localhost"
-
-
-def side_by_side(*steps: Callable[[], object]) -> None:
-    with ThreadPoolExecutor(len(steps)) as pool:
-        for result in [pool.submit(step) for step in steps]:
-            result.result()
 
 
 class Format3:

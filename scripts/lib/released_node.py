@@ -45,9 +45,9 @@ class Node:
         return subprocess.Popen([self.program, "server", "--config", self.folder / "guardian.toml", *options],
                                 env=environment)
 
-    def start(self) -> None:
-        """Starts the node at the real time."""
-        self.process = self.spawn()
+    def start(self, environment: dict[str, str] | None = None) -> None:
+        """Starts the node, by default at the real time."""
+        self.process = self.spawn(environment)
         wait("the node is ready again", self.is_settled)
 
     def stop(self) -> None:

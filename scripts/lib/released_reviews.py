@@ -22,9 +22,7 @@ class Reviews(Area):
         self.approver, self.leaver = approver, leaver
 
     def approve(self, change: int, headers: Headers | None = None) -> int:
-        digest = self.send("GET", f"/changes/{change}?brief=true")["digest"]
-        self.send("POST", f"/changes/{change}/approvals", {"digest": digest}, headers or self.approver.headers)
-        return change
+        return self.approve_as(headers or self.approver.headers, change)
 
     def fill(self) -> None:
         self.send("POST", "/schemas", {"name": "port", "schema": {"type": "integer"}})
