@@ -1,12 +1,15 @@
 //! Data that released programs wrote opens whole in this program. See README.md in this folder.
 
 mod archive;
+mod area;
 mod compare;
 mod format_3;
+mod format_4;
 mod keys;
 mod migrated;
 mod node;
 mod opening;
+mod receiver;
 mod thresholds;
 mod users;
 mod writes;

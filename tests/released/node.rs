@@ -87,7 +87,13 @@ impl UpgradedNode {
 
     /// Starts the node, and waits until it is ready and the audit has all its changes.
     pub async fn start(&self) {
-        self.node.spawn_under(&[], &clock(self.clock_offset_s)).expect("the node can be started");
+        self.start_with(&[]).await;
+    }
+
+    /// As [`Self::start`], with further environment variables.
+    pub async fn start_with(&self, variables: &[(&str, String)]) {
+        let variables = [&clock(self.clock_offset_s), variables].concat();
+        self.node.spawn_under(&[], &variables).expect("the node can be started");
         let admin = self.admin();
         until("the node is ready", DEADLINE, async || {
             assert!(self.node.is_up(), "the node exited");

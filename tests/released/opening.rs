@@ -3,7 +3,7 @@
 use crate::archive::{Archive, run};
 use crate::compare::check_responses;
 use crate::node::UpgradedNode;
-use crate::{format_3, users, writes};
+use crate::{format_3, format_4, users, writes};
 use domain::FORMAT_VERSION_MAX;
 use std::collections::BTreeSet;
 use testkit::workspace;
@@ -15,8 +15,11 @@ async fn check_upgrade(node: &UpgradedNode) {
     check_responses(node, exchanges.iter(), "after the start").await;
     users::check_passwords(node).await;
     users::use_single_use_credentials(node).await;
-    if node.archive.manifest.format_version >= 3 {
-        Box::pin(format_3::use_capabilities(node)).await;
+    let format_version = node.archive.manifest.format_version;
+    match format_version {
+        3 => Box::pin(format_3::use_capabilities(node)).await,
+        4 => Box::pin(format_4::use_capabilities(node)).await,
+        _ => {}
     }
     writes::check_writes(node, 1).await;
     writes::wait_for_pruning(node).await;
@@ -24,13 +27,21 @@ async fn check_upgrade(node: &UpgradedNode) {
 
     admin.post("/api/v1/cluster/activation").send().await.is(200);
     node.stop().await;
-    node.start().await;
+    if format_version == 4 {
+        format_4::start_with_security_webhook(node).await;
+    } else {
+        node.start().await;
+    }
     let cluster = admin.get("/api/v1/cluster").send().await.is(200).json();
     assert_eq!(cluster["active_version"], FORMAT_VERSION_MAX);
     users::check_passwords(node).await;
     writes::check_writes(node, 2).await;
     writes::wait_for_pruning(node).await;
     check_responses(node, lasting(), "after the activation and a restart").await;
+    if format_version == 4 {
+        // An erasure changes recorded responses, so it comes last.
+        format_4::erase_user(node).await;
+    }
     let audit = admin.get("/api/v1/audit/verification").send().await.is(200).json();
     assert_eq!(audit["intact"], true, "{audit}");
 }
@@ -67,6 +78,8 @@ archives! {
     format_2_opens_with_postgres = "d344a6c2-postgres",
     format_3_opens_with_sqlite = "0.2.0-sqlite",
     format_3_opens_with_postgres = "0.2.0-postgres",
+    format_4_opens_with_sqlite = "0.3.0-sqlite",
+    format_4_opens_with_postgres = "0.3.0-postgres",
 }
 
 async fn check_backup(name: &str) {
@@ -83,6 +96,11 @@ async fn a_backup_of_format_2_is_restored() {
 #[tokio::test]
 async fn a_backup_of_format_3_is_restored() {
     check_backup("0.2.0-sqlite").await;
+}
+
+#[tokio::test]
+async fn a_backup_of_format_4_is_restored() {
+    check_backup("0.3.0-sqlite").await;
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Stored secrets are revealed and stay sealed, a stored flag is evaluated, and purged versions are not reused.
 
-use super::area::ArchivedArea;
+use crate::area::ArchivedArea;
 use serde_json::json;
 
 pub async fn use_secrets(area: &ArchivedArea<'_>) {

@@ -1,6 +1,6 @@
 //! Stored hosts, join tokens and trust rules give the access that they gave before.
 
-use super::area::ArchivedArea;
+use crate::area::ArchivedArea;
 use crate::keys::{ED25519, jwt, key_pair};
 use crate::users::post;
 use serde_json::{Value, json};

@@ -1,14 +1,13 @@
 //! Uses what format 3 added to the archives. `scripts/lib/released_format_3.py` wrote it.
 
 mod accounts;
-mod area;
 mod documents;
 mod enrolment;
 mod reviews;
 mod webhooks;
 
+use crate::area::ArchivedArea;
 use crate::node::UpgradedNode;
-use area::ArchivedArea;
 
 /// Works once for each node.
 pub async fn use_capabilities(node: &UpgradedNode) {

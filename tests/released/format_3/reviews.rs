@@ -1,10 +1,9 @@
 //! Stored policies and contracts still refuse changes, and stored requests and rollouts reach their ends.
 
-use super::area::ArchivedArea;
+use crate::area::ArchivedArea;
 use crate::node::DEADLINE;
-use crate::users::{client, sign_in};
 use serde_json::json;
-use testkit::{Answer, until};
+use testkit::until;
 
 pub async fn check_policies(area: &ArchivedArea<'_>) {
     area.put("default", "new", &json!(1)).await.refused(409, "approval_required");
@@ -18,15 +17,15 @@ pub async fn check_policies(area: &ArchivedArea<'_>) {
 }
 
 pub async fn apply_requests(area: &ArchivedArea<'_>) {
-    let (pia, root) = (user(area, "pia").await, user(area, "root").await);
+    let (pia, root) = (area.as_user("pia").await, area.as_user("root").await);
     area.step("approved", "apply").await.is(200);
     area.step("stale", "apply").await.refused(409, "change_stale");
     area.step("later", "apply").await.refused(409, "change_not_due");
     area.step("unapproved", "apply").await.refused(409, "approval_required");
     // Pia has rotated the API key of the author.
-    approve(&pia, "by_rotated_key").await.refused(403, "self_approval");
+    pia.approve("by_rotated_key").await.refused(403, "self_approval");
     for handle in ["open", "by_rotated_key", "schema", "policy"] {
-        approve(&root, handle).await.is(200);
+        root.approve(handle).await.is(200);
         assert_eq!(area.step(handle, "apply").await.is(200).json()["state"], "applied");
     }
     for key in ["approved", "open"] {
@@ -86,15 +85,4 @@ pub async fn check_contracts(area: &ArchivedArea<'_>) {
     for key in ["kept", "resumed", "waived"] {
         area.put("default", key, &json!(6)).await.refused(422, "contract_violated");
     }
-}
-
-async fn user<'a>(area: &ArchivedArea<'a>, name: &str) -> ArchivedArea<'a> {
-    let password = &area.node.archive.manifest.credentials.password;
-    area.through(client(area.node, &sign_in(area.node, &format!("{name}@example.org"), password).await))
-}
-
-async fn approve(area: &ArchivedArea<'_>, handle: &str) -> Answer {
-    let change = area.change(handle);
-    let body = json!({ "digest": area.get(&change).await["digest"] });
-    area.project.client.post(&area.project.path(&format!("{change}/approvals"))).json(&body).send().await
 }

@@ -1,6 +1,7 @@
 //! A project of an archive that has one area of capabilities.
 
 use crate::node::{DEADLINE, UpgradedNode};
+use crate::users::{client, sign_in};
 use serde_json::{Value, json};
 use testkit::{Answer, Project, TestClient, until};
 
@@ -28,6 +29,12 @@ impl<'a> ArchivedArea<'a> {
         self.through(self.node.admin().with_key(token.as_str().expect("a token")))
     }
 
+    /// Through a new session of the user `NAME@example.org`.
+    pub async fn as_user(&self, name: &str) -> Self {
+        let password = &self.node.archive.manifest.credentials.password;
+        self.through(client(self.node, &sign_in(self.node, &format!("{name}@example.org"), password).await))
+    }
+
     /// The path of the change request with this handle.
     pub fn change(&self, handle: &str) -> String {
         format!("/changes/{}", self.handles[handle])
@@ -46,9 +53,22 @@ impl<'a> ArchivedArea<'a> {
         self.post(&format!("{}/{step}", self.change(handle))).await
     }
 
+    pub async fn approve(&self, handle: &str) -> Answer {
+        let change = self.change(handle);
+        let body = json!({ "digest": self.get(&change).await["digest"] });
+        self.project.client.post(&self.project.path(&format!("{change}/approvals"))).json(&body).send().await
+    }
+
     pub async fn put(&self, environment: &str, key: &str, content: &Value) -> Answer {
         let path = self.project.path(&format!("/environments/{environment}/configs/{key}?overwrite=true"));
         self.project.client.put(&path).json(&json!({ "content": content })).send().await
+    }
+
+    /// The alerts of a kind, the newest first.
+    pub async fn alerts(&self, kind: &str) -> Vec<Value> {
+        let mut alerts = self.project.all(&self.project.path("/alerts")).await;
+        alerts.retain(|alert| alert["kind"] == kind);
+        alerts
     }
 
     pub async fn wait_for(&self, path: &str, member: &str, value: &Value) {
