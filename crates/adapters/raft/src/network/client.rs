@@ -1,5 +1,5 @@
-//! The client through which openraft calls a peer. openraft sets the time limit of every call; appends get extra time
-//! for their size. The append stream carries one request at a time and is dropped after any failure.
+//! The client through which openraft calls a peer. openraft sets the time limit of every call except appends, whose
+//! limit grows with their size. The append stream carries one request at a time and is dropped after any failure.
 
 use std::future::Future;
 use std::time::Duration;
@@ -24,6 +24,9 @@ use crate::type_config::{LogEntry, NodeId, PeerInfo, RaftSnapshot, TypeConfig, V
 
 type RpcError = RPCError<TypeConfig>;
 
+/// Time limit of an append without entries. openraft proposes less than one heartbeat interval, so a member with a longer
+/// round trip or flush would never acknowledge anything.
+const APPEND_TIMEOUT: Duration = Duration::from_secs(1);
 /// The lowest supported rate at which a follower receives and flushes entries, in bytes per millisecond (1 MB/s).
 const APPEND_BYTES_PER_MS_MIN: u64 = 1000;
 
@@ -111,9 +114,8 @@ impl PeerNetwork {
     async fn append(
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
-        option: &RPCOption,
     ) -> Result<(AppendResult<TypeConfig>, bool), RpcError> {
-        let limit = option.soft_ttl() + transfer_time(&rpc.entries);
+        let limit = APPEND_TIMEOUT + transfer_time(&rpc.entries);
         let late = self.timeout(RPCTypes::AppendEntries, limit);
         let (heartbeat, range, began) = (rpc.entries.is_empty(), AppendRange::from(&rpc), Instant::now());
         let before = self.peers.acknowledged(self.target, rpc.vote);
@@ -149,8 +151,8 @@ impl PeerNetwork {
     }
 }
 
-/// The extra time that an append gets for its entries. openraft's time limit is shorter than one heartbeat interval,
-/// whatever the size. A large entry would time out at every attempt, and no later write could be committed.
+/// The extra time that an append gets for its entries. Without it, a large entry could time out at every attempt, and no
+/// later write would be committed.
 fn transfer_time(entries: &[LogEntry]) -> Duration {
     let bytes = |entry: &LogEntry| match &entry.payload {
         EntryPayload::Normal(payload) => payload.command.len() as u64,
@@ -179,17 +181,17 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
     async fn append_entries(
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
-        option: RPCOption,
+        _: RPCOption,
     ) -> Result<AppendResult<TypeConfig>, RpcError> {
         let (vote, leader_commit, heartbeat) = (rpc.vote, rpc.leader_commit, rpc.entries.is_empty());
-        let (response, regressed) = self.append(rpc, &option).await?;
+        let (response, regressed) = self.append(rpc).await?;
         // Tells the member what it has lost: at once, and with every heartbeat in case it restarts.
         if (regressed || heartbeat)
             && let Some(lost) = self.peers.acknowledged(self.target, vote).lost
         {
             let notice =
                 AppendEntriesRequest { vote, prev_log_id: Some(lost), entries: Vec::new(), leader_commit };
-            if let Err(error) = self.append(notice, &option).await {
+            if let Err(error) = self.append(notice).await {
                 tracing::debug!(member = self.name, %error, "member not told of its lost entries");
             }
         }

@@ -27,6 +27,8 @@ use crate::type_config::{LogId, NodeId, PeerInfo, RaftSnapshot, TypeConfig, Vote
 pub(super) const CLUSTER: &str = "test-1";
 /// The node whose status is that of the first release.
 pub(super) const FIRST_RELEASE_NODE: NodeId = 27;
+/// The node that needs two heartbeat intervals for each append.
+pub(super) const DISTANT_NODE: NodeId = 28;
 
 pub(super) struct Ca {
     issuer: Issuer<'static, KeyPair>,
@@ -123,6 +125,9 @@ impl PeerHandler for Echo {
     }
 
     async fn check_leader(&self, _: Vote, _: &[LogId]) -> std::io::Result<()> {
+        if self.0 == DISTANT_NODE {
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
         Ok(())
     }
 

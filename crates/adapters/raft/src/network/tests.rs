@@ -10,7 +10,7 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::metrics::Wait;
 use tokio::time::Instant;
 
-use super::fixture::{Ca, Node, name, pair, soon, write};
+use super::fixture::{Ca, DISTANT_NODE, Node, name, pair, soon, write};
 use super::{ANY_NODE, ForwardError, PeerError, PeerTls, Peers, Tcp, TlsError};
 use crate::type_config::{PeerInfo, TypeConfig};
 
@@ -363,4 +363,16 @@ async fn an_entry_that_takes_longer_than_a_heartbeat_is_replicated() {
         .metrics(is_acknowledged, "the large entry")
         .await
         .expect("acknowledged");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_whose_round_trip_is_longer_than_a_heartbeat_gets_entries() {
+    let ca = Ca::new();
+    let (leader, distant) = (Node::start(&ca, 1).await, Node::start(&ca, DISTANT_NODE).await);
+    leader.raft.initialize(BTreeMap::from([(1, leader.info())])).await.expect("a new cluster");
+    write(&leader, "first".to_owned()).await;
+    leader.raft.add_learner(DISTANT_NODE, distant.info(), false).await.expect("a learner");
+    let applied = Some(leader.machine.applied_index());
+    wait(&distant).applied_index_at_least(applied, "caught up").await.expect("applied");
+    assert_eq!(distant.machine.count(), 1);
 }
