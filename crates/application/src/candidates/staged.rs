@@ -8,7 +8,9 @@ use crate::layers::{Merger, ResolvedConfig, present};
 use crate::ports::{Clock, View};
 use crate::request::{Page, PageRequest, RequestContext};
 use domain::access::authorize;
-use domain::{ChangeRequest, ConfigId, ConfigKey, EnvironmentId, Permission, Resource, ReviewOutcome};
+use domain::{
+    ChangeRequest, CohortTag, ConfigId, ConfigKey, EnvironmentId, Permission, Resource, ReviewOutcome,
+};
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::{Arc, PoisonError};
@@ -46,6 +48,18 @@ impl Candidates {
         environment: &EnvironmentId,
         covers: impl Fn(&ConfigKey) -> bool,
     ) -> Result<StagedConfigs, Error> {
+        self.staged_again(ctx, view, environment, covers, &mut None).await
+    }
+
+    /// As [`Self::staged`], for a caller that asks often. `tag` keeps the hash of its name.
+    pub(crate) async fn staged_again(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        environment: &EnvironmentId,
+        covers: impl Fn(&ConfigKey) -> bool,
+        tag: &mut Option<CohortTag>,
+    ) -> Result<StagedConfigs, Error> {
         let mut staged = Vec::new();
         let Some(instance) = ctx
             .instance
@@ -54,7 +68,8 @@ impl Candidates {
         else {
             return Ok(StagedConfigs(staged));
         };
-        let tag = domain::CohortTag::of_instance(&environment.name, &ctx.actor, &instance.name);
+        let tag =
+            *tag.get_or_insert_with(|| CohortTag::of_instance(&environment.name, &ctx.actor, &instance.name));
         let is_in_cohort = |one: &&ChangeRequest| {
             one.covers(tag, &instance.name, &instance.labels, instance.is_enrolled)
                 || domain::is_cohort_ignored()

@@ -1,6 +1,7 @@
 //! Reading the replicated state and the archive.
 
 use super::{ChangeQuery, ChangeSignal, Changes, ConsensusError};
+use crate::key_filter::KeyFilter;
 use async_trait::async_trait;
 use domain::{
     AuditEntry, ConfigId, ConfigRevision, EnvironmentId, Revision, SchemaId, SchemaRevision, SchemaVersion,
@@ -67,6 +68,11 @@ pub trait StateReader: Send + Sync {
     /// A signal for a watcher of an environment. Views taken after this call contain all earlier changes; the signal
     /// reports all later changes.
     fn follow(&self, environment: &EnvironmentId) -> Box<dyn ChangeSignal>;
+
+    /// As [`Self::follow`], but the signal may leave out changes to other configs than those of the filter.
+    fn follow_keys(&self, environment: &EnvironmentId, _filter: &KeyFilter) -> Box<dyn ChangeSignal> {
+        self.follow(environment)
+    }
 }
 
 /// The archive could not be read because of a disk error on this node.

@@ -115,7 +115,7 @@ impl Watches {
             secrets: self.secrets.clone(),
             candidates: self.candidates.clone(),
             ctx: ctx.clone(),
-            signal: self.replica.state.follow(&environment),
+            signal: self.replica.state.follow_keys(&environment, &filter),
             staged: None,
             silent: (!takes_part).then(|| self.fleet.watching(&environment)),
             environment,

@@ -11,7 +11,7 @@ use crate::fleet::WatcherMark;
 use crate::key_filter::KeyFilter;
 use crate::ports::{ChangePosition, ChangeQuery, ChangeSignal, Changes, Consistency, Freshness, View};
 use crate::request::{RequestContext, yield_now};
-use domain::{ConfigKey, ConfigRevision, Content, EnvironmentId, Permission, Revision};
+use domain::{CohortTag, ConfigKey, ConfigRevision, Content, EnvironmentId, Permission, Revision};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
@@ -62,6 +62,8 @@ pub struct StateWatch {
     /// The permission for secrets, while the reader lacks it. An API key can gain it.
     lacking: Option<Permission>,
     transfer: Option<StateTransfer>,
+    /// The reader's name in cohorts, once a rollout has needed it.
+    tag: Option<CohortTag>,
     is_urgent: bool,
     is_leaderless: bool,
     _silent: Option<WatcherMark>,
@@ -129,7 +131,7 @@ impl Watches {
         let mut watch = StateWatch {
             watches: self.clone(),
             ctx: ctx.clone(),
-            signal: self.replica.state.follow(&environment),
+            signal: self.replica.state.follow_keys(&environment, &filter),
             created_at: present.revision,
             opened_at: (view.state.revision(), view.stale_for_ms),
             mark: StateMark {
@@ -142,6 +144,7 @@ impl Watches {
             is_full_due: after.is_none(),
             lacking: lacks_permission.then_some(Permission::SecretRead),
             transfer: None,
+            tag: None,
             is_urgent: false,
             is_leaderless: false,
             _silent: (!takes_part).then(|| self.fleet.watching(&environment)),
@@ -223,9 +226,10 @@ impl StateWatch {
 
     /// Begins the way from the reader's state to that of the view.
     async fn begin(&mut self, view: &View) -> Result<StateTransfer, Error> {
-        let Self { watches, ctx, environment, filter, .. } = self;
+        let Self { watches, ctx, environment, filter, tag, .. } = self;
         let staged =
-            Box::pin(watches.candidates.staged(ctx, view, environment, |key| filter.covers(key))).await?;
+            Box::pin(watches.candidates.staged_again(ctx, view, environment, |key| filter.covers(key), tag))
+                .await?;
         let has_key_again =
             self.mark.lacks_root_key && Box::pin(watches.secrets.has_key(view, &environment.project)).await;
         self.is_urgent = !staged.all().is_empty()

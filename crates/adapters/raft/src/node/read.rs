@@ -4,6 +4,7 @@ use super::RaftNode;
 use super::timing::{CATCH_UP_TIMEOUT, FIRST_CONTACT_TIMEOUT, READ_TIMEOUT};
 use crate::observe::child_span;
 use crate::store::LiveArchive;
+use application::KeyFilter;
 use application::ports::{ChangeSignal, ConsensusError, Consistency, Freshness, StateReader, View};
 use async_trait::async_trait;
 use domain::EnvironmentId;
@@ -39,7 +40,11 @@ impl StateReader for RaftNode {
     }
 
     fn follow(&self, environment: &EnvironmentId) -> Box<dyn ChangeSignal> {
-        self.shared.store.follow(environment)
+        self.follow_keys(environment, &KeyFilter::default())
+    }
+
+    fn follow_keys(&self, environment: &EnvironmentId, filter: &KeyFilter) -> Box<dyn ChangeSignal> {
+        self.shared.store.follow(environment, filter)
     }
 }
 

@@ -6,6 +6,7 @@
 //! changes of several seconds.
 
 mod archive;
+mod audience;
 mod audit_chain;
 mod backlog;
 pub mod backup;
@@ -42,6 +43,7 @@ use crate::observe::Observer;
 #[cfg(feature = "simulation")]
 use crate::planted_faults::{Fault, is};
 use crate::type_config::{LogId, StoredMembership};
+use application::KeyFilter;
 use application::ports::ChangeSignal;
 use arc_swap::ArcSwap;
 use backlog::NewRows;
@@ -151,15 +153,14 @@ impl Store {
         self.progress.subscribe()
     }
 
-    /// A signal for a watcher of an environment.
-    pub fn follow(&self, environment: &EnvironmentId) -> Box<dyn ChangeSignal> {
-        Box::new(self.signals.follow(environment, || self.published().state.revision()))
+    /// A signal for a watcher of these keys of an environment.
+    pub fn follow(&self, environment: &EnvironmentId, filter: &KeyFilter) -> Box<dyn ChangeSignal> {
+        Box::new(self.signals.follow(environment, filter, || self.published().state.revision()))
     }
 
     /// Waits for pending changes and notifies their watchers. Must be called in a loop.
     pub async fn wake_followers(&self) {
-        self.signals.due().await;
-        self.signals.wake();
+        self.signals.wake().await;
     }
 
     /// Notifies all watchers that no more changes will come.

@@ -2,20 +2,20 @@
 //! environments. The applier only records the affected environments; a separate task notifies the watchers, because
 //! there may be ten thousand watchers.
 
-use application::ports::ChangeSignal;
-use async_trait::async_trait;
+use super::audience::{Audience, GROUP_MAX, GroupTurn, RECENT_KEYS_MAX, Signal};
+use application::KeyFilter;
 use domain::{
-    Commit, ConfigTombstone, EnvironmentId, EnvironmentName, Event, NewConfigVersion, NewEnvironmentVersion,
-    NewKeySecret, ProjectName, Revision, State,
+    Commit, ConfigKey, ConfigTombstone, EnvironmentId, EnvironmentName, Event, NewConfigVersion,
+    NewEnvironmentVersion, NewKeySecret, ProjectName, Revision, State,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use tokio::sync::{Notify, watch};
+use tokio::sync::Notify;
 
 /// When the number of tracked environments exceeds this limit, those without watchers are removed.
 const LEFT_OVER_MAX: usize = 1024;
 
-/// The watched environments, each with the revision of its last change. Cleared when the node stops.
+/// The watched environments, each with its watchers. Cleared when the node stops.
 #[derive(Debug, Default)]
 pub(super) struct Signals {
     followed: Mutex<WatchedEnvironments>,
@@ -25,9 +25,9 @@ pub(super) struct Signals {
 
 #[derive(Debug, Default)]
 struct WatchedEnvironments {
-    environments: BTreeMap<EnvironmentId, watch::Sender<Revision>>,
-    /// The environments with watchers that are not notified yet.
-    due: BTreeSet<EnvironmentId>,
+    environments: BTreeMap<EnvironmentId, Audience>,
+    /// The environments with watchers that are not notified yet, in the order of their turns.
+    due: VecDeque<EnvironmentId>,
     closed: bool,
 }
 
@@ -35,6 +35,8 @@ struct WatchedEnvironments {
 #[derive(Debug, Default)]
 pub(super) struct AffectedEnvironments {
     environments: BTreeSet<EnvironmentId>,
+    /// Those in which only configs changed, with their keys.
+    configs: BTreeMap<EnvironmentId, Vec<ConfigKey>>,
     projects: BTreeSet<ProjectName>,
     all: bool,
 }
@@ -65,7 +67,13 @@ impl AffectedEnvironments {
                 }
                 Event::ConfigPut(NewConfigVersion { id, .. })
                 | Event::ConfigDeleted(ConfigTombstone { id, .. }) => {
-                    self.environments.extend(state.subtree(&id.environment_id()));
+                    for environment in state.subtree(&id.environment_id()) {
+                        let keys = self.configs.entry(environment).or_default();
+                        // With one more than an audience remembers, the change concerns every watcher.
+                        if keys.len() <= RECENT_KEYS_MAX {
+                            keys.push(id.key.clone());
+                        }
+                    }
                 }
                 Event::EnvironmentDefined(NewEnvironmentVersion { id, .. }) => {
                     self.environments.extend(state.subtree(id));
@@ -129,17 +137,25 @@ impl AffectedEnvironments {
 }
 
 impl Signals {
-    /// A signal for a watcher of the environment. `revision` returns the revision of the published state.
-    pub(super) fn follow(&self, environment: &EnvironmentId, revision: impl FnOnce() -> Revision) -> Signal {
+    /// A signal for a watcher of these keys. `revision` returns the revision of the published state.
+    pub(super) fn follow(
+        &self,
+        environment: &EnvironmentId,
+        filter: &KeyFilter,
+        revision: impl FnOnce() -> Revision,
+    ) -> Signal {
         let mut followed = self.followed();
         if followed.closed {
-            return Signal(watch::channel(revision()).1);
+            return Audience::new(revision()).join(filter);
         }
         if followed.environments.len() > LEFT_OVER_MAX {
-            followed.environments.retain(|_, sender| sender.receiver_count() > 0);
+            followed.environments.retain(|_, audience| !audience.is_empty());
         }
-        let new = || watch::Sender::new(revision());
-        Signal(followed.environments.entry(environment.clone()).or_insert_with(new).subscribe())
+        followed
+            .environments
+            .entry(environment.clone())
+            .or_insert_with(|| Audience::new(revision()))
+            .join(filter)
     }
 
     /// Publishes a state at `revision`, and records the affected environments. The signals are updated before the state
@@ -148,43 +164,49 @@ impl Signals {
     pub(super) fn publish(&self, touched: &AffectedEnvironments, revision: Revision, publish: impl FnOnce()) {
         let mut followed = self.followed();
         let concerned = followed.concerned(touched);
-        for environment in &concerned {
-            if let Some(sender) = followed.environments.get(environment) {
-                sender.send_if_modified(|newest| {
-                    *newest = revision;
-                    false
-                });
+        let by_key = touched.configs.iter().map(|(environment, keys)| (environment, Some(keys.as_slice())));
+        for (environment, keys) in by_key.chain(concerned.iter().map(|environment| (environment, None))) {
+            let Some(audience) = followed.environments.get_mut(environment) else { continue };
+            let is_queued = audience.is_due();
+            audience.changed(revision, keys);
+            if !is_queued {
+                followed.due.push_back(environment.clone());
             }
         }
         publish();
-        if !concerned.is_empty() {
-            followed.due.extend(concerned);
-            drop(followed);
+        let has_watchers = !followed.due.is_empty();
+        drop(followed);
+        if has_watchers {
             self.due.notify_one();
         }
     }
 
-    /// Waits until there are watchers to notify.
-    pub(super) async fn due(&self) {
+    /// Waits until there are watchers to notify, and notifies them. Environments take turns, and other tasks run after
+    /// each group of watchers.
+    pub(super) async fn wake(&self) {
         self.due.notified().await;
+        let mut woken = 0;
+        while let Some(turn) = self.next_turn() {
+            if woken >= GROUP_MAX {
+                tokio::task::yield_now().await;
+                woken = 0;
+            }
+            woken += turn.wake().max(1);
+        }
     }
 
-    /// Notifies all pending watchers.
-    pub(super) fn wake(&self) {
-        let mut senders = Vec::new();
-        {
-            let mut followed = self.followed();
-            for environment in std::mem::take(&mut followed.due) {
-                let Some(sender) = followed.environments.get(&environment) else { continue };
-                if sender.receiver_count() > 0 {
-                    senders.push(sender.clone());
-                } else {
-                    followed.environments.remove(&environment);
-                }
+    fn next_turn(&self) -> Option<GroupTurn> {
+        let followed = &mut *self.followed();
+        loop {
+            let environment = followed.due.pop_front()?;
+            let Some(audience) = followed.environments.get_mut(&environment) else { continue };
+            let Some(turn) = audience.next_turn() else { continue };
+            if audience.is_due() {
+                followed.due.push_back(environment);
+            } else if audience.is_empty() {
+                followed.environments.remove(&environment);
             }
-        }
-        for sender in senders {
-            sender.send_modify(|_| {});
+            return Some(turn);
         }
     }
 
@@ -199,7 +221,7 @@ impl Signals {
 }
 
 impl WatchedEnvironments {
-    /// The watched environments among the affected ones.
+    /// The watched environments in which the change concerns every watcher.
     fn concerned(&self, touched: &AffectedEnvironments) -> Vec<EnvironmentId> {
         if touched.all {
             return self.environments.keys().cloned().collect();
@@ -211,20 +233,5 @@ impl WatchedEnvironments {
         });
         let named = touched.environments.iter().filter(|id| self.environments.contains_key(*id));
         of_projects.map(|(id, _)| id).chain(named).cloned().collect()
-    }
-}
-
-/// The receiver of one watcher.
-#[derive(Debug)]
-pub(crate) struct Signal(watch::Receiver<Revision>);
-
-#[async_trait]
-impl ChangeSignal for Signal {
-    fn newest(&self) -> Revision {
-        *self.0.borrow()
-    }
-
-    async fn changed(&mut self) -> bool {
-        self.0.changed().await.is_ok()
     }
 }

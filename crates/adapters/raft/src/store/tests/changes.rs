@@ -115,7 +115,7 @@ fn a_snapshot_contains_the_changes() {
     source.engine.commit(&batch).expect("writes");
     source.write_snapshot(&file).expect("writes");
     let target = open(receiver.path());
-    let mut signal = target.follow(&config_id(1).environment_id());
+    let mut signal = target.follow(&config_id(1).environment_id(), &KeyFilter::default());
     target.install(&file).expect("installs");
     assert_eq!(read(&target, 2), Some(expected(2, 20)));
     let kept = target.engine.view().expect("a view").get(Table::Changes, &second).expect("reads");
@@ -223,7 +223,7 @@ fn notifies(command: Command) -> bool {
         Command::CreateApiKey { project: Some(config_id(1).project), key: new_key(1) },
     ];
     store.apply(items(&made, 3)).expect("applies");
-    let mut signal = store.follow(&environment("default"));
+    let mut signal = store.follow(&environment("default"), &KeyFilter::default());
     let outcomes = store.apply(items(&[command], 5)).expect("applies");
     assert!(matches!(outcomes[..], [Some(Outcome::Accepted { .. })]), "{outcomes:?}");
     let woken = futures::FutureExt::now_or_never(store.wake_followers()).is_some();
@@ -275,9 +275,9 @@ fn watchers_are_notified_only_of_relevant_changes() {
 fn watchers_are_notified_when_the_node_stops() {
     let dir = tempfile::tempdir().expect("a folder");
     let store = open(dir.path());
-    let mut before = store.follow(&config_id(1).environment_id());
+    let mut before = store.follow(&config_id(1).environment_id(), &KeyFilter::default());
     store.stop_followers();
-    let mut after = store.follow(&config_id(1).environment_id());
+    let mut after = store.follow(&config_id(1).environment_id(), &KeyFilter::default());
     for signal in [&mut before, &mut after] {
         assert_eq!(futures::FutureExt::now_or_never(signal.changed()), Some(false));
     }

@@ -5,6 +5,7 @@ use super::super::increment::IncrementWriter;
 use super::super::replay::{Replay, RestoreTarget};
 use super::*;
 use crate::type_config::{LogEntry, Payload};
+use application::KeyFilter;
 use domain::limits::REVIEW_FORMAT_VERSION;
 use domain::{ChangeCommand, ChangeRequestId, ChangeWindow, Restore, Submission};
 use openraft::EntryPayload;
@@ -151,7 +152,7 @@ fn a_restore_has_the_bodies_of_the_backup_and_of_its_increments() {
 fn an_applied_request_and_an_emergency_change_notify_watchers() {
     let dir = tempfile::tempdir().expect("a folder");
     let store = with_requests(dir.path(), &["1"]);
-    let signal = store.follow(&config_id(1).environment_id());
+    let signal = store.follow(&config_id(1).environment_id(), &KeyFilter::default());
     let reason = domain::Reason::parse("outage").expect("text");
     for (command, notifies) in [
         (submit("2"), false),
