@@ -2,6 +2,7 @@
 //! knows every concrete type.
 
 use crate::cli::COMMIT;
+use crate::consensus_thread::start_node;
 use crate::http_rules::{connection_rules, edge_rules};
 use crate::http_server::tls_source;
 use crate::identity::IdentityRuntime;
@@ -67,7 +68,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     let socket = server::bind(values.http.listen).with_context(unbound)?;
     let metrics = Arc::new(Metrics::new(env!("CARGO_PKG_VERSION"), COMMIT.unwrap_or_default())?);
     let data_dir = settings.data_dir.clone();
-    let node = RaftNode::start(NodeConfig {
+    let node = start_node(NodeConfig {
         cluster_id: settings.cluster_id,
         node_id: settings.node_id,
         data_dir: settings.data_dir,
@@ -302,7 +303,7 @@ mod tests {
     use std::path::PathBuf;
     use tokio::net::TcpListener;
 
-    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    #[tokio::test]
     async fn one_node_starts_becomes_ready_backs_up_and_stops() {
         let dir = tempfile::tempdir().expect("a folder");
         let free = TcpListener::bind("127.0.0.1:0").await.expect("a port");
@@ -339,7 +340,14 @@ mod tests {
         };
         tokio::time::timeout(Duration::from_secs(20), ready).await.expect("ready in time");
         let own = [PeerInfo { name: own.name, peer_addr: own.peer_addr, api_url: own.api_url }];
-        let asked = tokio::time::timeout(Duration::from_secs(20), cluster_exists(peer_tls, &own)).await;
+        let ask = move || {
+            let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+            runtime.block_on(async {
+                tokio::time::timeout(Duration::from_secs(20), cluster_exists(peer_tls, &own)).await
+            })
+        };
+        // This blocks the only thread for clients. Other members must get a response all the same.
+        let asked = std::thread::spawn(ask).join().expect("no panic");
         assert!(asked.expect("a response in time"), "the running cluster must prevent a restore");
         let is_backup = |path: &PathBuf| path.extension().is_some_and(|ending| ending == "backup");
         let written = async {

@@ -3,6 +3,7 @@
 
 pub mod cli;
 pub mod composition;
+mod consensus_thread;
 pub mod console;
 mod enrolment;
 mod exit_codes;

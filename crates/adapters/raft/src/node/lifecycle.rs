@@ -75,7 +75,8 @@ pub(super) fn spawn(
     let checkpoints = checkpoints(shared.clone(), stop.clone(), config.on_fatal.clone());
     tasks.spawn(checkpoints);
     tasks.spawn(watch_space(shared.clone(), stop.clone()));
-    tasks.spawn(wake_followers(shared.clone(), stop.clone()));
+    // Beside the watchers, because it waits for those that it has woken.
+    tasks.spawn_on(wake_followers(shared.clone(), stop.clone()), &shared.clients);
     tasks.spawn(follow_leader(shared.clone(), stop.clone(), config.on_fatal));
 }
 

@@ -20,6 +20,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
+use tokio_util::task::AbortOnDropHandle;
 
 pub(super) struct Handler(pub(super) Arc<NodeState>, pub(super) OnFatal);
 
@@ -117,7 +118,10 @@ impl PeerHandler for Handler {
     }
 
     async fn fleet(&self, pull: Bytes) -> Result<Bytes, FleetFailure> {
-        self.0.fleet.get().ok_or(FleetFailure::NotServed)?.respond(&pull).await
+        let node = self.0.clone();
+        let respond = async move { node.fleet.get().ok_or(FleetFailure::NotServed)?.respond(&pull).await };
+        // The table of a large fleet can be locked for longer than a heartbeat may wait.
+        AbortOnDropHandle::new(self.0.clients.spawn(respond)).await.unwrap_or(Err(FleetFailure::NotServed))
     }
 
     fn member_name(&self, node: NodeId) -> Option<String> {

@@ -15,6 +15,7 @@ use openraft::raft::WriteOption;
 use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+use tokio::runtime::Handle;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -52,6 +53,8 @@ pub(super) struct ProposalBatches {
     queue: Mutex<Queue>,
     /// Signals that the queue has the awaited length.
     gathered: Notify,
+    /// The runtime of the node, which a proposer may not be on.
+    runtime: Handle,
 }
 
 #[derive(Default)]
@@ -72,7 +75,12 @@ impl ProposalBatches {
     fn with(
         propose: impl Fn(Vec<PendingProposal>) -> BoxFuture<'static, ()> + Send + Sync + 'static,
     ) -> Arc<Self> {
-        Arc::new(Self { propose: Box::new(propose), queue: Mutex::default(), gathered: Notify::new() })
+        Arc::new(Self {
+            propose: Box::new(propose),
+            queue: Mutex::default(),
+            gathered: Notify::new(),
+            runtime: Handle::current(),
+        })
     }
 
     /// Proposes a command on this node, which must be the leader, and waits for its encoded outcome until `deadline`.
@@ -87,7 +95,7 @@ impl ProposalBatches {
             mem::replace(&mut queue.is_served, true)
         };
         if !is_served {
-            tokio::spawn(self.clone().serve());
+            self.runtime.spawn(self.clone().serve());
         }
         match timeout_at(deadline, outcome).await {
             Ok(Ok(outcome)) => outcome,

@@ -26,6 +26,7 @@ use openraft::{Config, SnapshotPolicy};
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -87,11 +88,28 @@ impl RaftNode {
     ///
     /// The future is boxed, so that openraft is compiled in this crate, and not in each crate that starts a node.
     pub fn start(config: NodeConfig) -> BoxFuture<'static, Result<Arc<Self>, NodeError>> {
-        Box::pin(Self::start_on(&Machine, config))
+        Box::pin(async { Self::start_apart(config, Handle::current()).await })
+    }
+
+    /// As [`Self::start`], for a node with a runtime of its own: the one that polls the future. The work for watchers and
+    /// for the fleet runs on `clients`.
+    pub fn start_apart(
+        config: NodeConfig,
+        clients: Handle,
+    ) -> BoxFuture<'static, Result<Arc<Self>, NodeError>> {
+        Box::pin(Self::start_with(&Machine, config, clients))
     }
 
     /// As [`Self::start`], on a given platform.
-    pub async fn start_on<P: Platform>(platform: &P, mut config: NodeConfig) -> Result<Arc<Self>, NodeError> {
+    pub async fn start_on<P: Platform>(platform: &P, config: NodeConfig) -> Result<Arc<Self>, NodeError> {
+        Box::pin(Self::start_with(platform, config, Handle::current())).await
+    }
+
+    async fn start_with<P: Platform>(
+        platform: &P,
+        mut config: NodeConfig,
+        clients: Handle,
+    ) -> Result<Arc<Self>, NodeError> {
         let own = config.members.iter().find(|member| member.id == config.node_id).cloned();
         let own = own.ok_or(NodeError::NotMember(config.node_id))?;
         let identity = DataFolder::claim(&config.data_dir, &config.cluster_id, config.node_id)?;
@@ -170,6 +188,7 @@ impl RaftNode {
             began,
             _claim: identity.claim_file(),
             started: Instant::now(),
+            clients,
         });
         let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
         serve_peers(&tasks, &stop, &shared, &config, listener)?;

@@ -78,4 +78,6 @@ pub(crate) struct NodeState {
     /// Locks the data folder against other processes.
     pub(super) _claim: Arc<std::fs::File>,
     pub(super) started: Instant,
+    /// The runtime that serves clients. It may differ from that of the node's own tasks.
+    pub(super) clients: tokio::runtime::Handle,
 }

@@ -18,6 +18,7 @@ use crate::type_config::{
     EncodedReply, LogEntry, LogId, RaftSnapshot, SnapshotMeta, StoredMembership, TypeConfig,
 };
 use bytes::Bytes;
+use domain::Outcome;
 use futures::{Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
@@ -34,6 +35,8 @@ use tokio_util::task::TaskTracker;
 pub(crate) const CURRENT: &str = "current.snap";
 /// Pause before checking again whether there is disk space to apply entries.
 const ROOM_INTERVAL: Duration = Duration::from_millis(200);
+/// A larger batch of commands is applied on another thread, so that heartbeats go on meanwhile.
+const INLINE_BYTES_MAX: u64 = 64 * 1024;
 /// The file name of a snapshot in progress.
 pub(crate) const BUILDING: &str = "building.tmp";
 /// Maximum number of entries that are kept for a member that receives a snapshot.
@@ -124,7 +127,7 @@ impl StateMachine {
         let (items, responders): (Vec<ApplyItem>, Vec<Option<ApplyResponder<TypeConfig>>>) =
             batch.into_iter().map(|(entry, responder)| (item(entry), responder)).unzip();
         let bytes: u64 = items.iter().map(|item| item.content.command_bytes()).sum();
-        let outcomes = self.store.apply(items)?;
+        let outcomes = self.apply_items(items, bytes).await?;
         self.applied_bytes.fetch_add(bytes, Ordering::Relaxed);
         for (sum, added) in self.newer.iter().zip([entries as u64, bytes]) {
             sum.fetch_add(added, Ordering::Relaxed);
@@ -141,6 +144,18 @@ impl StateMachine {
             self.observer.traced(&trace_parent, TracedStep { name: "apply", took, entries });
         }
         Ok(())
+    }
+
+    /// Only small puts are applied on this thread. Other commands can take longer than a heartbeat may wait.
+    async fn apply_items(&self, items: Vec<ApplyItem>, bytes: u64) -> io::Result<Vec<Option<Outcome>>> {
+        if bytes > INLINE_BYTES_MAX {
+            return self.blocking(move |store| store.apply(items)).await;
+        }
+        let items = items.into_iter().map(ApplyItem::decode).collect::<io::Result<Vec<_>>>()?;
+        if items.iter().all(ApplyItem::is_put) {
+            return Ok(self.store.apply_decoded(items));
+        }
+        self.blocking(move |store| Ok(store.apply_decoded(items))).await
     }
 
     async fn blocking<T: Send + 'static>(

@@ -1,24 +1,55 @@
 //! Log entries as the store applies them.
 
+use crate::codec::command::decode_command;
 use crate::type_config::{LogId, RaftMembership};
 use bytes::Bytes;
+use domain::{Command, Proposal};
+use std::io;
 
 /// An entry to apply.
 #[derive(Debug)]
-pub struct ApplyItem {
+pub struct ApplyItem<C = Bytes> {
     pub log_id: LogId,
-    pub content: LogContent,
+    pub content: LogContent<C>,
 }
 
 /// The content of a log entry.
 #[derive(Debug)]
-pub enum LogContent {
+pub enum LogContent<C = Bytes> {
     /// Nothing: the first entry of a new leader.
     Blank,
     /// A new membership.
     Membership(RaftMembership),
-    /// An encoded command.
-    Command(Bytes),
+    /// A command, by default encoded.
+    Command(C),
+}
+
+#[derive(Debug)]
+pub(crate) struct DecodedCommand {
+    pub(super) command: Proposal<Command>,
+    pub(super) encoded_bytes: usize,
+}
+
+impl ApplyItem {
+    pub(crate) fn decode(self) -> io::Result<ApplyItem<DecodedCommand>> {
+        let content = match self.content {
+            LogContent::Blank => LogContent::Blank,
+            LogContent::Membership(membership) => LogContent::Membership(membership),
+            LogContent::Command(bytes) => LogContent::Command(DecodedCommand {
+                command: decode_command(&bytes)?,
+                encoded_bytes: bytes.len(),
+            }),
+        };
+        Ok(ApplyItem { log_id: self.log_id, content })
+    }
+}
+
+impl ApplyItem<DecodedCommand> {
+    /// Whether it writes one config.
+    pub(crate) fn is_put(&self) -> bool {
+        let LogContent::Command(decoded) = &self.content else { return false };
+        matches!(decoded.command.command, Command::PutConfig { .. })
+    }
 }
 
 impl LogContent {

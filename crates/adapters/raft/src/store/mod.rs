@@ -35,10 +35,10 @@ pub use change_ring::{RECENT_BYTES_MAX, RECENT_CHANGES_MAX};
 pub use disk_engine::DiskEngine;
 pub use engine::{Batch, Engine, EngineView, Table};
 pub use increment::IncrementOrigin;
+pub(crate) use log_item::DecodedCommand;
 pub use log_item::{ApplyItem, LogContent};
 pub use published::PublishedState;
 
-use crate::codec::command::decode_command;
 use crate::observe::Observer;
 #[cfg(feature = "simulation")]
 use crate::planted_faults::{Fault, is};
@@ -171,6 +171,10 @@ impl Store {
     /// Applies entries in order and publishes the result. Returns one outcome for each entry, `None` for
     /// those that are not commands. Fails only if an entry cannot be decoded, and then changes nothing.
     pub fn apply(&self, items: Vec<ApplyItem>) -> io::Result<Vec<Option<Outcome>>> {
+        Ok(self.apply_decoded(items.into_iter().map(ApplyItem::decode).collect::<io::Result<_>>()?))
+    }
+
+    pub(crate) fn apply_decoded(&self, items: Vec<ApplyItem<DecodedCommand>>) -> Vec<Option<Outcome>> {
         let before = self.published();
         let mut state = State::clone(&before.state);
         let mut marker = before.marker.clone();
@@ -185,8 +189,7 @@ impl Store {
                     marker.membership = StoredMembership::new(Some(item.log_id), membership);
                     None
                 }
-                LogContent::Command(payload) => {
-                    let command = decode_command(&payload)?;
+                LogContent::Command(DecodedCommand { command, encoded_bytes }) => {
                     #[cfg(feature = "simulation")]
                     let command = crate::planted_faults::altered(&state, command);
                     let needed_migration = state.needs_migration();
@@ -198,7 +201,7 @@ impl Store {
                         dirty.extend(committed.touched.iter().cloned());
                         touched.by(&state, committed);
                         added.rows(committed);
-                        bytes += payload.len();
+                        bytes += encoded_bytes;
                     }
                     #[cfg(feature = "simulation")]
                     let applied = domain::ApplyResult {
@@ -239,7 +242,7 @@ impl Store {
         let revision = next.state.revision();
         self.signals.publish(&touched, revision, || self.publish(next));
         drop(inner);
-        Ok(outcomes)
+        outcomes
     }
 
     /// Whether the applier should wait for a checkpoint.
