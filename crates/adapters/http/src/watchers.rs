@@ -3,6 +3,7 @@
 use crate::convert::watch::changed;
 use crate::ports::{HttpObserver, HttpPorts};
 use crate::problem::{Code, Problem};
+use crate::v1::EncodedPuts;
 use application::ports::{ChangePosition, ConfigChange};
 use bytes::Bytes;
 use domain::{Actor, ConfigId, ProjectName};
@@ -26,6 +27,7 @@ pub(crate) struct Watchers {
     stopping: watch::Receiver<bool>,
     observer: Arc<dyn HttpObserver>,
     texts: Mutex<EventCache>,
+    pub(crate) puts: Arc<EncodedPuts>,
     /// The watchers per project.
     projects: Share<ProjectName>,
     /// The watchers per principal in a project.
@@ -66,6 +68,7 @@ impl Watchers {
             stopping: rules.stopping.clone(),
             observer: ports.observer.clone(),
             texts: Mutex::default(),
+            puts: Arc::default(),
             projects: ports.edge.shares.add(Share::new(limits)),
             actors: Share::new(ShareRules { node_max: ShareRules::UNLIMITED, ..limits }),
         }
@@ -167,6 +170,10 @@ impl WatchSlot {
             // The sender was dropped, so the stop signal will never arrive.
             std::future::pending::<()>().await;
         }
+    }
+
+    pub(crate) fn is_stopped(&self) -> bool {
+        *self.stopping.borrow()
     }
 
     /// Reports a sent event to the observer.

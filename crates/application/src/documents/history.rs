@@ -31,6 +31,11 @@ impl PageCost {
         Self { content_bytes_max: LIST_CONTENT_BYTES_MAX, reads_max: PAGE_READS_MAX };
 }
 
+/// Other tasks run after the first of this many reads of versions, and after each read of a larger document. Yielding
+/// costs more than a read from a cache.
+const READS_PER_TURN: usize = 8;
+const QUICK_READ_BYTES_MAX: usize = 8 * 1024;
+
 /// Number of versions that are read at a time.
 const VERSIONS_BATCH: usize = 32;
 
@@ -290,7 +295,10 @@ async fn version_at(
     let mut read = async |rank: u64| {
         *reads += 1;
         let found = view.archive.config_revision(id, Version(gaps.member(rank)))?;
-        yield_now().await;
+        let bytes = found.as_ref().and_then(|found| found.content.as_ref()).map_or(0, |it| it.as_str().len());
+        if bytes > QUICK_READ_BYTES_MAX || *reads % READS_PER_TURN == 1 {
+            yield_now().await;
+        }
         Ok::<_, Error>(found)
     };
     let gone =

@@ -4,11 +4,8 @@ use super::config::schema_ref_body;
 use super::document;
 use crate::problem::Problem;
 use crate::times::rfc3339;
-use application::{StateEntries, StateEntry, StatePart};
-use domain::ConfigRevision;
-use guardian_api::{
-    Staged, StateBody, StateCandidate, StateDeletion, UnreadableConfig, WatchDelete, WatchMeta, WatchPut,
-};
+use domain::{ConfigRevision, Content};
+use guardian_api::{Staged, StateDeletion, UnreadableConfig, WatchDelete, WatchMeta, WatchPut};
 
 pub(crate) fn watch_meta(config: &ConfigRevision) -> WatchMeta {
     WatchMeta {
@@ -25,52 +22,23 @@ pub(crate) fn watch_meta(config: &ConfigRevision) -> WatchMeta {
     }
 }
 
+pub(crate) fn watch_put(config: &ConfigRevision, content: &Content) -> WatchPut {
+    WatchPut { meta: watch_meta(config), content: document(content) }
+}
+
 /// The event name for a change, and the event data as JSON.
 pub(crate) fn changed(config: &ConfigRevision) -> Result<(&'static str, Vec<u8>), Problem> {
-    let meta = watch_meta(config);
     let (event, data) = match &config.content {
         Some(content) => {
-            let item = WatchPut { meta, content: document(content) };
+            let item = watch_put(config, content);
             ("put", serde_json::to_vec(&Staged { item, change_request: config.candidate() }))
         }
-        None => ("delete", serde_json::to_vec(&WatchDelete { meta })),
+        None => ("delete", serde_json::to_vec(&WatchDelete { meta: watch_meta(config) })),
     };
     Ok((event, data.map_err(Problem::internal)?))
 }
 
-/// The data of `state`, without the interval of heartbeats.
-pub(crate) fn state_body(part: StatePart) -> StateBody {
-    let StateCandidate { put, delete, errors, .. } = sorted_entries(0, part.stable);
-    let mut body = StateBody::default();
-    body.revision = part.revision.0;
-    body.full = part.is_full;
-    body.more = part.has_more;
-    body.put = put;
-    body.delete = delete;
-    body.errors = errors;
-    body.candidates = part.candidates.into_iter().map(|(id, entries)| sorted_entries(id, entries)).collect();
-    body
-}
-
-fn sorted_entries(id: u64, entries: StateEntries) -> StateCandidate {
-    let mut lists = StateCandidate::default();
-    lists.id = id;
-    for (key, entry) in entries {
-        match entry {
-            StateEntry::Version(config) => match &config.content {
-                Some(content) => {
-                    lists.put.push(WatchPut { meta: watch_meta(&config), content: document(content) });
-                }
-                None => lists.delete.push(deletion(key.as_str(), Some(&config))),
-            },
-            StateEntry::Absent => lists.delete.push(deletion(key.as_str(), None)),
-            StateEntry::Unreadable(error) => lists.errors.push(unreadable(key.as_str(), &error.into())),
-        }
-    }
-    lists
-}
-
-fn deletion(key: &str, version: Option<&ConfigRevision>) -> StateDeletion {
+pub(crate) fn deletion(key: &str, version: Option<&ConfigRevision>) -> StateDeletion {
     let mut body = StateDeletion::default();
     body.key = key.into();
     body.revision = version.map(|version| version.revision.0);
@@ -79,7 +47,7 @@ fn deletion(key: &str, version: Option<&ConfigRevision>) -> StateDeletion {
     body
 }
 
-fn unreadable(key: &str, problem: &Problem) -> UnreadableConfig {
+pub(crate) fn unreadable(key: &str, problem: &Problem) -> UnreadableConfig {
     let mut body = UnreadableConfig::default();
     body.key = key.into();
     body.code = problem.code().as_str().into();

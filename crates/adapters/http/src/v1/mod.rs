@@ -43,6 +43,8 @@ mod wait;
 mod watch;
 mod webhooks;
 
+pub(crate) use watch::EncodedPuts;
+
 use crate::state::Api;
 use utoipa_axum::router::OpenApiRouter;
 

@@ -1,6 +1,9 @@
 //! Watches of an environment as Server-Sent Events. Events are written as fast as the client reads.
 
 mod state;
+mod state_text;
+
+pub(crate) use state_text::EncodedPuts;
 
 use crate::convert::watch::changed;
 use crate::extract::{

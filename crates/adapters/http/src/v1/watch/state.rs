@@ -1,7 +1,7 @@
 //! The state stream as Server-Sent Events: states when they differ, and heartbeats between them.
 
+use super::state_text::{EncodedPuts, EventPieces};
 use super::{BUFFERING, ENVIRONMENT_REVISION, EVENT_STREAM, enter};
-use crate::convert::watch::state_body;
 use crate::problem::Problem;
 use crate::reply::Reply;
 use crate::state::Api;
@@ -13,10 +13,11 @@ use axum::response::Response;
 use bytes::Bytes;
 use guardian_api::{HEARTBEAT_HEADER, HeartbeatBody, REPORT_AFTER_HEADER};
 use http::{HeaderValue, StatusCode};
-use serde::Serialize;
 use std::convert::Infallible;
+use std::pin::Pin;
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, Sleep, sleep};
 
 /// The interval of heartbeats while an abort or an undo may come, and while the node has no leader.
 const URGENT_HEARTBEAT: Duration = Duration::from_secs(2);
@@ -41,8 +42,16 @@ pub(super) async fn respond(
     let slot = enter(api, &ctx.actor, &project).await?;
     let (revision, stale_for_ms) = watch.opened_at();
     let created_at = watch.environment_revision();
-    let events =
-        StateEvents { watch, slot, heartbeat: api.watchers.heartbeat, sent_at: None, due: Instant::now() };
+    let events = StateEvents {
+        watch,
+        slot,
+        puts: api.watchers.puts.clone(),
+        unsent: EventPieces::default(),
+        heartbeat: api.watchers.heartbeat,
+        sent_at: None,
+        due: Instant::now(),
+        timer: Box::pin(sleep(LEADER_CHECK)),
+    };
     let heartbeat_ms = events.interval_ms();
     let body = futures::stream::unfold(Box::new(events), async |mut events| {
         let ended = |problem: &Problem| tracing::debug!(code = problem.code().as_str(), "watch ended");
@@ -62,26 +71,38 @@ pub(super) async fn respond(
 struct StateEvents {
     watch: StateWatch,
     slot: WatchSlot,
+    puts: Arc<EncodedPuts>,
+    unsent: EventPieces,
     /// The interval of heartbeats in the settings.
     heartbeat: Duration,
     sent_at: Option<Instant>,
     /// The time by which the reader was promised the next event.
     due: Instant,
+    /// Ends the wait for a change. Moving one timer is cheaper than starting one for each event.
+    timer: Pin<Box<Sleep>>,
 }
 
 impl StateEvents {
-    /// The next event; `None` if the node is stopping.
+    /// The next piece of an event; `None` if the node is stopping.
     async fn next(&mut self) -> Result<Option<Bytes>, Problem> {
         loop {
+            if let Some(piece) = self.unsent.pop() {
+                return Ok(Some(piece));
+            }
+            if self.slot.is_stopped() {
+                return Ok(None);
+            }
             let part = tokio::select! {
                 biased;
-                () = self.slot.stopped() => return Ok(None),
                 part = self.watch.read() => part?,
+                () = self.slot.stopped() => return Ok(None),
             };
             if let Some(part) = part {
-                let mut body = state_body(part);
-                body.heartbeat_ms = self.interval_ms();
-                return self.event("state", &body, !body.more).map(Some);
+                let (is_complete, heartbeat_ms) = (!part.has_more, self.interval_ms());
+                self.unsent.text("event: state\ndata: ");
+                self.unsent.state(part, heartbeat_ms, &self.puts)?;
+                self.end_event("state", is_complete);
+                continue;
             }
             let due = self.sent_at.map_or(self.due, |at| self.due.min(at + self.interval()));
             if Instant::now() >= due {
@@ -89,12 +110,16 @@ impl StateEvents {
                 body.revision = self.watch.mark().revision.0;
                 body.leaderless = self.watch.is_leaderless();
                 body.heartbeat_ms = self.interval_ms();
-                return self.event("heartbeat", &body, true).map(Some);
+                self.unsent.text("event: heartbeat\ndata: ");
+                self.unsent.json(&body)?;
+                self.end_event("heartbeat", true);
+                continue;
             }
+            self.timer.as_mut().reset(due.min(Instant::now() + LEADER_CHECK));
             tokio::select! {
                 () = self.slot.stopped() => return Ok(None),
                 goes_on = self.watch.changed() => if !goes_on { return Ok(None) },
-                () = sleep_until(due.min(Instant::now() + LEADER_CHECK)) => {}
+                () = &mut self.timer => {}
             }
         }
     }
@@ -109,16 +134,12 @@ impl StateEvents {
     }
 
     /// Only an event after which the reader has a complete state gets an id.
-    fn event(
-        &mut self,
-        name: &'static str,
-        body: &impl Serialize,
-        is_complete: bool,
-    ) -> Result<Bytes, Problem> {
-        let id = if is_complete { format!("id: {}\n", self.watch.mark()) } else { String::new() };
-        let data = serde_json::to_string(body).map_err(Problem::internal)?;
+    fn end_event(&mut self, name: &'static str, is_complete: bool) {
+        if is_complete {
+            self.unsent.text(&format!("\nid: {}", self.watch.mark()));
+        }
+        self.unsent.text("\n\n");
         self.slot.sent(name);
         self.due = *self.sent_at.insert(Instant::now()) + self.interval();
-        Ok(format!("event: {name}\ndata: {data}\n{id}\n").into())
     }
 }
