@@ -27,8 +27,10 @@ const WANTED_MAX: usize = 64;
 #[serde(default)]
 pub struct ExchangePull {
     pub(super) cursor: PullCursor,
+    /// The process that asks, so that it does not get its own news back; 0 if its release does not say.
+    pub(super) origin: u64,
     pub(super) wanted: Vec<InstanceKey>,
-    /// Whether the peer misses a member, and so also needs the contacts that other nodes had.
+    /// Whether the peer misses a member, and so also needs the contacts and the progress that other nodes had.
     pub(super) relay: bool,
     /// The edition of the refusal counts that the peer has; `None` if its release wants none.
     pub(super) refusals: Option<u64>,
@@ -80,7 +82,7 @@ impl ExchangeNews {
                 bytes += note.text.len() + CONTACT_BYTES;
                 self.cursor.position = note.position;
             } else if let Some((position, key)) = instances.next() {
-                bytes += self.add(rows, key, pull.relay).unwrap_or(CONTACT_BYTES);
+                bytes += self.add(rows, key, pull).unwrap_or(CONTACT_BYTES);
                 self.cursor.position = *position;
             }
         }
@@ -89,14 +91,14 @@ impl ExchangeNews {
     }
 
     /// Adds one instance. Returns its size if it is sent with its content.
-    fn add(&mut self, rows: &FleetRows, key: &InstanceKey, relay: bool) -> Option<usize> {
+    fn add(&mut self, rows: &FleetRows, key: &InstanceKey, pull: &ExchangePull) -> Option<usize> {
         let row = rows.row(key)?;
-        if row.changed > self.cursor.complete {
+        if row.is_news_for(pull.origin, self.cursor.complete, pull.relay) {
             self.records.push((key.clone(), row.record.clone()));
             return Some(row.bytes);
         }
         let last = row.record.last.as_ref()?;
-        if relay || last.arrival.origin == self.cursor.origin {
+        if pull.relay || last.arrival.origin == self.cursor.origin {
             self.contacts.push((key.clone(), last.edition, last.arrival));
         }
         None
@@ -118,7 +120,7 @@ impl ExchangeNews {
             record.complete();
             if record.silent(now) < FORGOTTEN_AFTER {
                 // An instance that finds no room is asked for again at its next contact.
-                _ = rows.merge(key, record, true, now);
+                _ = rows.merge(key, record, Some(self.cursor.origin), now);
             }
         }
         for (key, edition, arrival) in self.contacts {

@@ -116,6 +116,7 @@ impl MemberExchange {
         let relay = peers.iter().any(|(id, other)| *id != peer && !other.is_heard);
         let pull = peers.get_mut(&peer).map_or_else(ExchangePull::default, |own| ExchangePull {
             cursor: own.cursor,
+            origin: self.table.origin(),
             wanted: std::mem::take(&mut own.wanted),
             relay,
             refusals: Some(locked(&self.limited).peers.get(&peer).map_or(0, |counts| counts.edition)),

@@ -30,6 +30,8 @@ pub(super) enum RecordChange {
     Contact,
     /// Only counters have grown, which peers may learn a second later.
     Counters,
+    /// The instance has applied another revision, and its counters may have grown.
+    Progress,
     Content,
 }
 
@@ -184,8 +186,10 @@ impl InstanceRecord {
         if yields(&new, old) || !(new.arrival.is_after(old.arrival) || yields(old, &new)) {
             return RecordChange::None;
         }
-        let change = if old.enrolment != new.enrolment || !old.report.differs_only_in_counters(&new.report) {
+        let change = if old.enrolment != new.enrolment || !old.report.differs_only_in_progress(&new.report) {
             RecordChange::Content
+        } else if old.report.applied != new.report.applied {
+            RecordChange::Progress
         } else if old.report.vitals == new.report.vitals {
             RecordChange::Contact
         } else {

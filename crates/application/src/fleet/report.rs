@@ -128,16 +128,16 @@ impl InstanceReport {
         (!blames && !self.vitals.is_stopping).then_some(reason)
     }
 
-    pub(super) fn differs_only_in_counters(&self, other: &Self) -> bool {
+    /// Whether all is the same except the counters and the applied revision.
+    pub(super) fn differs_only_in_progress(&self, other: &Self) -> bool {
         let bare = |vitals: &InstanceVitals| InstanceVitals {
             proven_ms: BTreeMap::new(),
             signals: SignalCounts::new(),
             ..vitals.clone()
         };
-        let Self { identity, boot_id, applied, reads, rejected, changes, consumers, vitals } = self;
+        let Self { identity, boot_id, applied: _, reads, rejected, changes, consumers, vitals } = self;
         *identity == other.identity
             && *boot_id == other.boot_id
-            && *applied == other.applied
             && *reads == other.reads
             && *rejected == other.rejected
             && *changes == other.changes

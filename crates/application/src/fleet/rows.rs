@@ -28,8 +28,21 @@ pub(crate) struct InstanceRow {
     pub(super) tag: CohortTag,
     /// Its position in the log.
     position: u64,
-    /// The position that it got when more than its last contact changed.
-    pub(crate) changed: u64,
+    /// The position of the last change that every peer must get from this node.
+    changed: u64,
+    /// The peer that has told the changes after a position: its origin, and that position.
+    teller: Option<(u64, u64)>,
+    /// The position of the last progress that a peer has told. The node that has the report tells the others itself.
+    overheard: u64,
+}
+
+impl InstanceRow {
+    /// Whether the peer with this origin, which has read everything up to `complete`, needs the record. With `relay`,
+    /// that peer does not hear all members.
+    pub(crate) fn is_news_for(&self, origin: u64, complete: u64, relay: bool) -> bool {
+        let own = self.teller.filter(|(teller, _)| *teller == origin && complete > 0);
+        own.map_or(self.changed, |(_, since)| since) > complete || relay && self.overheard > complete
+    }
 }
 
 #[derive(Debug, Default)]
@@ -77,17 +90,18 @@ impl FleetRows {
     /// Records that the last report of a known instance arrived again.
     pub(crate) fn repeat(&mut self, key: InstanceKey, arrival: Arrival) {
         let change = self.row_mut(&key).map_or(RecordChange::None, |row| row.record.repeat(arrival));
-        self.append(key, change);
+        self.append(key, change, None);
     }
 
-    /// Merges a record into the table. `is_of_peer`: another node has admitted the instance.
+    /// Merges a record into the table. `peer` is the origin of the node that sent it, which has admitted the instance.
     pub(crate) fn merge(
         &mut self,
         key: InstanceKey,
         record: InstanceRecord,
-        is_of_peer: bool,
+        peer: Option<u64>,
         now: Micros,
     ) -> Result<(), FleetQuota> {
+        let is_of_peer = peer.is_some();
         self.sweep(now);
         if let Err(quota) = self.check(&key, &record, is_of_peer) {
             self.evict(&key, quota.scope, now);
@@ -98,7 +112,8 @@ impl FleetRows {
             ([1, row.bytes], row.record.merge(record), row)
         } else {
             let tag = CohortTag::of_instance(&key.0.name, &key.1.1, &key.1.0);
-            let row = InstanceRow { record, tag, bytes: 0, position: 0, changed: 0 };
+            let row =
+                InstanceRow { record, tag, bytes: 0, position: 0, changed: 0, teller: None, overheard: 0 };
             ([0, 0], RecordChange::Content, rows.entry(key.1.clone()).or_insert(row))
         };
         row.bytes = row.record.bytes();
@@ -106,7 +121,7 @@ impl FleetRows {
         if row.record.has_left() && old[0] > 0 {
             self.searched.remove(&key.0.project);
         }
-        self.append(key, change);
+        self.append(key, change, peer);
         Ok(())
     }
 
@@ -117,18 +132,24 @@ impl FleetRows {
     }
 
     /// Moves a changed row to the end of the log.
-    fn append(&mut self, key: InstanceKey, change: RecordChange) {
+    fn append(&mut self, key: InstanceKey, change: RecordChange, peer: Option<u64>) {
         if change == RecordChange::None {
             return;
         }
         let position = self.next_position();
         let Some(row) = self.row_mut(&key) else { return };
         let before = std::mem::replace(&mut row.position, position);
-        if change >= RecordChange::Counters {
-            row.changed = position;
-        }
-        if change == RecordChange::Content {
-            self.urgent = position;
+        match change {
+            RecordChange::None | RecordChange::Contact => {}
+            RecordChange::Counters | RecordChange::Progress if peer.is_some() => row.overheard = position,
+            RecordChange::Counters | RecordChange::Progress | RecordChange::Content => {
+                let told = row.teller.filter(|(teller, _)| Some(*teller) == peer);
+                row.teller = told.or(peer.map(|peer| (peer, row.changed)));
+                row.changed = position;
+                if change != RecordChange::Counters {
+                    self.urgent = position;
+                }
+            }
         }
         self.log.remove(&before);
         self.log.insert(position, key);

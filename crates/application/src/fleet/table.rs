@@ -224,7 +224,7 @@ impl FleetTable {
             Ok(())
         } else {
             let last = LastReport { report, enrolment, edition: arrival.id(), arrival };
-            rows.merge(key, InstanceRecord::of_report(created, last), false, now)
+            rows.merge(key, InstanceRecord::of_report(created, last), None, now)
         };
         let is_urgent = rows.urgent != urgent;
         drop(rows);
@@ -247,7 +247,7 @@ impl FleetTable {
         let now = self.now();
         let record = InstanceRecord::of_goodbye(created, boot_id, rows.arrival(&key, origin, now));
         // At a quota, the goodbye of an unknown instance is dropped.
-        _ = rows.merge(key, record, false, now);
+        _ = rows.merge(key, record, None, now);
         drop(rows);
         self.wake();
     }

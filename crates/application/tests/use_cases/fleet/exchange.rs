@@ -208,3 +208,47 @@ async fn notes_between_reports_all_arrive_in_bounded_messages() {
     assert_eq!(members.instances(B).len(), 200);
     assert!((0..200).all(|number| members.app(B).exchange.note(&id(number)).is_some()));
 }
+
+#[tokio::test]
+async fn progress_is_passed_on_only_to_a_member_that_misses_its_source() {
+    let members = FleetMembers::new().await;
+    let at = |applied| InstanceReport { applied: Revision(applied), ..report("web", "1") };
+    let has_record = |node, peer| String::from_utf8_lossy(&members.response(node, peer)).contains("boot_id");
+    members.report(A, at(1)).await;
+    members.pull(B, A);
+    assert_eq!([has_record(C, B), has_record(A, B)], [true, false], "news goes on, but not back");
+    members.sync();
+
+    members.report(A, at(2)).await;
+    assert_eq!(members.readiness(B, A), PullReadiness::Now);
+    members.pull(B, A);
+    assert_eq!((members.instance(B).report.applied, has_record(C, B)), (Revision(2), false));
+    members.pull(C, B);
+
+    // What was left out before the failure is asked for at the next contact.
+    members.app(C).exchange.pull_failed(A as u64);
+    for (applied, pulls) in [(2, 2), (3, 1)] {
+        members.advance(1_000);
+        members.report(A, at(applied)).await;
+        members.pull(B, A);
+        for _ in 0..pulls {
+            members.pull(C, B);
+        }
+        assert_eq!(members.instance(C).report.applied, Revision(applied));
+    }
+}
+
+#[tokio::test]
+async fn a_member_gets_its_record_back_if_another_has_added_to_it() {
+    let members = FleetMembers::new().await;
+    members.report(A, report("web", "1")).await;
+    members.sync();
+    members.advance(5);
+    members.goodbye(&members.test.admin, B, "web").await;
+    members.advance(5);
+    members.report(A, report("web", "2")).await;
+    members.pull(B, A);
+    members.pull(A, B);
+    members.advance(10_000);
+    assert_eq!(members.instance(A).restarts, 0, "the goodbye has arrived");
+}
