@@ -111,7 +111,7 @@ pub struct HttpSection {
     #[schemars(range(max = 100_000))]
     pub connections_per_address: usize,
     /// Time without a request after which an HTTP/2 connection is closed (GOAWAY). HTTP/1.1 connections are
-    /// closed after 10 seconds, or after this time if it is shorter.
+    /// closed after 20 seconds, or after this time if it is shorter.
     #[default = 60_000]
     #[schemars(range(min = 100, max = 3_600_000))]
     pub idle_timeout_ms: u64,

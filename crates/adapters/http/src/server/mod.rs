@@ -37,9 +37,11 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// Timeout for reading the head of the first request. On HTTP/1.1 it also applies to each later request, and includes
-/// the idle time before that request.
+/// Timeout for reading the head of the first request.
 const HEADER_READ_TIMEOUT: Duration = Duration::from_secs(10);
+/// Timeout for the head of each later request on HTTP/1.1, including the idle time before it. It is longer than the pause
+/// between two reports of an instance, which would otherwise need a new connection and a TLS handshake each.
+const NEXT_HEADER_TIMEOUT: Duration = Duration::from_secs(20);
 /// Maximum size of a request head, in bytes. Larger than the API's limits (16 KiB of headers, 8 KiB of URL),
 /// so that the API's limits apply first and the refusal is a problem document.
 const HEAD_BYTES_MAX: u32 = 32 * 1024;
@@ -56,6 +58,9 @@ const ERROR_RESETS_MAX: usize = 256;
 const KEEP_ALIVE: Duration = Duration::from_secs(30);
 /// Pause after a failed `accept`, for example if no file descriptor is free.
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
+/// After this many new connections, other tasks run. So a fleet that starts at once waits in the backlog of the operating
+/// system, and not ahead of the requests on open connections.
+const ACCEPTS_PER_TURN: u64 = 16;
 /// Pause while closed connections have not released their descriptors yet.
 const CLOSING_RETRY: Duration = Duration::from_millis(5);
 
@@ -163,7 +168,7 @@ fn builder(rules: &ConnectionRules) -> Builder<StreamExecutor> {
     builder
         .http1()
         .timer(TokioTimer::new())
-        .header_read_timeout(HEADER_READ_TIMEOUT)
+        .header_read_timeout(NEXT_HEADER_TIMEOUT)
         .max_buf_size(HEAD_BYTES_MAX as usize);
     builder
         .http2()
@@ -187,7 +192,10 @@ struct AcceptLoop {
 
 impl AcceptLoop {
     async fn run(self, listener: TcpListener, open_max: usize) {
-        loop {
+        for attempt in 1_u64.. {
+            if attempt.is_multiple_of(ACCEPTS_PER_TURN) {
+                tokio::task::yield_now().await;
+            }
             // `>` rather than `>=`, because the accept loop itself is one of the tasks.
             while self.tasks.len() > open_max {
                 tokio::time::sleep(CLOSING_RETRY).await;
