@@ -224,7 +224,10 @@ fn answer(
         (Some(problem), _) => problem,
         (None, Some(error)) => Problem::from(error),
         (None, None) => {
-            let detail = format!("{failed} lines were refused; the first ones are listed");
+            let detail = match failed {
+                1 => "1 line was refused".to_owned(),
+                _ => format!("{failed} lines were refused; the first ones are listed"),
+            };
             Problem::new(Code::ImportRefused, detail)
         }
     };
