@@ -13,6 +13,9 @@ const USUAL_MS: i64 = 15_000;
 /// The longest pause of a member of a cohort, and of an instance whose signals a rollout compares.
 const JUDGED_MS: i64 = 5_000;
 const SHORTEST_MS: i64 = 250;
+/// The rate at which all members together report while they wait for the end of a stage. A large stage lasts longer, so
+/// without this limit its reports would grow faster than the fleet.
+const WAITING_REPORTS_PER_SECOND: usize = 1_000;
 /// The pause of an instance that waits for its turn to restart.
 const TURN_MS: i64 = 1_000;
 /// For this long, all reports of an environment get their turns from one look at its instances.
@@ -94,6 +97,25 @@ fn pause_ms(request: &ChangeRequest, report: &InstanceReport, now: Timestamp) ->
     let bake = i64::from(stage.bake_seconds) * 1000;
     let proven = report.vitals.proven_ms.get(&request.id.number).and_then(|ms| i64::try_from(*ms).ok());
     let left = bake - now.0.saturating_sub(begun.at.0).max(0).min(proven.unwrap_or(i64::MAX));
-    let pause = if left > 0 { left } else { (-left / 4).max(bake / 30) };
-    Some(pause.clamp(SHORTEST_MS, JUDGED_MS))
+    let members = rollout.cohort.as_ref().map_or(0, |cohort| cohort.members.len());
+    Some(member_pause_ms(left, bake, members))
+}
+
+/// The pause of a member with `left` milliseconds until the end of its own bake.
+fn member_pause_ms(left: i64, bake: i64, members: usize) -> i64 {
+    let spread = i64::try_from(members * 1000 / WAITING_REPORTS_PER_SECOND).unwrap_or(JUDGED_MS);
+    let pause = if left > 0 { left } else { (-left / 4).max(bake / 30).max(spread) };
+    pause.clamp(SHORTEST_MS, JUDGED_MS)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_members_of_a_large_cohort_wait_longer_after_their_bake() {
+        let pauses = |left| [10, 2_000, 30_000].map(|members| member_pause_ms(left, 3_000, members));
+        assert_eq!(pauses(0), [SHORTEST_MS, 2_000, JUDGED_MS]);
+        assert_eq!(pauses(400), [400; 3], "each reports at the end of its own bake");
+    }
 }
