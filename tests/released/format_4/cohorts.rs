@@ -15,8 +15,8 @@ pub async fn end_forgotten_pause(area: &ArchivedArea<'_>) {
         assert_eq!(area.alerts("rollout_paused").await[0]["state"], "open");
         assert_eq!(contents(area, "paused").await, [2, 1, 1]);
         area.step("paused", "abort").await.is(200);
-        assert_eq!(area.alerts("rollout_paused").await[0]["state"], "resolved");
     }
+    assert_eq!(area.alerts("rollout_paused").await[0]["state"], "resolved");
     assert_eq!(contents(area, "paused").await, [1, 1, 1]);
 }
 

@@ -65,5 +65,6 @@ pub async fn check_withdrawn(area: &ArchivedArea<'_>) {
     for handle in ["second", "third", "missed", "unseal", "retry"] {
         assert_eq!(area.get(&area.change(handle)).await["state"], "withdrawn", "{handle}");
     }
+    assert_eq!(area.alerts("schedule_missed").await.len(), 3);
     assert_eq!(area.project.read("db?reveal=true").await["content"]["user"], "now public");
 }

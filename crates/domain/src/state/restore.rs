@@ -3,8 +3,8 @@
 use super::{State, evolve};
 use crate::limits::RESTORED_REVISIONS_SKIPPED;
 use crate::{
-    Actor, ApiKey, ApiKeyId, AuditEntry, ChangeKind, ClusterId, Commit, ConfigId, ConfigTombstone, Content,
-    Event, KeyRef, LayerMode, Message, NewApiKey, NewConfigVersion, Provenance, RequestId, Revision,
+    Actor, ApiKey, ApiKeyId, AuditEntry, ChangeKind, ClusterId, Command, Commit, ConfigId, ConfigTombstone,
+    Content, Event, KeyRef, LayerMode, Message, NewApiKey, NewConfigVersion, Provenance, RequestId, Revision,
     Timestamp, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,7 +58,10 @@ impl State {
         let message = message.expect("the constant is valid");
         let removed = self.to_remove(&restore.invalid).into_iter();
         events.extend(removed.filter_map(|(id, hides)| self.removal(id, hides, revision, at, &message)));
-        events.extend(self.after_loss());
+        // The same alerts open and resolve as in a recovery, for which `decide` adds them.
+        let ended = self.after_loss();
+        let alerts = [self.schedule_alerts(&Command::Recover, &ended), self.ended_pauses(&ended)].concat();
+        events.extend(ended.into_iter().chain(alerts));
         let mut commit = Commit {
             touched: Vec::new(),
             revision,
