@@ -17,7 +17,7 @@ pub(super) const GROUP_MAX: usize = 64;
 pub(super) const RECENT_KEYS_MAX: usize = 256;
 
 #[derive(Debug)]
-pub(super) struct Audience {
+pub(super) struct EnvironmentAudience {
     changes: Arc<Mutex<RecentKeys>>,
     /// In the order of their turns. A further change keeps the order, so the last groups do not starve.
     groups: VecDeque<Arc<WatcherGroup>>,
@@ -39,7 +39,7 @@ struct RecentKeys {
 
 #[derive(Debug)]
 struct WatcherGroup {
-    selection: Arc<Selection>,
+    selection: Arc<GroupSelection>,
     /// The change for which the watchers were woken last.
     woken_for: watch::Sender<Revision>,
 }
@@ -52,7 +52,7 @@ pub(super) struct GroupTurn {
 
 /// The changes that concern a group.
 #[derive(Debug)]
-struct Selection {
+struct GroupSelection {
     filter: KeyFilter,
     changes: Arc<Mutex<RecentKeys>>,
     progress: Mutex<SelectionProgress>,
@@ -70,7 +70,7 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Audience {
+impl EnvironmentAudience {
     pub(super) fn new(revision: Revision) -> Self {
         let changes = Arc::new(Mutex::new(RecentKeys { any: revision, keys: VecDeque::new() }));
         Self { changes, groups: VecDeque::new(), left: 0, open: BTreeMap::new(), prune_at: 0 }
@@ -89,7 +89,7 @@ impl Audience {
         let newest = locked(&self.changes).newest();
         let progress = Mutex::new(SelectionProgress { examined: newest, newest });
         let selection =
-            Arc::new(Selection { filter: filter.clone(), changes: self.changes.clone(), progress });
+            Arc::new(GroupSelection { filter: filter.clone(), changes: self.changes.clone(), progress });
         let (woken_for, woken) = watch::channel(newest);
         let group = Arc::new(WatcherGroup { selection: selection.clone(), woken_for });
         self.open.insert(filter.clone(), group.clone());
@@ -150,7 +150,7 @@ impl GroupTurn {
     }
 }
 
-impl Selection {
+impl GroupSelection {
     /// The applier only records keys. They are compared with the filter here, once for the whole group.
     fn newest(&self) -> Revision {
         let mut progress = locked(&self.progress);
@@ -169,7 +169,7 @@ impl Selection {
 /// The receiver of one watcher.
 #[derive(Debug)]
 pub(crate) struct Signal {
-    selection: Arc<Selection>,
+    selection: Arc<GroupSelection>,
     woken: watch::Receiver<Revision>,
 }
 
@@ -193,7 +193,7 @@ mod tests {
     }
 
     /// Gives at most this many groups their turns. Returns how many of the signals have fired since the last call.
-    fn wake(audience: &mut Audience, groups: usize, signals: &mut [Signal]) -> usize {
+    fn wake(audience: &mut EnvironmentAudience, groups: usize, signals: &mut [Signal]) -> usize {
         for turn in std::iter::from_fn(|| audience.next_turn()).take(groups) {
             turn.wake();
         }
@@ -202,7 +202,7 @@ mod tests {
 
     #[test]
     fn every_watcher_is_woken_although_changes_and_watchers_arrive_meanwhile() {
-        let (mut audience, all) = (Audience::new(Revision(1)), KeyFilter::default());
+        let (mut audience, all) = (EnvironmentAudience::new(Revision(1)), KeyFilter::default());
         let mut signals: Vec<_> = (0..3 * GROUP_MAX).map(|_| audience.join(&all)).collect();
         audience.changed(Revision(2), None);
         assert_eq!(wake(&mut audience, 1, &mut signals), GROUP_MAX, "one group at a time");
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn a_watcher_sleeps_through_changes_to_other_keys() {
-        let mut audience = Audience::new(Revision(1));
+        let mut audience = EnvironmentAudience::new(Revision(1));
         let mut signals = [audience.join(&KeyFilter::prefix("a."))];
         let mut check = |revision, keys: Option<&[ConfigKey]>| {
             audience.changed(Revision(revision), keys);
@@ -234,7 +234,7 @@ mod tests {
 
     #[test]
     fn groups_without_watchers_are_removed_and_no_other_loses_its_turn() {
-        let mut audience = Audience::new(Revision(1));
+        let mut audience = EnvironmentAudience::new(Revision(1));
         let mut staying = [audience.join(&KeyFilter::default())];
         audience.changed(Revision(2), None);
         for number in 0..100 {

@@ -2,7 +2,7 @@
 //! environments. The applier only records the affected environments; a separate task notifies the watchers, because
 //! there may be ten thousand watchers.
 
-use super::audience::{Audience, GROUP_MAX, GroupTurn, RECENT_KEYS_MAX, Signal};
+use super::audience::{EnvironmentAudience, GROUP_MAX, GroupTurn, RECENT_KEYS_MAX, Signal};
 use application::KeyFilter;
 use domain::{
     Commit, ConfigKey, ConfigTombstone, EnvironmentId, EnvironmentName, Event, NewConfigVersion,
@@ -25,7 +25,7 @@ pub(super) struct Signals {
 
 #[derive(Debug, Default)]
 struct WatchedEnvironments {
-    environments: BTreeMap<EnvironmentId, Audience>,
+    environments: BTreeMap<EnvironmentId, EnvironmentAudience>,
     /// The environments with watchers that are not notified yet, in the order of their turns.
     due: VecDeque<EnvironmentId>,
     closed: bool,
@@ -146,7 +146,7 @@ impl Signals {
     ) -> Signal {
         let mut followed = self.followed();
         if followed.closed {
-            return Audience::new(revision()).join(filter);
+            return EnvironmentAudience::new(revision()).join(filter);
         }
         if followed.environments.len() > LEFT_OVER_MAX {
             followed.environments.retain(|_, audience| !audience.is_empty());
@@ -154,7 +154,7 @@ impl Signals {
         followed
             .environments
             .entry(environment.clone())
-            .or_insert_with(|| Audience::new(revision()))
+            .or_insert_with(|| EnvironmentAudience::new(revision()))
             .join(filter)
     }
 
@@ -165,7 +165,8 @@ impl Signals {
         let mut followed = self.followed();
         let concerned = followed.concerned(touched);
         let by_key = touched.configs.iter().map(|(environment, keys)| (environment, Some(keys.as_slice())));
-        for (environment, keys) in by_key.chain(concerned.iter().map(|environment| (environment, None))) {
+        // A group examines a revision only once, perhaps between these steps. So what concerns everyone comes first.
+        for (environment, keys) in concerned.iter().map(|environment| (environment, None)).chain(by_key) {
             let Some(audience) = followed.environments.get_mut(environment) else { continue };
             let is_queued = audience.is_due();
             audience.changed(revision, keys);

@@ -214,9 +214,14 @@ async fn progress_is_passed_on_only_to_a_member_that_misses_its_source() {
     let members = FleetMembers::new().await;
     let at = |applied| InstanceReport { applied: Revision(applied), ..report("web", "1") };
     let has_record = |node, peer| String::from_utf8_lossy(&members.response(node, peer)).contains("boot_id");
-    members.report(A, at(1)).await;
+    // A member that has read nothing yet gets everything.
+    members.report(B, report("web", "1")).await;
+    members.sync();
+    members.advance(1_000);
+    members.report(A, InstanceReport { rejected: vec![(key("k"), String::new())], ..at(1) }).await;
     members.pull(B, A);
     assert_eq!([has_record(C, B), has_record(A, B)], [true, false], "news goes on, but not back");
+    members.report(A, at(1)).await;
     members.sync();
 
     members.report(A, at(2)).await;
