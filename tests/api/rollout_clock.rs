@@ -23,7 +23,7 @@ impl TimedFarm {
         let clock = ProcessClock::new("rollouts that last for minutes")?;
         let options = Options { nodes: 1, env: clock.steady_variables(), alone: false, ..Options::default() };
         let node = TestCluster::with(options).await;
-        let farm = Farm::on(node.clients()).await;
+        let farm = Farm::on(vec![node.client(0).without_reuse()]).await;
         Some(Self { farm, node, clock, started: Instant::now(), skipped_seconds: Cell::new(0) })
     }
 
@@ -35,7 +35,6 @@ impl TimedFarm {
     pub async fn skip(&self, seconds: u64) {
         self.skipped_seconds.set(self.skipped_seconds.get() + seconds);
         self.clock.set(&format!("+{}", self.skipped_seconds.get()));
-        // The node may close the test's connection as idle.
         testkit::wait_ready(&self.farm.nodes[0]).await;
     }
 

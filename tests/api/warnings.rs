@@ -1,17 +1,12 @@
 //! Each kind of warning opens and resolves on a real node, whose clocks the test moves.
 
-use crate::change_fixture::{Desk, READ, in_hours};
+use crate::change_fixture::{READ, in_hours};
 use crate::rollout_clock::TimedFarm;
 use serde_json::{Value, json};
-use testkit::{EVENTUALLY, until};
-
-/// The project through a new connection, because a jump of the clock closes the older ones.
-fn connect(timed: &TimedFarm) -> Desk {
-    timed.farm.desk.by(&timed.node.client(0))
-}
+use testkit::{EVENTUALLY, Project, until};
 
 async fn alerts(timed: &TimedFarm, kind: &str) -> Vec<Value> {
-    let all = connect(timed).list("/alerts").await;
+    let all = timed.farm.desk.list("/alerts").await;
     all.as_array().expect("a list").iter().filter(|alert| alert["kind"] == kind).cloned().collect()
 }
 
@@ -22,6 +17,8 @@ async fn reaches(timed: &TimedFarm, kind: &str, state: &str) {
         if alerts.iter().any(|alert| alert["state"] == state) {
             return Some(alerts);
         }
+        // This write follows one that the job has proposed. A jump would end the job's wait, and it would propose again.
+        Project::create(timed.farm.nodes[0].clone()).await;
         timed.skip(20).await;
         None
     })
@@ -36,11 +33,11 @@ async fn warnings_open_once_and_resolve_by_themselves() {
     let desk = &timed.farm.desk;
     let set_secret = async |value: &str| {
         let body = json!({ "content": { "private": value }, "secrets": ["/private"] });
-        connect(&timed).put_body("prod/own", &body, "").send().await.is(200);
+        desk.put_body("prod/own", &body, "").send().await.is(200);
     };
     let set_quota = async |documents: u64| {
         let body = json!({ "quotas": { "documents": documents } });
-        connect(&timed).0.client.patch(&desk.0.path("")).json(&body).send().await.is(200);
+        desk.0.client.patch(&desk.0.path("")).json(&body).send().await.is(200);
     };
     set_secret("private 1").await;
     set_quota(2).await;
@@ -56,12 +53,9 @@ async fn warnings_open_once_and_resolve_by_themselves() {
     for kind in kinds {
         reaches(&timed, kind, "open").await;
     }
-    assert_eq!(
-        connect(&timed).get("/secret-policy").await.is(200).json()["overdue"][0]["pointer"],
-        "/private"
-    );
+    assert_eq!(desk.get("/secret-policy").await.is(200).json()["overdue"][0]["pointer"], "/private");
     for boot in ["1", "2", "3", "4"] {
-        timed.farm.host("web", "a").at(&timed.node.client(0)).booted(boot).report(json!({})).await;
+        timed.farm.host("web", "a").booted(boot).report(json!({})).await;
     }
     // Restarts stop counting after a while, so the clock must not run ahead of the job.
     timed.skip(5).await;
@@ -72,7 +66,7 @@ async fn warnings_open_once_and_resolve_by_themselves() {
 
     set_secret("private 2").await;
     set_quota(3).await;
-    connect(&timed).delete(&format!("/api-keys/{}", key["id"].as_str().expect("an id"))).send().await.is(204);
+    desk.delete(&format!("/api-keys/{}", key["id"].as_str().expect("an id"))).send().await.is(204);
     timed.skip(20 * 60).await;
     for kind in kinds.into_iter().chain(["instances_restarting"]) {
         reaches(&timed, kind, "resolved").await;

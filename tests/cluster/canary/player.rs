@@ -27,7 +27,12 @@ pub struct Player<'a> {
 
 impl<'a> Player<'a> {
     pub fn new(cluster: &'a TestCluster, evidence: &'a Evidence) -> Self {
-        let http = reqwest::Client::builder().no_proxy().read_timeout(EVENTUALLY).build().expect("a client");
+        let http = reqwest::Client::builder()
+            .no_proxy()
+            .pool_max_idle_per_host(0)
+            .read_timeout(EVENTUALLY)
+            .build()
+            .expect("a client");
         let (variables, needles, used, faults) = Default::default();
         Self { cluster, evidence, http, node: 0, variables, needles, used, faults }
     }

@@ -10,6 +10,8 @@ use std::time::Duration;
 const TIMEOUT: Duration = Duration::from_secs(20);
 /// Longer than any watch of a test.
 const WATCH_TIMEOUT: Duration = Duration::from_hours(1);
+/// Much shorter than a node's limit for idle connections, so that no request meets one that is being closed.
+const IDLE_MAX: Duration = Duration::from_secs(5);
 
 /// The reason why there is no response.
 #[derive(Debug)]
@@ -40,9 +42,7 @@ impl TestClient {
     /// A client of the node at `url`, with or without an API key.
     pub fn new(url: &str, key: Option<&str>) -> Self {
         key.into_iter().for_each(leaks::secret);
-        // Loading the certificates of the system costs more than most requests, and no node of a test needs them.
-        let http = reqwest::Client::builder().no_proxy().tcp_nodelay(true).tls_certs_only([]);
-        let http = http.build().expect("a client");
+        let http = http_builder().build().expect("a client");
         Self { http, url: url.to_owned(), key: key.map(str::to_owned), timeout: TIMEOUT }
     }
 
@@ -57,6 +57,13 @@ impl TestClient {
     #[must_use]
     pub fn anonymous(&self) -> Self {
         Self { key: None, ..self.clone() }
+    }
+
+    /// Sends each request on a new connection. A node whose steady clock jumps may close an older one at any moment,
+    /// as idle or as too old.
+    #[must_use]
+    pub fn without_reuse(self) -> Self {
+        Self { http: http_builder().pool_max_idle_per_host(0).build().expect("a client"), ..self }
     }
 
     /// Sets the request timeout.
@@ -102,6 +109,11 @@ impl TestClient {
     pub fn delete(&self, path: &str) -> Call {
         self.call(Method::DELETE, path)
     }
+}
+
+fn http_builder() -> reqwest::ClientBuilder {
+    // Loading the certificates of the system costs more than most requests, and no node of a test needs them.
+    reqwest::Client::builder().no_proxy().tcp_nodelay(true).tls_certs_only([]).pool_idle_timeout(IDLE_MAX)
 }
 
 /// A request that is not sent yet.
