@@ -3,11 +3,12 @@
 //!
 //! `GUARDIAN_AUDIT_WRITES=10000` is the long variant: ten rounds of that many writes.
 
+use crate::backup::backup_settings;
 use serde_json::json;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 use testkit::{Metrics, Options, ProcessClock, Project, RunFolder, TestCluster, guardian, print, until};
 use tokio::task::JoinSet;
 
@@ -16,8 +17,6 @@ const CONFIGS: u64 = 16;
 const SHORT: (u64, u64) = (2, 160);
 /// Time between two rounds, in days.
 const ROUND_DAYS: u64 = 91;
-/// The average length of a month.
-const MONTH_SECONDS: u64 = 2_629_746;
 /// Pause before each backup, so that waiting for a small backup does not load the machine.
 const BACKUP_PAUSE: Duration = Duration::from_millis(500);
 /// Pruning runs every 5 s, and a checkpoint after it removes the rows from the disk.
@@ -130,15 +129,7 @@ async fn the_history_and_the_backups_level_off() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn increments_continue_across_a_pruning_and_restore_it() {
     let Some(clock) = ProcessClock::new("a restore of a pruned audit chain") else { return };
-    // The next backup after the first is due in about half a year.
-    let months = SystemTime::UNIX_EPOCH.elapsed().expect("after 1970").as_secs() / MONTH_SECONDS;
-    let schedule = format!("0 0 1 {} *", (months + 6) % 12 + 1);
-    let settings = [
-        ("backup.dir", "backups"),
-        ("backup.increment_seconds", "1"),
-        ("backup.schedule", schedule.as_str()),
-    ];
-    let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
+    let settings = backup_settings(&[("backup.increment_seconds", "1")]);
     let options = Options { nodes: 1, settings, env: clock.variables(), alone: false, ..Options::default() };
     let old = TestCluster::with(options).await;
     let folder = old.node(0).folder().join("backups");

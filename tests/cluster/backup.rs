@@ -4,9 +4,20 @@
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 use testkit::{Metrics, Options, Project, TestCluster, guardian, until};
 use tokio::time::sleep;
+
+/// The average length of a month.
+const MONTH_SECONDS: u64 = 2_629_746;
+
+/// Settings for backups in the folder `backups`. The second one is due in about half a year, and not at midnight.
+pub fn backup_settings(more: &[(&str, &str)]) -> Vec<(String, String)> {
+    let months = SystemTime::UNIX_EPOCH.elapsed().expect("after 1970").as_secs() / MONTH_SECONDS;
+    let schedule = format!("0 0 1 {} *", (months + 6) % 12 + 1);
+    let common = [("backup.dir", "backups"), ("backup.schedule", schedule.as_str())];
+    common.iter().chain(more).map(|&(key, value)| (key.to_owned(), value.to_owned())).collect()
+}
 
 /// Whether the state at a revision can be restored from a folder with backups.
 pub fn has_revision(folder: &Path, revision: u64) -> bool {
@@ -27,8 +38,7 @@ pub async fn first_backup(folder: &Path) -> PathBuf {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_backup_is_replaced_and_only_the_newest_is_retained() {
-    let settings = [("backup.dir", "backups"), ("backup.keep", "1"), ("backup.increment_seconds", "0")];
-    let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
+    let settings = backup_settings(&[("backup.keep", "1"), ("backup.increment_seconds", "0")]);
     let cluster = TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await;
     let folder = cluster.node(0).folder().join("backups");
     let first = first_backup(&folder).await;
@@ -48,8 +58,7 @@ async fn a_damaged_backup_is_replaced_and_only_the_newest_is_retained() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn backups_and_increments_become_a_new_cluster() {
-    let settings = [("backup.dir", "backups"), ("backup.increment_seconds", "1")];
-    let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
+    let settings = backup_settings(&[("backup.increment_seconds", "1")]);
     let old = TestCluster::with(Options { nodes: 1, settings, ..Options::default() }).await;
     let folder = old.node(0).folder().join("backups");
     first_backup(&folder).await;
@@ -113,8 +122,7 @@ async fn backups_and_increments_become_a_new_cluster() {
 
 /// One node that writes an increment every second, and its backup folder.
 async fn with_increments() -> (TestCluster, PathBuf) {
-    let settings = [("backup.dir", "backups"), ("backup.increment_seconds", "1")];
-    let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
+    let settings = backup_settings(&[("backup.increment_seconds", "1")]);
     let cluster = TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await;
     let folder = cluster.node(0).folder().join("backups");
     (cluster, folder)

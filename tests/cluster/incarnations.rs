@@ -1,7 +1,7 @@
 //! Several incarnations of a cluster have the same id and the same `backup.dir`. None continues, overwrites or deletes
 //! the backups of another, and a restore never chooses between them by itself.
 
-use crate::backup::{backups, first_backup};
+use crate::backup::{backup_settings, backups, first_backup};
 use crate::lost_majority::recover;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -35,8 +35,7 @@ fn contents(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 /// Backs up a cluster with one config, and lets `begin` start another incarnation of the stopped node. That one gets
 /// three more configs, and then has `configs`.
 async fn check(begin: impl Fn(&TestCluster), configs: usize) {
-    let settings = [("backup.dir", "backups"), ("backup.increment_seconds", "1"), ("backup.keep", "1")];
-    let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
+    let settings = backup_settings(&[("backup.increment_seconds", "1"), ("backup.keep", "1")]);
     let cluster = TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await;
     let folder = cluster.node(0).folder().join("backups");
     first_backup(&folder).await;
@@ -87,8 +86,7 @@ async fn a_recovered_cluster_keeps_the_backups_from_before() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_backups_from_before_an_upgrade_belong_to_the_upgraded_cluster() {
-    let settings = [("backup.dir", "backups"), ("backup.increment_seconds", "1")];
-    let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
+    let settings = backup_settings(&[("backup.increment_seconds", "1")]);
     // This backup has format version 2 and two configs.
     let old = workspace().join("crates/adapters/raft/fixtures/formats/backup-2.bin");
     let restore = vec!["--from".to_owned(), old.display().to_string()];

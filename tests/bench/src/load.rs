@@ -2,12 +2,12 @@
 //! within the measured window count.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context, Result};
 use hdrhistogram::Histogram;
 use tokio::task::JoinSet;
-use tokio::time::{sleep, sleep_until, timeout_at};
+use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use crate::cluster::{Client, Operation};
 use crate::cpu;
@@ -115,18 +115,16 @@ pub async fn measure<C: Client>(
         tasks.spawn(drive(client, number, operation, window.keys, (from, until)));
     }
 
-    sleep_until(from.into()).await;
+    sleep_until(from).await;
     let client = CpuStopwatch::start(&[std::process::id()])?;
     let before = CpuReading::so_far(pids)?;
-    sleep_until(until.into()).await;
+    sleep_until(until).await;
     let after = CpuReading::so_far(pids)?;
     let client_seconds = client.seconds()?;
 
     let mut total = Outcome::new()?;
     let give_up = until + Duration::from_micros(LONGEST_US);
-    while let Some(outcome) =
-        timeout_at(give_up.into(), tasks.join_next()).await.context("a client is stuck")?
-    {
+    while let Some(outcome) = timeout_at(give_up, tasks.join_next()).await.context("a client is stuck")? {
         total.add(outcome??)?;
     }
     sleep(window.settling).await;
@@ -239,18 +237,18 @@ mod tests {
         keys: 10,
     };
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn only_the_window_counts() -> Result<()> {
         let clients = vec![Sleeper { calls_left: 1000 }, Sleeper { calls_left: 1000 }];
         let outcome = measure(clients, Operation::Write, WINDOW, &[]).await?;
         assert_eq!(outcome.errors, 0);
-        assert!((2..=80).contains(&outcome.latency_us.len()), "{}", outcome.latency_us.len());
+        assert!((78..=82).contains(&outcome.latency_us.len()), "{}", outcome.latency_us.len());
         assert!(outcome.latency_us.min() >= 5_000);
         assert!(outcome.operations >= outcome.latency_us.len(), "warm-up operations count too");
         Ok(())
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn errors_are_counted_and_the_first_is_reported() -> Result<()> {
         let outcome = measure(vec![Sleeper { calls_left: 1 }], Operation::StaleRead, WINDOW, &[]).await?;
         assert_eq!(outcome.errors, 1);
