@@ -1,6 +1,6 @@
 // The one event stream of a tab. It keeps the pages of a project current, and is closed while the tab is hidden.
 import { useEffect, useState } from 'react';
-import { cache } from './queries';
+import { readAgain } from './queries';
 import { request } from './request';
 import { open } from './session';
 import { pause } from './transport';
@@ -21,7 +21,7 @@ function rereader(project: string): () => Promise<void> {
     isReading = true;
     while (isDue) {
       isDue = false;
-      await cache.invalidateQueries({ predicate: ({ queryKey }) => own.test(String(queryKey[0])) });
+      await readAgain((url) => own.test(url));
       await pause(REREAD_MS);
     }
     isReading = false;

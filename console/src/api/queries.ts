@@ -5,6 +5,7 @@ import {
   useInfiniteQuery,
   useQuery,
   type InfiniteData,
+  type Query,
   type UseInfiniteQueryResult,
   type UseQueryResult,
 } from '@tanstack/react-query';
@@ -26,10 +27,20 @@ export const cache = new QueryClient({
   },
 });
 
+/** Gives each query with such a URL a reading that begins after the call. */
+export async function readAgain(matches: (url: string) => boolean): Promise<void> {
+  const predicate = ({ queryKey }: Query): boolean => matches(String(queryKey[0]));
+  // The library restarts a running reading only if the query has data. A first one may be from before the change.
+  const running = cache.getQueryCache().findAll({ predicate, fetchStatus: 'fetching' });
+  const first = running.filter(({ state }) => state.data === undefined);
+  await cache.invalidateQueries({ predicate });
+  await cache.invalidateQueries({ predicate: (query) => first.includes(query) });
+}
+
 /** Reads again what is on the page, after a change. What other pages have read is dropped, so none starts with it. */
 export function reload(): Promise<void> {
   cache.removeQueries({ predicate: (query) => query.getObserversCount() === 0 });
-  return cache.invalidateQueries({ predicate: ({ queryKey }) => queryKey[0] !== 'dry run' });
+  return readAgain((url) => url !== 'dry run');
 }
 
 /** A refusal ends the polling: each one is a record in the audit. */
