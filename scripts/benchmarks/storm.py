@@ -2,7 +2,7 @@
 
 Three nodes of each system take turns. Every instance has the same 20 configs of 2 KB, and compares each document with
 the written one. An instance of Guardian behaves as the SDKs do: it follows the state stream, leaves a slow node, and
-reports on a second connection. An instance of etcd reads the range and then watches it. Both reconnect to the next node
+reports on a second connection. An instance of etcd reads the range and then watches it. Both reconnect to another node
 with the SDKs' pauses, and resume. A turn has these phases:
 
 quiet      One steady writer changes a key that no instance reads. There are no instances yet.

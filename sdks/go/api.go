@@ -38,6 +38,8 @@ const (
 
 type api struct {
 	settings *settings
+	// order is random, so that the clients of a lost node spread over all others.
+	order []int
 	// transport follows no redirect. It speaks only HTTP/1, so a request that times out takes its connection with it.
 	transport  *http.Transport
 	credential atomic.Pointer[credential]
@@ -55,7 +57,7 @@ type request struct {
 }
 
 func newAPI(s *settings) *api {
-	return &api{settings: s, transport: &http.Transport{
+	return &api{settings: s, order: rand.Perm(len(s.servers)), transport: &http.Transport{
 		Proxy:               http.ProxyFromEnvironment,
 		DialContext:         (&net.Dialer{Timeout: dialTimeout}).DialContext,
 		TLSHandshakeTimeout: dialTimeout,
@@ -65,7 +67,7 @@ func newAPI(s *settings) *api {
 	}}
 }
 
-func (a *api) server(node int) string { return a.settings.servers[node%len(a.settings.servers)] }
+func (a *api) server(node int) string { return a.settings.servers[a.order[node%len(a.order)]] }
 
 func (a *api) environmentURL(node int) string {
 	return a.server(node) + "/api/v1/projects/" + url.PathEscape(a.settings.project) +

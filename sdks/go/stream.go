@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"strings"
@@ -40,7 +39,7 @@ type stream struct {
 }
 
 func newStream(c *Client) *stream {
-	s := &stream{Client: c, node: rand.N(len(c.settings.servers)), codes: map[int]string{}}
+	s := &stream{Client: c, codes: map[int]string{}}
 	c.connectionErr = fmt.Errorf("%s: %w", c.api.server(s.node), errSilent)
 	return s
 }

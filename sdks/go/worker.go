@@ -64,7 +64,9 @@ func (c *Client) runWorker() {
 		c.update(func() {
 			c.ledger.revision = work.revision
 			c.reports.enabled = !work.state.fromCache
-			c.reports.wanted++
+			if work.dirty { // The revision of a heartbeat waits for the next report.
+				c.reports.wanted++
+			}
 			c.work.done = work.wanted
 			more = c.work.done < c.work.wanted
 		})

@@ -12,7 +12,6 @@ use reqwest::{Certificate, Identity, Url};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
-use uuid::Uuid;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Interval of keepalive probes to a silent node. A node that has vanished is detected within 30 s.
@@ -54,7 +53,7 @@ impl Default for ClientBuilder {
 
 impl ClientBuilder {
     /// The URLs of the nodes, such as `https://guardian1.example.org:8080`. Give several: the client uses one of them,
-    /// and fails over to the next.
+    /// and fails over to the others in a random order.
     pub fn endpoints(mut self, urls: impl IntoIterator<Item = impl Into<String>>) -> Self {
         self.endpoints.extend(urls.into_iter().map(Into::into));
         self
@@ -152,10 +151,9 @@ impl ClientBuilder {
             let identity = Identity::from_pem(pem);
             http = http.identity(identity.map_err(|error| invalid("invalid client certificate", error))?);
         }
-        let first = usize::from(Uuid::now_v7().as_bytes()[15]);
         let nodes = Nodes {
             http: http.build().map_err(|error| invalid("TLS cannot be set up", error))?,
-            endpoints: Endpoints::new(urls, first),
+            endpoints: Endpoints::new(urls),
             on_attempt: self.on_attempt,
             on_warning: self.on_warning,
         };

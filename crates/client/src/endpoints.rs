@@ -1,5 +1,6 @@
 //! The URLs of the nodes, and the one in use.
 
+use std::hash::{BuildHasher as _, RandomState};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use tokio::sync::Notify;
 
@@ -7,6 +8,8 @@ use tokio::sync::Notify;
 #[derive(Debug)]
 pub(crate) struct Endpoints {
     urls: Vec<String>,
+    /// The URLs in the order in which they were given.
+    list: String,
     current: AtomicUsize,
     /// Whether the node of the last state stream accepts every member of a report.
     pub(crate) takes_new_reports: AtomicBool,
@@ -15,10 +18,13 @@ pub(crate) struct Endpoints {
 }
 
 impl Endpoints {
-    /// Begins with the node at `first`, so that clients spread over the nodes.
-    pub(crate) fn new(urls: Vec<String>, first: usize) -> Self {
+    /// Each client has its own order, so that clients spread over the nodes, also after the loss of one.
+    pub(crate) fn new(mut urls: Vec<String>) -> Self {
+        let (list, random) = (urls.join(", "), RandomState::new());
+        urls.sort_by_key(|url| random.hash_one(url));
         Self {
-            current: AtomicUsize::new(first % urls.len().max(1)),
+            current: AtomicUsize::new(0),
+            list,
             urls,
             takes_new_reports: false.into(),
             reconnected: Notify::new(),
@@ -55,7 +61,7 @@ impl Endpoints {
 
     /// All URLs, for messages.
     pub(crate) fn list(&self) -> String {
-        self.urls.join(", ")
+        self.list.clone()
     }
 }
 
@@ -65,12 +71,12 @@ mod tests {
 
     #[test]
     fn concurrent_failures_switch_the_node_once() {
-        let nodes = Endpoints::new(vec!["a".into(), "b".into(), "c".into()], 4);
-        assert_eq!(nodes.current(), (1, "b"));
-        nodes.leave(1);
-        nodes.leave(1);
-        assert_eq!(nodes.current(), (2, "c"));
-        nodes.leave(2);
-        assert_eq!(nodes.current(), (0, "a"));
+        let nodes = Endpoints::new(vec!["a".into(), "b".into(), "c".into()]);
+        let after = [0, 0, 1, 2].map(|at| {
+            nodes.leave(at);
+            nodes.current().0
+        });
+        assert_eq!(after, [1, 1, 2, 0]);
+        assert_eq!(nodes.list(), "a, b, c");
     }
 }

@@ -23,6 +23,20 @@ def silence_moves_to_the_next_node(t: Trial) -> None:
 
 
 @case()
+def the_clients_of_a_failed_node_spread_over_the_others(t: Trial) -> None:
+    script, steps = t.script(nodes=3), set[int]()
+    ports = [int(url.rpartition(":")[2]) for url in script.urls]
+    for _ in range(40):
+        script.next_streams.append(lambda request: request.refuse(503, "unavailable", "next-node"))
+        t.open(script).call("close")
+        failed, following = (ports.index(stream.port) for stream in script.streams[-2:])
+        steps.add((following - failed) % 3)
+        if len(steps) > 1:
+            break
+    equal("the distances from the failed node to the next", steps, {1, 2})
+
+
+@case()
 def silence_before_the_first_event(t: Trial) -> None:
     def only_headers(request: Request) -> None:
         request.begin_stream(heartbeat_ms=100)
@@ -144,6 +158,22 @@ def a_heartbeat_advances_the_revision_and_the_id(t: Trial) -> None:
     script.publish({"b": limits(2)})
     script.hears(applied=[7])
     equal("the calls", app.calls("a"), [2])
+
+
+@case()
+def heartbeats_cause_no_reports(t: Trial) -> None:
+    script, began = t.script(), time.monotonic()
+    app = t.open(script).bind("a")
+    script.hears()
+    for _ in range(30):
+        script.publish({})
+        time.sleep(0.03)
+    script.publish({"a": limits(2)})
+    app.runs("a", 2)
+    script.hears()
+    # The start, the binding and the change cause a few. Routine reports are at least 12 s apart.
+    allowed = 6 + (time.monotonic() - began) // 12
+    equal(f"{len(script.reports)} reports are at most {allowed}", len(script.reports) <= allowed, True)
 
 
 @case()

@@ -28,7 +28,9 @@ export class StateStream {
   /** The last failure with its node, until a node answers again. */
   lastError: string | undefined;
   lastId: string | undefined;
-  #index: number;
+  /** In a random order, so that the clients of a lost node spread over all others. */
+  readonly #nodes: string[] = [];
+  #index = 0;
   #connection: AbortController | undefined;
   #builder: StateBuilder | undefined;
   // The nodes that have lately shown each of these conditions.
@@ -43,11 +45,13 @@ export class StateStream {
     private readonly log: Log,
     private readonly instanceId?: string,
   ) {
-    this.#index = Math.floor(Math.random() * settings.servers.length);
+    for (const [at, node] of settings.servers.entries()) {
+      this.#nodes.splice(Math.floor(Math.random() * (at + 1)), 0, node);
+    }
   }
 
   get node(): string {
-    return this.settings.servers[this.#index % this.settings.servers.length] ?? '';
+    return this.#nodes[this.#index % this.#nodes.length] ?? '';
   }
 
   /** Connects again and again until the signal aborts. It never fails. */

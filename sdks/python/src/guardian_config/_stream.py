@@ -33,7 +33,9 @@ class Stream:
         self._settings = settings
         self._credential = credential
         self._count = len(settings.servers)
-        self._position = random.SystemRandom().randrange(self._count)
+        #: In a random order, so that the clients of a lost node spread over all others.
+        self._nodes = random.SystemRandom().sample(settings.servers, self._count)
+        self._position = 0
         self._failures = 0
         self._codes: dict[str, str] = {}
         self._defects: dict[str, int] = {}
@@ -45,7 +47,7 @@ class Stream:
 
     @property
     def node(self) -> str:
-        return self._settings.servers[self._position % self._count]
+        return self._nodes[self._position % self._count]
 
     @property
     def failure(self) -> str:

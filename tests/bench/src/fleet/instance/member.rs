@@ -105,7 +105,10 @@ impl Member {
     pub async fn back_off(&self, error: Error) {
         self.host.count(&format!("a stream failed: {}", error.root_cause()));
         if asked_pause(&error).is_none() {
-            self.node.set((self.node.get() + 1) % self.host.addresses.len());
+            // The random orders of the SDKs: three nodes can be tried forwards or backwards.
+            let nodes = self.host.addresses.len();
+            let step = if (self.number / nodes).is_multiple_of(2) { 1 } else { nodes - 1 };
+            self.node.set((self.node.get() + step) % nodes);
         }
         sleep(self.pause(self.failures.replace(self.failures.get() + 1), &error)).await;
     }

@@ -117,6 +117,8 @@ final class Changes {
       ledger.beginChange();
     }
     State before = accepted;
+    // A heartbeat keeps the map of configs. Its revision waits for the next report.
+    boolean isNew = next.configs() != state.configs();
     state = next;
     takeStable();
     for (long id : state.candidates().keySet()) {
@@ -135,7 +137,7 @@ final class Changes {
     if (isStableRefused()) {
       reasons.putAll(refused);
     }
-    ledger.settled(state, reasons);
+    ledger.settled(state, isNew, reasons);
   }
 
   private void takeStable() {

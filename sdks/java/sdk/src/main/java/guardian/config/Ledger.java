@@ -93,10 +93,10 @@ final class Ledger {
   }
 
   /** Records that a state is processed, with the stable configs that are refused. */
-  synchronized void settled(State state, Map<String, String> reasons) {
+  synchronized void settled(State state, boolean isNew, Map<String, String> reasons) {
     boolean hasEnded = verdicts.keySet().retainAll(state.candidates().keySet());
     long reached = state.isCached() ? revision : state.revision();
-    if (isChanging || hasEnded || revision != reached || !refused.equals(reasons)) {
+    if (isChanging || hasEnded || (isNew && revision != reached) || !refused.equals(reasons)) {
       news.wake();
     }
     revision = reached;

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Reads the state stream, and moves between the nodes. One thread at a time drives it. */
 final class StateStream {
@@ -31,6 +33,7 @@ final class StateStream {
   private final Set<String> behind = new HashSet<>();
   private final Set<String> leaderless = new HashSet<>();
   private final Set<String> keyless = new HashSet<>();
+  private final List<String> order;
   private int position;
   private String lastId;
   private boolean hasWarned;
@@ -45,7 +48,9 @@ final class StateStream {
     this.transport = transport;
     this.changes = changes;
     this.instanceHeader = instanceHeader;
-    position = ThreadLocalRandom.current().nextInt(settings.servers.size());
+    // With a random order, the clients of a lost node spread over all others.
+    order = new ArrayList<>(settings.servers);
+    Collections.shuffle(order);
   }
 
   String node() {
@@ -82,7 +87,7 @@ final class StateStream {
 
   /** Reads from one node, and returns the pause before the next attempt. */
   Duration attempt(Deadline end) throws InterruptedException {
-    String node = settings.servers.get(position);
+    String node = order.get(position);
     // A node that hangs must leave time for the others.
     boolean isHurried = tried.add(node) && state == State.EMPTY || instanceHeader == null;
     Duration share = settings.timeout.dividedBy(settings.servers.size());
