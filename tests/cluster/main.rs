@@ -17,6 +17,7 @@ mod identity_outage;
 mod identity_restore;
 mod incarnations;
 mod jobs;
+mod late_reports;
 mod layer_race;
 mod ledger;
 mod limited;

@@ -179,7 +179,12 @@ impl Job for FleetAlertJob {
                     FleetAlertMemory { term: time.term, began: time.uptime, ..FleetAlertMemory::default() };
             }
             let replica = self.fleet.replica.clone();
-            let state = replica.view(Freshness::STALE).await?.state;
+            let view = replica.view(Freshness::STALE).await?;
+            if view.is_cut_off() {
+                self.memory.began = time.uptime;
+                return Ok(None);
+            }
+            let state = view.state;
             let mut environments: BTreeSet<_> = self.fleet.table().environments().into_iter().collect();
             environments.extend(self.memory.seen.keys().chain(self.memory.behind.keys()).cloned());
             if self.memory.searched.is_none_or(|at| time.left(at, SEARCH_INTERVAL).is_zero()) {

@@ -120,6 +120,15 @@ impl InstanceReport {
         matches!(self.vitals.health, None | Some(InstanceHealth::Ok))
     }
 
+    /// Whether it says only that the process runs well. Such a report misleads if it is read late: the process may have
+    /// a successor by then. Any other report may be the last one before a crash.
+    pub fn is_routine(&self) -> bool {
+        self.is_ready()
+            && !self.vitals.is_stopping
+            && self.vitals.pending.is_empty()
+            && self.changes.values().all(|verdict| *verdict == CandidateVerdict::Applied)
+    }
+
     /// Why its health check fails, unless it is stopping, or blames a config or a candidate for that.
     pub(crate) fn unexplained_failure(&self) -> Option<&str> {
         let Some(InstanceHealth::Failing(reason)) = &self.vitals.health else { return None };

@@ -37,6 +37,8 @@ impl Freshness {
     pub const LINEARIZABLE: Self = Self { consistency: Consistency::Linearizable, min_revision: None };
 }
 
+const CUT_OFF_AFTER_MS: u64 = 3000;
+
 /// A consistent snapshot of the state and the archive.
 #[derive(Clone)]
 pub struct View {
@@ -47,6 +49,14 @@ pub struct View {
     /// view. A node may not have heard from any leader since it started. Then a `Stale` read gets `None`, and a
     /// `LinearizableOrStale` read gets the time since the start.
     pub stale_for_ms: Option<u64>,
+}
+
+impl View {
+    /// Whether the node has heard no leader, or as the leader no majority, for longer than an election takes. It may
+    /// then still believe that it leads, but instances report to other nodes.
+    pub(crate) fn is_cut_off(&self) -> bool {
+        self.stale_for_ms.is_some_and(|ms| ms > CUT_OFF_AFTER_MS)
+    }
 }
 
 impl fmt::Debug for View {

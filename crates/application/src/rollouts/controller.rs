@@ -130,6 +130,11 @@ impl Job for RolloutJob {
     fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(async move {
             let view = self.rollouts.replica.view(Freshness::STALE).await?;
+            if view.is_cut_off() {
+                // A step would be forwarded to the next leader, although it rests on outdated reports.
+                *locked(&self.leading) = (time.term, time.uptime);
+                return Ok(None);
+            }
             let is_same_term = std::mem::replace(&mut self.term, time.term) == time.term;
             self.watched.retain(|(id, _), _| {
                 is_same_term && view.state.change(id).is_some_and(|one| one.is_rolling() || one.is_guarded())

@@ -43,6 +43,7 @@ struct Inner {
     state: State,
     /// The state for stale views, if it is not the newest.
     stale: Option<State>,
+    stale_for_ms: u64,
     fault: Option<InjectedFault>,
     injected: VecDeque<Proposal<Command>>,
     proposals: u64,
@@ -90,6 +91,11 @@ impl SingleNode {
         self.archive.record(&committed);
         self.inner().state = backup;
         self.bell.ring(committed.revision);
+    }
+
+    /// Sets the time since the last contact with a majority. Proposals succeed, as they do through a new leader.
+    pub fn set_stale_for_ms(&self, ms: u64) {
+        self.inner().stale_for_ms = ms;
     }
 
     /// Sets or clears a fault.
@@ -195,7 +201,7 @@ impl StateReader for SingleNode {
         Ok(View {
             state: Arc::new(state.clone()),
             archive: self.archive.clone(),
-            stale_for_ms: may_lag.then_some(0),
+            stale_for_ms: may_lag.then_some(inner.stale_for_ms),
         })
     }
 

@@ -15,9 +15,6 @@ use domain::{CohortTag, ConfigKey, ConfigRevision, Content, EnvironmentId, Permi
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// A node that has heard no leader for this long tells its readers. An election takes less time.
-const LEADERLESS_MS: u64 = 3000;
-
 /// What a reader gets for one key.
 #[derive(Debug)]
 pub enum StateEntry {
@@ -202,7 +199,7 @@ impl StateWatch {
         if !history::belongs(&view, &self.environment, self.created_at) {
             return Err(Error::no_environment(&self.environment));
         }
-        self.is_leaderless = view.stale_for_ms.is_none_or(|ms| ms > LEADERLESS_MS);
+        self.is_leaderless = view.stale_for_ms.is_none() || view.is_cut_off();
         loop {
             let mut transfer = match self.transfer.take() {
                 Some(transfer) => transfer,

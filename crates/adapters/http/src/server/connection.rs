@@ -6,7 +6,7 @@ use super::grouped_socket::GroupedSocket;
 use super::response_flow::{ChunkedBody, ResponseFlow, StreamExecutor};
 use super::timed_socket::TimedSocket;
 use super::tls::{TlsSource, accept};
-use super::{ConnectionRules, HEADER_READ_TIMEOUT, RequestSpans};
+use super::{ConnectionRules, EarlyClose, HEADER_READ_TIMEOUT, RequestSpans};
 use crate::{ProbesOnly, ResponseReservation, TlsConnection};
 use axum::Router;
 use axum::extract::ConnectInfo;
@@ -71,7 +71,7 @@ impl ConnectionServer {
             tracing::debug!(%error, "client connection lost");
             return;
         }
-        let state = entry.state().clone();
+        let (state, early_close) = (entry.state().clone(), EarlyClose::of(&tcp));
         let (rules, stop) = (self.rules, self.stop);
         let (stream, tls) = tokio::select! {
             opened = secured(self.tls, tcp) => match opened {
@@ -83,7 +83,7 @@ impl ConnectionServer {
             },
             () = state.evicted.cancelled() => return,
         };
-        let service = service(self.router, state.clone(), tls, self.log, rules.spans);
+        let service = service(self.router, state.clone(), tls, early_close, self.log, rules.spans);
         let socket = TokioIo::new(GroupedSocket::new(TimedSocket::new(stream, rules.write_timeout)));
         let mut connection = pin!(self.builder.serve_connection(socket, service));
         let age_max = spread(rules.age_max, &state);
@@ -135,6 +135,7 @@ fn service(
     router: Router,
     state: Arc<ConnectionState>,
     tls: Option<TlsConnection>,
+    early_close: Option<EarlyClose>,
     log: Arc<AccessLog>,
     spans: Option<RequestSpans>,
 ) -> impl hyper::service::Service<
@@ -149,6 +150,9 @@ fn service(
         request.extensions_mut().insert(ConnectInfo(state.client()));
         if let Some(tls) = &tls {
             request.extensions_mut().insert(tls.clone());
+        }
+        if let Some(early_close) = early_close {
+            request.extensions_mut().insert(early_close);
         }
         if state.probes_only {
             request.extensions_mut().insert(ProbesOnly);

@@ -5,6 +5,7 @@ mod access;
 mod connection;
 mod connection_table;
 mod descriptors;
+mod early_close;
 mod grouped_socket;
 mod redirect;
 mod response_flow;
@@ -18,6 +19,7 @@ mod traced;
 
 pub use access::AccessLog;
 pub use descriptors::descriptor_limit;
+pub(crate) use early_close::EarlyClose;
 pub use redirect::redirects;
 pub use tls::TlsSource;
 pub use traced::RequestSpans;

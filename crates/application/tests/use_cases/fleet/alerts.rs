@@ -86,6 +86,20 @@ async fn a_new_leader_neither_counts_nor_resolves_losses_at_first() {
 }
 
 #[tokio::test]
+async fn a_leader_that_was_frozen_or_cut_off_counts_no_losses_at_first() {
+    let members = FleetMembers::new().await;
+    let mut leader = AlertingLeader::new(&members);
+    leader.pass(1, Some(&report("web", "1"))).await;
+    members.test.node.set_stale_for_ms(60_000);
+    leader.pass(60, None).await;
+    members.test.node.set_stale_for_ms(0);
+    leader.pass(44, None).await;
+    assert_eq!(leader.message(AlertKind::InstancesLost), None);
+    leader.pass(1, None).await;
+    assert!(leader.message(AlertKind::InstancesLost).is_some());
+}
+
+#[tokio::test]
 async fn an_instance_lags_only_if_it_misses_one_change_for_a_minute() {
     let members = FleetMembers::new().await;
     let (mut leader, mut follower) = (AlertingLeader::new(&members), report("web", "1"));

@@ -1,7 +1,9 @@
 //! Reports on one member: states, restarts, rights and quotas.
 
 use super::members::{A, FleetMembers, environment, key, report};
-use application::fleet::{InstanceFilter, InstanceReport, InstanceState, ReportRefusal};
+use application::fleet::{
+    CandidateVerdict, InstanceFilter, InstanceHealth, InstanceReport, InstanceState, ReportRefusal,
+};
 use application::testing::InjectedFault;
 use application::{CreateEnvironment, Error, KeyFilter};
 use domain::{Actor, Revision, Version};
@@ -219,4 +221,18 @@ async fn a_new_environment_of_the_same_name_has_no_instances() {
     assert!(states(&members, "again").await.is_empty());
     members.app(A).fleet.report(admin, &id, report("web", "1")).await.expect("stored");
     assert_eq!(states(&members, "again").await, ["current"]);
+}
+
+#[test]
+fn a_report_that_may_precede_a_crash_is_not_routine() {
+    let is_routine = |change: fn(&mut InstanceReport)| {
+        let mut one = report("web", "1");
+        change(&mut one);
+        one.is_routine()
+    };
+    assert!(is_routine(|one| one.changes = [(1, CandidateVerdict::Applied)].into()));
+    assert!(!is_routine(|one| one.changes = [(1, CandidateVerdict::Rejected(String::new()))].into()));
+    assert!(!is_routine(|one| one.vitals.pending = [1].into()));
+    assert!(!is_routine(|one| one.vitals.health = Some(InstanceHealth::Failing(String::new()))));
+    assert!(!is_routine(|one| one.vitals.is_stopping = true));
 }

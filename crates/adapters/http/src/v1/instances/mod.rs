@@ -9,10 +9,11 @@ use crate::openapi::{BODY, COMMON, IN_ENVIRONMENT, LIST, READ, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::server::EarlyClose;
 use crate::state::Api;
 use application::fleet::{InstancePosition, ReportRefusal};
 use application::ports::{Consistency, Freshness};
-use axum::extract::{OriginalUri, State};
+use axum::extract::{Extension, OriginalUri, State};
 use axum::response::Response;
 use bodies::{counts_body, instance_body, instance_report};
 use domain::InstanceName;
@@ -142,10 +143,15 @@ async fn report_instance(
     State(api): State<Api>,
     Caller(ctx): Caller,
     path: InstancePath,
+    early_close: Option<Extension<EarlyClose>>,
     bytes: ReportBytes,
 ) -> Result<Response, Problem> {
     let (environment, name) = path.id();
     let report = instance_report(&ctx, name, bytes.parse().await?)?;
+    // Clients without `sdk` were never told to wait for the response.
+    if early_close.is_some() && report.vitals.sdk.is_some() && report.is_routine() {
+        return Err(Problem::new(Code::Unavailable, "the connection was closed before this report was read"));
+    }
     match api.app.fleet.report(&ctx, &environment, report).await {
         Ok(reply) => {
             let mut response = Reply::empty(StatusCode::NO_CONTENT).done();

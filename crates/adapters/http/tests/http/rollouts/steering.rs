@@ -152,3 +152,13 @@ async fn preview_environments_come_and_go() {
     site.write(&layer).await.is(200);
     assert_eq!(site.fail().await["state"], "undone");
 }
+
+#[tokio::test]
+async fn a_leader_that_was_frozen_or_cut_off_takes_no_step() {
+    let site = RolloutSite::new().await;
+    let number = site.roll(&[put("prod/own", 2)], quick()).await;
+    site.server.test.node.set_stale_for_ms(60_000);
+    assert_eq!(site.settle(number).await["state"], "rolling");
+    site.server.test.node.set_stale_for_ms(0);
+    assert_eq!(site.settle(number).await["state"], "applied");
+}
