@@ -8,7 +8,7 @@ builds will do.
 Start-up and a warm-up are not counted. A turn is a short series of requests to each node; the node that goes first
 alternates. The instructions of an idle node for the same duration are subtracted. The result is the median of the
 turns, which leaves out periodic work such as checkpoints. The noise is the range of the middle half of the turns, in
-percent of the median. No figure has a limit.
+percent of the median. No figure has a limit. The count leaves out the kernel, the disk and replication.
 """
 import itertools
 import statistics
