@@ -35,6 +35,7 @@ struct Inner {
     seen: Content,
     synced: Content,
     pending: Vec<LogRecord>,
+    appended: Vec<LogEntry>,
     epoch: u64,
     /// Maximum duration of a flush, in microseconds.
     flush_us: u64,
@@ -110,6 +111,11 @@ impl LogDisk {
         self.inner().seen.entries.range(index..).map(|(_, entry)| entry.clone()).collect()
     }
 
+    /// The entries that were appended since the last call, including those that have left the log again.
+    pub fn take_appended(&self) -> Vec<LogEntry> {
+        std::mem::take(&mut self.inner().appended)
+    }
+
     /// Simulates a crash and invalidates the open log handle. Returns the number of lost records.
     pub fn crash(&self, crash: Crash, random: &mut StdRng) -> usize {
         let mut inner = self.inner();
@@ -183,6 +189,9 @@ impl SimLog {
     fn write(&self, records: impl IntoIterator<Item = LogRecord>, waiter: Option<Waiter>) -> io::Result<()> {
         let mut inner = self.inner()?;
         for record in records {
+            if let LogRecord::Entry(entry) = &record {
+                inner.appended.push(entry.clone());
+            }
             inner.seen.add(record.clone());
             inner.pending.push(record);
         }

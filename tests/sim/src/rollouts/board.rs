@@ -38,8 +38,6 @@ pub struct RolloutBoard {
     state: RefCell<Option<Arc<State>>>,
     /// The highest revision that each machine has applied, by its number.
     applied: RefCell<Vec<u64>>,
-    /// The first index of the Raft log that was not searched for waves.
-    next_index: Cell<u64>,
     pub(super) log: RefCell<FleetLog>,
 }
 
@@ -124,15 +122,11 @@ impl RolloutBoard {
         }
     }
 
-    /// The audit has only the counts of a wave, so its members are taken from the committed command.
+    /// The audit has only the counts of a wave, so its members are taken from the proposed command. It is read when it
+    /// is appended, because the log need not keep an entry that is applied.
     fn note_waves(&self, machine: &Machine) {
-        let applied = machine.node().map_or(0, |node| node.applied().index);
-        if applied < self.next_index.get() {
-            return;
-        }
-        for entry in machine.disks.log.entries_from(self.next_index.replace(applied + 1)) {
+        for entry in machine.disks.log.take_appended() {
             if let EntryPayload::Normal(payload) = &entry.payload
-                && entry.log_id.index <= applied
                 && let Ok(proposal) = decode_command(&payload.command)
                 && let Command::Rollout(step) = proposal.command
                 && let RolloutAction::Admit(wave) = step.action
