@@ -28,9 +28,9 @@ const NAIVE_RETRIES: u32 = 3;
 const COSTLY_CONNECTIONS_MAX: usize = 18_000;
 /// The fraction of the intended load that must reach the nodes if writes are costly.
 const OFFERED_MIN: f64 = 0.9;
-/// The time between two requests of one connection if writes are costly, in seconds. It exceeds the time for which a
-/// node may delay a refusal, so that no request waits for its connection.
-const COSTLY_INTERVAL_SECONDS: f64 = 5.0;
+/// The time between two requests of one connection if writes are costly, in seconds. It exceeds the default of
+/// `http.request_timeout_ms`, for which a node may queue a request, so that no request waits for its connection.
+const COSTLY_INTERVAL_SECONDS: f64 = 12.0;
 
 /// Measures and prints one line for each load. Fails if a limit is exceeded.
 pub async fn run(settings: &Settings) -> Result<()> {
