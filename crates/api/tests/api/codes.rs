@@ -37,5 +37,9 @@ fn codes_are_unique_and_parse_back() {
 
 #[test]
 fn the_error_reference_is_up_to_date() {
-    check_committed("../../docs/errors.md", &errors_markdown());
+    let page = errors_markdown();
+    let mut sections: Vec<&str> = page.split("\n## ").collect();
+    // After the introduction, each section begins with its code.
+    sections[1..].sort_unstable();
+    check_committed("../../docs/errors.md", &sections.join("\n## "));
 }

@@ -97,8 +97,12 @@ fn a_restore_can_run_before_each_start_of_every_member() {
 fn the_commands_in_the_documentation_exist() {
     let mut program = guardian::cli::program();
     let mut checked = 0;
-    for page in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs")).expect("the pages") {
-        let page = page.expect("a page").path();
+    let mut unknown = Vec::new();
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let folders =
+        ["docs", "docs/incidents"].map(|folder| fs::read_dir(root.join(folder)).expect("the pages"));
+    let pages = folders.into_iter().flatten().map(|page| page.expect("a page").path());
+    for page in pages.chain([root.join("README.md")]) {
         if page.extension().is_none_or(|extension| extension != "md") {
             continue;
         }
@@ -111,10 +115,12 @@ fn the_commands_in_the_documentation_exist() {
             let shell = |word: &&str| word.contains(['|', '>', '<', '&', '#', '\\', '…']);
             let words = command[..end].split_whitespace().take_while(|word| !shell(word));
             let error = program.try_get_matches_from_mut(words).err().map(|error| error.kind());
-            let exists = !matches!(error, Some(ErrorKind::UnknownArgument | ErrorKind::InvalidSubcommand));
-            assert!(exists, "{}: {command}", page.display());
+            if matches!(error, Some(ErrorKind::UnknownArgument | ErrorKind::InvalidSubcommand)) {
+                unknown.push(format!("{}: {command}", page.display()));
+            }
             checked += 1;
         }
     }
+    assert!(unknown.is_empty(), "{unknown:#?}");
     assert!(checked > 100, "only {checked} commands were found");
 }

@@ -96,8 +96,9 @@ pub struct HttpSection {
     #[default = 0]
     #[schemars(range(max = 8))]
     pub trusted_proxies: usize,
-    /// The [networks](networks.md) from which this node accepts platform and cluster operations. Empty means all. Use
-    /// the same list on every member. In an environment variable or a flag, separate the ranges with commas.
+    /// The [networks](access.md#address-allow-lists) from which this node accepts platform and cluster operations.
+    /// Empty means all. Use the same list on every member. In an environment variable or a flag, separate the ranges
+    /// with commas.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 256), extend("default" = [], "items" = { "type": "string", "format": IP_RANGE }))]
     pub admin_networks: Vec<String>,

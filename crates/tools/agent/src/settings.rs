@@ -1,4 +1,7 @@
 //! The format of the agent's settings file.
+//!
+//! `docs/agent-settings.md` is generated from the comments of the fields. A comment ends with the default, in which
+//! the page replaces the path of a constant with its value.
 
 use super::format::TargetFormat;
 use guardian_toolkit::context::Context;
@@ -17,7 +20,8 @@ pub struct AgentSettings {
     pub context: Option<Context>,
     /// The folder with the last known good state. Default: the name of the settings file with the extension `.state`.
     pub state_dir: Option<PathBuf>,
-    /// The maximum age of the last known good state. Default: no limit.
+    /// The age up to which the local API serves the last known good state while no node can be reached. Files stay in
+    /// place. Default: no limit.
     pub max_stale_seconds: Option<u64>,
     /// Whether the state folder also gets the configs that have secret values, as plaintext.
     #[serde(default)]
@@ -49,30 +53,34 @@ pub struct AgentSettings {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConfigMapSettings {
+    /// The name of the `ConfigMap`.
     pub name: String,
-    /// Default: the namespace of the agent's pod.
+    /// Its namespace. Required if `kubernetes.server` is set. Default: the namespace of the agent's pod.
     pub namespace: Option<String>,
-    /// The prefix of the keys.
+    /// The prefix of the config keys.
     pub prefix: String,
     /// The environment. Default: the environment of the context.
     pub environment: Option<String>,
     /// The format. Default: JSON.
     pub format: Option<TargetFormat>,
-    /// Whether each value of a document gets its own key, named as an environment variable.
+    /// Whether each value of a document gets its own entry, named as an environment variable, for `envFrom`. Use it
+    /// instead of `format`.
     #[serde(default)]
     pub variables: bool,
-    /// Whether the last keys are removed when the server deletes the last config.
+    /// Whether the last entries are removed when the server deletes the last config. The `ConfigMap` itself is never
+    /// deleted.
     #[serde(default)]
     pub allow_empty: bool,
-    /// Whether keys are taken from other field managers.
+    /// Whether entries are taken from other field managers.
     #[serde(default)]
     pub force: bool,
-    /// A command that must accept new content. `{path}` stands for a folder with a file for each key.
+    /// A command that must accept new content. `{path}` stands for a folder with a file for each entry.
     #[serde(default)]
     pub check: Vec<String>,
-    /// The time limit of the check.
+    /// The time limit of `check`. Default: `target::CHECK_TIMEOUT_MS`.
     pub check_timeout_ms: Option<u64>,
-    /// The workloads to restart after a change, each as `KIND/NAME`.
+    /// The workloads in the same namespace to restart after a change: `deployment/NAME`, `statefulset/NAME`,
+    /// `daemonset/NAME`, or `rollout/NAME` for Argo Rollouts.
     #[serde(default)]
     pub restart: Vec<String>,
 }
@@ -81,15 +89,17 @@ pub struct ConfigMapSettings {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KubernetesSettings {
-    /// The URL of the API server.
+    /// The `https` URL of the API server. `http` is accepted only for a loopback address, such as that of `kubectl
+    /// proxy`. Default: the API server of the pod.
     pub server: Option<String>,
-    /// A file with a bearer token.
+    /// A file with a bearer token. Default: the token of the pod; with `server`, no token.
     pub token_file: Option<PathBuf>,
-    /// A file with the CA certificates to trust (PEM).
+    /// A file with the CA certificates to trust (PEM). Default: the CA of the pod; with `server`, those of the machine.
     pub ca_file: Option<PathBuf>,
-    /// The time limit of a request.
+    /// The time limit of a request. Default: `config_map::target::TIMEOUT_MS`.
     pub timeout_ms: Option<u64>,
-    /// The time between two comparisons of a `ConfigMap` and its workloads with Kubernetes.
+    /// The time between two comparisons of a `ConfigMap` and its workloads with Kubernetes. The signal HUP starts one
+    /// at once. Default: `config_map::target::POLL_MS`.
     pub poll_ms: Option<u64>,
 }
 
@@ -97,20 +107,24 @@ pub struct KubernetesSettings {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct InstanceSettings {
-    /// Default: the host name.
+    /// The id of the instance. It must be unique among the instances with the same credential and environment. Default:
+    /// the host name.
     pub id: Option<String>,
-    /// The label `service`.
+    /// The label `service`. Each stage of a rollout takes its share of each service. An enrolled agent has the labels
+    /// of its enrolment instead.
     pub service: Option<String>,
     /// The labels by which the stage of a rollout selects instances.
     pub labels: BTreeMap<String, String>,
     /// The contracts to register.
     #[serde(rename = "contract")]
     pub contracts: Vec<ContractSettings>,
-    /// The health check of the application.
+    /// The health check of the application: a URL that must answer with a status from 200 to 399, or a command. It
+    /// pauses during writes and reloads, and for a second after a change that runs no reload command.
     pub health: Option<HealthSettings>,
-    /// The time limit of the check.
+    /// The time limit of `health`. Default: `instance::HEALTH_TIMEOUT_MS`.
     pub health_timeout_ms: Option<u64>,
-    /// How long the check may fail after a change, and after the start of the agent.
+    /// How long `health` may fail before its first success with new content. Set it if `reload` returns before the
+    /// application is ready. Default: 0, but a minute after the start of the agent.
     pub health_start_ms: Option<u64>,
 }
 
@@ -125,6 +139,7 @@ pub enum HealthSettings {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ContractSettings {
+    /// The key of the config.
     pub key: String,
     /// The name of the application, usually with its release.
     pub consumer: String,
@@ -150,19 +165,20 @@ pub struct EnrolmentSettings {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ApiSettings {
-    /// The path of a Unix socket.
+    /// The path of a Unix socket. It is created again if it is deleted.
     pub socket: Option<PathBuf>,
+    /// The mode of the socket, in octal digits. Default: `api::listen::SOCKET_MODE`.
     pub socket_mode: Option<String>,
-    /// The owner of the socket: `user`, `user:group` or `:group`.
+    /// The owner of the socket: `user`, `user:group` or `:group`. Default: the agent's user.
     pub socket_owner: Option<String>,
-    /// A TCP address on this machine.
+    /// A TCP address that only this machine can reach. It needs `token_file` or `unauthenticated`.
     pub listen: Option<SocketAddr>,
     /// A file with the token that TCP clients must send.
     pub token_file: Option<PathBuf>,
     /// Whether every process on this machine may read over TCP without a token.
     #[serde(default)]
     pub unauthenticated: bool,
-    /// An address that serves only probes and metrics. It may be reachable from other machines.
+    /// An address that serves only `/livez`, `/readyz` and `/metrics`. It may be reachable from other machines.
     pub metrics_listen: Option<SocketAddr>,
     /// Additional configs to serve: keys, or prefixes followed by a star.
     #[serde(default)]
@@ -179,30 +195,31 @@ pub struct ApiSettings {
 pub struct TargetSettings {
     /// The path to write.
     pub path: PathBuf,
-    /// For a file: the key of its config.
+    /// Required for a file: the key of its config.
     pub key: Option<String>,
-    /// For a tree: the prefix of the keys.
+    /// Required for a tree: the prefix of the keys. Each file is named after its key. If the prefix contains a `/`, the
+    /// name leaves out the prefix up to its last `/`.
     pub prefix: Option<String>,
-    /// For a template: the template file.
+    /// Required for a template: the file with the Jinja template.
     pub template: Option<PathBuf>,
-    /// For a template: the configs that it uses, as keys or as prefixes followed by a star.
+    /// Required for a template: the configs that it uses, as keys or as prefixes followed by a star.
     pub configs: Option<Vec<String>>,
     /// The environment. Default: the environment of the context.
     pub environment: Option<String>,
     /// The format. Default: the format for the extension of the path; JSON for a tree.
     pub format: Option<TargetFormat>,
-    /// The mode of files, in octal digits.
+    /// The mode of files, in octal digits. Default: `target::MODE`.
     pub mode: Option<String>,
-    /// The owner of files: `user`, `user:group` or `:group`.
+    /// The owner of files: `user`, `user:group` or `:group`. Default: the agent's user.
     pub owner: Option<String>,
     /// Whether the target is removed or emptied when the server deletes its last config.
     #[serde(default)]
     pub allow_empty: bool,
-    /// A command that must succeed before the new content replaces the old content. `{path}` stands for the path of the
-    /// new content.
+    /// A command that must succeed before the new content replaces the old content, such as `["nginx", "-t", "-c",
+    /// "{path}"]`. `{path}` stands for the path of the new content.
     #[serde(default)]
     pub check: Vec<String>,
-    /// The time limit of the check.
+    /// The time limit of `check`. Default: `target::CHECK_TIMEOUT_MS`.
     pub check_timeout_ms: Option<u64>,
     /// The reload of the application after a change.
     pub reload: Option<ReloadSettings>,
@@ -216,12 +233,12 @@ pub struct ReloadSettings {
     pub signal: Option<String>,
     /// The file with the id of the process that receives the signal.
     pub pid_file: Option<PathBuf>,
-    /// A command instead of a signal.
+    /// A command instead of a signal, such as `["systemctl", "reload", "nginx"]`.
     #[serde(default)]
     pub command: Vec<String>,
-    /// The time limit of the command.
+    /// The time limit of the command. Default: `reload::TIMEOUT_MS`.
     pub timeout_ms: Option<u64>,
-    /// The shortest time between two reloads.
+    /// The shortest time between two reloads. Default: `reload::DEBOUNCE_MS`.
     pub debounce_ms: Option<u64>,
     /// Whether all targets with this reload keep their old content while one of them cannot get the new content.
     #[serde(default)]
