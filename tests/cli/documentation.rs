@@ -1,6 +1,6 @@
-//! Runs the shell sessions in the documentation, and compares their output with the documented output. `docs/cli.md`
-//! must contain every command. Its commands, plus a sign-in with a second factor, must call every API operation that is
-//! not in `EXCEPTIONS`.
+//! Runs the shell sessions in the documentation, and compares their output with the documented output.
+//! `every_command.md` must contain every client command. Its commands, plus those of `docs/enrolment.md` and a sign-in
+//! with a second factor, must call every API operation that is not in `EXCEPTIONS`.
 
 use crate::dev_cluster::cluster;
 use crate::operators::add_and_remove_member;
@@ -10,6 +10,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use testkit::{DevCluster, contract, free_ports, guardian, workspace};
 
+/// The session with every client command.
+const EVERY_COMMAND: &str = "tests/cli/every_command.md";
 /// Operations that no command calls.
 const EXCEPTIONS: &[(&str, &str, &str)] = &[
     ("GET", "/.well-known/jwks.json", "for services that verify access tokens"),
@@ -118,6 +120,21 @@ fn split(text: &str, operations: &mut BTreeSet<(String, String)>) -> String {
     shown.join("\n")
 }
 
+/// Makes a line that ends with `# exits with status N` end the session unless it exits with exactly that status.
+fn with_status_check(line: &str) -> String {
+    let Some((command, status)) = line.rsplit_once(" # exits with status ") else { return line.to_owned() };
+    let status: u8 = status.parse().unwrap_or_else(|error| panic!("{line}: {error}"));
+    format!(
+        "{command} && exited=0 || exited=$?; \
+         [ $exited = {status} ] || {{ echo exited with status $exited; exit 1; }}"
+    )
+}
+
+/// Runs the session of a page in a new shell. The session must use the cluster.
+fn check(page: &str, cluster: &DevCluster, shell: fn(&DevCluster) -> Shell) {
+    assert!(!run(page, cluster, &shell(cluster)).is_empty(), "{page} has a session");
+}
+
 /// Runs the session of a page, and compares what it prints. Returns the called operations.
 fn run(page: &str, cluster: &DevCluster, shell: &Shell) -> BTreeSet<(String, String)> {
     run_at(page, cluster.url(0), shell)
@@ -130,7 +147,8 @@ pub fn run_at(page: &str, url: &str, shell: &Shell) -> BTreeSet<(String, String)
     // Nodes that the page starts must stop with the script.
     let mut script = vec!["set -e; trap 'kill -9 $(jobs -p) 2> /dev/null || true' EXIT".to_owned()];
     for (at, (commands, _)) in steps.iter().enumerate() {
-        let mut commands = commands.replace("http://127.0.0.1:8080", url);
+        let lines: Vec<String> = commands.lines().map(with_status_check).collect();
+        let mut commands = lines.join("\n").replace("http://127.0.0.1:8080", url);
         for (written, free) in PORTS.iter().zip(&ports) {
             commands = commands.replace(&format!("127.0.0.1:{written}"), &format!("127.0.0.1:{free}"));
         }
@@ -157,14 +175,12 @@ pub fn run_at(page: &str, url: &str, shell: &Shell) -> BTreeSet<(String, String)
 
 #[tokio::test]
 async fn the_page_about_the_agent_is_correct() {
-    let cluster = cluster().await;
-    assert!(!run("docs/agent.md", cluster, &reader(cluster)).is_empty(), "the page has a session");
+    check("docs/agent.md", cluster().await, reader);
 }
 
 #[tokio::test]
 async fn the_page_about_secret_values_is_correct() {
-    let cluster = cluster().await;
-    assert!(!run("docs/secrets.md", cluster, &reader(cluster)).is_empty(), "the page has a session");
+    check("docs/secrets.md", cluster().await, reader);
 }
 
 #[tokio::test]
@@ -193,7 +209,7 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
     // A separate cluster, because the page lists all projects and users.
     let cluster = DevCluster::start().await;
     let shell = reader(&cluster);
-    let mut operations = run("docs/cli.md", &cluster, &shell);
+    let mut operations = run(EVERY_COMMAND, &cluster, &shell);
     split(&fs::read_to_string(shell.path("a.log")).expect("the log of an agent"), &mut operations);
     operations.extend(run("docs/enrolment.md", &cluster, &reader(&cluster)));
     // Call the operations that the page mentions but does not run. They need a device, an identity provider or a new
@@ -217,37 +233,102 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
     );
     let called: BTreeSet<_> = operations.union(&excepted).cloned().collect();
     let missing: Vec<_> = contract().operations().difference(&called).cloned().collect();
-    assert!(missing.is_empty(), "no command of docs/cli.md calls {missing:#?}");
-    // Last, because it kills a node.
-    assert!(!run("docs/operations.md", &cluster, &operator(&cluster)).is_empty(), "the page has a session");
+    assert!(missing.is_empty(), "no command of {EVERY_COMMAND} calls {missing:#?}");
 }
 
 #[tokio::test]
 async fn the_example_of_environments_is_correct() {
-    let cluster = DevCluster::start().await;
-    assert!(!run("docs/environments.md", &cluster, &reader(&cluster)).is_empty(), "the page has a session");
+    check("docs/environments.md", &DevCluster::start().await, reader);
 }
 
 #[tokio::test]
 async fn the_page_about_changes_is_correct() {
-    let cluster = cluster().await;
-    assert!(!run("docs/changes.md", cluster, &reader(cluster)).is_empty(), "the page has a session");
+    check("docs/changes.md", cluster().await, reader);
 }
 
 #[tokio::test]
 async fn the_page_about_rollouts_is_correct() {
-    let cluster = cluster().await;
-    assert!(!run("docs/rollouts.md", cluster, &reader(cluster)).is_empty(), "the page has a session");
+    check("docs/rollouts.md", cluster().await, reader);
+}
+
+#[tokio::test]
+async fn the_page_about_the_command_line_is_correct() {
+    check("docs/cli.md", cluster().await, reader);
+}
+
+#[tokio::test]
+async fn the_page_about_operations_is_correct() {
+    check("docs/operations.md", &DevCluster::start().await, operator);
+}
+
+#[tokio::test]
+async fn the_page_about_backups_is_correct() {
+    check("docs/backups.md", &DevCluster::start().await, operator);
+}
+
+#[tokio::test]
+async fn the_page_about_monitoring_is_correct() {
+    check("docs/monitoring.md", &DevCluster::start().await, operator);
+}
+
+#[tokio::test]
+async fn the_page_about_a_lost_majority_is_correct() {
+    check("docs/incidents/majority-lost.md", &DevCluster::start().await, operator);
+}
+
+#[tokio::test]
+async fn the_page_about_a_bad_config_is_correct() {
+    check("docs/incidents/bad-config.md", cluster().await, reader);
+}
+
+#[tokio::test]
+async fn the_page_about_a_stuck_rollout_is_correct() {
+    check("docs/incidents/stuck-rollout.md", cluster().await, reader);
+}
+
+#[tokio::test]
+async fn the_page_about_a_leaked_secret_is_correct() {
+    check("docs/incidents/leaked-secret.md", cluster().await, reader);
+}
+
+#[tokio::test]
+async fn the_page_about_a_missing_approver_is_correct() {
+    check("docs/incidents/no-approver.md", &DevCluster::start().await, reader);
+}
+
+/// Runs a session in which `command` is documented to exit with 5.
+fn expect_status_5(command: &str) {
+    let shell = Shell::empty();
+    let session = format!("```sh\n{command}  # exits with status 5\necho next\n```\n```text\nnext\n```\n");
+    let page = shell.write("page.md", format!("<!-- session -->\n{session}<!-- end of session -->"));
+    run_at(page.to_str().expect("a path in UTF-8"), "", &shell);
+}
+
+#[test]
+fn a_session_continues_after_the_documented_status() {
+    expect_status_5("sh -c 'exit 5'");
+}
+
+#[test]
+#[should_panic(expected = "exited with status 4")]
+fn another_status_than_the_documented_one_fails() {
+    expect_status_5("sh -c 'exit 4'");
+}
+
+#[test]
+#[should_panic(expected = "exited with status 0")]
+fn a_success_instead_of_the_documented_status_fails() {
+    expect_status_5("true");
 }
 
 #[test]
 fn the_page_shows_every_client_command() {
-    let page = read("docs/cli.md");
+    let page = read(EVERY_COMMAND);
     let commands = [guardian_cli::command_names(), vec!["agent".to_owned()]].concat();
     assert!(commands.len() > 80, "{commands:?}");
     let missing: Vec<_> =
         commands.iter().filter(|name| !page.contains(&format!("guardian {name}"))).collect();
-    assert!(missing.is_empty(), "docs/cli.md has no example of {missing:?}");
+    assert!(missing.is_empty(), "{EVERY_COMMAND} has no example of {missing:?}");
 }
 
 #[test]
