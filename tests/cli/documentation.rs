@@ -179,6 +179,16 @@ async fn the_page_about_the_agent_is_correct() {
 }
 
 #[tokio::test]
+async fn the_page_about_flags_is_correct() {
+    check("docs/flags.md", cluster().await, reader);
+}
+
+#[tokio::test]
+async fn the_page_about_configs_in_git_is_correct() {
+    check("docs/pipeline.md", cluster().await, reader);
+}
+
+#[tokio::test]
 async fn the_page_about_secret_values_is_correct() {
     check("docs/secrets.md", cluster().await, reader);
 }
