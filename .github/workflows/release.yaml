@@ -36,8 +36,29 @@ jobs:
           echo "version=${GITHUB_REF_NAME#v}" >>"$GITHUB_OUTPUT"
           echo "prefix=${REGISTRY,,}/${OWNER,,}" >>"$GITHUB_OUTPUT"
 
+  # Both archives contain the same site.
+  manual:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+          # The check reads the source of earlier releases.
+          fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: PATH="$HOME/micromamba-bin:$PATH" scripts/manual check
+      - uses: actions/upload-artifact@v6
+        with:
+          name: manual
+          path: target/manual
+          include-hidden-files: true
+          if-no-files-found: error
+
   archive:
-    needs: names
+    needs: [names, manual]
     strategy:
       matrix:
         include: &machines
@@ -54,7 +75,11 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to a user outside the container
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: scripts/release --tag "$GITHUB_REF_NAME"
+      - uses: actions/download-artifact@v7
+        with:
+          name: manual
+          path: target/manual
+      - run: scripts/release --tag "$GITHUB_REF_NAME" --site target/manual
       - run: scripts/release --check dist/*.tar.gz
       - run: scripts/check-install archive dist/*.tar.gz
       - uses: actions/upload-artifact@v6
