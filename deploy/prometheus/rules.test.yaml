@@ -622,7 +622,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: guardian}
             exp_annotations:
-              summary: guardian has instances that went silent without a goodbye
+              summary: guardian has instances that went silent without reporting a shutdown
               runbook: docs/alerts.md#guardianinstanceslost
       - {eval_time: 31m, alertname: GuardianInstancesLost, exp_alerts: []}
       - {eval_time: 33m, alertname: GuardianInstancesBehind, exp_alerts: []}

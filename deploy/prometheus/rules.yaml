@@ -351,7 +351,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has instances that went silent without a goodbye"
+          summary: "{{ $labels.job }} has instances that went silent without reporting a shutdown"
           runbook: docs/alerts.md#guardianinstanceslost
       - alert: GuardianInstancesBehind
         expr: max by (job) (guardian_alerts_open{kind="instances_behind"}) > 0

@@ -151,6 +151,9 @@ prometheusRule:
   # Alerts for the Prometheus operator: see docs/alerts.md. They need the serviceMonitor.
   enabled: false
   labels: {}
+  # The URL at which you serve the manual, such as https://docs.example.com/guardian. If it is set, every alert gets the
+  # annotation runbook_url.
+  runbookBaseUrl: ""
 
 dashboard:
   # A ConfigMap with the dashboard. Grafana's sidecar finds it by its labels.

@@ -3,5 +3,6 @@ serviceMonitor:
 prometheusRule:
   enabled: true
   labels: {release: prometheus}
+  runbookBaseUrl: https://docs.example.com/guardian
 dashboard:
   enabled: true

@@ -9,7 +9,20 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "files/rules.yaml" | trim | nindent 2 }}
+  {{- $rules := .Files.Get "files/rules.yaml" }}
+  {{- with .Values.prometheusRule.runbookBaseUrl }}
+  {{- $base := trimSuffix "/" . }}
+  {{- $parsed := fromYaml $rules }}
+  {{- range $parsed.groups }}
+  {{- range .rules }}
+  {{- with .annotations }}
+  {{- $_ := set . "runbook_url" (printf "%s/%s" $base (replace ".md#" ".html#" .runbook)) }}
+  {{- end }}
+  {{- end }}
+  {{- end }}
+  {{- $rules = toYaml $parsed }}
+  {{- end }}
+  {{- $rules | trim | nindent 2 }}
 {{- end }}
 {{- if .Values.dashboard.enabled }}
 ---
