@@ -50,8 +50,8 @@ fn section(name: &str) -> &'static str {
 fn row(limit: &Declaration) -> [String; 3] {
     let (name, value) = limit.constant();
     let mut meaning = limit.meaning();
-    // The value has its own unit.
-    for unit in [", in milliseconds", ", in seconds", ", in bytes."] {
+    // A duration is shown in a unit of its own.
+    for unit in [", in milliseconds", ", in seconds"] {
         if let Some(start) = meaning.find(unit) {
             let end = start + meaning[start..].find('.').expect("the sentence ends");
             meaning.replace_range(start..end, "");
