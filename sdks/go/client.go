@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	sdkName = "go/0.3.0"
+	sdkName = "go/0.4.0"
 	// closeTimeout leaves a margin to the two seconds that Close promises.
 	closeTimeout = 1800 * time.Millisecond
 )

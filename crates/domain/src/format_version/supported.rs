@@ -12,8 +12,11 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 /// Version 3 adds policies, change requests, rollouts, contracts, alerts, webhooks, enrolment, flags, secret values,
 /// purges, large transactions, holds on keys, incarnations, versions of rights, and the retention of the audit chain.
 ///
-/// These are released, and never change. Version 4 is open: every new command, stored field or permission belongs to it.
-pub const FORMAT_VERSION_MAX: u32 = 4;
+/// Version 4 adds service groups, paces, guards and signals in rollouts, exceptions and weekly freezes in policies,
+/// sealed webhooks, the networks of credentials, erasure, warnings, and the suspension of projects.
+///
+/// These are released, and never change. Version 5 is open: every new command, stored field or permission belongs to it.
+pub const FORMAT_VERSION_MAX: u32 = 5;
 
 /// The default format version for commands and rows that do not specify a version.
 pub(crate) fn format_version_min() -> u32 {

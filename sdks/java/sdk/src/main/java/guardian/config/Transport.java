@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Sends requests to a node. It does not choose the node. */
 final class Transport {
-  static final String CLIENT = "java/0.3.0";
+  static final String CLIENT = "java/0.4.0";
 
   private final Settings settings;
   private final AtomicReference<HttpClient> client =
