@@ -1,11 +1,16 @@
 //! Migrations do not remove or change anything that the previous release uses, so old nodes work with the new schema.
+//! A format version has at most one, because a node accepts only the schema that follows its own.
 
+use domain::FORMAT_VERSION_MAX;
 use std::fs;
 use std::path::PathBuf;
 use testkit::workspace;
 
 /// The prefix of a comment that permits a drop or a rename on the next line. The rest of the comment gives the reason.
 const MARK: &str = "-- Unused since ";
+
+/// The number of migrations of the format versions 1 and 2, which are older than the rule for names.
+const EARLY_MIGRATIONS: usize = 3;
 
 /// Every migration, with its text.
 fn migrations() -> Vec<(PathBuf, String)> {
@@ -20,6 +25,45 @@ fn migrations() -> Vec<(PathBuf, String)> {
     }
     found.sort();
     found
+}
+
+/// The names that are not `NNNN_format_V.sql` with a supported version `V` above that of the migration before.
+fn surplus<'a>(names: &[&'a str]) -> Vec<&'a str> {
+    let mut previous = 2;
+    let mut found = Vec::new();
+    for name in names {
+        let version =
+            name.split_once("_format_").and_then(|(_, rest)| rest.strip_suffix(".sql")?.parse().ok());
+        match version {
+            Some(version) if version > previous && version <= FORMAT_VERSION_MAX => previous = version,
+            _ => found.push(*name),
+        }
+    }
+    found
+}
+
+#[test]
+fn a_format_version_has_at_most_one_migration() {
+    let files = migrations();
+    for folder in ["migrations/postgres", "migrations/sqlite"] {
+        let names: Vec<&str> =
+            files.iter().filter_map(|(path, _)| path.strip_prefix(folder).ok()?.to_str()).collect();
+
+        let found = surplus(&names[EARLY_MIGRATIONS..]);
+        assert!(
+            found.is_empty(),
+            "{folder}: put these into the one file NNNN_format_{FORMAT_VERSION_MAX}.sql: {found:#?}"
+        );
+    }
+}
+
+#[test]
+fn a_second_migration_of_a_format_version_is_found() {
+    let unsupported = format!("0005_format_{}.sql", FORMAT_VERSION_MAX + 1);
+    assert!(surplus(&["0004_format_3.sql", "0005_format_5.sql"]).is_empty());
+    for second in ["0005_format_3.sql", "0005_format_4_more.sql", "0005_labels.sql", &unsupported] {
+        assert_eq!(surplus(&["0004_format_3.sql", second]), [second]);
+    }
 }
 
 /// The lines that drop or rename something without a `MARK` comment on the previous line.

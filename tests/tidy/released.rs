@@ -2,7 +2,7 @@
 //!
 //! `LIST` has their checksums, in the format of `sha256sum`. In a clone with history, the list itself may only grow.
 
-use domain::Digest;
+use domain::{Digest, FORMAT_VERSION_MAX};
 use std::collections::BTreeMap;
 use std::fs;
 use std::process::Command;
@@ -52,12 +52,12 @@ fn released_files_are_unchanged() {
 }
 
 #[test]
-fn released_data_and_all_but_the_newest_migration_are_listed() {
-    let mut released = files("tests/released/data");
-    for database in ["postgres", "sqlite"] {
-        let migrations = files(&format!("migrations/{database}"));
-        released.extend_from_slice(&migrations[..migrations.len() - 1]);
-    }
+fn released_data_and_the_migrations_of_closed_formats_are_listed() {
+    let open = format!("_format_{FORMAT_VERSION_MAX}.sql");
+    let mut released =
+        ["tests/released/data", "migrations/postgres", "migrations/sqlite"].map(files).concat();
+    released.retain(|path| !path.ends_with(&open));
+
     let list = list();
     let listed = checksums(list.lines());
     released.retain(|path| !listed.contains_key(path.as_str()));
