@@ -1,0 +1,42 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # `compare` sources this file.
+# The interface of the Java SDK and of its Spring Boot starter, by japicmp: for compiled programs and for their sources.
+
+sources=(sdks/java/sdk/src/main sdks/java/spring-boot-starter/src/main)
+readonly japicmp=$parts/japicmp.xml
+readonly poms=(sdks/java/pom.xml sdks/java/sdk/pom.xml sdks/java/spring-boot-starter/pom.xml)
+readonly light=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
+
+maven() { MAVEN_OPTS="${MAVEN_OPTS:-} ${light[*]}" mvn --batch-mode --quiet "$@"; }
+
+# Maven gets a copy without sources, so that it compiles nothing and disturbs no other build.
+install_libraries() {
+    mkdir -p "$1/project" && cp --parents "${poms[@]}" "$1/project" || return
+    maven --file "$1/project/sdks/java" compile dependency:copy-dependencies -DincludeScope=compile \
+        -DexcludeGroupIds=guardian.config -DoutputDirectory="$1/libraries" &&
+        maven --file "$japicmp" dependency:copy-dependencies -DoutputDirectory="$1/japicmp"
+}
+
+setup() {
+    if ! command -v mvn >/dev/null || ! command -v javac >/dev/null ||
+        ! [[ $(java -fullversion 2>&1) =~ \"(1[7-9]|[2-9][0-9]) ]]; then
+        PATH=$(conda_programs java openjdk=17 maven=3.9):$PATH
+        unset JAVA_HOME
+    fi
+
+    tools=$(cached_tool japicmp "$(cat "$japicmp" "${poms[@]}")" install_libraries)
+    libraries=$(printf '%s:' "$tools"/libraries/*.jar)
+    libraries=${libraries%:}
+}
+
+describe() {
+    local files
+    mapfile -t files < <(find "${sources[@]/#/$1/}" -name '*.java')
+    javac "${light[@]/#/-J}" -proc:none -encoding UTF-8 -cp "$libraries" -d "$2/classes" "${files[@]}"
+    jar "${light[@]/#/-J}" --create --file "$2/sdk.jar" -C "$2/classes" .
+}
+
+compare() {
+    java "${light[@]}" -cp "$tools/japicmp/*" japicmp.JApiCmp --old "$1/sdk.jar" --new "$2/sdk.jar" \
+        --old-classpath "$libraries" --new-classpath "$libraries" \
+        --only-incompatible --error-on-binary-incompatibility --error-on-source-incompatibility
+}
