@@ -30,11 +30,12 @@ const (
 	codeBehind           = "behind"
 
 	maxResponseBytes = 1 << 20
-	dialTimeout      = 5 * time.Second
 	minPause         = 50 * time.Millisecond
 	maxPause         = 2 * time.Second
 	maxRetryAfter    = time.Minute
 )
+
+var dialTimeout = patient(5 * time.Second)
 
 type api struct {
 	settings *settings

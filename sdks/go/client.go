@@ -20,11 +20,10 @@ import (
 	"time"
 )
 
-const (
-	sdkName = "go/0.4.0"
-	// closeTimeout leaves a margin to the two seconds that Close promises.
-	closeTimeout = 1800 * time.Millisecond
-)
+const sdkName = "go/0.4.0"
+
+// closeTimeout leaves a margin to the two seconds that Close promises.
+var closeTimeout = patient(1800 * time.Millisecond)
 
 // A Client follows the configs of one environment, and reports as one instance. Create it with [Open] or [NewFake].
 type Client struct {

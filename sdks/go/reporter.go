@@ -14,9 +14,12 @@ import (
 const (
 	reportInterval    = 15 * time.Second
 	minReportInterval = 100 * time.Millisecond
-	reportTimeout     = 5 * time.Second
+)
+
+var (
+	reportTimeout = patient(5 * time.Second)
 	// From Close on, a report that is under way has the first of these times, and the goodbye ends by the second.
-	lastReportTimeout = 1200 * time.Millisecond
+	lastReportTimeout = patient(1200 * time.Millisecond)
 	goodbyeTimeout    = closeTimeout - 100*time.Millisecond
 )
 

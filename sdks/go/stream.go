@@ -14,11 +14,10 @@ import (
 	"time"
 )
 
-const (
-	// responseTimeout exceeds the five seconds for which a node may try to catch up.
-	responseTimeout = 8 * time.Second
-	leaderlessStay  = 3 * time.Second
-)
+const leaderlessStay = 3 * time.Second
+
+// responseTimeout exceeds the five seconds for which a node may try to catch up.
+var responseTimeout = patient(8 * time.Second)
 
 var (
 	errLeaderless = errors.New("the node has no leader")

@@ -14,7 +14,7 @@ import (
 )
 
 // callTimeout is the time for the callbacks of one change together, and for one health check.
-const callTimeout = 10 * time.Second
+var callTimeout = patient(10 * time.Second)
 
 var (
 	errHangs     = fmt.Errorf("the call did not return within %v", callTimeout)

@@ -11,7 +11,7 @@ import (
 )
 
 // pendingWait bounds the wait for the report that announces a candidate.
-const pendingWait = time.Second
+var pendingWait = patient(time.Second)
 
 type worklist struct {
 	state        *state // the newest; those between two passes are skipped

@@ -6,6 +6,7 @@ use crate::credential::Credential;
 use crate::endpoints::Endpoints;
 use crate::error::Error;
 use crate::nodes::Nodes;
+use crate::patience::patient;
 use crate::slashes::SlashCheck;
 use crate::transport::Transport;
 use reqwest::{Certificate, Identity, Url};
@@ -41,7 +42,7 @@ impl Default for ClientBuilder {
             endpoints: Vec::new(),
             credential: Credential::None,
             timeout: TIMEOUT,
-            attempt_timeout: ATTEMPT_TIMEOUT,
+            attempt_timeout: patient(ATTEMPT_TIMEOUT),
             user_agent: concat!("guardian-client/", env!("CARGO_PKG_VERSION")).to_owned(),
             ca: Vec::new(),
             identity: None,
@@ -123,7 +124,7 @@ impl ClientBuilder {
             self.ca.extend(source.pinned_ca()?.map(String::into_bytes));
         }
         let mut http = reqwest::Client::builder()
-            .connect_timeout(CONNECT_TIMEOUT)
+            .connect_timeout(patient(CONNECT_TIMEOUT))
             .tcp_keepalive_interval(KEEPALIVE_INTERVAL)
             .user_agent(self.user_agent)
             .redirect(reqwest::redirect::Policy::none())

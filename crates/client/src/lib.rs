@@ -64,6 +64,7 @@ mod instance;
 mod nodes;
 mod operation;
 mod pages;
+mod patience;
 mod precondition;
 mod private_file;
 mod project;

@@ -8,9 +8,9 @@ import { Reporter } from './reporter.js';
 import type { GuardianOptions, Settings } from './settings.js';
 import type { Slot } from './slot.js';
 import type { StreamListener } from './stream.js';
-import { atMost, keepAlive } from './time.js';
+import { atMost, keepAlive, patient } from './time.js';
 
-const ANNOUNCE_MS = 1000;
+const ANNOUNCE_MS = patient(1000);
 
 /** All clients share one listener, because Node warns of more than ten. */
 const connections = new Set<LiveConnection>();

@@ -4,15 +4,15 @@ import { randomUUID } from 'node:crypto';
 import { type Log, messageOf } from './log.js';
 import type { Report } from './report.js';
 import { SDK, type Settings } from './settings.js';
-import { atMost, backoffMs, SerialTask, within } from './time.js';
+import { atMost, backoffMs, patient, SerialTask, within } from './time.js';
 import { readBody, Refusal, type Transport } from './transport.js';
 
 const INTERVAL_MS = 15_000;
 const INTERVAL_MIN_MS = 100;
-const REPORT_MS = 5000;
+const REPORT_MS = patient(5000);
 const CHECK_WAIT_MS = 1000;
-const LAST_REPORT_MS = 1000;
-export const CLOSE_MS = 1900;
+const LAST_REPORT_MS = patient(1000);
+export const CLOSE_MS = patient(1900);
 
 export interface ReportSource {
   readonly instanceId: string;

@@ -5,11 +5,11 @@ import { isObject, parseJson } from './json.js';
 import { debug, type Log, messageOf } from './log.js';
 import type { Settings } from './settings.js';
 import { EMPTY_STATE, integer, type State, StateBuilder } from './state.js';
-import { backoffMs, pause, TIMER_MAX_MS } from './time.js';
+import { backoffMs, patient, pause, TIMER_MAX_MS } from './time.js';
 import { Refusal, type Transport } from './transport.js';
 
 /** A node that is behind waits for 5 s before it says so. */
-const RESPONSE_MS = 7000;
+const RESPONSE_MS = patient(7000);
 const LEADERLESS_STAY_MS = 3000;
 /** A connection that lasted so long was no failure. */
 const STEADY_MS = 2000;

@@ -4,9 +4,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 export const TIMER_MAX_MS = 2 ** 31 - 1;
 /** The time for the application's validators, for its callbacks, and for its health function. */
-export const APPLICATION_MS = 10_000;
+export const APPLICATION_MS = patient(10_000);
 
 export class DeadlineError extends Error {}
+
+/**
+ * Lets tests lengthen a time after which the client gives up, so that a stalled machine cannot fail them. It returns
+ * `ms` itself outside tests. The variable is no setting for users.
+ */
+export function patient(ms: number): number {
+  const factor = Number(process.env.GUARDIAN_TEST_PATIENCE);
+  return factor > 1 ? Math.min(ms * factor, TIMER_MAX_MS) : ms;
+}
 
 /** Waits for the time, or until the signal aborts. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {

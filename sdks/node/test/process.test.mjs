@@ -10,7 +10,9 @@ import { openGuardian } from 'guardian-config-sdk';
 import { claimSlot } from '../dist/slot.js';
 import { optionsFor, serve, standIn, until } from './support.mjs';
 
-const node = (...words) => promisify(execFile)(process.execPath, words, { cwd: import.meta.dirname, timeout: 120_000 });
+const env = { ...process.env, GUARDIAN_TEST_PATIENCE: '1000' };
+const node = (...words) =>
+  promisify(execFile)(process.execPath, words, { cwd: import.meta.dirname, env, timeout: 120_000 });
 
 test('the process lives while it awaits open and close', async (t) => {
   const { options } = await standIn(t);

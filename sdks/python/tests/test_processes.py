@@ -20,10 +20,10 @@ from guardian_config._slot import Slot
 
 PRELUDE = """
 import multiprocessing, os, sys, threading
+os.environ["GUARDIAN_TEST_PATIENCE"] = "1000"
 from support import eventually
 from guardian_config import *
-from guardian_config import _calls, _live, _process, _reporter
-_calls.CALL_SECONDS = _live.CLOSE_SECONDS = _reporter.CLOSE_SECONDS = 120
+from guardian_config import _live, _process
 def start(**options):
     guardian = open_guardian(servers=sys.argv[1], project="p", token="t", service=f"s{os.getpid()}", timeout=120,
                              cache_dir=sys.argv[2], **options)
@@ -168,7 +168,6 @@ class Processes(unittest.TestCase):
 
     def test_a_fork_waits_for_the_locks_of_a_health_check(self):
         with self.running("""
-            _process.FORK_WAIT_SECONDS = 120
             lock, forking = threading.Lock(), threading.Event()
             def check():
                 with lock:

@@ -4,6 +4,7 @@ use super::condition::InstanceCondition;
 use super::ledger::OfferLedger;
 use super::options::HealthFunction;
 use super::reporter::InstanceReporter;
+use crate::patience::patient;
 use crate::snapshot::SnapshotState;
 use futures_util::FutureExt as _;
 use std::panic::AssertUnwindSafe;
@@ -49,7 +50,7 @@ impl InstanceLink {
             let offer = ledger.borrow().offer_to_check();
             let began = Instant::now();
             let check = AssertUnwindSafe(async { health().await }).catch_unwind();
-            let result = match timeout(CHECK_TIMEOUT, check).await {
+            let result = match timeout(patient(CHECK_TIMEOUT), check).await {
                 Ok(Ok(result)) => result,
                 Ok(Err(_)) => Err("it panicked".to_owned()),
                 Err(_) => Err(format!("it did not end within {} s", CHECK_TIMEOUT.as_secs())),

@@ -7,6 +7,7 @@ use super::signals::InstanceSignals;
 use super::status::InstanceStatus;
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
+use crate::patience::patient;
 use crate::watch::Selection;
 use guardian_api::HealthStateBody;
 use std::sync::Arc;
@@ -98,8 +99,9 @@ impl InstanceReporter {
     /// If a candidate kills the process, the cluster can then tell why it died.
     pub async fn announced(&self) {
         let taken_at = self.wanted.borrow().condition.last_taken_at();
-        if let Some(at) = taken_at.filter(|at| at.elapsed() < ANNOUNCEMENT_TIMEOUT) {
-            let _ = timeout_at(at + ANNOUNCEMENT_TIMEOUT, self.flush()).await;
+        let limit = patient(ANNOUNCEMENT_TIMEOUT);
+        if let Some(at) = taken_at.filter(|at| at.elapsed() < limit) {
+            let _ = timeout_at(at + limit, self.flush()).await;
         }
     }
 
@@ -140,7 +142,7 @@ impl InstanceReporter {
         let number = self.wanted.borrow().number;
         let mut progress = self.progress.clone();
         // A cluster that misses the report counts the instance as lost later.
-        let _ = timeout(CLOSE_TIMEOUT, progress.wait_for(|progress| progress.done >= number)).await;
+        let _ = timeout(patient(CLOSE_TIMEOUT), progress.wait_for(|progress| progress.done >= number)).await;
     }
 
     /// Sends the present status and then a goodbye, so that the instance does not count as lost. Waits at most 2 s for

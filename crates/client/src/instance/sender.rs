@@ -11,6 +11,7 @@ use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::nodes::Extra;
 use crate::operation;
+use crate::patience::patient;
 use crate::request::Request;
 use crate::watch::Selection;
 use guardian_api::{Code, HealthStateBody, InstanceReportBody, REPORT_AFTER_HEADER, RESTART_HEADER, Secret};
@@ -181,7 +182,7 @@ impl ReportSender {
     ) -> Result<ApiResponse, Error> {
         let put = |body: &InstanceReportBody| {
             let call = environment.call(Method::PUT, &["instances", self.options.id()]);
-            Box::pin(call.body(body).timeout(REPORT_TIMEOUT).send())
+            Box::pin(call.body(body).timeout(patient(REPORT_TIMEOUT)).send())
         };
         let basic = body::basic(&self.fixed, status);
         if !self.is_extended(environment) {
@@ -203,7 +204,8 @@ impl ReportSender {
     /// After a failure, the instance counts as lost later.
     async fn say_goodbye(&mut self, environment: &EnvironmentClient) {
         self.follow_key(environment).await;
-        let call = environment.call(Method::DELETE, &["instances", self.options.id()]).timeout(CLOSE_TIMEOUT);
+        let call = environment.call(Method::DELETE, &["instances", self.options.id()]);
+        let call = call.timeout(patient(CLOSE_TIMEOUT));
         let boot_id = self.is_extended(environment).then_some(&self.fixed.boot_id);
         let sent = Box::pin(call.another().query_if("boot_id", boot_id).send()).await;
         if sent.is_err_and(|error| is_not_understood(&error)) {
@@ -231,7 +233,8 @@ impl ReportSender {
             request.query.push(("boot_id".to_owned(), self.fixed.boot_id.clone()));
         }
         let request_id = Uuid::now_v7().to_string();
-        let extra = Extra { request_id: &request_id, token: Some(key), body: None, limit: CLOSE_TIMEOUT };
+        let limit = patient(CLOSE_TIMEOUT);
+        let extra = Extra { request_id: &request_id, token: Some(key), body: None, limit };
         let sent = Box::pin(environment.transport.nodes.attempt(&request, extra, &ApiResponse::read)).await;
         !sent.is_err_and(|failure| failure.into_error(String::new(), request_id).is_temporary())
     }

@@ -5,6 +5,7 @@ use crate::disposition::{AttemptFailure, Disposition};
 use crate::error::Error;
 use crate::nodes::{Extra, Nodes};
 use crate::operation;
+use crate::patience::patient;
 use crate::request::Request;
 use reqwest::Method;
 use serde::Serialize;
@@ -31,7 +32,7 @@ pub(super) async fn post<T: DeserializeOwned>(
     let (request_id, deadline) = (Uuid::now_v7().to_string(), Instant::now() + PATIENCE);
     let (mut tried, mut is_any_up) = (0, false);
     loop {
-        let extra = Extra { request_id: &request_id, limit: ATTEMPT_TIMEOUT, ..Extra::default() };
+        let extra = Extra { request_id: &request_id, limit: patient(ATTEMPT_TIMEOUT), ..Extra::default() };
         let (at, _) = nodes.endpoints.current();
         let failure = match nodes.attempt(&request, extra, &ApiResponse::read).await {
             Ok(answer) => return answer.json(),

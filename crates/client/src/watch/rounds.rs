@@ -6,10 +6,12 @@ use crate::call::Call;
 use crate::disposition::{AttemptFailure, Disposition};
 use crate::error::Error;
 use crate::nodes::Extra;
+use crate::patience::patient;
 use crate::transport::Transport;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
 use guardian_api::{Code, HEARTBEAT_HEADER};
 use reqwest::Response;
+use std::mem;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::time::sleep;
@@ -53,7 +55,7 @@ impl NodeRounds {
         loop {
             for _ in 0..endpoints.len() {
                 let (at, node) = endpoints.current();
-                let failure = match attempt(&call, std::mem::replace(&mut limit, ATTEMPT_TIMEOUT)).await {
+                let failure = match attempt(&call, patient(mem::replace(&mut limit, ATTEMPT_TIMEOUT))).await {
                     Ok(Ok(response)) => return Ok(response),
                     Ok(Err(failure)) => failure,
                     Err(error) if error.is_temporary() || matches!(error, Error::InvalidAnswer { .. }) => {

@@ -8,9 +8,10 @@ from typing import TypeVar
 
 from . import _process
 from ._errors import describe
+from ._patience import patient
 
 T = TypeVar("T")
-CALL_SECONDS = 10.0
+CALL_SECONDS = patient(10)
 NOT_AWAITED = (
     "must be a plain function, because the SDK does not await or iterate its result; "
     "to run a coroutine, call asyncio.run_coroutine_threadsafe(coroutine, loop).result() in it"

@@ -11,11 +11,12 @@ from ._calls import spawn
 from ._errors import describe, log
 from ._health import HealthMonitor
 from ._http import NodeError
+from ._patience import patient
 from ._reporter import CLOSE_SECONDS, Reporter
 from ._source import ClusterSource
 from ._state import State
 
-PENDING_SECONDS = 1
+PENDING_SECONDS = patient(1)
 #: A forked child that ends sooner never connects, so its end cannot look like a death.
 CHILD_DELAY_SECONDS = 1
 #: The packages whose children are helpers, which they kill without notice.

@@ -10,7 +10,9 @@ import time
 import weakref
 from typing import IO, Protocol
 
-FORK_WAIT_SECONDS = 1
+from ._patience import patient
+
+FORK_WAIT_SECONDS = patient(1)
 
 
 class ForkAware(Protocol):

@@ -12,14 +12,15 @@ from ._credential import Credential
 from ._errors import log
 from ._health import HealthMonitor
 from ._http import Channel, NodeError, Request, backoff, header_number
+from ._patience import patient
 from ._settings import SDK, Settings
 from ._slot import Slot
 
 INTERVAL_MS = 15_000
 INTERVAL_MS_MIN = 250
-REPORT_SECONDS = 5
+REPORT_SECONDS = patient(5)
 CHECK_WAIT_SECONDS = 1
-CLOSE_SECONDS = 1.9
+CLOSE_SECONDS = patient(1.9)
 
 
 class Reporter:

@@ -12,12 +12,13 @@ from urllib.parse import urlencode
 from ._credential import Credential
 from ._errors import log
 from ._http import Channel, NodeError, Request, backoff, header_number
+from ._patience import patient
 from ._settings import Settings
 from ._state import State, StateDraft, expect, parse_event
 
 EVENT_LENGTH_MAX = 16 * 1024 * 1024
 #: A node that is behind waits for 5 s before it says so.
-RESPONSE_SECONDS = 7.0
+RESPONSE_SECONDS = patient(7)
 LEADERLESS_STAY_SECONDS = 3
 
 

@@ -10,6 +10,7 @@ use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::instance::link::InstanceLink;
 use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot};
+use crate::patience::patient;
 use crate::snapshot::Snapshot;
 use crate::watch::{NodeRounds, Selection, WatchCalls};
 use futures_util::FutureExt as _;
@@ -103,9 +104,9 @@ impl OfferFollower {
         // In this order, an instance that has reported is never dropped without a goodbye.
         tokio::select! { biased; () = follow => {}, _ = stop.changed() => {} }
         if let Some(instance) = connected {
+            let leave = async { tokio::join!(instance.goodbye(), self.cache.flush()) };
             // Without the goodbye, the instance counts as lost later.
-            let _ = timeout(GOODBYE_TIMEOUT, async { tokio::join!(instance.goodbye(), self.cache.flush()) })
-                .await;
+            let _ = timeout(patient(GOODBYE_TIMEOUT), leave).await;
         }
         // Callbacks may hold handles, which hold the callbacks.
         let callbacks = std::mem::take(&mut *locked(&core.published.callbacks));

@@ -4,6 +4,7 @@ use super::callback::{CALLBACKS_TIMEOUT, ChangeCallback, STILL_RUNNING, caught};
 use super::lock::locked;
 use crate::instance::body::one_line;
 use crate::instance::{InstanceOptions, SecretMask};
+use crate::patience::patient;
 use crate::watch::Selection;
 use guardian_api::Document;
 use serde::de::DeserializeOwned;
@@ -166,7 +167,7 @@ impl BoundValues {
     }
 
     async fn deliver(&self, old: &ValueSet, new: &ValueSet, kind: SwitchKind) -> Result<(), ReasonsByKey> {
-        let deadline = Instant::now() + CALLBACKS_TIMEOUT;
+        let deadline = Instant::now() + patient(CALLBACKS_TIMEOUT);
         let mut called = Vec::new();
         for callback in (0..usize::MAX).map_while(|at| self.published.callback_or_publish(at, new)) {
             let (index, key) = (callback.binding, &self.bindings[callback.binding].key);
@@ -184,7 +185,7 @@ impl BoundValues {
                 callback.call(new.values[index].clone(), deadline).await
             };
             if let Err(cause) = result {
-                let deadline = Instant::now() + CALLBACKS_TIMEOUT;
+                let deadline = Instant::now() + patient(CALLBACKS_TIMEOUT);
                 for callback in called {
                     self.restore(callback, old, deadline).await;
                 }

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** The current snapshot, and how it is replaced: parse, call back, swap. It knows no candidates. */
 final class Bindings {
-  private static final Duration CALLBACK_TIME = Duration.ofSeconds(10);
+  private static final Duration CALLBACK_TIME = Patience.of(Duration.ofSeconds(10));
 
   /** Held by whoever replaces the snapshot. Readers and callbacks never wait for it. */
   final ReentrantLock turn = new ReentrantLock(true);

@@ -1,5 +1,6 @@
 package guardian.config;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Decides which stable configs and candidates the application runs. It knows no network. */
 final class Changes {
-  private static final long ANNOUNCE_SECONDS_MAX = 1;
+  private static final Duration ANNOUNCE_TIME = Patience.of(Duration.ofSeconds(1));
 
   final SecretMask mask = new SecretMask();
   final Bindings bindings = new Bindings(mask);
@@ -171,7 +172,7 @@ final class Changes {
       }
       ledger
           .announce(id, state)
-          .completeOnTimeout(null, ANNOUNCE_SECONDS_MAX, TimeUnit.SECONDS)
+          .completeOnTimeout(null, ANNOUNCE_TIME.toSeconds(), TimeUnit.SECONDS)
           .join();
       if (isStopped || !newest.candidates().containsKey(id)) {
         return;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Calls the application's health check, one call at a time. */
 final class HealthMonitor {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final long CALL_SECONDS_MAX = 10;
+  private static final Duration CALL_TIME = Patience.of(Duration.ofSeconds(10));
 
   private final Guardian.HealthCheck check;
   private final Changes changes;
@@ -56,13 +56,13 @@ final class HealthMonitor {
               return null;
             });
     try {
-      call.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+      call.get(CALL_TIME.toSeconds(), TimeUnit.SECONDS);
       ledger.passed(began);
     } catch (ExecutionException e) {
       failed(began, Log.describe(e.getCause()));
     } catch (TimeoutException e) {
       call.cancel(true);
-      failed(began, "the health check did not return within " + CALL_SECONDS_MAX + " s");
+      failed(began, "the health check did not return within " + CALL_TIME.toSeconds() + " s");
     }
   }
 

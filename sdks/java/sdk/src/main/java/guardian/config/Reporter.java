@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class Reporter {
   private static final Duration INTERVAL = Duration.ofSeconds(15);
   private static final long INTERVAL_MS_MIN = 50;
-  private static final Duration REQUEST_TIME = Duration.ofSeconds(3);
+  private static final Duration REQUEST_TIME = Patience.of(Duration.ofSeconds(3));
   private static final Duration CHECK_WAIT = Duration.ofSeconds(1);
 
   private final Settings settings;

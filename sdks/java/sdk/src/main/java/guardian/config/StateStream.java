@@ -15,7 +15,7 @@ import java.util.concurrent.CountDownLatch;
 /** Reads the state stream, and moves between the nodes. One thread at a time drives it. */
 final class StateStream {
   /** A node that is behind waits for 5 seconds before it answers. */
-  private static final Duration ANSWER_TIME = Duration.ofSeconds(8);
+  private static final Duration ANSWER_TIME = Patience.of(Duration.ofSeconds(8));
 
   private static final Duration STAY_TIME = Duration.ofSeconds(4);
   private static final Duration STREAM_TIME_MAX = Duration.ofDays(365);

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Owns the threads of an instance: for the stream, the changes, the reports and the health. */
 final class WatchingLink implements Link {
-  private static final Duration CLOSE_TIME = Duration.ofMillis(1800);
+  private static final Duration CLOSE_TIME = Patience.of(Duration.ofMillis(1800));
 
   private final Settings settings;
   private final Changes changes;
