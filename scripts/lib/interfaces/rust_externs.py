@@ -1,7 +1,7 @@
 """Prints the arguments that give rustdoc the compiled dependencies of a package, one on each line.
 
-Takes a folder such as target/debug, and the package. Cargo would wait for other builds, and check all dependencies anew.
-So this reads the fingerprints of its last build, which tell the variants of a dependency apart.
+Takes a folder such as target/debug, and the package. Cargo would wait for other builds, and check all dependencies
+anew. So this reads the fingerprints of its last build, which tell the variants of a dependency apart.
 """
 
 import json

@@ -65,7 +65,7 @@ class Crate:
         for item in (self.item(number) for number in numbers if number is not None):
             yield from self.lines(f"{owner}::{item['name']}", item)
 
-    def fields(self, owner: str, kind: str | Node) -> Iterator[str]:
+    def fields(self, owner: str, kind: Any) -> Iterator[str]:
         match kind:
             case {"tuple": numbers}:
                 if None not in numbers:
