@@ -1,24 +1,52 @@
 // The browser tests drive the real program (GUARDIAN_BIN) in the machine's Chromium. scripts/console runs them.
-import { defineConfig } from '@playwright/test';
+import { defineConfig, type Project } from '@playwright/test';
 import { join } from 'node:path';
 
+const CHROMIUM = process.env.GUARDIAN_CHROMIUM ?? '/usr/bin/chromium';
+
+/** Most CPU time goes to scripts that run for the first time. With these flags, later pages find them compiled. */
+const ONE_RENDERER = [
+  '--disable-site-isolation-trials',
+  '--renderer-process-limit=1',
+  // No page lives long enough to gain from the optimizing compilers.
+  '--js-flags=--no-flush-bytecode --no-maglev --no-turbofan',
+];
+
+/** A part of the tests in Chromium. Each part has its own folder, so that the parts can run at the same time. */
+function part(name: string): Project {
+  return {
+    name,
+    testDir: 'e2e',
+    testMatch: '*.spec.ts',
+    outputDir: `results/failures/${name}`,
+    use: {
+      launchOptions: { executablePath: CHROMIUM, args: [...ONE_RENDERER, '--disable-gpu', '--in-process-gpu'] },
+      // A new context would get a new renderer. Playwright clears the cookies, the storage and the clock instead.
+      reuseContext: true,
+      // Without a GPU, animations take CPU time from the nodes.
+      contextOptions: { reducedMotion: 'reduce' },
+    },
+  };
+}
+
 export default defineConfig({
-  outputDir: 'results/failures',
-  reporter: 'list',
+  outputDir: 'results/failures/other',
+  reporter: [['list'], ['./e2e/kit/times.ts']],
   workers: 1,
   forbidOnly: true,
   // These limits only end a test that hangs. No test depends on them.
   timeout: 300_000,
   expect: { timeout: 60_000 },
   use: {
-    launchOptions: { executablePath: process.env.GUARDIAN_CHROMIUM ?? '/usr/bin/chromium' },
+    launchOptions: { executablePath: CHROMIUM },
     viewport: { width: 1440, height: 900 },
     actionTimeout: 60_000,
     screenshot: 'only-on-failure',
   },
   projects: [
-    // Without a GPU, animations take CPU time from the nodes.
-    { name: 'tests', testDir: 'e2e', testMatch: '*.spec.ts', use: { contextOptions: { reducedMotion: 'reduce' } } },
+    // Only this file is loaded, which takes less time.
+    { ...part('main'), testMatch: 'jobs.spec.ts', grep: /@main/ },
+    { ...part('rest'), grepInvert: /@main/ },
     {
       name: 'firefox',
       testDir: 'e2e',
@@ -33,7 +61,7 @@ export default defineConfig({
         channel: 'moz-firefox',
         launchOptions: {
           executablePath: process.env.GUARDIAN_FIREFOX,
-          downloadsPath: join(import.meta.dirname, 'results/failures/downloads'),
+          downloadsPath: join(import.meta.dirname, 'results/failures/other/downloads'),
         },
       },
     },

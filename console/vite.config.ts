@@ -26,5 +26,12 @@ export default defineConfig({
       },
     },
   },
-  test: { include: ['src/**/*.test.ts'] },
+  test: {
+    include: ['src/**/*.test.ts'],
+    // One process loads each module once. The tests are of functions without state.
+    isolate: false,
+    maxWorkers: 1,
+    // This limit only ends a test that hangs.
+    testTimeout: 300_000,
+  },
 });

@@ -1,9 +1,8 @@
 // Trouble is shown where people look first, with its next step.
-import AxeBuilder from '@axe-core/playwright';
 import type { Locator, Page } from '@playwright/test';
 import { ADMIN, expectFitsDarkPhone, test } from './kit/rollouts';
 import type { Cluster } from './kit/cluster';
-import { button, confirm, expect, field, link, openAs } from './kit/test';
+import { axeFindings, button, confirm, expect, field, link, openAs } from './kit/test';
 
 const attention = (page: Page): Locator => page.getByRole('region', { name: 'Needs attention' });
 const UNDO = 'Undo the change of limits in prod';
@@ -44,8 +43,7 @@ test(
     ]);
     await expect(link(page, /^limits in prod/)).toHaveText('3 reject it seconds: 9 3');
     await expect(link(page, /^limits in default/)).toHaveText('seconds: 5');
-    const names = new AxeBuilder({ page }).setLegacyMode().include('main').withRules('label-content-name-mismatch');
-    expect((await names.analyze()).violations).toEqual([]);
+    expect(await axeFindings(page, { runOnly: ['label-content-name-mismatch'], preload: false })).toEqual([]);
     await button(page, UNDO).click();
     await expect(field(page, 'Message')).toHaveValue(/^Undo revision \d+: Larger carts$/);
     await expect(page.getByRole('dialog')).toContainText('It was made in default');

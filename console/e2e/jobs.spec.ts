@@ -13,7 +13,7 @@ import {
   type,
 } from './kit/test';
 
-test('find a key by a value in it', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
+test('find a key by a value in it', { tag: ['@main', '@firefox'] }, async ({ page, demo, clicks }) => {
   await openAs(page, demo, 'dara');
   await page.keyboard.press('Control+k');
   await expect(page.getByRole('combobox', { name: 'Search keys, values and pages' })).toBeFocused();
@@ -26,27 +26,31 @@ test('find a key by a value in it', { tag: '@firefox' }, async ({ page, demo, cl
   expect(await clicks()).toBe(0);
 });
 
-test('change one value from the matrix, with a review', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
-  await openAs(page, demo, 'ben');
-  await link(page, /^cart.service in prod: inherited/).click();
-  await link(page, '500').click();
-  await expect(field(page, 'timeout_ms')).toBeFocused();
-  await page.keyboard.type('750');
-  await button(page, 'Review').click();
+test(
+  'change one value from the matrix, with a review',
+  { tag: ['@main', '@firefox'] },
+  async ({ page, demo, clicks }) => {
+    await openAs(page, demo, 'ben');
+    await link(page, /^cart.service in prod: inherited/).click();
+    await link(page, '500').click();
+    await expect(field(page, 'timeout_ms')).toBeFocused();
+    await page.keyboard.type('750');
+    await button(page, 'Review').click();
 
-  const dialog = page.getByRole('dialog');
-  await expect(dialog.locator('.removed')).toHaveText(/"timeout_ms": 500/);
-  await expect(dialog.locator('.added')).toHaveText(/"timeout_ms": 750/);
-  await expect(dialog.getByRole('group', { name: 'Environments reached' })).toHaveText(/It reaches\s*prod$/);
-  await expectAccessible(page);
-  await confirm(page, 'Save to prod', 'Carts grow before the holidays');
+    const dialog = page.getByRole('dialog');
+    await expect(dialog.locator('.removed')).toHaveText(/"timeout_ms": 500/);
+    await expect(dialog.locator('.added')).toHaveText(/"timeout_ms": 750/);
+    await expect(dialog.getByRole('group', { name: 'Environments reached' })).toHaveText(/It reaches\s*prod$/);
+    await expectAccessible(page);
+    await confirm(page, 'Save to prod', 'Carts grow before the holidays');
 
-  await expect(page.getByRole('row', { name: /timeout_ms/ })).toContainText('Carts grow before the holidays');
-  expect((await demo.get('prod/cart.service', '?layer=own')).content).toEqual({ timeout_ms: 750 });
-  expect(await clicks()).toBe(4);
-});
+    await expect(page.getByRole('row', { name: /timeout_ms/ })).toContainText('Carts grow before the holidays');
+    expect((await demo.get('prod/cart.service', '?layer=own')).content).toEqual({ timeout_ms: 750 });
+    expect(await clicks()).toBe(4);
+  },
+);
 
-test('see a bad value refused at its field', async ({ page, demo, clicks }) => {
+test('see a bad value refused at its field', { tag: '@main' }, async ({ page, demo, clicks }) => {
   await openAs(page, demo, 'ben');
   await link(page, /^catalog.service in prod/).click();
   await link(page, '6').click();
@@ -105,7 +109,7 @@ test('find who set a value, and why', async ({ page, demo, clicks }) => {
   expect(await clicks()).toBe(1);
 });
 
-test('undo a change that was made in a base', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
+test('undo a change that was made in a base', { tag: ['@main', '@firefox'] }, async ({ page, demo, clicks }) => {
   await openAs(page, demo, 'ben');
   await link(page, 'Activity').click();
   await button(page.getByRole('listitem').filter({ hasText: 'Fail faster when a carrier is down' }), 'Undo').click();
@@ -120,7 +124,7 @@ test('undo a change that was made in a base', { tag: '@firefox' }, async ({ page
   expect(await clicks()).toBe(3);
 });
 
-test('promote three keys', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
+test('promote three keys', { tag: ['@main', '@firefox'] }, async ({ page, demo, clicks }) => {
   const keys = ['checkout.flags', 'checkout.limits', 'recommendations.model'];
   await openAs(page, demo, 'ben');
   await link(page, 'Compare').click();
@@ -178,7 +182,7 @@ test('invite a viewer, who cannot edit and is told why', async ({ page, otherPag
   await expect(link(otherPage, 'Cluster')).toBeDisabled();
 });
 
-test('create and rotate an API key', { tag: '@firefox' }, async ({ page, demo, clicks }) => {
+test('create and rotate an API key', { tag: ['@main', '@firefox'] }, async ({ page, demo, clicks }) => {
   const statusWith = async (key: string) => {
     const url = `${demo.url}/api/v1/projects/shop/environments/prod/configs/cart.service`;
     return (await fetch(url, { headers: { Authorization: `Bearer ${key}` } })).status;

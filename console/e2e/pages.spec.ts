@@ -214,7 +214,7 @@ test('a role with a scope sees which cells it may not read', async ({ page, demo
 });
 
 test('an operator moves the leadership, and pauses changes', async ({ page, own }) => {
-  await own.start();
+  await own.startSteady();
   await openAs(page, own, 'admin@localhost', '/cluster');
   const before = await own.leader();
   await button(page, /^Make leader: /)

@@ -287,7 +287,7 @@ test('keys, join tokens and roles can get the permission', async ({ page, demo }
 });
 
 test('the page Cluster shows the root key, and rotates it once all members have the new one', async ({ page, own }) => {
-  await own.start();
+  await own.startSteady();
   for (const name of ['ana', 'ben']) {
     await own.api('POST', '/users', { email: `${name}@example.com`, name, password: own.dev.admin.password });
   }

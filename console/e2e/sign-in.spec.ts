@@ -1,10 +1,10 @@
 // Every way into the console, and out of it.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TOTP } from 'otpauth';
-import { PROGRAM, ROOT, freePorts } from './kit/cluster';
+import { PROGRAM, ROOT } from './kit/cluster';
 import {
   button,
   confirm,
@@ -149,16 +149,14 @@ test('a security key is a second factor, also for the command line', async ({ pa
 });
 
 test('single sign-on returns to the page, below a path prefix', async ({ own, page }) => {
-  const port = await freePorts();
+  const library = join(ROOT, 'target/oidc-provider');
+  test.skip(!existsSync(library), 'scripts/setup --all installs the identity provider');
+  const port = await own.port();
   const redirect = `http://localhost:${port}/guardian/api/v1/auth/providers/corp/callback`;
-  const provider = spawn('node', [
-    join(ROOT, 'tests/support/kit/src/provider.mjs'),
-    join(ROOT, 'target/oidc-provider'),
-    redirect,
-  ]);
+  const provider = spawn('node', [join(ROOT, 'tests/support/kit/src/provider.mjs'), library, redirect]);
   try {
     const issuer = String((await once(provider.stdout, 'data'))[0]).trim();
-    await own.start(['--nodes', '1'], port);
+    await own.start(['--nodes', '1']);
     await own.api('POST', '/invitations', { email: 'ann@example.org', role: { role: 'viewer', project: 'demo' } });
     await own.stop();
     const folder = join(own.folder, own.served.name);

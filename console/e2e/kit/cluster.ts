@@ -3,9 +3,9 @@ import { expect } from '@playwright/test';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { reservePorts, type PortBlock } from './ports';
 
 export const ROOT = resolve(import.meta.dirname, '../../..');
 export const PROGRAM = process.env.GUARDIAN_BIN ?? join(ROOT, 'target/debug/guardian');
@@ -15,25 +15,6 @@ interface DevFile {
   api_key: string;
   admin: { email: string; password: string };
   console: string;
-}
-
-function isFree(port: number): Promise<boolean> {
-  const server = createServer();
-  return new Promise((done) => {
-    server.once('error', () => done(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => done(true)));
-  });
-}
-
-/** The first of three free ports, whose peer ports are free too. The system gives no outgoing connection such a port. */
-export async function freePorts(): Promise<number> {
-  for (;;) {
-    const port = 3000 + 2000 * Math.floor(Math.random() * 2) + Math.floor(Math.random() * 990);
-    const all = [0, 1, 2, 1000, 1001, 1002].map((offset) => isFree(port + offset));
-    // Browsers refuse the ports of some other protocols.
-    const isRefused = [3659, 5060, 5061].some((refused) => Math.abs(refused - port) < 3);
-    if ((await Promise.all(all)).every(Boolean) && !isRefused) return port;
-  }
 }
 
 export class Cluster {
@@ -53,11 +34,18 @@ export class Cluster {
   /** What `guardian dev` has printed. */
   output = '';
   private process?: ChildProcess;
+  private ports?: PortBlock;
+
+  /** The HTTP port of the first node. It is known before the start, and reserved until the cluster is removed. */
+  async port(): Promise<number> {
+    this.ports ??= await reservePorts();
+    return this.ports.first;
+  }
 
   /** Starts the cluster, or starts it again with its data. */
-  async start(flags: string[] = [], port?: number): Promise<this> {
+  async start(flags: string[] = []): Promise<this> {
     const file = join(this.folder, 'dev.json');
-    const ports = existsSync(this.folder) ? [] : ['--port', String(port ?? (await freePorts()))];
+    const ports = existsSync(this.folder) ? [] : ['--port', String(await this.port())];
     rmSync(file, { force: true });
     const words = ['dev', '--data-dir', this.folder, '--die-with-parent', String(process.pid), ...ports, ...flags];
     const child = (this.process = spawn(PROGRAM, words, { env: this.env, stdio: ['ignore', 'pipe', 'pipe'] }));
@@ -71,12 +59,19 @@ export class Cluster {
     return this;
   }
 
+  /** Starts three nodes, of which none is meant to fail. A busy machine then causes no election. */
+  startSteady(): Promise<this> {
+    Object.assign(this.env, { GUARDIAN__RAFT__ELECTION_TIMEOUT_MS: '1500' });
+    return this.start();
+  }
+
   async stop(): Promise<void> {
     if (this.process?.exitCode === null && this.process.kill()) await once(this.process, 'exit');
   }
 
   async remove(): Promise<void> {
     await this.stop();
+    this.ports?.release();
     rmSync(this.home, { recursive: true, force: true });
   }
 

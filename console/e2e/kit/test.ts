@@ -1,7 +1,7 @@
 // The fixtures of the browser tests. Every test fails on an error in the browser's console, on a violation of the
 // content security policy, and on a finding of axe in its last state.
-import AxeBuilder from '@axe-core/playwright';
 import { test as base, expect, type BrowserContext, type Locator, type Page } from '@playwright/test';
+import type axe from 'axe-core';
 import { mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from './cluster';
@@ -10,23 +10,29 @@ export { expect };
 
 const AXE = readFileSync(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
-/** A rule of WCAG 2.1 that axe checks only on request. */
-const EXPERIMENTAL = { 'label-content-name-mismatch': { enabled: true } };
+const AXE_OPTIONS: axe.RunOptions = {
+  runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'],
+  // A rule of WCAG 2.1 that axe checks only on request.
+  rules: { 'label-content-name-mismatch': { enabled: true } },
+  resultTypes: ['violations'],
+  preload: false,
+};
+
+/** What axe finds in the page, by default for WCAG 2.2 AA. */
+export async function axeFindings(page: Page, options = AXE_OPTIONS): Promise<string[]> {
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(AXE);
+
+  // Only the findings leave the page. The whole result also describes every rule that has passed.
+  return page.evaluate(async (chosen) => {
+    const { violations } = await (window as unknown as { axe: typeof axe }).axe.run(chosen);
+    return violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`));
+  }, options);
+}
 
 /** Fails on any finding of axe for WCAG 2.2 AA. */
 export async function expectAccessible(page: Page): Promise<void> {
-  const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'];
   await settled(page);
-  // By default, every check sends and compiles the whole source of axe again.
-  const axeSource = (await page.evaluate(() => 'axe' in window)) ? ';' : AXE;
-  const { violations } = await new AxeBuilder({ page, axeSource })
-    .setLegacyMode()
-    .withTags(tags)
-    .options({ resultTypes: ['violations'], runOnly: tags, preload: false, rules: EXPERIMENTAL })
-    .analyze();
-  expect(
-    violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)),
-  ).toEqual([]);
+  expect(await axeFindings(page)).toEqual([]);
 }
 
 /** Waits until the page has its content. */
@@ -144,6 +150,9 @@ async function watch(context: BrowserContext, errors: string[]): Promise<void> {
   });
 }
 
+/** Whether a project has the tests in Chromium, and not Firefox, the pictures or the benchmark. */
+const isSuite = ({ name }: { name: string }): boolean => name === 'main' || name === 'rest';
+
 interface Fixtures {
   errors: string[];
   /** The first tab of another browser. */
@@ -159,7 +168,7 @@ export const test = base.extend<Fixtures, { demo: Cluster }>({
     async ({}, use, { project }) => {
       const cluster = new Cluster();
       // A test that needs several nodes starts its own.
-      await use(await cluster.start(['--demo', '--nodes', project.name === 'tests' ? '1' : '3']));
+      await use(await cluster.start(['--demo', '--nodes', isSuite(project) ? '1' : '3']));
       await cluster.remove();
     },
     { scope: 'worker', timeout: 300_000 },
@@ -177,7 +186,7 @@ export const test = base.extend<Fixtures, { demo: Cluster }>({
   page: async ({ page, errors }, use, info) => {
     await watch(page.context(), errors);
     await use(page);
-    if (info.status === 'passed' && info.project.name === 'tests') await expectAccessible(page);
+    if (info.status === 'passed' && isSuite(info.project)) await expectAccessible(page);
   },
   otherPage: async ({ browser, errors }, use) => {
     const context = await browser.newContext();

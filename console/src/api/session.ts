@@ -5,7 +5,9 @@ import { ApiError, exchange, hasCode, read, type Reply } from './transport';
 
 export type Caller = Schemas['Caller'];
 export type SessionState =
-  { kind: 'unknown' } | { kind: 'open'; caller: Caller } | { kind: 'closed'; hasExpired?: boolean; error?: Error };
+  | { kind: 'unknown' }
+  | { kind: 'open'; caller: Caller }
+  | { kind: 'closed'; hasExpired?: boolean; error?: Error };
 
 /** A session is refreshed only this long after the user's last input, so that an open tab does not keep it alive. */
 const ACTIVE_MS = 10 * 60_000;

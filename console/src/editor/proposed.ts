@@ -14,7 +14,8 @@ const OUTDATED = { 'If-Match': '"outdated"' };
 
 /** The draft, or else why there is none. */
 export type Proposed =
-  { draft: Draft; isCompared: boolean; refusal?: undefined } | { draft?: undefined; refusal: string };
+  | { draft: Draft; isCompared: boolean; refusal?: undefined }
+  | { draft?: undefined; refusal: string };
 
 /** A merging layer with the differences between two effective documents. */
 function repeated(
