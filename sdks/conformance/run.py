@@ -13,7 +13,7 @@ import traceback
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
-from harness.driver import PROGRAMS, Driver
+from harness.driver import PATIENCE, PROGRAMS, Driver
 from harness.live import LiveCluster
 from harness.trial import CASES, Case, Trial
 
@@ -24,31 +24,37 @@ FAILURES_MAX = 20
 
 
 class Run(contextlib.ExitStack):
-    """Owns what the cases share: a driver for each language, and the cluster."""
+    """Owns what the cases share: the drivers of each language, and the cluster."""
 
     def __init__(self, home: Path, is_verbose: bool) -> None:
         super().__init__()
         self.home, self.is_verbose = home, is_verbose
         self.passed: list[str] = []
         self.failed: list[str] = []
-        self._drivers: dict[str, Driver] = {}
+        self._patient_drivers: dict[str, Driver] = {}
+        self._plain_drivers: dict[str, Driver] = {}
         self._cluster: Future[LiveCluster] = Future()
         self._starting = threading.Lock()
 
     def play_all(self, cases: list[Case], languages: list[str]) -> None:
-        self._drivers = {language: self.enter_context(Driver(language, self.home)) for language in languages}
+        for language in languages:
+            self._patient_drivers[language] = self.enter_context(Driver(language, self.home, PATIENCE))
+            self._plain_drivers[language] = self.enter_context(Driver(language, self.home))
+
         scripted, live = ThreadPoolExecutor(SCRIPTED_CASES_MAX), ThreadPoolExecutor(CLUSTER_CASES_MAX)
         try:
-            plays = [(scripted if case.name.startswith("scripted") else live).submit(self._play, case, [language])
-                     for case in cases for language in languages if not case.is_outage and case.applies_to(language)]
-            for play in plays:
+            live_plays = self._submit(live, [case for case in cases if not case.is_scripted], languages)
+            scripted_plays = self._submit(scripted, [case for case in cases if case.is_scripted], languages)
+            for play in live_plays:
+                play.result()
+            for case in cases:
+                if case.is_outage:
+                    self._play(case, languages)
+            for play in scripted_plays:
                 play.result()
         finally:
             scripted.shutdown(wait=False, cancel_futures=True)
             live.shutdown(cancel_futures=True)
-        for case in cases:
-            if case.is_outage:
-                self._play(case, languages)
 
     def cluster(self) -> LiveCluster:
         with self._starting:
@@ -59,24 +65,31 @@ class Run(contextlib.ExitStack):
                     self._cluster.set_exception(error)
         return self._cluster.result()
 
+    def _submit(self, pool: ThreadPoolExecutor, cases: list[Case], languages: list[str]) -> list[Future[None]]:
+        """Starts with the cases that wait for a time limit, because they take longest."""
+        ordered = sorted(cases, key=lambda case: not case.awaits_sdk_limit)
+        return [pool.submit(self._play, case, [language])
+                for case in ordered for language in languages if not case.is_outage and case.applies_to(language)]
+
     def _play(self, case: Case, languages: list[str]) -> None:
         if len(self.failed) >= FAILURES_MAX:
             return
         title, began = f"{','.join(languages)} {case.name}", time.monotonic()
-        for attempt in range(1, case.attempts + 1):
-            trials = [Trial(language, self._drivers[language], self.home, self.cluster) for language in languages]
-            try:
-                with contextlib.ExitStack() as stack:
-                    case.play([stack.enter_context(trial) for trial in trials])
-            except (Exception, SystemExit) as error:
-                logs = " ".join(str(trial.driver.log) for trial in trials)
-                say(f"{'FAILED' if attempt == case.attempts else 'AGAIN'} {title}\n{describe(error)}\n    log: {logs}")
-            else:
-                self.passed += languages
-                if self.is_verbose:
-                    say(f"ok {title} ({time.monotonic() - began:.1f} s)")
-                return
-        self.failed.append(title)
+        drivers = self._plain_drivers if case.awaits_sdk_limit else self._patient_drivers
+        trials = [Trial(language, drivers[language], self.home, self.cluster) for language in languages]
+
+        try:
+            with contextlib.ExitStack() as stack:
+                case.play([stack.enter_context(trial) for trial in trials])
+        except (Exception, SystemExit) as error:
+            logs = " ".join(str(trial.driver.log) for trial in trials)
+            say(f"FAILED {title}\n{describe(error)}\n    log: {logs}")
+            self.failed.append(title)
+            return
+
+        self.passed += languages
+        if self.is_verbose:
+            say(f"ok {title} ({time.monotonic() - began:.1f} s)")
 
 
 def say(text: str) -> None:

@@ -18,7 +18,7 @@ def start(t: Trial, *keys: str, **options: object) -> tuple[Project, Client]:
     return project, app
 
 
-@case(races_sdk_limit=True)
+@case()
 def a_messy_day(t: Trial) -> None:
     """A base, a policy, a secret and a large document in rollouts, while instances come and go."""
     project, cluster, secret, large = t.project(), t.cluster(), secrets.token_hex(12), "größer " * 20_000
@@ -131,7 +131,7 @@ def the_contract_accepts_what_the_parser_accepts(t: Trial) -> None:
             raise Failure(f"the contract accepts {document}")
 
 
-@case(needs="example", races_sdk_limit=True)
+@case(needs="example")
 def the_installed_example_answers_and_says_goodbye(t: Trial) -> None:
     project, document = t.project(), {"max_items": 10, "currency": "EUR", "timeout_ms": DEADLINE_S * 1000}
     project.put("checkout.limits", document)

@@ -35,7 +35,7 @@ def a_rejected_candidate_is_not_tried_again(t: Trial) -> None:
     script.hears()
 
 
-@case(races_sdk_limit=True)
+@case()
 def a_candidate_at_the_start_is_pending_first(t: Trial) -> None:
     script = t.script()
     script.offer({7: {"a": limits(2)}})
@@ -55,7 +55,7 @@ def a_bind_that_fails_on_a_candidate_rejects_it(t: Trial) -> None:
     contains("the reason", script.reason(7), "must not be negative")
 
 
-@case()
+@case(awaits_sdk_limit=True)
 def a_candidate_is_taken_although_reports_hang(t: Trial) -> None:
     script = t.script()
     script.on_report = Request.hang
@@ -109,7 +109,7 @@ def the_return_to_stable_cannot_be_refused(t: Trial) -> None:
     app.runs("a", 1)
 
 
-@case()
+@case(awaits_sdk_limit=True)
 def reject_takes_the_newest_candidate_and_needs_no_node(t: Trial) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")

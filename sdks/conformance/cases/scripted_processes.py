@@ -15,7 +15,7 @@ def takes_slot(t: Trial, slot: str) -> None:
     eventually("the slot", lambda: slots(script), {slot})
 
 
-@case(races_sdk_limit=True)
+@case()
 def close_says_goodbye_once_and_frees_the_slot(t: Trial) -> None:
     script = t.script()
     app = t.open(script).bind("a")
@@ -31,7 +31,7 @@ def close_says_goodbye_once_and_frees_the_slot(t: Trial) -> None:
     equal("the goodbye came last", script.goodbyes[0].received_at > script.reports[-1].received_at, True)
 
 
-@case(races_sdk_limit=True)
+@case()
 def a_crash_leaves_the_candidate_pending_and_frees_the_slot(t: Trial) -> None:
     script, shared, crashing = t.script(), t.driver, t.own_driver()
     t.open(script).bind("a")
@@ -45,7 +45,7 @@ def a_crash_leaves_the_candidate_pending_and_frees_the_slot(t: Trial) -> None:
     takes_slot(t, "0")
 
 
-@case()
+@case(awaits_sdk_limit=True)
 def nothing_keeps_the_process_alive(t: Trial) -> None:
     driver, connected, away = t.own_driver(), t.script(), t.script()
     app = t.open(connected, health=True).bind("a")
@@ -57,7 +57,7 @@ def nothing_keeps_the_process_alive(t: Trial) -> None:
     driver.exits()
 
 
-@case(needs="fork", races_sdk_limit=True)
+@case(needs="fork")
 def a_forked_child_is_another_instance(t: Trial) -> None:
     script, driver = t.script(), t.own_driver()
     script.report_after_ms = 200

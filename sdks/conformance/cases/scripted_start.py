@@ -59,7 +59,7 @@ def variables_and_a_rotated_token_file(t: Trial) -> None:
     t.open(other).bind("a").runs("a", 5)
 
 
-@case(races_sdk_limit=True)
+@case()
 def a_replaced_key_says_goodbye(t: Trial) -> None:
     script, file = t.script(), t.folder / "token"
     file.write_text("gdn_first")
@@ -79,7 +79,7 @@ def a_replaced_key_says_goodbye(t: Trial) -> None:
           [("Bearer gdn_first", script.reports[0].path, {"boot_id": [script.report()["boot_id"]]})])
 
 
-@case(races_sdk_limit=True)
+@case()
 def the_token_of_a_pod_is_exchanged_and_renewed(t: Trial) -> None:
     script, file = t.script(), t.folder / "token"
     file.write_text("pod.token.first\n")
@@ -159,7 +159,7 @@ def a_server_of_release_0_2(t: Trial) -> None:
 
     old, mixed = t.script(nodes=2), t.script(nodes=2)
     old.on_stream = answer
-    until_passes(lambda: contains("the error", t.open_fails(old, timeout_ms=2000), "needs Guardian 0.3"))
+    contains("the error", t.open_fails(old, timeout_ms=ENDLESS_MS), "needs Guardian 0.3")
     mixed.next_streams.append(answer)
     t.open(mixed).bind("a").runs("a", 1)
 

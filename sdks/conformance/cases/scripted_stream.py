@@ -47,7 +47,7 @@ def silence_before_the_first_event(t: Trial) -> None:
     t.open(script).bind("a").runs("a", 1)
 
 
-@case()
+@case(awaits_sdk_limit=True)
 def a_node_that_never_answers(t: Trial) -> None:
     script = t.script(nodes=2)
     script.next_streams.append(Request.hang)
@@ -209,7 +209,7 @@ def the_id_is_dropped_when_every_node_is_behind(t: Trial) -> None:
     eventually("applied_revision", lambda: script.report().get("applied_revision"), 5)
 
 
-@case(races_sdk_limit=True)
+@case()
 def retry_after_is_obeyed(t: Trial) -> None:
     script = t.script()
     script.next_streams.append(lambda request: request.refuse(429, "rate_limited", "later"))

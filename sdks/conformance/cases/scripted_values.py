@@ -4,7 +4,7 @@ from harness.states import limits
 from harness.trial import Trial, case
 
 
-@case()
+@case(awaits_sdk_limit=True)
 def a_callback_that_hangs_is_a_refusal(t: Trial) -> None:
     script = t.script()
     app = t.open(script).bind("a", "b")
@@ -25,7 +25,7 @@ def a_callback_that_hangs_is_a_refusal(t: Trial) -> None:
     script.hears()
 
 
-@case(races_sdk_limit=True)
+@case()
 def reads_and_reports_go_on_during_a_callback(t: Trial) -> None:
     script = t.script()
     script.report_after_ms = 200

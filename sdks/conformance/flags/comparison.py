@@ -10,6 +10,8 @@ from harness.live import Project
 from .answers import Context, Question, ask_provider, ask_server, compact, write_flags
 
 EXAMPLES_PER_GROUP = 3
+# A busy node cannot validate all flags within the time limit of one request.
+FLAGS_PER_WRITE = 40
 
 
 class Sample(NamedTuple):
@@ -26,7 +28,10 @@ class Comparison:
     def __init__(self, project: Project, samples: Sequence[Sample], contexts: Sequence[Context]) -> None:
         self.project, self.contexts = project, contexts
         self.samples = {f"team/flag.{number}": sample for number, sample in enumerate(samples)}
-        write_flags(project, {key: sample.definition for key, sample in self.samples.items()})
+        flags = [(key, sample.definition) for key, sample in self.samples.items()]
+        for first in range(0, len(flags), FLAGS_PER_WRITE):
+            write_flags(project, dict(flags[first:first + FLAGS_PER_WRITE]))
+
         types = {key: sample.type for key, sample in self.samples.items()}
         self.expected = [ask_server(project, types, context) for context in contexts]
 

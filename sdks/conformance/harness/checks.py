@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable
 
 # Only a failing case waits this long.
-DEADLINE_S = 180 if os.environ.get("CI") == "true" else 30
+DEADLINE_S = 180 if os.environ.get("CI") == "true" else 90
 
 
 class Failure(Exception):

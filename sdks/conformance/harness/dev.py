@@ -1,14 +1,14 @@
 """The cluster of `guardian dev`, for what should run as it does on a user's machine."""
 import json
 import os
-import random
 import subprocess
 from pathlib import Path
 
-from nodes import READY_WITHIN_S, Node, free_port, wait_until
+from nodes import READY_WITHIN_S, Node, wait_until
 
 from .driver import isolated_variables
 from .live import LiveCluster
+from .ports import PortBlock
 
 NODES = 3
 PEER_PORT_OFFSET = 1000
@@ -20,7 +20,9 @@ class DevCluster(LiveCluster):
     def __init__(self, home: Path) -> None:
         self.home, self.program = home, Path(os.environ["GUARDIAN_BIN"])
         offsets = [base + n for base in (0, PEER_PORT_OFFSET) for n in range(NODES)]
-        port, log = free_port(random.randrange(25000, 30000, 10), offsets), home / "dev.log"
+        self._ports = PortBlock(offsets)
+        port = self._ports.first
+        log = home / "dev.log"
         self.nodes = [Node(home, f"node{n + 1}", port + n, port + n + PEER_PORT_OFFSET) for n in range(NODES)]
         self.urls, self.entry = [node.url for node in self.nodes], self.nodes[0]
         with log.open("wb") as output:

@@ -15,6 +15,8 @@ from .checks import DEADLINE_S, Failure, eventually
 
 PROGRAMS = Path(os.environ.get("GUARDIAN_SDK_PROGRAMS") or Path(__file__).resolve().parents[3] / "target/sdks")
 NUMBERS = itertools.count(1)
+# Makes each time after which an SDK gives up longer than a wait of the runner.
+PATIENCE = {"GUARDIAN_TEST_PATIENCE": "1000"}
 
 
 def isolated_variables(folder: Path) -> dict[str, str]:
@@ -33,10 +35,11 @@ class Driver:
 
     def __init__(self, language: str, folder: Path, variables: Mapping[str, str] | None = None) -> None:
         self.log = folder / f"{language}-{next(NUMBERS)}.log"
+        self.variables = variables or {}
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(
                 [PROGRAMS / language / "driver"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
-                env={**isolated_variables(folder), **(variables or {})}, start_new_session=True)
+                env={**isolated_variables(folder), **self.variables}, start_new_session=True)
         assert self.process.stdin and self.process.stdout
         self._input, self._output = self.process.stdin, self.process.stdout
         self._writing = threading.Lock()

@@ -1,25 +1,21 @@
 """Runs the example service of an SDK."""
-import itertools
-import random
 import subprocess
 from pathlib import Path
 
 from connection import Connection, Response
-from nodes import free_port
 
 from .checks import DEADLINE_S, eventually
-from .driver import PROGRAMS, isolated_variables
+from .driver import PATIENCE, PROGRAMS, isolated_variables
+from .ports import PortBlock
 from .source import Source
-
-# An example needs a while to bind its port, so each search begins at another number.
-FIRST_PORTS = itertools.count(random.randrange(21000, 24000))
 
 
 class Example:
     def __init__(self, language: str, project: Source, folder: Path) -> None:
-        port = free_port(next(FIRST_PORTS), [0])
+        self._ports = PortBlock([0])
+        port = self._ports.first
         self.url, self.log = f"http://127.0.0.1:{port}", folder / f"example-{language}-{port}.log"
-        variables = project.variables() | {"PORT": str(port), "GUARDIAN_TIMEOUT": str(DEADLINE_S)}
+        variables = project.variables() | PATIENCE | {"PORT": str(port), "GUARDIAN_TIMEOUT": str(DEADLINE_S)}
         with self.log.open("ab") as log:
             self.process = subprocess.Popen([PROGRAMS / language / "example"], stdin=subprocess.DEVNULL, stdout=log,
                                             stderr=log, cwd=folder, env=isolated_variables(folder) | variables)
@@ -38,6 +34,7 @@ class Example:
             self.process.wait(DEADLINE_S)
         finally:
             self.process.kill()
+            self._ports.close()
 
     def get(self) -> Response:
         with Connection(self.url, timeout_s=DEADLINE_S) as connection:

@@ -1,6 +1,5 @@
 """A real cluster of three nodes, and a project on it, as their administrator sees them."""
 import os
-import random
 import subprocess
 import time
 import uuid
@@ -8,16 +7,19 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from cluster import Cluster
+from cluster import NODES, Cluster
 from connection import Connection, Headers
 from nodes import READY_WITHIN_S, Node, create
 
 from .checks import DEADLINE_S, Failure, eventually, until_passes
 from .driver import isolated_variables
+from .ports import PortBlock
 from .source import Source
 from .states import Configs
 
 READER = ("config:document:read", "fleet:instance:report")
+# A busy machine should cause no election. The outages need none that waits for this time.
+SETTINGS = {"raft.election_timeout_ms": 1000}
 # Every instance gets the candidate, and keeps it until the case ends the rollout.
 MANUAL_PLAN = {"stages": [{"bake_seconds": 0, "manual": True}], "max_unavailable_percent": 100}
 
@@ -27,8 +29,8 @@ class LiveCluster(Cluster):
 
     def __init__(self, home: Path) -> None:
         self.home, self.program = home, Path(os.environ["GUARDIAN_BIN"])
-        # Below the ports of outgoing connections, and apart from another run that starts at the same time.
-        super().__init__(self.program, home, random.randrange(25000, 31000, 10))
+        self._ports = PortBlock(range(2 * NODES))
+        super().__init__(self.program, home, self._ports.first, SETTINGS)
         self.urls, self.entry = [node.url for node in self.nodes], self.nodes[0]
 
     def __enter__(self) -> "LiveCluster":
@@ -36,6 +38,7 @@ class LiveCluster(Cluster):
 
     def __exit__(self, *_: object) -> None:
         self.stop()
+        self._ports.close()
 
     def call(self, method: str, path: str, body: object = None, headers: Headers = None) -> Any:
         """Repeats the request while the cluster is unavailable."""

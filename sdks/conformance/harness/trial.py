@@ -46,7 +46,7 @@ class Trial(contextlib.ExitStack):
 
     def own_driver(self, **variables: str) -> Driver:
         """Starts a process with these variables, for the further clients of this case."""
-        self.driver = self.enter_context(Driver(self.language, self._home, variables))
+        self.driver = self.enter_context(Driver(self.language, self._home, {**self.driver.variables, **variables}))
         return self.driver
 
     def client(self) -> Client:
@@ -85,8 +85,12 @@ class Case:
     name: str
     play: Callable[[list[Trial]], None]
     needs: str = ""
-    attempts: int = 1
+    awaits_sdk_limit: bool = False
     is_outage: bool = False
+
+    @property
+    def is_scripted(self) -> bool:
+        return self.name.startswith("scripted")
 
     def applies_to(self, language: str) -> bool:
         return not self.needs or language not in LACKING[self.needs]
@@ -95,21 +99,21 @@ class Case:
 CASES: list[Case] = []
 
 
-def case(needs: str = "", races_sdk_limit: bool = False) -> Callable[[Callable[[Trial], None]], None]:
+def case(needs: str = "", awaits_sdk_limit: bool = False) -> Callable[[Callable[[Trial], None]], None]:
     """Declares a case that runs beside all others.
 
-    `races_sdk_limit` marks one in which a correct SDK gives up if the machine stalls, as with a goodbye after 2 s. It
-    gets three attempts, and each failed one is printed.
+    Its SDK never gives up on a request or a callback, so a stalled machine cannot fail it. With `awaits_sdk_limit`,
+    the SDK has its real time limits, and the case must pass whenever they end.
     """
     def declare(play: Callable[[Trial], None]) -> None:
-        CASES.append(Case(name_of(play), lambda trials: play(trials[0]), needs, 3 if races_sdk_limit else 1))
+        CASES.append(Case(name_of(play), lambda trials: play(trials[0]), needs, awaits_sdk_limit))
 
     return declare
 
 
 def outage(play: Callable[[list[Trial]], None]) -> None:
-    """Declares a case that harms the cluster. It runs alone, once for all languages."""
-    CASES.append(Case(name_of(play), play, is_outage=True))
+    """Declares a case that harms the cluster. It runs after the others there, once for all languages."""
+    CASES.append(Case(name_of(play), play, awaits_sdk_limit=True, is_outage=True))
 
 
 def name_of(play: Callable[..., None]) -> str:
