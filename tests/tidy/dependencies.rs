@@ -9,14 +9,32 @@ const INSIDE: &[(&str, &[&str])] = &[
     // The wire types know nothing of the server, so that clients can use them.
     ("guardian-api", &[]),
     ("guardian-client", &["guardian-api", "user-files"]),
-    ("guardian-toolkit", &["exact-json", "format-writers", "guardian-client", "user-files"]),
+    (
+        "guardian-toolkit",
+        &["exact-json", "format-writers", "guardian-client", "operating-system", "user-files"],
+    ),
     (
         "guardian-cli",
-        &["backup-files", "exact-json", "flag-rules", "guardian-client", "guardian-toolkit", "user-files"],
+        &[
+            "backup-files",
+            "exact-json",
+            "flag-rules",
+            "guardian-client",
+            "guardian-toolkit",
+            "operating-system",
+            "user-files",
+        ],
     ),
     (
         "guardian-agent",
-        &["adapter-kubernetes", "exact-json", "guardian-client", "guardian-toolkit", "user-files"],
+        &[
+            "adapter-kubernetes",
+            "exact-json",
+            "guardian-client",
+            "guardian-toolkit",
+            "operating-system",
+            "user-files",
+        ],
     ),
     // This crate does not know the content of backups, so that servers and clients can use it.
     ("backup-files", &["backup-names"]),
@@ -28,6 +46,8 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("exact-json", &[]),
     // This crate is independent of Guardian too.
     ("user-files", &[]),
+    // This crate is independent of Guardian too.
+    ("operating-system", &[]),
     ("format-writers", &["exact-json"]),
     ("application", &["backup-names", "domain", "exact-json"]),
     // This crate is independent of Guardian too.
@@ -48,7 +68,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("adapter-security", &["application", "domain"]),
     ("adapter-sql", &["application", "domain", "share"]),
     ("adapter-system", &["application", "domain"]),
-    ("adapter-telemetry", &[]),
+    ("adapter-telemetry", &["operating-system"]),
     // The crates of `server` may know several adapters. No adapter knows them.
     (
         "guardian-settings",
@@ -102,6 +122,7 @@ const INSIDE: &[(&str, &[&str])] = &[
             "guardian-client",
             "guardian-settings",
             "guardian-toolkit",
+            "operating-system",
             "user-files",
         ],
     ),
@@ -126,6 +147,7 @@ const INSIDE: &[(&str, &[&str])] = &[
             "guardian-cli",
             "guardian-monitoring",
             "guardian-settings",
+            "operating-system",
             "share",
         ],
     ),
@@ -134,7 +156,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("faults", &["proof", "testkit"]),
     ("fleet-sim", &["application", "domain"]),
     ("planted", &[]),
-    ("postgres-fixture", &[]),
+    ("postgres-fixture", &["testkit"]),
     ("proof", &[]),
     ("testkit", &[]),
     (
@@ -154,7 +176,18 @@ const INSIDE: &[(&str, &[&str])] = &[
         ],
     ),
     // Only lists features; see its manifest.
-    ("unify", &["adapter-http", "adapter-raft", "adapter-schema", "application", "domain", "guardian"]),
+    (
+        "unify",
+        &[
+            "adapter-http",
+            "adapter-raft",
+            "adapter-schema",
+            "application",
+            "domain",
+            "guardian",
+            "operating-system",
+        ],
+    ),
     // The load generator, and probes of single parts of the write path.
     ("bench", &["adapter-telemetry", "guardian-api", "testkit"]),
     // The fuzzer's library does not depend on the fuzzed code. Its targets do, but they are tests, whose
@@ -324,7 +357,8 @@ fn only_one_crate_names_each_technology() {
         ("axum", &["adapter-compat", "adapter-http", "drop-in", "sim", "unify"]),
         // guardian-settings: checks settings against their declaration.
         ("jsonschema", &["adapter-schema", "guardian-settings", "testkit"]),
-        ("prometheus", &["adapter-telemetry", "guardian-agent"]),
+        // operating-system: the metrics of the process, for both.
+        ("prometheus", &["adapter-telemetry", "guardian-agent", "operating-system"]),
         ("opentelemetry", &["adapter-telemetry"]),
         ("sqlx", &["adapter-sql"]),
         ("object_store", &["backup-files"]),

@@ -6,10 +6,12 @@ use crate::lifecycle::{exit_on_fatal, run_until_signal};
 use adapter_telemetry::{flush_log, init_tracing};
 use anyhow::Context as _;
 use guardian_admin::args::SettingsArgs;
-use guardian_admin::signals::{StopSignals, terminate_with_parent};
+use guardian_admin::signals::StopSignals;
 use guardian_admin::terminal;
 use guardian_settings::load;
-use rustix::process::{Resource, Rlimit};
+use operating_system::files::raise_open_files;
+use operating_system::memory::use_small_pages;
+use operating_system::parent::terminate_with_parent;
 use tokio::signal::unix::{SignalKind, signal};
 
 /// Runs until a stop signal arrives. With invalid settings, fails before it opens the data folder or a port.
@@ -27,7 +29,10 @@ pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
     }
     // The data folder holds every document: files in it must be readable by the owner only.
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
+    // Every client needs a file descriptor.
     raise_open_files();
+    // Watchers use only the beginning of their buffers. With huge pages the buffers would be fully resident, which
+    // nearly doubles the memory for ten thousand watchers.
     use_small_pages();
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
@@ -52,19 +57,4 @@ pub fn run(args: &ServerArgs) -> anyhow::Result<()> {
     });
     traces.finish();
     served
-}
-
-/// Raises the limit of open files as far as the system permits, because every client needs a file descriptor.
-fn raise_open_files() {
-    let limit = rustix::process::getrlimit(Resource::Nofile);
-    let raised = Rlimit { current: limit.maximum, ..limit };
-    // On failure the previous limit stays.
-    let _ = rustix::process::setrlimit(Resource::Nofile, raised);
-}
-
-/// Disables huge pages. Watchers use only the beginning of their buffers. With huge pages the buffers would be fully
-/// resident, which nearly doubles the memory for ten thousand watchers.
-fn use_small_pages() {
-    // Fails on kernels without huge pages.
-    let _ = rustix::thread::disable_transparent_huge_pages(true);
 }

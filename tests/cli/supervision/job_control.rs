@@ -1,10 +1,23 @@
 //! A supervised command under an interactive bash on a pseudo-terminal.
 
-use super::supervisor::{IDLE, Supervisor, id_in, is_suspended, shell, signal, wrote};
+use super::forms::{Form, test_both_forms};
+use super::supervisor::{IDLE, Supervisor, id_in, is_suspended, signal, wrote};
 use crate::shell::Shell;
 use std::fs;
 use std::io::Write as _;
 use std::process::Stdio;
+
+test_both_forms! {
+    a_command_reads_the_terminal_after_a_restart_and_after_ctrl_z,
+    a_command_that_suspends_itself_returns_to_the_shell,
+    ctrl_c_reaches_the_command_once_and_so_does_kill,
+    ctrl_c_ends_a_script_after_the_cleanup_of_the_command,
+    ctrl_c_also_ends_a_background_job_that_ignores_it,
+    a_script_that_ends_its_own_group_is_restarted,
+    a_pager_after_the_command_reads_the_terminal,
+    a_script_gets_the_terminal_back_from_a_command_that_was_killed,
+    a_closed_terminal_reaches_the_command_of_a_session_leader,
+}
 
 const CTRL_C: &str = "\x03";
 const CTRL_Z: &str = "\x1a";
@@ -33,9 +46,8 @@ impl Keyboard {
     }
 }
 
-#[tokio::test]
-async fn a_command_reads_the_terminal_after_a_restart_and_after_ctrl_z() {
-    let shell = shell().await;
+async fn a_command_reads_the_terminal_after_a_restart_and_after_ctrl_z(form: Form) {
+    let shell = form.shell().await;
     shell.write("app.sh", "echo $$ > app.$WEB; while read line; do echo $WEB $line >> lines; done");
     let mut keyboard = Keyboard::bash(&shell, "$G run --key web --restart -- sh -c 'sh app.sh; :'");
     id_in(&shell, "app.1").await;
@@ -52,19 +64,17 @@ async fn a_command_reads_the_terminal_after_a_restart_and_after_ctrl_z() {
     assert_eq!(wrote(&shell, "lines", "status").await, "1 a\n2 b\nstatus 0\n");
 }
 
-#[tokio::test]
-async fn a_command_that_suspends_itself_returns_to_the_shell() {
-    let shell = shell().await;
+async fn a_command_that_suspends_itself_returns_to_the_shell(form: Form) {
+    let shell = form.shell().await;
     let mut keyboard = Keyboard::bash(&shell, "$G run --key web -- sh -c 'kill -s TSTP $$; exit 5'");
     wrote(&shell, "screen", "Stopped").await;
     keyboard.press("fg; echo $? > status\n");
     assert_eq!(wrote(&shell, "status", "\n").await, "5\n");
 }
 
-#[tokio::test]
-async fn ctrl_c_reaches_the_command_once_and_so_does_kill() {
+async fn ctrl_c_reaches_the_command_once_and_so_does_kill(form: Form) {
     for input in ["", "< /dev/null"] {
-        let shell = shell().await;
+        let shell = form.shell().await;
         let traps = "trap 'echo INT >> log' INT; trap 'echo USR1 >> log' USR1";
         shell.write("app.sh", format!("{traps}; echo $PPID > run; {IDLE}"));
         let line = format!("sh -c 'trap : INT; $G run --key web -- sh app.sh {input}; :'");
@@ -78,15 +88,17 @@ async fn ctrl_c_reaches_the_command_once_and_so_does_kill() {
         signal(run, "CONT");
         signal(run, "USR1");
         assert_eq!(wrote(&shell, "log", "USR1").await, "INT\nUSR1\n", "{input}");
-        signal(run, "INT");
-        wrote(&shell, "log", "USR1\nINT\n").await;
+        // The portable form takes every INT in the foreground for Ctrl-C.
+        if form == Form::Linux {
+            signal(run, "INT");
+            wrote(&shell, "log", "USR1\nINT\n").await;
+        }
     }
 }
 
-#[tokio::test]
-async fn ctrl_c_ends_a_script_after_the_cleanup_of_the_command() {
+async fn ctrl_c_ends_a_script_after_the_cleanup_of_the_command(form: Form) {
     for supervisor in ["run --key web", "watch"] {
-        let shell = shell().await;
+        let shell = form.shell().await;
         shell.write("app.sh", format!("trap 'sleep 0.2; echo clean >> log; exit' INT; echo > ready; {IDLE}"));
         shell.write("outer.sh", format!("$G {supervisor} -- sh -c 'sh app.sh; :'; echo went on >> log"));
         let mut keyboard = Keyboard::bash(&shell, "bash outer.sh");
@@ -98,9 +110,29 @@ async fn ctrl_c_ends_a_script_after_the_cleanup_of_the_command() {
     }
 }
 
-#[tokio::test]
-async fn a_pager_after_the_command_reads_the_terminal() {
-    let shell = shell().await;
+async fn ctrl_c_also_ends_a_background_job_that_ignores_it(form: Form) {
+    let shell = form.shell().await;
+    shell.write("job.sh", format!("trap 'echo TERM > log; exit' TERM; echo > ready; {IDLE}"));
+    let line = "$G run --key web --stop-timeout 6 -- sh -c 'sh job.sh & wait'";
+    let mut keyboard = Keyboard::bash(&shell, line);
+    wrote(&shell, "ready", "\n").await;
+    keyboard.press(CTRL_C);
+    wrote(&shell, "log", "TERM").await;
+}
+
+async fn a_script_that_ends_its_own_group_is_restarted(form: Form) {
+    let shell = form.shell().await;
+    // The script outlives its TERM, so that the supervisor is still stopping it when the signal arrives.
+    let trap = "trap 'trap \"\" TERM; kill 0' TERM";
+    shell.write("app.sh", format!("{trap}; echo $$ > app.$WEB; {IDLE}"));
+    let _keyboard = Keyboard::bash(&shell, "$G run --key web --restart --stop-timeout 2 -- sh app.sh");
+    id_in(&shell, "app.1").await;
+    shell.run(&["set", "web", "2"]).ok();
+    id_in(&shell, "app.2").await;
+}
+
+async fn a_pager_after_the_command_reads_the_terminal(form: Form) {
+    let shell = form.shell().await;
     let pager = "{ read first; echo $first > paged; read key < /dev/tty; echo $key >> paged; }";
     let mut keyboard =
         Keyboard::bash(&shell, &format!("$G run --key web -- yes | {pager}; echo end >> paged"));
@@ -109,9 +141,8 @@ async fn a_pager_after_the_command_reads_the_terminal() {
     assert_eq!(wrote(&shell, "paged", "end").await, "y\nq\nend\n");
 }
 
-#[tokio::test]
-async fn a_script_gets_the_terminal_back_from_a_command_that_was_killed() {
-    let shell = shell().await;
+async fn a_script_gets_the_terminal_back_from_a_command_that_was_killed(form: Form) {
+    let shell = form.shell().await;
     // An interactive shell makes its own group the foreground of the terminal.
     shell.write("rc", "stty -echo; kill -s KILL $$");
     let run = "$G run --key web -- bash --rcfile rc -i";
@@ -123,9 +154,8 @@ async fn a_script_gets_the_terminal_back_from_a_command_that_was_killed() {
     wrote(&shell, "line", "typed").await;
 }
 
-#[tokio::test]
-async fn a_closed_terminal_reaches_the_command_of_a_session_leader() {
-    let shell = shell().await;
+async fn a_closed_terminal_reaches_the_command_of_a_session_leader(form: Form) {
+    let shell = form.shell().await;
     shell.write("app.sh", format!("trap 'echo HUP > log; exit' HUP; echo > ready; {IDLE}"));
     let keyboard = Keyboard::open(&shell, "exec $G run --key web -- sh app.sh");
     wrote(&shell, "ready", "\n").await;

@@ -1,11 +1,24 @@
 //! Signals reach the command once, and its environment is what the user asked for.
 
+use super::forms::{Form, test_both_forms};
 use super::supervisor::{IDLE, Supervisor, id_in, is_suspended, shell, signal, wrote};
 use std::fs;
+
+test_both_forms! {
+    every_signal_is_forwarded_once,
+    a_signal_to_the_group_of_the_supervisor_reaches_the_command_once,
+    workers_get_the_signals_of_a_terminal_but_not_those_for_their_master,
+    nohup_protects_the_command_and_the_watch,
+    exit_statuses_are_those_of_a_shell,
+    the_credential_can_be_kept_from_the_command,
+}
 
 /// All signals except KILL, STOP, CHLD, the faults of the processor, and most real-time signals.
 const FORWARDED: &str = "HUP INT QUIT TRAP ABRT USR1 USR2 PIPE ALRM STKFLT CONT TSTP TTIN TTOU URG XCPU XFSZ VTALRM \
                          PROF WINCH IO PWR SYS RTMIN RTMIN+3 RTMAX TERM";
+/// The signals that the portable form forwards.
+const FORWARDED_PORTABLY: &str =
+    "HUP INT QUIT TRAP ABRT USR1 USR2 ALRM CONT TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH SYS TERM";
 
 /// A script that logs signals. It starts no processes, which the signals could suspend.
 fn logger(names: &str) -> String {
@@ -16,15 +29,15 @@ fn logger(names: &str) -> String {
     )
 }
 
-#[tokio::test]
-async fn every_signal_is_forwarded_once() {
+async fn every_signal_is_forwarded_once(form: Form) {
+    let forwarded = if form == Form::Linux { FORWARDED } else { FORWARDED_PORTABLY };
     for supervisor in ["run --key web", "watch"] {
-        let shell = shell().await;
-        shell.write("app.sh", logger(FORWARDED));
+        let shell = form.shell().await;
+        shell.write("app.sh", logger(forwarded));
         let run = Supervisor::start(&shell, &format!("exec $G {supervisor} -- bash app.sh"));
         id_in(&shell, "command").await;
         let mut expected = String::new();
-        for name in FORWARDED.split(' ') {
+        for name in forwarded.split(' ') {
             run.signal(name);
             expected = expected + name + "\n";
             assert_eq!(wrote(&shell, "log", &expected).await, expected, "{supervisor}");
@@ -32,9 +45,8 @@ async fn every_signal_is_forwarded_once() {
     }
 }
 
-#[tokio::test]
-async fn a_signal_to_the_group_of_the_supervisor_reaches_the_command_once() {
-    let shell = shell().await;
+async fn a_signal_to_the_group_of_the_supervisor_reaches_the_command_once(form: Form) {
+    let shell = form.shell().await;
     shell.write("app.sh", logger("INT USR1 USR2"));
     let run = Supervisor::start(&shell, "exec $G run --key web -- bash app.sh");
     let command = id_in(&shell, "command").await;
@@ -49,9 +61,8 @@ async fn a_signal_to_the_group_of_the_supervisor_reaches_the_command_once() {
     assert_eq!(wrote(&shell, "log", "USR2").await, "USR1\nINT\nUSR2\n");
 }
 
-#[tokio::test]
-async fn workers_get_the_signals_of_a_terminal_but_not_those_for_their_master() {
-    let shell = shell().await;
+async fn workers_get_the_signals_of_a_terminal_but_not_those_for_their_master(form: Form) {
+    let shell = form.shell().await;
     shell.write("app.sh", logger("HUP WINCH"));
     let line = "exec $G run --key web -- bash -c 'bash app.sh & trap \"echo > master\" HUP; wait; wait'";
     let run = Supervisor::start(&shell, line);
@@ -62,9 +73,8 @@ async fn workers_get_the_signals_of_a_terminal_but_not_those_for_their_master() 
     assert_eq!(wrote(&shell, "log", "WINCH").await, "WINCH\n");
 }
 
-#[tokio::test]
-async fn nohup_protects_the_command_and_the_watch() {
-    let shell = shell().await;
+async fn nohup_protects_the_command_and_the_watch(form: Form) {
+    let shell = form.shell().await;
     let line = format!("exec nohup $G run --key web -- sh -c 'echo > ready; {IDLE}'");
     let mut run = Supervisor::start(&shell, &line);
     let mut watch = Supervisor::start(&shell, "exec nohup $G watch -- sh -c 'echo > seen'");
@@ -76,9 +86,8 @@ async fn nohup_protects_the_command_and_the_watch() {
     }
 }
 
-#[tokio::test]
-async fn exit_statuses_are_those_of_a_shell() {
-    let shell = shell().await;
+async fn exit_statuses_are_those_of_a_shell(form: Form) {
+    let shell = form.shell().await;
     for (before, script, status) in [
         ("", "exit 255", 255),
         ("", "ulimit -c 0; kill -s SEGV $$", 128 + 11),
@@ -105,9 +114,8 @@ async fn the_command_is_found_and_started_as_by_a_shell() {
     );
 }
 
-#[tokio::test]
-async fn the_credential_can_be_kept_from_the_command() {
-    let shell = shell().await;
+async fn the_credential_can_be_kept_from_the_command(form: Form) {
+    let shell = form.shell().await;
     let key = fs::read_to_string(shell.path("admin.key")).expect("the key");
     let shell = shell.with("GUARDIAN_TOKEN", key.trim()).with("GUARDIAN_TOKEN_FILE", "admin.key");
     for supervisor in [&["run", "--key", "web"][..], &["watch", "--once"]] {
@@ -116,5 +124,8 @@ async fn the_credential_can_be_kept_from_the_command() {
         let without = environment(&["--no-credential"]);
         assert!(!without.contains("GUARDIAN_TOKEN") && !without.contains(key.trim()), "{supervisor:?}");
         assert!(without.contains("GUARDIAN_PROJECT="), "{supervisor:?}");
+
+        let messages = shell.run(&[supervisor, &["--no-credential", "--", "true"]].concat()).err;
+        assert_eq!(messages.contains("can still read GUARDIAN_TOKEN"), form == Form::Portable, "{messages}");
     }
 }

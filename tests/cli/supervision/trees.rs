@@ -1,27 +1,46 @@
 //! The whole process tree of a command stops before the next start and at the end, and nothing else does.
 
+use super::forms::{Form, test_both_forms};
 use super::supervisor::{
     AS_INIT, IDLE, Supervisor, child_of, id_in, is_gone, may_unshare, runs, shell, signal, wrote,
 };
 use crate::shell::Shell;
 use std::fs;
 
-/// The processes that `start.sh` starts.
-const KINDS: [&str; 4] = ["plain", "deaf", "detached", "foreground"];
+test_both_forms! {
+    the_whole_tree_stops_before_a_restart_and_at_the_end,
+    a_signal_during_the_cleanup_before_a_restart_ends_the_run,
+    what_a_command_leaves_behind_is_stopped_unless_the_user_objects,
+    a_stop_timeout_also_limits_a_command_that_ignores_term,
+    a_watch_stops_the_tree_of_its_running_command_only,
+}
 
-/// Writes `start.sh`, which starts processes without `exec`: one that ignores TERM, and one that has a session of its
-/// own and has lost its parent. It first lists the processes of earlier starts that still exist.
-fn write_scripts(shell: &Shell) {
+/// The processes that `start.sh` starts.
+const KINDS: [&str; 5] = ["plain", "deaf", "orphan", "detached", "foreground"];
+
+/// Writes `start.sh`, which starts processes without `exec`: one that ignores TERM, one that has lost its parent, and
+/// one that has a session of its own. It first lists the processes of earlier starts that still exist.
+fn write_scripts(shell: &Shell, form: Form) {
     let app = "[ $1 = deaf ] && trap '' TERM";
     shell.write("app.sh", format!("{app}\necho $$ >> ids; echo $$ > $1.$WEB\n{IDLE}"));
+
+    // Only Linux finds a process that has left both its group and its parent.
+    let detached =
+        if form == Form::Linux { "(setsid sh app.sh detached &)" } else { "setsid sh app.sh detached &" };
+    // The system reaps the orphans of the portable form, in its own time.
+    let exists =
+        if form == Form::Linux { "kill -0 $id 2> /dev/null" } else { "ps -o stat= -p $id | grep -qv Z" };
     shell.write(
         "start.sh",
-        "touch ids; for id in $(cat ids); do kill -0 $id 2> /dev/null && echo $id; done >> survivors
-        sh app.sh plain &
-        sh app.sh deaf &
-        (setsid sh app.sh detached &)
-        sh app.sh foreground
-        echo the script went on >> survivors",
+        format!(
+            "touch ids; for id in $(cat ids); do {exists} && echo $id; done >> survivors
+            sh app.sh plain &
+            sh app.sh deaf &
+            (sh app.sh orphan &)
+            {detached}
+            sh app.sh foreground
+            echo the script went on >> survivors"
+        ),
     );
 }
 
@@ -41,9 +60,9 @@ fn sorted_lines(shell: &Shell, name: &str) -> Vec<String> {
 }
 
 /// Restarts the tree once, and then ends it. `before` are the words before the program.
-async fn check_restart(before: &[&str]) {
-    let shell = shell().await;
-    write_scripts(&shell);
+async fn check_restart(form: Form, before: &[&str]) {
+    let shell = form.shell().await;
+    write_scripts(&shell, form);
     let line =
         format!("exec {} $G run --key web --restart --stop-timeout 1 -- sh start.sh", before.join(" "));
     let mut run = Supervisor::start(&shell, &line);
@@ -58,21 +77,19 @@ async fn check_restart(before: &[&str]) {
     assert!(!before.is_empty() || !ids.into_iter().any(runs));
 }
 
-#[tokio::test]
-async fn the_whole_tree_stops_before_a_restart_and_at_the_end() {
-    check_restart(&[]).await;
+async fn the_whole_tree_stops_before_a_restart_and_at_the_end(form: Form) {
+    check_restart(form, &[]).await;
 }
 
 #[tokio::test]
 async fn the_whole_tree_stops_under_pid_1_with_and_without_its_own_proc() {
     if may_unshare("`run` as PID 1") {
-        tokio::join!(check_restart(&AS_INIT), check_restart(&AS_INIT[..4]));
+        tokio::join!(check_restart(Form::Linux, &AS_INIT), check_restart(Form::Linux, &AS_INIT[..4]));
     }
 }
 
-#[tokio::test]
-async fn a_signal_during_the_cleanup_before_a_restart_ends_the_run() {
-    let shell = shell().await;
+async fn a_signal_during_the_cleanup_before_a_restart_ends_the_run(form: Form) {
+    let shell = form.shell().await;
     let cleanup = "echo term >> log; until [ -e go ] || [ ! -e config.toml ]; do sleep 0.05; done; exit";
     shell.write("app.sh", format!("trap '{cleanup}' TERM; echo $WEB >> log; {IDLE}"));
     let line = "exec $G run --key web --restart --stop-timeout 600 -- sh -c 'setsid sh app.sh; :'";
@@ -87,9 +104,8 @@ async fn a_signal_during_the_cleanup_before_a_restart_ends_the_run() {
     assert!(!wrote(&shell, "log", "1\nterm\n").await.contains('2'));
 }
 
-#[tokio::test]
-async fn what_a_command_leaves_behind_is_stopped_unless_the_user_objects() {
-    let shell = shell().await;
+async fn what_a_command_leaves_behind_is_stopped_unless_the_user_objects(form: Form) {
+    let shell = form.shell().await;
     shell.write("app.sh", format!("trap 'echo clean > log; exit' TERM; echo $$ > $1; {IDLE}"));
     for (name, options, survives) in [("stopped", "", false), ("kept", "--single-process", true)] {
         let script = format!("sh app.sh {name} & until [ -s {name} ]; do sleep 0.05; done; exit 3");
@@ -101,9 +117,8 @@ async fn what_a_command_leaves_behind_is_stopped_unless_the_user_objects() {
     assert_eq!(sorted_lines(&shell, "log"), ["clean"]);
 }
 
-#[tokio::test]
-async fn a_stop_timeout_also_limits_a_command_that_ignores_term() {
-    let shell = shell().await;
+async fn a_stop_timeout_also_limits_a_command_that_ignores_term(form: Form) {
+    let shell = form.shell().await;
     let line =
         format!("exec $G run --key web --stop-timeout 0 -- sh -c 'trap \"\" TERM; echo > ready; {IDLE}'");
     let mut run = Supervisor::start(&shell, &line);
@@ -112,10 +127,9 @@ async fn a_stop_timeout_also_limits_a_command_that_ignores_term() {
     assert_eq!(run.end().await.code(), Some(128 + 9));
 }
 
-#[tokio::test]
-async fn a_watch_stops_the_tree_of_its_running_command_only() {
-    let shell = shell().await;
-    write_scripts(&shell);
+async fn a_watch_stops_the_tree_of_its_running_command_only(form: Form) {
+    let shell = form.shell().await;
+    write_scripts(&shell, form);
     let script =
         "export WEB=$GUARDIAN_VERSION; if [ $WEB = 1 ]; then sh app.sh service & else sh start.sh; fi";
     let mut watch = Supervisor::start(&shell, &format!("exec $G watch --stop-timeout 1 -- sh -c '{script}'"));

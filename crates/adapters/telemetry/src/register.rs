@@ -1,8 +1,8 @@
 //! Registers metrics. The registry also stores their declarations, for the reference page and for the tests of alerts
 //! and dashboards.
 
+use operating_system::metrics::process_collector;
 use prometheus::core::{Collector, MetricVec, MetricVecBuilder};
-use prometheus::process_collector::ProcessCollector;
 use prometheus::{
     Histogram, HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Opts,
     TextEncoder,
@@ -39,7 +39,8 @@ pub(crate) struct Registry {
 impl Registry {
     /// A registry with the metrics of the process.
     pub(crate) fn new() -> MetricsResult<Self> {
-        let (metrics, process) = (prometheus::Registry::new(), ProcessCollector::for_self());
+        let metrics = prometheus::Registry::new();
+        let process = process_collector()?;
         let of_process = |name: &str, help: &str| MetricInfo {
             name: name.to_owned(),
             kind: if name.ends_with("_total") { "counter" } else { "gauge" },
@@ -47,7 +48,7 @@ impl Registry {
             labels: Vec::new(),
         };
         let declared = process.desc().into_iter().map(|one| of_process(&one.fq_name, &one.help)).collect();
-        metrics.register(Box::new(process))?;
+        metrics.register(process)?;
         Ok(Self { metrics, declared: Mutex::new(declared) })
     }
 

@@ -1,6 +1,5 @@
 //! The signals that stop a node or a development cluster.
 
-use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
 use std::io;
 use tokio::signal::unix::{self, SignalKind, signal};
 
@@ -23,16 +22,5 @@ impl StopSignals {
             _ = self.terminate.recv() => {}
             _ = self.interrupt.recv() => {}
         }
-    }
-}
-
-/// Requests SIGTERM from the kernel when the parent exits: `guardian dev` must not leave nodes behind, even when it
-/// is killed. Fails if the parent has already exited.
-pub fn terminate_with_parent(parent: i32) -> io::Result<()> {
-    set_parent_process_death_signal(Some(Signal::TERM))?;
-    if getppid() == Pid::from_raw(parent) {
-        Ok(())
-    } else {
-        Err(io::Error::other(format!("the parent process {parent} has exited")))
     }
 }

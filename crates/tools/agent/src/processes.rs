@@ -7,10 +7,11 @@ use futures_util::future::{BoxFuture, FusedFuture as _, join};
 use guardian_client::SecretMask;
 use guardian_toolkit::follow::secrets::{DETAILS_WITHHELD, has_secrets};
 use guardian_toolkit::follow::{ConfigsByKey, Replica, StateFolder};
-use guardian_toolkit::memory;
 use guardian_toolkit::process::orphans;
 use guardian_toolkit::process::output::{OUTPUT_PAUSE, end_of, failure};
 use guardian_toolkit::process::signals::kill_with_descendants;
+use operating_system::memory;
+use operating_system::processes::has_children;
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -111,7 +112,7 @@ fn awaited() -> MutexGuard<'static, BTreeSet<i32>> {
 
 /// Starts a task that reaps orphans, if this process gets any: as PID 1, or from the script that it has replaced.
 pub fn reap_orphans() -> io::Result<()> {
-    if getpid().is_init() || orphans::has_children() {
+    if getpid().is_init() || has_children() {
         let mut exits = signal(SignalKind::child())?;
         tokio::spawn(async move {
             loop {

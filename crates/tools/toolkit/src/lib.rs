@@ -8,7 +8,6 @@ pub mod exit;
 pub mod failure;
 pub mod follow;
 pub mod given_time;
-pub mod memory;
 pub mod output;
 pub mod process;
 pub mod replacement;

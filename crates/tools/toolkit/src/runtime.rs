@@ -10,7 +10,7 @@ const BLOCKING_THREADS_MAX: usize = 8;
 
 /// Runs a command that returns its exit status, and prints its failure.
 pub fn run_to_end(command: impl Future<Output = Result<u8>>) -> ExitCode {
-    crate::memory::use_small_pages();
+    operating_system::memory::use_small_pages();
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     let runtime = runtime.max_blocking_threads(BLOCKING_THREADS_MAX).enable_all().build();
     let done = match runtime {

@@ -3,8 +3,8 @@
 use super::Source;
 use super::status::{EnvironmentStatus, Status};
 use crate::board::TargetState;
+use operating_system::metrics::process_collector;
 use prometheus::core::Collector;
-use prometheus::process_collector::ProcessCollector;
 use prometheus::{GaugeVec, IntCounterVec, Opts, Registry, TextEncoder};
 
 /// The current values.
@@ -46,7 +46,7 @@ pub fn text(source: &Source) -> Result<String, prometheus::Error> {
             age.with_label_values(&[name]).set(number(*ms) / 1000.0);
         }
     }
-    registry.register(Box::new(ProcessCollector::for_self()))?;
+    registry.register(process_collector()?)?;
     TextEncoder::new().encode_to_string(&registry.gather())
 }
 

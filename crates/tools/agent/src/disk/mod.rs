@@ -12,7 +12,7 @@ pub use fingerprint::Fingerprint;
 pub use link::follow as follow_links;
 pub use tree::NewTree;
 
-use rustix::fs::{AtFlags, CWD, StatxAttributes, StatxFlags, statx};
+use operating_system::files::is_mount_point;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs;
@@ -106,11 +106,6 @@ impl StagedContent {
 /// Fails if the path is a mount point.
 pub fn refuse_mount_point(path: &Path) -> io::Result<()> {
     if is_mount_point(path) { Err(mounted(path.is_dir())) } else { Ok(()) }
-}
-
-fn is_mount_point(path: &Path) -> bool {
-    let found = statx(CWD, path, AtFlags::empty(), StatxFlags::empty());
-    found.is_ok_and(|found| found.stx_attributes.contains(StatxAttributes::MOUNT_ROOT))
 }
 
 /// The error for a target that is a mount point.

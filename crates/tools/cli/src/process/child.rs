@@ -5,7 +5,7 @@
 //! a signal to the group of the supervisor reaches it only once.
 
 use super::options::CommandOptions;
-use super::signals::{ProcessSignals, ReceivedSignal, act_on};
+use super::signals::ProcessSignals;
 use super::spawn::Launch;
 use super::terminal::ControllingTerminal;
 use super::tree::{ProcessTree, SideCommand};
@@ -15,6 +15,7 @@ use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::process::signals::exit_status;
 use nix::unistd::{getpid, getsid};
+use operating_system::signals::{ReceivedSignal, act_on};
 use rustix::process::{Signal, WaitStatus};
 use std::sync::Arc;
 use std::time::Duration;
@@ -107,14 +108,17 @@ impl Child {
 
     /// Ends the whole tree: with TERM, and with KILL after the stop timeout. Fails if processes survive even that.
     pub async fn stop(&mut self, signals: &mut ProcessSignals) -> Result {
-        if self.received(&[Signal::INT]).is_some() && self.status.map(code) == Some(exit_status(Signal::INT))
-        {
-            self.tree.note_interrupt();
-        }
+        let was_interrupted = self.received(&[Signal::INT]).is_some()
+            && self.status.map(code) == Some(exit_status(Signal::INT));
+        // A process that may be cleaning up after Ctrl-C, or may have ignored it, gets time before TERM.
+        let is_in_doubt = was_interrupted && self.tree.note_interrupt();
+        let grace = if is_in_doubt { self.options.patience() / 2 } else { Duration::ZERO };
+
         let drains =
             self.status.is_some() && self.received(&[Signal::TERM, Signal::INT, Signal::QUIT]).is_none();
-        let begin = Instant::now() + if drains { DRAIN_TIME } else { Duration::ZERO };
+        let begin = Instant::now() + if drains { DRAIN_TIME } else { grace };
         let deadline = self.deadline.unwrap_or(begin + self.options.patience());
+
         let mut killed_at = None;
         while let members @ [_, ..] = &self.tree.members()[..] {
             if Instant::now() < deadline {

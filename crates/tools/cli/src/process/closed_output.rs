@@ -28,8 +28,8 @@ fn closes_within(limit: PollTimeout) -> bool {
     if output.is_terminal() {
         return false;
     }
-    // Errors and hang-ups are reported without being requested.
-    let mut watched = [PollFd::new(output.as_fd(), PollFlags::empty())];
+    // Linux reports errors and hang-ups without a request, but macOS watches a file only if an event is requested.
+    let mut watched = [PollFd::new(output.as_fd(), PollFlags::POLLHUP)];
     while poll(&mut watched, limit) == Err(Errno::EINTR) {}
     watched[0].revents().is_some_and(|events| events.intersects(PollFlags::POLLERR | PollFlags::POLLHUP))
 }

@@ -2,13 +2,13 @@
 //! signals of the supervisor.
 
 use super::options::CommandOptions;
+use crate::output::note;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::memory;
 use nix::errno::Errno;
 use nix::spawn::{PosixSpawnAttr, PosixSpawnFileActions, PosixSpawnFlags, posix_spawnp};
 use nix::sys::signal::{SigSet, Signal};
-use rustix::process::{DumpableBehavior, set_dumpable_behavior};
+use operating_system::{environment, memory};
 use std::collections::BTreeMap;
 use std::env;
 use std::ffi::{CStr, CString, OsString};
@@ -16,6 +16,7 @@ use std::io::{self, ErrorKind, PipeReader, PipeWriter};
 use std::os::fd::AsRawFd as _;
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::PathBuf;
+use std::sync::Once;
 
 /// The environment variables with the credential of this process.
 const CREDENTIAL: [&str; 5] = [
@@ -66,8 +67,7 @@ impl Launch<'_> {
 
     fn try_spawn(&self, in_own_group: bool) -> io::Result<i32> {
         if self.options.no_credential {
-            // Otherwise the command could read the environment of this process in `/proc`.
-            set_dumpable_behavior(DumpableBehavior::NotDumpable)?;
+            hide_credential()?;
         }
         let mut attributes = PosixSpawnAttr::init()?;
         let mut flags = PosixSpawnFlags::POSIX_SPAWN_SETSIGMASK | PosixSpawnFlags::POSIX_SPAWN_SETSIGDEF;
@@ -125,4 +125,20 @@ impl Launch<'_> {
         };
         all.into_iter().map(entry).collect()
     }
+}
+
+/// Keeps commands from reading the variables of this process. Warns once if a token stays readable.
+fn hide_credential() -> io::Result<()> {
+    static WARNING: Once = Once::new();
+    if environment::hide()? {
+        return Ok(());
+    }
+
+    let mut tokens = CREDENTIAL.into_iter().filter(|name| name.ends_with("_TOKEN"));
+    if let Some(name) = tokens.find(|name| env::var_os(name).is_some()) {
+        WARNING.call_once(|| {
+            note(&format!("warning: on this system, the command can still read {name} from this process"));
+        });
+    }
+    Ok(())
 }

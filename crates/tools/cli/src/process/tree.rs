@@ -1,12 +1,12 @@
-//! The process tree of a command: all descendants of the supervisor, except those that existed before the command. The
-//! supervisor is a subreaper, so a process stays in the tree when it leaves its group or loses its parent.
+//! The process tree of a command: all descendants of the supervisor, except those that existed before the command. A
+//! process stays in the tree when it leaves its group or loses its parent, as far as [`ProcessFamily`] can follow it.
 
 use super::spawn::Launch;
 use guardian_toolkit::failure::Result;
-use guardian_toolkit::process::descendants::{Descendant, descendants};
 use guardian_toolkit::process::orphans;
 use guardian_toolkit::process::signals::{kill_with_descendants, send};
-use nix::unistd::getpgid;
+use nix::unistd::{getpgid, getpgrp};
+use operating_system::processes::{Descendant, ProcessFamily};
 use rustix::process::{Pid, Signal, WaitStatus, getpid, kill_process_group};
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::process::ExitStatusExt as _;
@@ -16,6 +16,7 @@ use tokio::sync::oneshot::{self, error::TryRecvError};
 /// A command and the processes that it has started.
 #[derive(Debug)]
 pub struct ProcessTree {
+    family: ProcessFamily,
     /// The process id of the command; `None` once it is reaped, because the id may then be reused.
     command: Option<i32>,
     /// The process group of the command, if it has its own.
@@ -63,11 +64,20 @@ impl Drop for ProcessTree {
 impl ProcessTree {
     /// Starts the command.
     pub fn start(launch: Launch<'_>, in_own_group: bool) -> Result<Self> {
-        orphans::adopt();
-        let older = if orphans::has_children() { descendants(&BTreeSet::new()) } else { Vec::new() };
+        let mut family = ProcessFamily::adopt_orphans();
+        if !in_own_group {
+            family.include_group(getpgrp().as_raw());
+        }
+        let older = family.members(&BTreeSet::new());
+
         let is_single = launch.options.single_process;
         let command = launch.spawn(in_own_group)?;
+        if in_own_group {
+            family.include_group(command);
+        }
+
         Ok(Self {
+            family,
             command: Some(command),
             own_group: in_own_group.then_some(command),
             is_single,
@@ -103,12 +113,12 @@ impl ProcessTree {
     }
 
     /// The processes, parents first.
-    pub fn members(&self) -> Vec<Descendant> {
-        let mut members = if orphans::has_children() { descendants(&self.older) } else { Vec::new() };
+    pub fn members(&mut self) -> Vec<Descendant> {
+        let mut members = self.family.members(&self.older);
         members.retain(|member| !self.is_single || Some(member.id) == self.command);
-        // Without `/proc`, only the command is known.
+        // Without a list of processes, only the command is known.
         let parent = getpid().as_raw_pid();
-        let command = |id| Descendant { id, parent, is_stopped: false, handles_interrupt: false };
+        let command = |id| Descendant { id, parent, is_stopped: false, handles_interrupt: Some(false) };
         if members.is_empty() { self.command.map(command).into_iter().collect() } else { members }
     }
 
@@ -147,12 +157,15 @@ impl ProcessTree {
         }
     }
 
-    /// Counts the processes that handle Ctrl-C as asked to exit.
-    pub fn note_interrupt(&mut self) {
+    /// Counts the processes that handle Ctrl-C as asked to exit. Returns whether that is unknown for any of them.
+    pub fn note_interrupt(&mut self) -> bool {
         let group = self.own_group.or_else(|| group_of(0));
-        let members = self.members().into_iter();
-        let reached = members.filter(|member| member.handles_interrupt && group_of(member.id) == group);
-        self.asked.extend(reached.map(|member| member.id));
+        let mut reached = self.members();
+        reached.retain(|member| group_of(member.id) == group);
+
+        let handlers = reached.iter().filter(|member| member.handles_interrupt == Some(true));
+        self.asked.extend(handlers.map(|member| member.id));
+        reached.iter().any(|member| member.handles_interrupt.is_none())
     }
 
     /// Sends TERM to the processes that were not asked to exit. Spares the children of processes that were asked

@@ -7,14 +7,11 @@ use crate::output::note;
 use futures_util::future::BoxFuture;
 use guardian_client::{HealthFinding, InstanceOptions, InstanceReporter, InstanceStatus};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
-
-const HOST_NAME_FILE: &str = "/proc/sys/kernel/hostname";
 
 /// Success, or the reason of the failure without secret values.
 pub type HealthResult = std::result::Result<(), String>;
@@ -303,7 +300,7 @@ pub fn instance_options(
     let host = || {
         let unknown =
             |error| Failure::io("cannot read the host name", &error).advise("give the instance an id");
-        fs::read_to_string(HOST_NAME_FILE).map(|name| name.trim().to_owned()).map_err(unknown)
+        operating_system::host_name().map_err(unknown)
     };
     let options = InstanceOptions::new(id.map_or_else(host, |id| Ok(id.to_owned()))?).on_notice(note);
     let options = labels.into_iter().fold(options, |options, (name, value)| options.label(name, value));

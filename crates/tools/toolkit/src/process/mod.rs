@@ -1,6 +1,5 @@
 //! The parts of supervising child processes that `guardian run`, `guardian watch` and the agent share.
 
-pub mod descendants;
 mod health_url;
 pub mod orphans;
 pub mod output;

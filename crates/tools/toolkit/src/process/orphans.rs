@@ -1,22 +1,9 @@
 //! Reaps orphans: processes that outlive the command that started them. They become children of PID 1 or of a
 //! subreaper. Without reaping, orphans that exit would remain as zombies.
 
-use super::descendants::descendants;
-use rustix::process::{
-    Pid, WaitId, WaitIdOptions, WaitOptions, WaitStatus, getpid, set_child_subreaper, wait, waitid, waitpid,
-};
+use operating_system::processes::{descendants, has_exited_child};
+use rustix::process::{Pid, WaitOptions, WaitStatus, getpid, wait, waitpid};
 use std::collections::BTreeSet;
-
-/// Makes this process the parent of all orphans of its commands.
-pub fn adopt() {
-    // Best effort: if this fails, orphans are reparented to PID 1.
-    let _ = set_child_subreaper(Some(getpid()));
-}
-
-/// Whether this process has a child, running or not.
-pub fn has_children() -> bool {
-    waitid(WaitId::All, WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT).is_ok()
-}
 
 /// Reaps all children that have exited. Returns the id and the status of these, and of children that were suspended.
 pub fn reap() -> Vec<(i32, WaitStatus)> {
@@ -26,6 +13,10 @@ pub fn reap() -> Vec<(i32, WaitStatus)> {
 
 /// Reaps the children that have exited, except for commands whose exit status the caller still needs.
 pub fn reap_except(commands: &BTreeSet<i32>) {
+    if !has_exited_child() {
+        return;
+    }
+
     let own = getpid().as_raw_pid();
     let children = descendants(commands).into_iter().filter(|process| process.parent == own);
     for child in children.filter_map(|child| Pid::from_raw(child.id)) {

@@ -1,6 +1,6 @@
 //! Signals for child processes: their names, their exit statuses, and sending them.
 
-use super::descendants::descendants;
+use operating_system::processes::descendants;
 use rustix::process::{Pid, Signal, kill_process, kill_process_group};
 use std::collections::BTreeSet;
 

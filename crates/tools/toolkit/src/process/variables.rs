@@ -3,13 +3,10 @@
 use crate::document::leaves;
 use crate::failure::{Failure, Result};
 use guardian_client::api::Document;
-use rustix::process::{Resource, getrlimit};
 use std::collections::BTreeMap;
 
 /// Maximum size of a variable on Linux (`MAX_ARG_STRLEN`), including its name and the terminating NUL byte.
 const BYTES_MAX: usize = 128 * 1024;
-/// Maximum size of all variables on Linux. They may also take at most a quarter of the stack's limit (`execve(2)`).
-const TOTAL_BYTES_MAX: usize = 6 * 1024 * 1024;
 
 /// Environment variables, each with the source of its value: the config and the position in its document.
 #[derive(Clone, Debug, Default)]
@@ -54,11 +51,10 @@ impl Variables {
         self.values.iter().map(|(name, (origin, value))| (name.as_str(), value.as_str(), origin.as_str()))
     }
 
-    /// Fails if Linux would refuse to start a command with these variables and those of this process. A restart must
-    /// know this before it stops the running command.
+    /// Fails if the system would refuse to start a command with these variables and those of this process. A restart
+    /// must know this before it stops the running command.
     pub fn check_total(&self) -> Result {
-        let stack = getrlimit(Resource::Stack).current.and_then(|bytes| usize::try_from(bytes).ok());
-        let limit = (stack.unwrap_or(usize::MAX) / 4).clamp(BYTES_MAX, TOTAL_BYTES_MAX);
+        let limit = operating_system::environment::bytes_max();
         let inherited = std::env::vars_os()
             .filter(|(name, _)| !name.to_str().is_some_and(|name| self.values.contains_key(name)))
             .map(|(name, value)| name.len() + value.len());

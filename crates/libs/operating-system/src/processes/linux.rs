@@ -1,22 +1,17 @@
-//! The descendants of this process, as `/proc` shows them. A process group is not enough to find them, because a
-//! process can leave its group.
+//! Processes as `/proc` shows them.
 
-use rustix::process::Signal;
+use super::Descendant;
+use rustix::process::{Signal, getpid, set_child_subreaper};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-/// A process. It may have exited without being reaped.
-#[derive(Clone, Copy, Debug)]
-pub struct Descendant {
-    pub id: i32,
-    pub parent: i32,
-    pub is_stopped: bool,
-    /// Whether the process has a handler for INT.
-    pub handles_interrupt: bool,
+/// Makes this process the parent of all orphans of its commands.
+pub(super) fn adopt_orphans() {
+    // Best effort: if this fails, orphans are reparented to PID 1.
+    let _ = set_child_subreaper(Some(getpid()));
 }
 
-/// The descendants, parents first, without the processes in `except` and their descendants. Empty without `/proc`.
-pub fn descendants(except: &BTreeSet<i32>) -> Vec<Descendant> {
+pub(super) fn descendants(except: &BTreeSet<i32>) -> Vec<Descendant> {
     let Some(own) = ProcessStatus::read("self") else { return Vec::new() };
     let mut children: BTreeMap<i32, Vec<ProcessStatus>> = BTreeMap::new();
     for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
@@ -26,13 +21,15 @@ pub fn descendants(except: &BTreeSet<i32>) -> Vec<Descendant> {
             children.entry(status.parent).or_default().push(status);
         }
     }
+
     // `/proc` may belong to an outer PID namespace. Signals need the ids in the namespace of this process.
     let level = own.ids.len() - 1;
-    let (mut found, mut parents) = (Vec::new(), vec![(own.ids[0], own.ids[level])]);
+    let mut found = Vec::new();
+    let mut parents = vec![(own.ids[0], own.ids[level])];
     while let Some((outer, parent)) = parents.pop() {
         for child in children.remove(&outer).unwrap_or_default() {
             let Some(&id) = child.ids.get(level).filter(|id| !except.contains(id)) else { continue };
-            let handles_interrupt = has(child.handled, Signal::INT);
+            let handles_interrupt = Some(has(child.handled, Signal::INT));
             found.push(Descendant { id, parent, is_stopped: child.is_stopped, handles_interrupt });
             parents.push((child.ids[0], id));
         }
@@ -41,7 +38,7 @@ pub fn descendants(except: &BTreeSet<i32>) -> Vec<Descendant> {
 }
 
 /// Whether this process ignores a signal, as it does with HUP under `nohup`.
-pub fn is_ignored(signal: Signal) -> bool {
+pub(crate) fn is_ignored(signal: Signal) -> bool {
     ProcessStatus::read("self").is_some_and(|own| has(own.ignored, signal))
 }
 
