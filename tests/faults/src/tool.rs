@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 /// Debian's path of the library that fakes the clock.
-pub const FAKETIME: &str = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
+pub fn faketime_library() -> String {
+    format!("/usr/lib/{}-linux-gnu/faketime/libfaketimeMT.so.1", std::env::consts::ARCH)
+}
 
 /// A tool that not every machine has.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
@@ -44,7 +46,8 @@ impl Tool {
     /// The reason why the tool is unavailable; `None` if it is available.
     fn missing(self) -> Option<String> {
         if self == Self::Clock {
-            return (!Path::new(FAKETIME).exists()).then(|| format!("{FAKETIME} does not exist"));
+            let library = faketime_library();
+            return (!Path::new(&library).exists()).then(|| format!("{library} does not exist"));
         }
         let absent = |command: &&&str| {
             let places = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];

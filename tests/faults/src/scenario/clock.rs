@@ -2,7 +2,7 @@
 
 use crate::network::NODES;
 use crate::stage::Stage;
-use crate::tool::FAKETIME;
+use crate::tool::faketime_library;
 use anyhow::Context as _;
 use rand::Rng as _;
 use reqwest::Method;
@@ -70,7 +70,7 @@ fn set(stage: &Stage, at: usize, offset: i64) -> anyhow::Result<()> {
 
 async fn start(stage: &Stage, at: usize) -> anyhow::Result<()> {
     let env = [
-        ("LD_PRELOAD", FAKETIME.to_owned()),
+        ("LD_PRELOAD", faketime_library()),
         ("FAKETIME_TIMESTAMP_FILE", file(stage, at).to_string_lossy().into_owned()),
         ("FAKETIME_NO_CACHE", "1".to_owned()),
         ("FAKETIME_DONT_FAKE_MONOTONIC", "1".to_owned()),

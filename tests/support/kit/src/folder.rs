@@ -1,6 +1,8 @@
 //! Folders of test clusters: below `target`, on a real disk, removed when the test passes.
 
 use crate::binary::target_dir;
+use rustix::io::Errno;
+use rustix::process::{Pid, test_kill_process};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
@@ -65,8 +67,10 @@ pub fn copy_folder(from: &Path, to: &Path) -> std::io::Result<()> {
 fn sweep(root: &Path) {
     for entry in fs::read_dir(root).into_iter().flatten().flatten() {
         let name = entry.file_name();
-        let owner = name.to_string_lossy().split('-').next().map(str::to_owned).unwrap_or_default();
-        if !Path::new("/proc").join(&owner).exists() {
+        let owner = name.to_str().and_then(|name| name.split('-').next()?.parse().ok());
+        // Any other error means that the process exists, and belongs to another user.
+        let has_exited = |owner| test_kill_process(owner) == Err(Errno::SRCH);
+        if owner.and_then(Pid::from_raw).is_none_or(has_exited) {
             // Another test program may sweep at the same time.
             let _ = fs::remove_dir_all(entry.path());
         }
