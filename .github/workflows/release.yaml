@@ -36,6 +36,9 @@ jobs:
           echo "version=${GITHUB_REF_NAME#v}" >>"$GITHUB_OUTPUT"
           echo "prefix=${REGISTRY,,}/${OWNER,,}" >>"$GITHUB_OUTPUT"
 
+  platforms:
+    uses: ./.github/workflows/platforms.yaml
+
   # Both archives contain the same site.
   manual:
     runs-on: ubuntu-24.04
@@ -46,7 +49,7 @@ jobs:
           persist-credentials: false
           # The check reads the source of earlier releases.
           fetch-depth: 0
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: PATH="$HOME/micromamba-bin:$PATH" scripts/manual check
@@ -65,7 +68,7 @@ jobs:
           - {arch: amd64, runner: ubuntu-24.04}
           - {arch: arm64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
-    # The binary needs the glibc of its build machine. Debian 12 is also the base of the image.
+    # The binary needs at least the glibc of its build machine, so this Debian must not be newer than the image's base.
     container: rust:1.95-bookworm
     timeout-minutes: 180
     steps:
@@ -91,7 +94,7 @@ jobs:
           if-no-files-found: error
 
   image:
-    needs: [names, archive]
+    needs: [names, archive, platforms]
     strategy:
       matrix:
         include: *machines

@@ -15,3 +15,4 @@ mod released;
 mod requests;
 mod sources;
 mod words;
+mod workflows;
