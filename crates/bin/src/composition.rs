@@ -11,7 +11,7 @@ use adapter_http::server::{self, AccessLog, HttpServer};
 use adapter_http::{HttpPorts, NodeLog, WatchRules};
 use adapter_raft::log_store::OnFatal;
 use adapter_raft::space::SpaceLimits;
-use adapter_raft::{NodeConfig, RaftNode};
+use adapter_raft::{ElectionTimeout, NodeConfig, RaftNode};
 use adapter_schema::JsonSchemaEngine;
 use adapter_security::{ApiKeyMint, NodeKeyring};
 use adapter_system::{JobRunner, RandomIds, SystemClock};
@@ -78,6 +78,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         named_members: settings.named_members,
         join: settings.join,
         admin_key: admin_key(settings.admin_key_hash)?,
+        election_timeout: ElectionTimeout::from_millis(values.raft.election_timeout_ms),
         snapshot_every_entries: values.raft.snapshot_every_entries,
         snapshot_every_bytes: values.raft.snapshot_every_bytes,
         large_bytes_per_second: values.limits.large_bytes_per_second(),
@@ -322,6 +323,7 @@ mod tests {
             members: vec![member],
             log_format: "text",
             identity: IdentitySection::default(),
+            shares_machine: false,
         };
         let files = dir.path().join("c");
         cluster_files::create(&files, &plan).expect("files");

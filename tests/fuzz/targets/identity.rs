@@ -59,6 +59,7 @@ fn config(dir: &Path) -> NodeConfig {
             networks: None,
         },
         snapshot_every_entries: 1000,
+        election_timeout: adapter_raft::ElectionTimeout::DEFAULT,
         snapshot_every_bytes: 1 << 30,
         large_bytes_per_second: 0,
         cache_bytes: 1 << 20,

@@ -262,6 +262,7 @@ impl Machine {
             join: self.number >= plan.first,
             admin_key: plan.admin.clone(),
             snapshot_every_entries: plan.snapshot_every_entries,
+            election_timeout: adapter_raft::ElectionTimeout::DEFAULT,
             snapshot_every_bytes: SNAPSHOT_EVERY_BYTES,
             large_bytes_per_second: 0,
             cache_bytes: 1 << 20,

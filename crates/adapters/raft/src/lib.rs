@@ -17,9 +17,9 @@ pub mod store;
 pub mod type_config;
 
 pub use node::{
-    AppliedPosition, DataFolderError, Machine, NodeConfig, NodeError, NodeHealth, NodeMember, NodeStats,
-    Platform, READY_LAG_ENTRIES_MAX, RaftNode, RestoredMember, StoredBytes, Survivor, SurvivorConfig,
-    read_backup_head, restore_member, stored_node_id,
+    AppliedPosition, DataFolderError, ElectionTimeout, Machine, NodeConfig, NodeError, NodeHealth,
+    NodeMember, NodeStats, Platform, READY_LAG_ENTRIES_MAX, RaftNode, RestoredMember, StoredBytes, Survivor,
+    SurvivorConfig, read_backup_head, restore_member, stored_node_id,
 };
 pub use request_id::random_request_id;
 

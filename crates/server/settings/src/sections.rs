@@ -201,6 +201,11 @@ pub struct BootstrapSection {
 #[derive(Clone, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct RaftSection {
+    /// The election timeout. A leader that stops responding is replaced after about two and a half times this time, and
+    /// a vote must be on disk within three quarters of it. Raise it on all members if slow disks or pauses cause elections.
+    #[default = 300]
+    #[schemars(range(min = 300, max = 2_000))]
+    pub election_timeout_ms: u64,
     /// Number of log entries between two snapshots. The same number of entries, up to 100,000, is kept for lagging
     /// members.
     #[default = 100_000]

@@ -115,7 +115,7 @@ impl PeerNetwork {
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
     ) -> Result<(AppendResult<TypeConfig>, bool), RpcError> {
-        let limit = APPEND_TIMEOUT + transfer_time(&rpc.entries);
+        let limit = APPEND_TIMEOUT.max(self.peers.lease()) + transfer_time(&rpc.entries);
         let late = self.timeout(RPCTypes::AppendEntries, limit);
         let (heartbeat, range, began) = (rpc.entries.is_empty(), AppendRange::from(&rpc), Instant::now());
         let before = self.peers.acknowledged(self.target, rpc.vote);

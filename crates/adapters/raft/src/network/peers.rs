@@ -46,6 +46,8 @@ struct PeerTable {
     /// Receives the levels of free disk space that peers report.
     space: Arc<Space>,
     observer: Arc<dyn Observer>,
+    /// The leader's lease. A response to an append is of use for at least this long.
+    lease: Duration,
     known: Mutex<BTreeMap<NodeId, Arc<PeerEntry>>>,
     acknowledgements: Acknowledgements,
     lost: LostEntries,
@@ -61,20 +63,36 @@ struct PeerEntry {
 impl Peers {
     /// Creates a client without known peers.
     pub fn new(sockets: Arc<dyn Sockets>, tls: PeerTls) -> Self {
-        Self::with_observer(sockets, tls, Arc::default(), Arc::new(NoRaftObserver))
+        Self::with_observer(sockets, tls, Arc::default(), Arc::new(NoRaftObserver), Duration::ZERO)
     }
 
     /// Like [`Self::new`], but `space` receives the peers' levels of free disk space, and `observer` receives their
-    /// response times.
+    /// response times. Appends are given at least the time of the leader's `lease`.
     pub fn with_observer(
         sockets: Arc<dyn Sockets>,
         tls: PeerTls,
         space: Arc<Space>,
         observer: Arc<dyn Observer>,
+        lease: Duration,
     ) -> Self {
         let known = Mutex::new(BTreeMap::new());
         let (acknowledgements, lost) = (Acknowledgements::default(), LostEntries::default());
-        Self { shared: Arc::new(PeerTable { sockets, tls, space, observer, known, acknowledgements, lost }) }
+        Self {
+            shared: Arc::new(PeerTable {
+                sockets,
+                tls,
+                space,
+                observer,
+                lease,
+                known,
+                acknowledgements,
+                lost,
+            }),
+        }
+    }
+
+    pub(super) fn lease(&self) -> Duration {
+        self.shared.lease
     }
 
     /// The entries that the log of this node has lost.

@@ -4,7 +4,7 @@
 
 use super::NodeState;
 use super::gathering::Gathering;
-use super::timing::{LEADER_WAIT, READ_TIMEOUT, RETRY_PAUSE};
+use super::timing::RETRY_PAUSE;
 use crate::type_config::NodeId;
 use application::ports::ConsensusError;
 use openraft::ReadPolicy;
@@ -78,8 +78,8 @@ async fn run(mut waiting: mpsc::Receiver<BarrierWaiter>, shared: Arc<NodeState>)
 /// Requests the committed index from the leader, and waits until this node has applied it.
 async fn confirm(shared: &NodeState) -> bool {
     let began = Instant::now();
-    let deadline = began + READ_TIMEOUT;
-    let confirm_by = began + LEADER_WAIT;
+    let deadline = began + shared.election_timeout.read_timeout();
+    let confirm_by = began + shared.election_timeout.leader_wait();
     while let Some(leader) = shared.leader_by(confirm_by).await {
         if let Some(index) = shared.committed_index(leader, confirm_by).await {
             let mut progress = shared.store.progress();

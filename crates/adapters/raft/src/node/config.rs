@@ -1,5 +1,6 @@
 //! The configuration of a node.
 
+use super::ElectionTimeout;
 use crate::log_store::OnFatal;
 use crate::network::PeerTls;
 use crate::observe::Observer;
@@ -44,6 +45,8 @@ pub struct NodeConfig {
     pub join: bool,
     /// The first administrator key, without its secret.
     pub admin_key: NewApiKey,
+    /// How long a leader may be silent, and a vote may take.
+    pub election_timeout: ElectionTimeout,
     /// Number of log entries between two snapshots.
     pub snapshot_every_entries: u64,
     /// Total size of the commands between two snapshots, in bytes. A snapshot starts when either this limit or

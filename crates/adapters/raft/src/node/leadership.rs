@@ -1,7 +1,6 @@
 //! Transfer of the leadership.
 
 use super::NodeState;
-use super::timing::HAND_OVER_TIMEOUT;
 use crate::type_config::NodeId;
 use openraft::async_runtime::WatchReceiver as _;
 use tokio::time::timeout;
@@ -34,7 +33,7 @@ pub(super) async fn transfer_to(shared: &NodeState, target: NodeId) -> Option<No
             }
         }
     };
-    let leader = timeout(HAND_OVER_TIMEOUT, moved).await.ok().flatten();
+    let leader = timeout(shared.election_timeout.hand_over_timeout(), moved).await.ok().flatten();
     if let Some(leader) = leader {
         tracing::info!(leader = shared.display_name(leader), "leadership transferred");
     } else {

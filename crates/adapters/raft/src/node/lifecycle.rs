@@ -8,7 +8,7 @@ use super::join::{JoinReply, wait_to_join};
 use super::leadership::{successor, transfer_to};
 use super::lost_disk::LostDisk;
 use super::members::finish_interrupted_changes;
-use super::timing::{HEARTBEAT_MS, PROPOSE_TIMEOUT};
+use super::timing::HEARTBEAT_MS;
 use super::upgrade::common_version;
 use super::{NodeState, RaftNode};
 use crate::codec::command::encode_command;
@@ -33,8 +33,6 @@ use tokio_util::task::TaskTracker;
 
 /// The interval between checkpoints. After a crash, a node replays the log entries since the last checkpoint.
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(5);
-/// On the leader, a response from a majority counts as leader contact only if the response is at most this old.
-const HEARD_WITHIN: Duration = Duration::from_millis(500);
 /// The interval between checks of the other members while the cluster forms.
 const FORMING_INTERVAL: Duration = Duration::from_millis(50);
 /// Time limit for the responses of the other members.
@@ -318,7 +316,7 @@ async fn follow_leader(shared: Arc<NodeState>, stop: CancellationToken, on_fatal
             return;
         }
         if leader == Some(shared.node_id)
-            && let Some(ago) = acked_ms.filter(|ago| *ago < HEARD_WITHIN)
+            && let Some(ago) = acked_ms.filter(|ago| *ago < shared.election_timeout.majority_heard_within())
         {
             shared.heard_before(u64::try_from(ago.as_millis()).unwrap_or(u64::MAX));
         }
@@ -357,7 +355,7 @@ impl RaftNode {
         let Some(target) = successor(shared, &voters) else { return };
         transfer_to(shared, target).await;
         shared.forwarded.close();
-        if timeout(PROPOSE_TIMEOUT, shared.forwarded.wait()).await.is_err() {
+        if timeout(shared.election_timeout.propose_timeout(), shared.forwarded.wait()).await.is_err() {
             tracing::warn!("timed out waiting for the outcomes of forwarded proposals");
         }
         tokio::time::sleep(HAND_OVER_LINGER).await;

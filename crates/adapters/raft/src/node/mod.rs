@@ -5,6 +5,7 @@ mod backup;
 mod barrier;
 mod by_name;
 mod config;
+mod election_timeout;
 mod failover;
 mod files;
 mod fleet;
@@ -44,6 +45,7 @@ pub use identity::{DataFolderError, stored_node_id};
 mod tests;
 
 pub use config::{NodeConfig, NodeMember};
+pub use election_timeout::ElectionTimeout;
 pub use files::StoredBytes;
 pub use increment::read_backup_head;
 pub use platform::{Machine, Platform};

@@ -49,7 +49,7 @@ impl PeerHandler for Handler {
 
     async fn propose(&self, payload: Bytes) -> Result<Bytes, ProposeError> {
         let _forwarded = self.0.forwarded.token();
-        let deadline = Instant::now() + super::timing::PROPOSE_TIMEOUT;
+        let deadline = Instant::now() + self.0.election_timeout.propose_timeout();
         match propose_here(&self.0, payload, deadline).await {
             Ok(reply) => Ok(reply),
             Err(LocalError::NotProposed(why)) => Err(ProposeError::NotProposed(why)),

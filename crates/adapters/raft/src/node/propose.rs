@@ -3,7 +3,7 @@
 //! A command that may have reached a log is never sent again; the caller gets an unknown outcome.
 
 pub(super) use super::proposal_batches::LocalError;
-use super::timing::{FORMER_LEADER_WAIT, LEADER_WAIT, PROPOSE_TIMEOUT, RETRY_PAUSE};
+use super::timing::{FORMER_LEADER_WAIT, RETRY_PAUSE};
 use super::{NodeState, RaftNode};
 use crate::codec::command::{decode_command, decode_outcome, encode_command, encode_outcome, taken};
 use crate::log_store::APPEND_BATCH_BYTES_MAX;
@@ -83,13 +83,13 @@ impl Consensus for RaftNode {
             return Err(ConsensusError::Failed(message.into()));
         }
         let began = Instant::now();
-        let deadline = began + PROPOSE_TIMEOUT;
-        if !shared.is_migrated_by(began + LEADER_WAIT).await {
+        let deadline = began + shared.election_timeout.propose_timeout();
+        let elected_by = began + shared.election_timeout.leader_wait();
+        if !shared.is_migrated_by(elected_by).await {
             return Err(ConsensusError::NoLeader);
         }
-        // `LEADER_WAIT` is long enough for an election. If no leader is known by then, assume that there is no
-        // majority.
-        while let Some(leader) = shared.leader_by(began + LEADER_WAIT).await {
+        // The wait is long enough for an election. If no leader is known by then, assume that there is no majority.
+        while let Some(leader) = shared.leader_by(elected_by).await {
             let span = child_span(|| trace_span!(target: "spans", "propose", leader));
             let proposed = shared.propose_to(leader, &payload, deadline).instrument(span);
             if let Some(reply) = proposed.await? {

@@ -10,7 +10,7 @@ use super::log_entries::SharedReader;
 use super::missing::MissingMembers;
 use super::platform::{Machine, Platform};
 use super::proposal_batches::ProposalBatches;
-use super::timing::{ELECTION_MS_MAX, ELECTION_MS_MIN, HEARTBEAT_MS, PROPOSALS_MAX};
+use super::timing::{HEARTBEAT_MS, PROPOSALS_MAX};
 use super::{Barrier, NodeState, RaftHandle, RaftNode, lifecycle, peer, purge};
 use crate::codec::command::COMMAND_VERSION_MAX;
 use crate::disk;
@@ -139,8 +139,13 @@ impl RaftNode {
         let (_, stored) =
             machine.applied_state().await.map_err(NodeError::io("the stored members cannot be read"))?;
         config.members.extend(with_ids(&config.named_members, &stored));
-        let peers =
-            Peers::with_observer(sockets, config.peer_tls.clone(), space.clone(), config.observer.clone());
+        let peers = Peers::with_observer(
+            sockets,
+            config.peer_tls.clone(),
+            space.clone(),
+            config.observer.clone(),
+            config.election_timeout.lease(),
+        );
         for member in config.members.iter().filter(|member| member.id != config.node_id) {
             peers.learn(member.id, &peer_info(member));
         }
@@ -178,7 +183,8 @@ impl RaftNode {
             leaving: AtomicBool::new(false),
             missing: MissingMembers::default(),
             forwarded: TaskTracker::new(),
-            live_leaders: LiveLeaders::default(),
+            election_timeout: config.election_timeout,
+            live_leaders: LiveLeaders::new(config.election_timeout),
             jobs: application::jobs::JobBoard::default(),
             fleet: std::sync::OnceLock::new(),
             large: LargeCommands::new(config.large_bytes_per_second),
@@ -284,8 +290,8 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         enable_elect: elects,
         cluster_name: config.cluster_id.to_string(),
         heartbeat_interval: HEARTBEAT_MS,
-        election_timeout_min: ELECTION_MS_MIN,
-        election_timeout_max: ELECTION_MS_MAX,
+        election_timeout_min: config.election_timeout.min_ms(),
+        election_timeout_max: config.election_timeout.max_ms(),
         enable_pre_vote: Some(true),
         // A former leader would campaign at its start without a pre-vote, and its higher term would depose the new leader.
         enable_leader_restore: Some(false),

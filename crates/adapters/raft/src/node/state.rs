@@ -1,5 +1,6 @@
 //! The state that the tasks of a node share.
 
+use super::election_timeout::ElectionTimeout;
 use super::join::JoinReply;
 use super::large_commands::LargeCommands;
 use super::live_leaders::LiveLeaders;
@@ -60,6 +61,7 @@ pub(crate) struct NodeState {
     pub(super) missing: MissingMembers,
     /// The proposals that other nodes forwarded to this node and that have no outcome yet.
     pub(super) forwarded: TaskTracker,
+    pub(super) election_timeout: ElectionTimeout,
     pub(super) live_leaders: LiveLeaders,
     pub(super) proposals: tokio::sync::Semaphore,
     pub(super) batches: Arc<ProposalBatches>,

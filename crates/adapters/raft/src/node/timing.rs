@@ -1,4 +1,4 @@
-//! Time limits and bounds of a node.
+//! Time limits and bounds of a node. `ElectionTimeout` lengthens those that must outlast an election.
 
 use std::time::Duration;
 
@@ -16,13 +16,8 @@ pub(super) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) const READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// Pause before a retry.
 pub(super) const RETRY_PAUSE: Duration = Duration::from_millis(20);
-/// The heartbeat interval, and the bounds of the randomised election timeout, in milliseconds. A follower waits for the
-/// upper bound (the leader's lease) plus its own random timeout. So it starts an election after 700 to 800 ms without a
-/// leader. Other followers refuse to vote while their lease is valid. A leader can therefore pause for half a second
-/// without causing an election.
+/// The heartbeat interval, in milliseconds.
 pub(super) const HEARTBEAT_MS: u64 = 100;
-pub(super) const ELECTION_MS_MIN: u64 = 300;
-pub(super) const ELECTION_MS_MAX: u64 = 400;
 /// Time without messages after which a leader no longer counts as known, in milliseconds.
 pub(super) const LEADER_SILENCE_MS_MAX: u64 = 3000;
 /// Maximum number of proposals of this node that wait for their outcome.

@@ -114,6 +114,7 @@ impl Trio {
             named_members: named.into_iter().map(super::config::peer_info).collect(),
             join: false,
             admin_key: admin_key(),
+            election_timeout: ElectionTimeout::DEFAULT,
             snapshot_every_entries: 100,
             snapshot_every_bytes: SNAPSHOT_EVERY_BYTES,
             large_bytes_per_second: 0,
