@@ -22,6 +22,12 @@ STOPPED_WITHIN_S = 10
 LOG_LINES = 20
 # An access log can have gigabytes.
 LOG_BYTES = 64 * 1024
+# The defaults of `guardian server` that `guardian dev` replaces to suit a busy machine.
+SERVER_DEFAULTS = {
+    "GUARDIAN__RAFT__ELECTION_TIMEOUT_MS": "300",
+    "GUARDIAN__HTTP__REQUEST_TIMEOUT_MS": "10000",
+    "GUARDIAN__IDENTITY__BCRYPT_COST": "12",
+}
 # `guardian dev` uses this distance between the HTTP port and the peer port of a node.
 PEER_PORT_OFFSET = 1000
 # For many clients, which all share one address.
@@ -144,7 +150,9 @@ class Harness(contextlib.ExitStack[None]):
         folder = home / "cluster"
         command: Command = [program or self.program, "dev", f"--nodes={count}", f"--port={port}", "--data-dir", folder]
         threads = os.environ.get("TOKIO_WORKER_THREADS") or str(len(os.sched_getaffinity(0)))
-        process = self.spawn([*command, *options], home.name, {"TOKIO_WORKER_THREADS": threads, **(variables or {})})
+        # Another program may be a release without these settings.
+        defaults = {"TOKIO_WORKER_THREADS": threads} | (SERVER_DEFAULTS if program in (None, self.program) else {})
+        process = self.spawn([*command, *options], home.name, {**defaults, **(variables or {})})
         wait_until(lambda: (folder / "dev.json").exists() or process.poll() is not None, "guardian dev is not ready")
         if process.poll() is not None:
             raise SystemExit(f"guardian dev exited with {process.returncode}")

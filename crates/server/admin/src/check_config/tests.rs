@@ -26,6 +26,7 @@ fn case(from: &str, to: &str) -> Case {
         members: vec![member],
         log_format: "json",
         identity: IdentitySection::default(),
+        shares_machine: false,
     };
     cluster_files::create(&dir.path().join("c"), &plan).expect("files");
     let file = dir.path().join("c/a").join(SETTINGS_FILE);

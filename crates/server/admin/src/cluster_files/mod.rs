@@ -27,6 +27,10 @@ use std::path::{Path, PathBuf};
 pub const SETTINGS_FILE: &str = "guardian.toml";
 /// The name of the folder with the cluster's secrets, in each member's folder.
 pub(crate) const SECRETS_FOLDER: &str = "secrets";
+/// Other work on the machine must not cost the leader its leadership.
+const SHARED_MACHINE_ELECTION_TIMEOUT_MS: u64 = 1500;
+/// On an overloaded machine, a password hash can take longer than the default limit in every attempt.
+pub(crate) const SHARED_MACHINE_REQUEST_TIMEOUT_MS: u64 = 120_000;
 
 /// The plan of a new cluster.
 #[derive(Clone, Debug)]
@@ -37,6 +41,8 @@ pub struct ClusterPlan {
     pub log_format: &'static str,
     /// The identity settings of every member.
     pub identity: IdentitySection,
+    /// Whether the members share one machine with builds and tests, and so need longer time limits.
+    pub shares_machine: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -117,6 +123,10 @@ fn write_all(dir: &Path, plan: &ClusterPlan) -> anyhow::Result<String> {
         copy_secrets(&secrets, &dir.join(&planned.name).join(SECRETS_FOLDER))?;
         let mut settings = Settings { identity: plan.identity.clone(), ..Settings::default() };
         set_member(&mut settings, planned, *id);
+        if plan.shares_machine {
+            settings.raft.election_timeout_ms = SHARED_MACHINE_ELECTION_TIMEOUT_MS;
+            settings.http.request_timeout_ms = SHARED_MACHINE_REQUEST_TIMEOUT_MS;
+        }
         settings.bootstrap.admin_key_sha256 = admin_key.hash.to_string();
         settings.limits.cluster_wide = true;
         plan.log_format.clone_into(&mut settings.log.format);
@@ -313,6 +323,7 @@ mod tests {
             members: (1..=3).map(member).collect(),
             log_format: "text",
             identity: IdentitySection::default(),
+            shares_machine: false,
         }
     }
 

@@ -1,17 +1,17 @@
-//! The API client of `guardian dev`.
+//! The API client of `guardian dev`. Every request may be repeated, because a busy machine can lose its response.
 
 use super::folder::Admin;
-use anyhow::{Context as _, bail};
-use reqwest::{Certificate, Method, RequestBuilder, StatusCode};
+use super::retry::{NodeReply, RETRY_PAUSE, send};
+use crate::cluster_files::SHARED_MACHINE_REQUEST_TIMEOUT_MS;
+use anyhow::Context as _;
+use reqwest::{Certificate, StatusCode};
 use serde_json::{Value, json};
 use std::fmt::Display;
 use std::path::Path;
 use std::time::Duration;
 
-/// Timeout of one request.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
-/// Pause before a retry.
-const RETRY_PAUSE: Duration = Duration::from_millis(50);
+/// Timeout of one attempt. It is longer than that of a node, which says why it gave up.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(SHARED_MACHINE_REQUEST_TIMEOUT_MS + 10_000);
 
 /// A request to the API.
 #[derive(Debug)]
@@ -46,55 +46,60 @@ impl AdminClient {
         Ok(Self { http: http.build()?, key: key.to_owned() })
     }
 
-    /// Waits until the node is ready. The caller sets the timeout.
-    pub(super) async fn wait_until_ready(&self, url: &str) {
-        let probe = format!("{url}/readyz");
-        while !self.http.get(&probe).send().await.is_ok_and(|response| response.status().is_success()) {
-            tokio::time::sleep(RETRY_PAUSE).await;
-        }
+    /// Waits until the node is ready.
+    pub(super) async fn wait_until_ready(&self, url: &str) -> anyhow::Result<()> {
+        send(self.http.get(format!("{url}/readyz")))
+            .await?
+            .json()
+            .with_context(|| format!("{url} is not ready"))?;
+        Ok(())
     }
 
     /// Creates the project unless it exists.
     pub(super) async fn ensure_project(&self, url: &str, name: &str) -> anyhow::Result<()> {
-        loop {
-            let response =
-                self.request(Method::POST, url, "/projects").json(&json!({ "name": name })).send().await?;
-            match response.status() {
-                StatusCode::CREATED | StatusCode::CONFLICT => return Ok(()),
-                // The leader may change during the start. The request is idempotent.
-                StatusCode::SERVICE_UNAVAILABLE | StatusCode::GATEWAY_TIMEOUT => {
-                    tokio::time::sleep(RETRY_PAUSE).await;
-                }
-                status => bail!("cannot create the project {name}: {status}: {}", response.text().await?),
-            }
+        let call = ApiCall::new("POST", "/projects", json!({ "name": name }));
+        let reply = self.send(url, Some(&self.key), &call).await?;
+        if reply.status != StatusCode::CONFLICT {
+            reply.json().with_context(|| format!("cannot create the project {name}"))?;
         }
+        Ok(())
     }
 
     /// Creates the first administrator unless there are users.
     pub(super) async fn ensure_admin(&self, url: &str, admin: &Admin) -> anyhow::Result<()> {
         let body = json!({ "token": admin.token, "email": admin.email, "name": "Administrator",
             "password": admin.password });
-        let path = format!("{url}/api/v1/auth/bootstrap");
-        loop {
-            let response = self.http.post(&path).json(&body).send().await?;
-            match response.status() {
-                // Forbidden: there are users already.
-                StatusCode::CREATED | StatusCode::FORBIDDEN => return Ok(()),
-                StatusCode::SERVICE_UNAVAILABLE => tokio::time::sleep(RETRY_PAUSE).await,
-                status => bail!("cannot create the administrator: {status}: {}", response.text().await?),
-            }
+        let reply = self.send(url, None, &ApiCall::new("POST", "/auth/bootstrap", body)).await?;
+        // Forbidden: there are users already. Conflict: an attempt that timed out has just created this one.
+        if !matches!(reply.status, StatusCode::FORBIDDEN | StatusCode::CONFLICT) {
+            reply.json().context("cannot create the administrator")?;
         }
+        Ok(())
+    }
+
+    /// Creates a user unless the address is taken, as it is after an attempt that timed out. Returns the user's id.
+    pub(super) async fn ensure_user(&self, url: &str, new: &Value) -> anyhow::Result<String> {
+        let reply = self.send(url, Some(&self.key), &ApiCall::new("POST", "/users", new)).await?;
+        let user = if reply.status == StatusCode::CONFLICT {
+            let users = self.call(url, Some(&self.key), &ApiCall::new("GET", "/users", Value::Null)).await?;
+            let mut users = users["items"].as_array().into_iter().flatten();
+            let same = users.find(|user| user["email"] == new["email"]);
+            same.with_context(|| format!("the address {} is taken", new["email"]))?.clone()
+        } else {
+            reply.json()?
+        };
+        user["id"].as_str().map(str::to_owned).context("a user has no id")
     }
 
     /// The id of the leader; waits until there is one. `None` if `http.admin_networks` excludes this machine.
     pub(super) async fn leader_id(&self, url: &str) -> anyhow::Result<Option<String>> {
         loop {
-            let response = self.request(Method::GET, url, "/cluster").send().await?;
-            if response.status() == StatusCode::FORBIDDEN {
+            let reply =
+                self.send(url, Some(&self.key), &ApiCall::new("GET", "/cluster", Value::Null)).await?;
+            if reply.status == StatusCode::FORBIDDEN {
                 return Ok(None);
             }
-            let cluster: Value = response.error_for_status()?.json().await?;
-            match cluster.get("leader_id").context("the response has no leader_id")? {
+            match reply.json()?.get("leader_id").context("the response has no leader_id")? {
                 Value::Null => tokio::time::sleep(RETRY_PAUSE).await,
                 Value::String(id) => return Ok(Some(id.clone())),
                 id => return Ok(Some(id.to_string())),
@@ -102,31 +107,15 @@ impl AdminClient {
         }
     }
 
-    /// Sends a request with this API key or access token, or without a credential, and returns its JSON. It is
-    /// repeated after a 503, which changes nothing.
+    /// Sends a request with this API key or access token, or without a credential, and returns its JSON.
     pub(super) async fn call(
         &self,
         url: &str,
         credential: Option<&str>,
         call: &ApiCall,
     ) -> anyhow::Result<Value> {
-        let ApiCall { method, path, body } = call;
-        loop {
-            let mut request = self.http.request(method.parse()?, format!("{url}/api/v1{path}"));
-            if let Some(credential) = credential {
-                request = request.bearer_auth(credential);
-            }
-            if body != "null" {
-                request = request.header("content-type", "application/json").body(body.clone());
-            }
-            let response = request.send().await?;
-            match response.status() {
-                StatusCode::SERVICE_UNAVAILABLE => tokio::time::sleep(RETRY_PAUSE).await,
-                StatusCode::NO_CONTENT => return Ok(Value::Null),
-                status if status.is_success() => return Ok(response.json().await?),
-                status => bail!("{method} {path}: {status}: {}", response.text().await?),
-            }
-        }
+        let reply = self.send(url, credential, call).await?;
+        reply.json().with_context(|| format!("{} {}", call.method, call.path))
     }
 
     /// Signs a user in, and returns the access token. Fails if the user has a second factor.
@@ -145,15 +134,31 @@ impl AdminClient {
 
     /// Whether the project exists.
     pub(super) async fn has_project(&self, url: &str, name: &str) -> anyhow::Result<bool> {
-        let status = self.request(Method::GET, url, &format!("/projects/{name}")).send().await?.status();
-        Ok(status != StatusCode::NOT_FOUND)
+        let call = ApiCall::new("GET", format!("/projects/{name}"), Value::Null);
+        let reply = self.send(url, Some(&self.key), &call).await?;
+        if reply.status == StatusCode::NOT_FOUND {
+            return Ok(false);
+        }
+        reply.json().with_context(|| format!("cannot read the project {name}"))?;
+        Ok(true)
     }
 
     pub(super) fn key(&self) -> &str {
         &self.key
     }
 
-    fn request(&self, method: Method, url: &str, path: &str) -> RequestBuilder {
-        self.http.request(method, format!("{url}/api/v1{path}")).bearer_auth(&self.key)
+    async fn send(&self, url: &str, credential: Option<&str>, call: &ApiCall) -> anyhow::Result<NodeReply> {
+        let ApiCall { method, path, body } = call;
+        let mut request = self.http.request(method.parse()?, format!("{url}/api/v1{path}"));
+        if let Some(credential) = credential {
+            request = request.bearer_auth(credential);
+        }
+        if body != "null" {
+            request = request.header("content-type", "application/json").body(body.clone());
+        }
+        if *method != "GET" {
+            request = request.header("idempotency-key", format!("dev-{:032x}", rand::random::<u128>()));
+        }
+        send(request).await
     }
 }

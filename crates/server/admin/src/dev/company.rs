@@ -80,8 +80,7 @@ pub(super) async fn create(client: &AdminClient, url: &str, password: &str) -> a
     let email = |name: &str| format!("{}@example.com", name.to_lowercase());
     for DemoUser { name, role } in company.users {
         let user = json!({ "email": email(&name), "name": name, "password": password });
-        let user = as_admin("POST", "/users".to_owned(), user).await?;
-        let id = user["id"].as_str().context("a user has no id")?;
+        let id = client.ensure_user(url, &user).await?;
         as_admin("PUT", format!("{project}/members/{id}"), json!({ "role": role })).await?;
     }
     let mut tokens = BTreeMap::new();

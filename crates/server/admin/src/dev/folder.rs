@@ -25,6 +25,8 @@ const LOCK_FILE: &str = "dev.lock";
 pub(super) const LOG_FILE: &str = "log.txt";
 /// The default of `egress.allow` in a development cluster.
 const LOOPBACK: &str = "127.0.0.0/8,::1";
+/// The lowest cost. The passwords are stored in the folder anyway, and the demo needs a dozen hashes.
+const BCRYPT_COST: u32 = 10;
 /// Number of log lines shown when a node fails to start.
 const LINES_SHOWN: usize = 5;
 
@@ -167,10 +169,11 @@ fn create(dir: &Path, args: &DevArgs) -> anyhow::Result<()> {
         database: format!("sqlite:../{DATABASE_FILE}"),
         registration: "invitation".to_owned(),
         bootstrap_token_sha256: Digest::of(&[admin.token.as_bytes()]).to_string(),
+        bcrypt_cost: BCRYPT_COST,
         ..IdentitySection::default()
     };
     let cluster_id = cluster_files::random_cluster_id("dev")?;
-    let plan = ClusterPlan { cluster_id, members, log_format: "text", identity };
+    let plan = ClusterPlan { cluster_id, members, log_format: "text", identity, shares_machine: true };
     cluster_files::create_with(dir, &plan, |dir, secret| {
         if args.tls {
             tls::create(dir, &plan.cluster_id, &plan.members)?;

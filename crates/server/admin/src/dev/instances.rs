@@ -18,6 +18,8 @@ pub(super) const COUNT: u32 = CHECKOUT.instances + CART.instances;
 const ENVIRONMENT: &str = "prod";
 /// Maximum wait until every node lists the instances.
 const LISTED_WITHIN: Duration = Duration::from_secs(10);
+/// Time limit of a call with all its attempts, which leaves room for an overloaded machine.
+const CALL_TIMEOUT: Duration = Duration::from_mins(3);
 const RETRY_PAUSE: Duration = Duration::from_millis(100);
 /// Maximum wait for the goodbyes, which no node may be left to take.
 const GOODBYE_WITHIN: Duration = Duration::from_secs(1);
@@ -40,7 +42,7 @@ impl DemoInstances {
     /// Starts the instances, and waits a limited time until every node lists them.
     pub(super) async fn start(&mut self, folder: &DevFolder, admin: &AdminClient) -> anyhow::Result<()> {
         let urls = || folder.nodes.iter().map(|node| &node.url);
-        let mut client = Client::builder().endpoints(urls()).api_key(admin.key());
+        let mut client = Client::builder().endpoints(urls()).api_key(admin.key()).timeout(CALL_TIMEOUT);
         if let Some(file) = &folder.ca_file {
             client = client.ca(user_files::fs::read_pem(file)?);
         }

@@ -11,9 +11,10 @@ mod instances;
 mod nodes;
 mod ports;
 mod process;
+mod retry;
 mod tls;
 
-use crate::signals::{StopSignals, terminate_with_parent};
+use crate::signals::StopSignals;
 use crate::terminal;
 use anyhow::Context as _;
 use banner::DemoState;
@@ -26,8 +27,8 @@ use std::time::Duration;
 
 pub use args::DevArgs;
 
-/// Timeout of the start of the cluster.
-const READY_TIMEOUT: Duration = Duration::from_mins(1);
+/// Timeout of the start of the cluster. It leaves room for an overloaded machine.
+const READY_TIMEOUT: Duration = Duration::from_mins(10);
 
 /// The file in the cluster's folder that holds the client context (servers, project, environment and credential).
 const CONTEXT_FILE: &str = "config.toml";
@@ -44,7 +45,7 @@ pub fn run(args: &DevArgs) -> anyhow::Result<()> {
 
 async fn run_cluster(args: &DevArgs) -> anyhow::Result<()> {
     if let Some(pid) = args.die_with_parent {
-        terminate_with_parent(pid).context("cannot watch the parent process")?;
+        operating_system::parent::terminate_with_parent(pid).context("cannot watch the parent process")?;
     }
     let mut signals = StopSignals::listen().context("cannot install signal handlers")?;
     let folder = DevFolder::open(args)?;
@@ -115,7 +116,7 @@ async fn make_ready(
 ) -> anyhow::Result<String> {
     let client = AdminClient::new(&folder.admin_key, folder.ca_file.as_deref())?;
     for node in &folder.nodes {
-        client.wait_until_ready(&node.url).await;
+        client.wait_until_ready(&node.url).await?;
     }
     let url = &folder.nodes[0].url;
     // The context is stored only after a complete set-up.

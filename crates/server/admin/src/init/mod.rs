@@ -46,7 +46,7 @@ pub fn run(args: &InitArgs) -> anyhow::Result<()> {
     let digest = token.as_ref().map(|token| Digest::of(&[token.as_bytes()]).to_string());
     let identity =
         IdentitySection { bootstrap_token_sha256: digest.unwrap_or_default(), ..Default::default() };
-    let plan = ClusterPlan { cluster_id, members, log_format: "json", identity };
+    let plan = ClusterPlan { cluster_id, members, log_format: "json", identity, shares_machine: false };
     let mut warnings = BTreeSet::new();
     let admin_key = cluster_files::create_with(&args.out, &plan, |dir, _| {
         if options.tls {

@@ -176,6 +176,7 @@ mod tests {
             members: [("a", 8080), ("b", 8081)].map(member).to_vec(),
             log_format: "text",
             identity: IdentitySection::default(),
+            shares_machine: false,
         };
         create(dir, &plan).expect("files");
         PkiFiles::open(dir).expect("the same files")
