@@ -1,4 +1,4 @@
-//! A server from Debian's package, in a temporary folder on a free port.
+//! A server from the installed programs, in a temporary folder on a free port.
 //!
 //! A supervising shell reads a pipe from the test process. When the process exits for any reason, the pipe closes, and
 //! the shell stops the server and removes its folder.

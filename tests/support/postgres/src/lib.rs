@@ -70,9 +70,15 @@ impl Server {
         Self { base, parameters, own, made: AtomicU32::new(0), templates: Mutex::default() }
     }
 
-    /// Starts a private server for one test. The test may stop it.
-    pub fn start() -> Self {
-        Self::of(OwnServer::start(false))
+    /// Starts a private server for one test, which may stop it. `TEST_DATABASE_URL` cannot stand in for such a server, so
+    /// without PostgreSQL's programs this reports a skip and returns `None`.
+    pub fn start() -> Option<Self> {
+        if !cfg!(feature = "container") && programs::installed().is_none() {
+            let test = std::thread::current();
+            testkit::skip_without(test.name().unwrap_or("a test with its own server"), "PostgreSQL's initdb");
+            return None;
+        }
+        Some(Self::of(OwnServer::start(false)))
     }
 
     fn of(own: OwnServer) -> Self {

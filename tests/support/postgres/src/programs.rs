@@ -1,6 +1,6 @@
 //! The location of PostgreSQL's programs, and the user that runs them: the server refuses to run as root.
 
-use std::os::unix::fs::{MetadataExt, chown};
+use std::os::unix::fs::chown;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -19,8 +19,7 @@ pub struct RunAs {
 impl RunAs {
     /// An unprivileged user if this process runs as root, otherwise `None`.
     pub fn needed() -> Option<Self> {
-        let me = fs::metadata("/proc/self").expect("/proc is mounted").uid();
-        (me == 0).then(|| {
+        rustix::process::geteuid().is_root().then(|| {
             let found = UNPRIVILEGED.into_iter().find_map(Self::named);
             found.expect("a machine has an unprivileged user")
         })
@@ -34,22 +33,31 @@ impl RunAs {
     }
 }
 
-/// The folder of the newest installed server.
+/// The folder of the server's programs: the one on `PATH`, or else the newest of Debian's, which are not on `PATH`.
+pub fn installed() -> Option<&'static Path> {
+    static FOUND: OnceLock<Option<PathBuf>> = OnceLock::new();
+    FOUND.get_or_init(|| on_path().or_else(newest_of_debian)).as_deref()
+}
+
+/// As [`installed`], for a caller that cannot do without a server.
 pub fn binaries() -> &'static Path {
-    static FOUND: OnceLock<PathBuf> = OnceLock::new();
-    FOUND.get_or_init(|| {
-        let versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
-        let mut found: Vec<(u32, PathBuf)> = versions
-            .filter_map(|entry| {
-                let version = entry.file_name().to_str()?.parse().ok()?;
-                Some((version, entry.path().join("bin")))
-            })
-            .filter(|(_, path)| path.join("initdb").exists())
-            .collect();
-        found.sort();
-        let newest = found.pop().map(|(_, path)| path);
-        newest.expect("PostgreSQL is missing: `scripts/test --only-setup` installs it")
-    })
+    installed().expect("PostgreSQL is missing: put its initdb on PATH, or set TEST_DATABASE_URL")
+}
+
+fn on_path() -> Option<PathBuf> {
+    let path = std::env::var_os("PATH")?;
+    // A package manager may link only some programs into PATH.
+    let initdb = std::env::split_paths(&path).find_map(|folder| folder.join("initdb").canonicalize().ok())?;
+    initdb.parent().map(Path::to_owned)
+}
+
+fn newest_of_debian() -> Option<PathBuf> {
+    let versions = fs::read_dir("/usr/lib/postgresql").ok()?.flatten().filter_map(|entry| {
+        let version: u32 = entry.file_name().to_str()?.parse().ok()?;
+        Some((version, entry.path().join("bin")))
+    });
+    let newest = versions.filter(|(_, folder)| folder.join("initdb").exists()).max()?;
+    Some(newest.1)
 }
 
 /// A new temporary folder, and the user that owns it and runs the server. The caller removes the folder.

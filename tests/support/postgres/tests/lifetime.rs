@@ -25,7 +25,7 @@ fn wait_until(what: &str, condition: impl Fn() -> bool) {
 
 #[test]
 fn databases_are_separate_and_survive_a_stop() {
-    let server = Server::start();
+    let Some(server) = Server::start() else { return };
     let create = |url: &str| {
         let output =
             Command::new("psql").args(["--no-psqlrc", "--command", "CREATE TABLE t (n INT)", url]).output();
@@ -44,10 +44,13 @@ fn databases_are_separate_and_survive_a_stop() {
 #[test]
 fn a_killed_process_leaves_no_server() {
     if let Ok(place) = std::env::var(CHILD) {
-        let server = Server::start();
+        let server = Server::start().expect("the parent has found the programs");
         std::fs::write(Path::new(&place).join("url.part"), server.url("postgres")).expect("written");
         std::fs::rename(Path::new(&place).join("url.part"), Path::new(&place).join("url")).expect("renamed");
         std::thread::sleep(Duration::from_mins(1));
+        return;
+    }
+    if Server::start().is_none() {
         return;
     }
     let place = tempfile::tempdir().expect("a folder");

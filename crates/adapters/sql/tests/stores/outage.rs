@@ -30,7 +30,7 @@ pub async fn retried<T, F: Future<Output = Result<T, IdentityError>>>(mut call: 
 /// Acknowledged writes are present after the server is back.
 #[tokio::test(flavor = "multi_thread")]
 async fn acknowledged_writes_survive_a_restart_of_the_server() {
-    let server = Server::start();
+    let Some(server) = Server::start() else { return };
     let url = server.empty();
     let writer = stores(&Database::open(&patient(url.clone()), true).await.expect("opened"));
     let database = Database::open_later(&settings(url), true).expect("the address is valid");
@@ -72,7 +72,7 @@ pub async fn is_back(database: &Database) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_server_that_was_down_at_the_start_is_migrated_later() {
-    let server = Server::start();
+    let Some(server) = Server::start() else { return };
     let settings = settings(server.empty());
     server.stop();
     let refused = Database::open(&settings, true).await.expect_err("the server is down");
@@ -101,7 +101,7 @@ async fn a_server_that_was_down_at_the_start_is_migrated_later() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_read_is_retried_when_its_connection_was_closed() {
-    let server = Server::start();
+    let Some(server) = Server::start() else { return };
     let database = Database::open(&patient(server.empty()), true).await.expect("opened");
     database.ping().await.expect("the database responds");
     server.stop();
@@ -124,7 +124,7 @@ async fn a_server_that_does_not_respond_is_unavailable() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn open_connections_end_when_the_server_turns_read_only_or_the_address_moves() {
-    let server = Server::start();
+    let Some(server) = Server::start() else { return };
     let (first, second) = (settings(server.empty()), settings(server.empty()));
     let database = Database::open_later(&first, true).expect("the address is valid");
     is_back(&database).await;
