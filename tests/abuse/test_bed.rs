@@ -50,16 +50,20 @@ pub struct TestBed {
 impl TestBed {
     /// Starts a cluster with two tenants and one user.
     pub async fn prepare(short: bool) -> Self {
-        let database = Server::start();
+        let database = Server::start().expect("PostgreSQL is installed");
         let settings = [
             ("identity.bcrypt_cost", "10".to_owned()),
             ("identity.bootstrap_token_sha256", Digest::of(&[TOKEN.as_bytes()]).to_string()),
             ("log.format", "text".to_owned()),
         ];
         let settings = settings.map(|(key, value)| (key.to_owned(), value)).to_vec();
-        let cluster =
-            TestCluster::with(Options { settings, database: Some(database.empty()), ..Options::default() })
-                .await;
+        let cluster = TestCluster::with(Options {
+            settings,
+            database: Some(database.empty()),
+            tests_failover: true,
+            ..Options::default()
+        })
+        .await;
         let node = cluster.client(0);
         let body = json!({ "token": TOKEN, "email": ROOT, "name": "Root", "password": PASSWORD });
         node.anonymous().post("/api/v1/auth/bootstrap").json(&body).send().await.is(201);

@@ -26,7 +26,6 @@ pub async fn start(clock: Option<&ProcessClock>) -> TestCluster {
         settings: settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec(),
         database: Some("sqlite:identity.db".to_owned()),
         env: clock.map(ProcessClock::variables).unwrap_or_default(),
-        alone: false,
         ..Options::default()
     };
     TestCluster::with(options).await

@@ -7,7 +7,7 @@ use testkit::{Options, ProcessClock, Project, TestCluster};
 async fn an_expired_key_is_refused_and_its_watches_end() {
     let Some(clock) = ProcessClock::new("the expiry of API keys on a real node") else { return };
     let settings = vec![("http.watch_heartbeat_ms".to_owned(), crate::fixture::HEARTBEAT_MS.to_string())];
-    let options = Options { nodes: 1, settings, env: clock.variables(), alone: false, ..Options::default() };
+    let options = Options { nodes: 1, settings, env: clock.variables(), ..Options::default() };
     let cluster = TestCluster::with(options).await;
     let project = Project::create(cluster.client(0)).await;
     project.create_config("a", &json!(1)).await;

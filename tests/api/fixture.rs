@@ -25,7 +25,7 @@ pub async fn cluster() -> &'static TestCluster {
     let everything = ("log.filter".to_owned(), "debug,h2=info,openraft=info,chunked_wal=info".to_owned());
     let mut settings = vec![often, everything];
     settings.extend(own.map(|(key, value)| (key.to_owned(), value)));
-    let options = Options { alone: false, settings, ..Options::default() };
+    let options = Options { settings, ..Options::default() };
     CLUSTER.get_or_init(|| TestCluster::with(options)).await
 }
 

@@ -1,7 +1,7 @@
 //! A transaction of 2,000 configs, on its way through the cluster.
 
 use serde_json::{Value, json};
-use testkit::{Answer, EVENTUALLY, Options, Project, TestCluster, fresh_name, until};
+use testkit::{Answer, EVENTUALLY, Project, TestCluster, fresh_name, until};
 
 /// Posts a change, and retries it as a client would if a busy machine takes too long.
 async fn post(project: &Project, path: &str, body: &Value, key: &str) -> Answer {
@@ -15,7 +15,7 @@ async fn post(project: &Project, path: &str, body: &Value, key: &str) -> Answer 
 #[tokio::test]
 async fn the_largest_transaction_and_its_rollback_have_one_revision_each() {
     // Not the shared cluster: on a busy machine, an unoptimized leader applies this for so long that it is replaced.
-    let cluster = TestCluster::with(Options { alone: false, ..Options::default() }).await;
+    let cluster = TestCluster::start().await;
     let project = Project::create(cluster.client(0)).await;
     let empty = project.client.get(&project.configs("")).send().await.is(200).revision();
     let nodes: Vec<Project> = cluster.clients().into_iter().map(|client| project.through(client)).collect();

@@ -21,7 +21,7 @@ impl TimedFarm {
     /// `None` without libfaketime.
     pub async fn new() -> Option<Self> {
         let clock = ProcessClock::new("rollouts that last for minutes")?;
-        let options = Options { nodes: 1, env: clock.steady_variables(), alone: false, ..Options::default() };
+        let options = Options { nodes: 1, env: clock.steady_variables(), ..Options::default() };
         let node = TestCluster::with(options).await;
         let farm = Farm::on(vec![node.client(0).without_reuse()]).await;
         Some(Self { farm, node, clock, started: Instant::now(), skipped_seconds: Cell::new(0) })

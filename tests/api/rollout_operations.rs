@@ -11,7 +11,7 @@ use testkit::{EVENTUALLY, Options, Project, TestCluster, until};
 
 fn options(nodes: usize, settings: &[(&str, &str)]) -> Options {
     let settings = settings.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
-    Options { nodes, settings, alone: false, ..Options::default() }
+    Options { nodes, settings, ..Options::default() }
 }
 
 /// An endpoint on loopback. Returns its URL and the bodies that it has received.

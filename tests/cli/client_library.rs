@@ -14,7 +14,7 @@ mod tour;
 /// An environment of a new project. One of the endpoints is unreachable.
 async fn environment() -> guardian_client::EnvironmentClient {
     let dead = format!("http://127.0.0.1:{}", free_ports(1)[0]);
-    let client = Client::builder().endpoints([&dead, cluster().await.url(0), cluster().await.url(1)]);
+    let client = Client::builder().endpoints([&dead, cluster().await.url(0)]);
     let client = client.api_key(cluster().await.api_key()).build().expect("a client");
     let shell = Shell::new().await;
     client.environment(shell.variable("GUARDIAN_PROJECT"), "default")

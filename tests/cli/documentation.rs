@@ -248,7 +248,7 @@ async fn the_pages_are_correct_and_their_commands_call_every_operation() {
 
 #[tokio::test]
 async fn the_example_of_environments_is_correct() {
-    check("docs/environments.md", &DevCluster::start().await, reader);
+    check("docs/environments.md", &DevCluster::single().await, reader);
 }
 
 #[tokio::test]
@@ -303,7 +303,7 @@ async fn the_page_about_a_leaked_secret_is_correct() {
 
 #[tokio::test]
 async fn the_page_about_a_missing_approver_is_correct() {
-    check("docs/incidents/no-approver.md", &DevCluster::start().await, reader);
+    check("docs/incidents/no-approver.md", &DevCluster::single().await, reader);
 }
 
 /// Runs a session in which `command` is documented to exit with 5.

@@ -11,7 +11,7 @@ const BACKUP: &[&str] = &["cluster", "backup", "--to"];
 
 /// A shell of a separate small cluster, whose backup has several frames.
 async fn small_cluster() -> (DevCluster, Shell) {
-    let cluster = DevCluster::with(1, &[]).await;
+    let cluster = DevCluster::single().await;
     let shell = Shell::of(&cluster);
     shell.write("large.json", format!("\"{}\"", "x".repeat(300_000)));
     for key in ["a", "b"] {

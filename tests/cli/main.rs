@@ -1,5 +1,5 @@
-//! End-to-end tests of the client commands and of the Rust client, against three real nodes, which `guardian
-//! dev` runs and all tests share.
+//! End-to-end tests of the client commands and of the Rust client, against real nodes. Most tests share one
+//! node, which `guardian dev` runs.
 
 mod agent;
 mod bad_days;
@@ -10,6 +10,7 @@ mod completion;
 mod configs;
 mod dev_cluster;
 mod dev_file;
+mod dev_start;
 mod documentation;
 mod downloads;
 mod enrolment;

@@ -126,7 +126,7 @@ fn a_url_that_no_proxy_can_serve_is_a_warning() {
 
 #[tokio::test]
 async fn a_missing_database_and_a_missing_route_are_explained_at_once() {
-    let cluster = TestCluster::with(Options { nodes: 1, alone: false, ..Options::default() }).await;
+    let cluster = TestCluster::with(Options { nodes: 1, ..Options::default() }).await;
     let shell = Shell::empty()
         .with("GUARDIAN_SERVER", cluster.node(0).url())
         .with("GUARDIAN_TOKEN", cluster.admin_key());

@@ -6,7 +6,7 @@ use crate::nginx::Nginx;
 use crate::shell::Shell;
 use guardian_client::{Client, Selection, WatchUpdate};
 use std::fs;
-use testkit::EVENTUALLY;
+use testkit::{DevCluster, EVENTUALLY};
 
 const PAGE: &str =
     "<!DOCTYPE html>\n<html><head><title>Corporate\nportal</title></head><body>…</body></html>";
@@ -22,7 +22,8 @@ fn write_large_folder(shell: &Shell) {
 
 #[tokio::test]
 async fn the_nginx_example_works() {
-    let (cluster, shell) = (cluster().await, Shell::new().await);
+    let cluster = DevCluster::start().await;
+    let shell = Shell::in_new_project(&cluster);
     let page = include_str!("../../docs/proxies.md");
     let example =
         page.split("```nginx\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");

@@ -33,7 +33,12 @@ pub struct CommandOutput {
 impl Shell {
     /// A shell with the administrator key and a new project.
     pub async fn new() -> Self {
-        let shell = Self::without_project().await;
+        Self::in_new_project(cluster().await)
+    }
+
+    /// A shell with the administrator key of a cluster, and a new project.
+    pub fn in_new_project(cluster: &DevCluster) -> Self {
+        let shell = Self::of(cluster);
         let project = fresh_name("cli");
         shell.run(&["project", "create", &project]).ok();
         shell.with("GUARDIAN_PROJECT", &project)

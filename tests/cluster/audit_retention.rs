@@ -83,7 +83,7 @@ async fn backup_bytes(cluster: &TestCluster, project: &Project, entries_max: u64
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_history_and_the_backups_level_off() {
     let Some(clock) = ProcessClock::new("the retention of the audit chain on a real node") else { return };
-    let options = Options { nodes: 1, env: clock.variables(), alone: false, ..Options::default() };
+    let options = Options { nodes: 1, env: clock.variables(), ..Options::default() };
     let cluster = TestCluster::with(options).await;
     let project = Project::create(cluster.client(0)).await;
     project
@@ -130,7 +130,7 @@ async fn the_history_and_the_backups_level_off() {
 async fn increments_continue_across_a_pruning_and_restore_it() {
     let Some(clock) = ProcessClock::new("a restore of a pruned audit chain") else { return };
     let settings = backup_settings(&[("backup.increment_seconds", "1")]);
-    let options = Options { nodes: 1, settings, env: clock.variables(), alone: false, ..Options::default() };
+    let options = Options { nodes: 1, settings, env: clock.variables(), ..Options::default() };
     let old = TestCluster::with(options).await;
     let folder = old.node(0).folder().join("backups");
     let project = Project::create(old.client(0)).await;
@@ -154,14 +154,8 @@ async fn increments_continue_across_a_pruning_and_restore_it() {
     old.kill(0);
 
     let restore = ["--from", folder.to_str().expect("paths are UTF-8")].map(str::to_owned).to_vec();
-    let new = TestCluster::with(Options {
-        nodes: 1,
-        env: clock.variables(),
-        alone: false,
-        restore,
-        ..Options::default()
-    })
-    .await;
+    let new =
+        TestCluster::with(Options { nodes: 1, env: clock.variables(), restore, ..Options::default() }).await;
     let project = project.through(new.client(0));
     assert_eq!(project.read("a").await["content"], 2);
     assert_eq!(read(&project).await, json!({ "age_days": 1, "entries": 3, "anchor": pruned["anchor"] }));
@@ -176,7 +170,7 @@ async fn a_database_that_lacks_pruned_entries_names_the_gap_and_continues() {
     let Some(clock) = ProcessClock::new("a gap in the audit on a real node") else { return };
     let folder = RunFolder::new();
     let database = Some(format!("sqlite:{}", folder.path().join("identity.db").display()));
-    let options = Options { nodes: 1, database, env: clock.variables(), alone: false, ..Options::default() };
+    let options = Options { nodes: 1, database, env: clock.variables(), ..Options::default() };
     let cluster = TestCluster::with(options).await;
     let project = Project::create(cluster.client(0)).await;
     let resources = async |action: &str| {

@@ -39,7 +39,7 @@ pub async fn first_backup(folder: &Path) -> PathBuf {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_backup_is_replaced_and_only_the_newest_is_retained() {
     let settings = backup_settings(&[("backup.keep", "1"), ("backup.increment_seconds", "0")]);
-    let cluster = TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await;
+    let cluster = TestCluster::with(Options { nodes: 1, settings, ..Options::default() }).await;
     let folder = cluster.node(0).folder().join("backups");
     let first = first_backup(&folder).await;
     let project = Project::create(cluster.client(0)).await;
@@ -86,7 +86,7 @@ async fn backups_and_increments_become_a_new_cluster() {
 
     let from = folder.to_str().expect("paths are UTF-8");
     let restore = ["--from", from, "--to-time", &time].map(str::to_owned).to_vec();
-    let new = TestCluster::with(Options { alone: false, restore, ..Options::default() }).await;
+    let new = TestCluster::with(Options { restore, ..Options::default() }).await;
     // Use the old cluster's administrator key, at a node that copied its state from the restored node.
     let project = project.through(new.client(1).with_key(old.admin_key()));
     let client = &project.client;
@@ -123,7 +123,7 @@ async fn backups_and_increments_become_a_new_cluster() {
 /// One node that writes an increment every second, and its backup folder.
 async fn with_increments() -> (TestCluster, PathBuf) {
     let settings = backup_settings(&[("backup.increment_seconds", "1")]);
-    let cluster = TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await;
+    let cluster = TestCluster::with(Options { nodes: 1, settings, ..Options::default() }).await;
     let folder = cluster.node(0).folder().join("backups");
     (cluster, folder)
 }

@@ -126,10 +126,9 @@ async fn a_window_that_passes_without_a_leader_is_never_made_up() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn requests_and_emergency_changes_need_no_identity_database() {
-    let database = Server::start();
+    let Some(database) = Server::start() else { return };
     let settings = settings(&[("identity.bcrypt_cost", "10")]);
-    let options =
-        Options { nodes: 1, settings, database: Some(database.empty()), alone: false, ..Options::default() };
+    let options = Options { nodes: 1, settings, database: Some(database.empty()), ..Options::default() };
     let cluster = TestCluster::with(options).await;
     let project = protected(&cluster).await;
     let (id, ann) = approver(&project).await;
@@ -213,7 +212,7 @@ async fn a_restore_withdraws_requests_and_pauses_webhooks() {
     let restore =
         ["--from", from, "--to-revision", &ready.revision().to_string()].map(str::to_owned).to_vec();
     let settings = settings(&[("raft.snapshot_every_entries", "10")]);
-    let mut new = TestCluster::with(Options { alone: false, restore, settings, ..Options::default() }).await;
+    let mut new = TestCluster::with(Options { restore, settings, ..Options::default() }).await;
     let at = |cluster: &TestCluster, at| project.through(cluster.client(at).with_key(old.admin_key()));
     assert_eq!(apply(&at(&new, 1), &ready.json()).await.refused(409, "change_closed")["state"], "withdrawn");
     put(&at(&new, 1), "default", "plain", "").await.refused(409, "approval_required");

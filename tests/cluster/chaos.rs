@@ -27,7 +27,7 @@ async fn under_random_kills_no_acknowledged_write_is_lost() {
     let seed = setting("GUARDIAN_SEED").unwrap_or_else(|| rand::rng().random_range(0..1_000_000));
     let seconds = setting("GUARDIAN_CHAOS_SECONDS").unwrap_or(SECONDS);
     print(format_args!("chaos: GUARDIAN_SEED={seed} GUARDIAN_CHAOS_SECONDS={seconds}"));
-    let cluster = TestCluster::start().await;
+    let cluster = TestCluster::for_failover().await;
     let mut load = Load::start(&cluster, &["a", "b", "c"], seed).await;
     let kills = torment(&cluster, &mut load, seed, Duration::from_secs(seconds)).await;
     for at in 0..cluster.size() {

@@ -13,7 +13,7 @@ const ROUNDS: u64 = 5;
 async fn one_node() -> TestCluster {
     let settings = [("egress.allow", "127.0.0.1"), ("identity.database", "sqlite:../identity.db")];
     let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
-    TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await
+    TestCluster::with(Options { nodes: 1, settings, ..Options::default() }).await
 }
 
 fn patch_operations() -> BTreeSet<String> {

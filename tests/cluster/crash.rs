@@ -19,7 +19,7 @@ fn elections(cluster: &TestCluster) -> usize {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_leader_is_replaced_at_once() {
-    let cluster = TestCluster::start().await;
+    let cluster = TestCluster::for_failover().await;
     let project = Project::create(cluster.client(0)).await;
     project.create_config("a", &json!(0)).await;
     let leader = cluster.leader().await;
@@ -53,7 +53,7 @@ async fn a_killed_leader_is_replaced_at_once() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn requests_do_not_wait_for_a_vanished_leader_after_the_election() {
-    let cluster = TestCluster::start().await;
+    let cluster = TestCluster::for_failover().await;
     let project = Project::create(cluster.client(0)).await;
     project.create_config("a", &json!(0)).await;
     let config = project.config("a");

@@ -54,7 +54,7 @@ async fn the_disk_of_another_node_is_refused() {
 #[tokio::test]
 async fn the_disk_of_another_cluster_is_refused() {
     let cluster = TestCluster::start().await;
-    let single = TestCluster::with(Options { nodes: 1, alone: false, ..Options::default() }).await;
+    let single = TestCluster::with(Options { nodes: 1, ..Options::default() }).await;
     stop(&single, 0).await;
     cluster.kill(2);
     fs::remove_dir_all(cluster.node(2).data_dir()).expect("removed");

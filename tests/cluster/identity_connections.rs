@@ -52,7 +52,7 @@ async fn wait_health(cluster: &TestCluster, status: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]
 async fn a_node_follows_a_fail_over_and_never_stays_on_a_standby() {
-    let primary = Server::start();
+    let Some(primary) = Server::start() else { return };
     let (port, target) = movable_port(primary.port()).await;
     let cluster = cluster_with(1, through(&primary, port)).await;
     let admin = cluster.client(0);
@@ -83,7 +83,7 @@ async fn a_node_follows_a_fail_over_and_never_stays_on_a_standby() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_works_behind_pgbouncer_in_session_mode() {
-    let server = Server::start();
+    let Some(server) = Server::start() else { return };
     let Some(pooler) = Pooler::start(&server, "session") else {
         return skip_without("a pooler", "pgbouncer");
     };
@@ -108,7 +108,7 @@ async fn a_node_works_behind_pgbouncer_in_session_mode() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_rotated_password_is_read_and_each_cause_is_logged() {
-    let server = Server::start();
+    let Some(server) = Server::start() else { return };
     server.run("CREATE ROLE app LOGIN PASSWORD 'first-secret'");
     server.run("CREATE DATABASE app OWNER app");
     let url = |password| format!("postgres://app:{password}@127.0.0.1:{}/app?sslmode=disable", server.port());

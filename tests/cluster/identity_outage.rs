@@ -50,14 +50,14 @@ async fn health(node: &TestClient) -> Value {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_outage_of_the_database_stops_only_sign_ins() {
-    let database = Server::start();
+    let Some(database) = Server::start() else { return };
     let settings = [
         ("identity.bcrypt_cost", "10".to_owned()),
         ("identity.bootstrap_token_sha256", Digest::of(&[TOKEN.as_bytes()]).to_string()),
     ];
     let settings = settings.map(|(key, value)| (key.to_owned(), value)).to_vec();
     // This test mostly waits, so it may run at the same time as other test clusters.
-    let options = Options { settings, database: Some(database.empty()), alone: false, ..Options::default() };
+    let options = Options { settings, database: Some(database.empty()), ..Options::default() };
     let cluster = TestCluster::with(options).await;
     let nodes = cluster.clients();
     let body = json!({ "token": TOKEN, "email": "root@example.org", "name": "Root", "password": PASSWORD });

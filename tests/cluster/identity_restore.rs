@@ -12,14 +12,7 @@ const PASSWORD: &str = "seven quiet otters by the river";
 /// A cluster with an identity database.
 pub async fn cluster_with(nodes: usize, database: String) -> TestCluster {
     let settings = vec![("identity.bcrypt_cost".to_owned(), "10".to_owned())];
-    TestCluster::with(Options {
-        nodes,
-        settings,
-        database: Some(database),
-        alone: false,
-        ..Options::default()
-    })
-    .await
+    TestCluster::with(Options { nodes, settings, database: Some(database), ..Options::default() }).await
 }
 
 /// Creates a user, and returns the user's path.

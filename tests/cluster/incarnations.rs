@@ -36,7 +36,7 @@ fn contents(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 /// three more configs, and then has `configs`.
 async fn check(begin: impl Fn(&TestCluster), configs: usize) {
     let settings = backup_settings(&[("backup.increment_seconds", "1"), ("backup.keep", "1")]);
-    let cluster = TestCluster::with(Options { nodes: 1, settings, alone: false, ..Options::default() }).await;
+    let cluster = TestCluster::with(Options { nodes: 1, settings, ..Options::default() }).await;
     let folder = cluster.node(0).folder().join("backups");
     first_backup(&folder).await;
     Project::create(cluster.client(0)).await.create_config("old", &json!(1)).await;
@@ -90,7 +90,7 @@ async fn the_backups_from_before_an_upgrade_belong_to_the_upgraded_cluster() {
     // This backup has format version 2 and two configs.
     let old = workspace().join("crates/adapters/raft/fixtures/formats/backup-2.bin");
     let restore = vec!["--from".to_owned(), old.display().to_string()];
-    let options = Options { nodes: 1, settings, restore, alone: false, ..Options::default() };
+    let options = Options { nodes: 1, settings, restore, ..Options::default() };
     let cluster = TestCluster::with(options).await;
     let folder = cluster.node(0).folder().join("backups");
     let first = first_backup(&folder).await;

@@ -11,6 +11,7 @@ mod concurrent_patches;
 mod contention;
 mod crash;
 mod disk_full;
+mod election_timeout;
 mod foreign;
 mod identity_connections;
 mod identity_outage;

@@ -1,5 +1,4 @@
-//! A node without a majority refuses writes and linearizable reads, and reports the age of stale reads. These tests
-//! mostly wait, so they may run at the same time as other test clusters.
+//! A node without a majority refuses writes and linearizable reads, and reports the age of stale reads.
 
 use serde_json::json;
 use std::time::{Duration, Instant};
@@ -9,7 +8,9 @@ use testkit::{Answer, EVENTUALLY, Options, Project, TestCluster, report_latency,
 const REFUSAL_TARGET: Duration = Duration::from_secs(7);
 
 async fn start() -> TestCluster {
-    TestCluster::with(Options { alone: false, ..Options::default() }).await
+    // The default election timeout, because it sets how long a request waits for a leader.
+    let settings = vec![("raft.election_timeout_ms".to_owned(), "300".to_owned())];
+    TestCluster::with(Options { settings, ..Options::default() }).await
 }
 
 /// Takes the other nodes down with `cut`, then checks the remaining node, `lone`.
@@ -118,7 +119,7 @@ async fn a_leader_without_running_peers_acknowledges_nothing() {
 
 #[tokio::test]
 async fn the_only_member_of_a_cluster_is_never_stale() {
-    let cluster = TestCluster::with(Options { nodes: 1, alone: false, ..Options::default() }).await;
+    let cluster = TestCluster::with(Options { nodes: 1, ..Options::default() }).await;
     let project = Project::create(cluster.client(0)).await;
     project.create_config("a", &json!(1)).await;
     // The age of a node that waits for a majority's response would only grow from here.

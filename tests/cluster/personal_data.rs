@@ -41,13 +41,8 @@ async fn no_store_has_the_data_of_an_erased_user() {
         ("identity.registration", "invitation"),
     ];
     let settings = settings.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-    let cluster = TestCluster::with(Options {
-        settings,
-        database: Some(url.clone()),
-        alone: false,
-        ..Options::default()
-    })
-    .await;
+    let cluster =
+        TestCluster::with(Options { settings, database: Some(url.clone()), ..Options::default() }).await;
     let dump = || Command::new("pg_dump").arg(&url).output().expect("a dump").stdout;
     let admin = cluster.client(0);
     let get = async |path: &str| admin.get(path).send().await.is(200).json();

@@ -47,41 +47,30 @@ impl Scene {
         copy_folder(&self.copy, &data).expect("copied");
     }
 
-    /// Whether the same node has been the leader all the time. Another leader does not know what the follower had
-    /// acknowledged, and a slow machine may cause an election.
-    async fn has_term(&self, term: f64) -> bool {
-        let leader = self.cluster.leader().await;
-        leader == self.leader && (self.metric("guardian_raft_term").await - term).abs() < 0.5
-    }
-
     async fn metric(&self, name: &str) -> f64 {
         Metrics::parse(self.project.client.get("/metrics").send().await.is(200).text()).sum(name, &[])
     }
 
-    /// Writes `count` configs, puts the copy back, and starts the follower with `env`. Starts again with a new cluster
-    /// until the leader has not changed meanwhile. With `alone`, the other follower is down during the writes.
+    /// Writes `count` configs, puts the copy back, and starts the follower with `env`. With `alone`, the other follower is
+    /// down during the writes. The leader must stay, because no other knows what the follower had acknowledged.
     async fn regressed(snapshot_every: usize, count: usize, alone: bool, env: &[(&str, String)]) -> Self {
-        for _ in 0..5 {
-            let scene = Self::new(snapshot_every).await;
-            let (cluster, term) = (&scene.cluster, scene.metric("guardian_raft_term").await);
-            if alone {
-                cluster.kill(scene.other);
-            }
-            write(&scene.project, "lost", count).await;
-            // After this read, the follower has all writes.
-            scene.project.through(cluster.client(scene.copied)).read("lost0").await;
-            cluster.kill(scene.copied);
-            scene.put_back();
-            cluster.node(scene.copied).spawn_under(&[], env).expect("started");
-            let reported = until("the leader reports the member", EVENTUALLY, async || {
-                let reported = cluster.node(scene.leader).log_text().contains(WENT_BACKWARDS);
-                (reported || !scene.has_term(term).await).then_some(reported)
-            });
-            if reported.await {
-                return scene;
-            }
+        let scene = Self::new(snapshot_every).await;
+        let cluster = &scene.cluster;
+        if alone {
+            cluster.kill(scene.other);
         }
-        panic!("the leader changed in every attempt");
+        write(&scene.project, "lost", count).await;
+        // After this read, the follower has all writes.
+        scene.project.through(cluster.client(scene.copied)).read("lost0").await;
+
+        cluster.kill(scene.copied);
+        scene.put_back();
+        cluster.node(scene.copied).spawn_under(&[], env).expect("started");
+        until("the leader reports the member", EVENTUALLY, async || {
+            cluster.node(scene.leader).log_text().contains(WENT_BACKWARDS).then_some(())
+        })
+        .await;
+        scene
     }
 
     /// Makes the cluster lose `LOST` configs that only the leader still has, and commits `more` other changes. The

@@ -13,7 +13,7 @@ const INTERRUPTED: i32 = 130;
 #[tokio::test]
 async fn a_stopping_node_serves_until_a_second_signal() {
     let settings = vec![("shutdown.lame_duck_ms".to_owned(), LAME_DUCK_MS.to_owned())];
-    let options = Options { nodes: 1, settings, alone: false, ..Options::default() };
+    let options = Options { nodes: 1, settings, ..Options::default() };
     let cluster = TestCluster::with(options).await;
     let project = Project::create(cluster.client(0)).await;
     project.create_config("a", &json!(0)).await;

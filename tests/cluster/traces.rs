@@ -207,7 +207,7 @@ async fn metrics_are_exported_without_a_scrape() {
             ("OTEL_METRIC_EXPORT_INTERVAL", "200"),
         ];
         let env = env.map(|(name, value)| (name, value.to_owned())).into();
-        let cluster = TestCluster::with(Options { nodes: 1, env, alone: false, ..Options::default() }).await;
+        let cluster = TestCluster::with(Options { nodes: 1, env, ..Options::default() }).await;
         until(protocol, EXPORTED_WITHIN, async || {
             let export = receiver.0.lock().expect("no panics").pop()?;
             assert_eq!(node_name(export.resource), cluster.node(0).name());

@@ -5,7 +5,7 @@ use crate::shell::Shell;
 use guardian_client::api::Code;
 use guardian_client::{CallPrecondition, Client, EnvironmentClient, Method, ProjectClient};
 use serde_json::{Value, json};
-use testkit::{EVENTUALLY, until, within};
+use testkit::{DevCluster, EVENTUALLY, until, within};
 
 /// An administrator of the project of a shell, who reaches the cluster without the link of a machine.
 #[derive(Debug)]
@@ -16,12 +16,12 @@ pub struct Operator {
 
 impl Operator {
     pub async fn of(shell: &Shell) -> Self {
-        Self::at(0, shell.variable("GUARDIAN_PROJECT")).await
+        Self::in_cluster(cluster().await, shell)
     }
 
-    async fn at(node: usize, name: &str) -> Self {
-        let client =
-            Client::builder().endpoints([cluster().await.url(node)]).api_key(cluster().await.api_key());
+    pub fn in_cluster(cluster: &DevCluster, shell: &Shell) -> Self {
+        let name = shell.variable("GUARDIAN_PROJECT");
+        let client = Client::builder().endpoints([cluster.url(0)]).api_key(cluster.api_key());
         let client = client.build().expect("a client");
         Self { project: client.project(name), environment: client.environment(name, "default") }
     }
@@ -106,16 +106,13 @@ impl Operator {
         self.sees(state, |instance| instance["health"]["state"] == state).await
     }
 
-    /// Waits until every node knows this many healthy instances, so that the leader does.
+    /// Waits until the node knows this many healthy instances.
     pub async fn sees_healthy(&self, count: usize) {
-        for node in 0..3 {
-            let observer = Self::at(node, self.environment.project()).await;
-            until(&format!("{count} instances are healthy"), EVENTUALLY, async || {
-                let instances = observer.instances().await;
-                (instances.iter().filter(|one| one["health"]["state"] == "ok").count() == count).then_some(())
-            })
-            .await;
-        }
+        until(&format!("{count} instances are healthy"), EVENTUALLY, async || {
+            let instances = self.instances().await;
+            (instances.iter().filter(|one| one["health"]["state"] == "ok").count() == count).then_some(())
+        })
+        .await;
     }
 
     pub async fn request(&self, id: u64) -> Value {

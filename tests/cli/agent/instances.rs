@@ -9,7 +9,7 @@ use guardian_client::{Client, InstanceClient, InstanceOptions, InstanceSnapshot,
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use testkit::{EVENTUALLY, until};
+use testkit::{DevCluster, EVENTUALLY, until};
 use tokio::sync::{oneshot, watch};
 use tokio::time::timeout;
 
@@ -55,12 +55,14 @@ async fn the_example_runs_only_the_limits_that_it_accepts() {
 
 #[tokio::test]
 async fn a_later_rejection_brings_stable_back_without_a_node_and_spares_an_older_candidate() {
-    let shell = Shell::new().await;
-    let (operator, link) = (Operator::of(&shell).await, Link::to(cluster().await.url(1)).await);
+    let cluster = DevCluster::start().await;
+    let shell = Shell::in_new_project(&cluster);
+    let operator = Operator::in_cluster(&cluster, &shell);
+    let link = Link::to(cluster.url(1)).await;
     for key in ["a", "b", "c"] {
         operator.set(key, json!(1)).await;
     }
-    let client = Client::builder().endpoints([&link.url]).api_key(cluster().await.api_key()).build();
+    let client = Client::builder().endpoints([&link.url]).api_key(cluster.api_key()).build();
     let environment = client.expect("a client").environment(shell.variable("GUARDIAN_PROJECT"), "default");
     let mut instance =
         environment.instance(InstanceOptions::new("web-1"), Selection::all()).await.expect("a watch");
@@ -86,7 +88,7 @@ async fn a_later_rejection_brings_stable_back_without_a_node_and_spares_an_older
     link.set(Network::Closed);
     snapshot.reject("it crashed");
     assert_eq!(documents(&*next(&mut instance).await), documents(&stable));
-    link.lead_to(cluster().await.url(2));
+    link.lead_to(cluster.url(2));
     assert_eq!(operator.sees_candidate(first, "rejected").await, "it crashed");
     // The new connection offers the candidates again, and they stay rejected.
     operator.set("d", json!(4)).await;

@@ -51,7 +51,7 @@ async fn an_agent_without_a_node_uses_its_last_known_good_state() {
 
     // The nodes come back.
     machine.shell.run(&["set", "web", "2"]).ok();
-    machine.link.lead_to(cluster().await.url(1));
+    machine.link.lead_to(cluster().await.url(0));
     machine.has("web.json", "2\n").await;
 }
 

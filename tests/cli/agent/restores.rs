@@ -13,7 +13,7 @@ const TARGETS: &str = "[[tree]]\nprefix = 'app/'\npath = 'app'
     [[file]]\nkey = 'app/late'\npath = 'late.json'\nallow_empty = true\n";
 
 async fn one_node(restore: Vec<String>) -> TestCluster {
-    TestCluster::with(Options { nodes: 1, alone: false, restore, ..Options::default() }).await
+    TestCluster::with(Options { nodes: 1, restore, ..Options::default() }).await
 }
 
 /// A machine whose commands all use its link. `once/agent.toml` has the settings of a second agent.

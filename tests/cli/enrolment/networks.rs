@@ -59,7 +59,7 @@ async fn start() -> Site {
     ];
     let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).to_vec();
     let database = Some("sqlite:../identity.db".to_owned());
-    let cluster = TestCluster::with(Options { settings, database, alone: false, ..Options::default() }).await;
+    let cluster = TestCluster::with(Options { settings, database, ..Options::default() }).await;
     let project = Project::create(cluster.client(0)).await;
     Site { cluster, project }
 }

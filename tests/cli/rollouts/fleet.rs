@@ -1,6 +1,5 @@
 //! A project whose instances the test plays: it sends their reports, as any HTTP client may.
 
-use crate::dev_cluster::cluster;
 use crate::shell::Shell;
 use serde_json::{Value, json};
 use testkit::{EVENTUALLY, until};
@@ -41,15 +40,7 @@ impl PlayedFleet {
         }
         let project = self.shell.variable("GUARDIAN_PROJECT");
         let path = format!("projects/{project}/environments/{environment}/instances/{id}");
-        let cluster = cluster().await;
-        for url in (0..3).map(|node| cluster.url(node)) {
-            // A follower may not have the key yet.
-            until("the node takes the report", EVENTUALLY, async || {
-                let put = ["api", "PUT", &path, "-f", "-", "--server", url];
-                (self.host.run_with(&report.to_string(), &put).status == 0).then_some(())
-            })
-            .await;
-        }
+        self.host.run_with(&report.to_string(), &["api", "PUT", &path, "-f", "-"]).ok();
     }
 
     /// Waits until `change show` has a text.

@@ -3,7 +3,6 @@
 use super::running::RunningFleet;
 use crate::changes::team::Background;
 use crate::dev_cluster::cluster;
-use testkit::{EVENTUALLY, until};
 
 const STAGED: &str = "--stages 10% --bake 5m --wait --wait-timeout 1m";
 
@@ -60,16 +59,11 @@ async fn a_key_that_only_spring_reads_is_named_as_untested() {
     fleet.start("web", "default/db", 1).await;
     let shell = &fleet.shell;
     let key = shell.run_line("api-key create spring --for-instance -o raw").ok();
-    for node in 0..3 {
-        let url = cluster().await.url(node);
-        let url = format!("{url}/compat/spring/{}/billing/default", shell.variable("GUARDIAN_PROJECT"));
-        until("the node serves the config", EVENTUALLY, async || {
-            let mut curl = shell
-                .command("curl".as_ref(), &["-fs", "--noproxy", "*", "-u", &format!("spring:{key}"), &url]);
-            curl.output().expect("curl can be run").status.success().then_some(())
-        })
-        .await;
-    }
+    let node = cluster().await.url(0);
+    let url = format!("{node}/compat/spring/{}/billing/default", shell.variable("GUARDIAN_PROJECT"));
+    let mut curl =
+        shell.command("curl".as_ref(), &["-fs", "--noproxy", "*", "-u", &format!("spring:{key}"), &url]);
+    assert!(curl.output().expect("curl can be run").status.success(), "the node serves the config");
     shell.write("config/default/db.json", "20");
     shell.write("config/default/billing.json", r#"{"rate":2}"#);
     let planned = shell.run_line("plan -f config").fails(0);

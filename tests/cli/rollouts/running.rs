@@ -1,6 +1,5 @@
 //! A project whose instances are real `guardian run` processes. Their log says what they have really run.
 
-use crate::dev_cluster::cluster;
 use crate::shell::Shell;
 use crate::supervision::supervisor::{IDLE, Supervisor};
 use std::fs::read_to_string;
@@ -40,16 +39,13 @@ impl RunningFleet {
         self.lists_healthy(&format!("-e {environment} --label service={service}"), count).await;
     }
 
-    /// Waits until `instance list` with these options has that many healthy instances on every node.
+    /// Waits until `instance list` with these options has that many healthy instances.
     pub async fn lists_healthy(&self, options: &str, count: usize) {
-        for node in 0..3 {
-            let line =
-                format!("instance list --state current {options} --server {}", cluster().await.url(node));
-            until("the instances are healthy", EVENTUALLY, async || {
-                (self.shell.run_line(&line).out.matches(" ok ").count() == count).then_some(())
-            })
-            .await;
-        }
+        let line = format!("instance list --state current {options}");
+        until("the instances are healthy", EVENTUALLY, async || {
+            (self.shell.run_line(&line).out.matches(" ok ").count() == count).then_some(())
+        })
+        .await;
     }
 
     /// How often instances whose ids have this prefix were started with a value.

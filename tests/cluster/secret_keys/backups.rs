@@ -21,7 +21,7 @@ async fn restored(old: &TestCluster, arguments: &[&str], settings: Vec<(String, 
     let mut restore = vec![format!("--from={}", old.home().join("b.backup").display())];
     restore.extend(arguments.iter().map(ToString::to_string));
     restore.extend(settings.iter().map(|(key, value)| format!("--set={key}={value}")));
-    TestCluster::with(Options { nodes: 1, alone: false, restore, settings, ..Options::default() }).await
+    TestCluster::with(Options { nodes: 1, restore, settings, ..Options::default() }).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

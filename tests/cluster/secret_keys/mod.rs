@@ -14,7 +14,7 @@ use testkit::{Answer, EVENTUALLY, Options, Project, TestCluster, guardian, until
 const STATUS: &str = "/api/v1/cluster/secret-key";
 
 async fn one_node() -> TestCluster {
-    TestCluster::with(Options { nodes: 1, alone: false, ..Options::default() }).await
+    TestCluster::with(Options { nodes: 1, ..Options::default() }).await
 }
 
 /// Runs the program as a client of the first node. Returns all that it printed; as an error if it failed.

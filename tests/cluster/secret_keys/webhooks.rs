@@ -18,7 +18,7 @@ async fn a_webhook_is_sealed_survives_a_rotation_and_is_repaired_after_a_loss() 
     let url = format!("http://{}{TOKEN}", listener.local_addr().expect("an address"));
     tokio::spawn(axum::serve(listener, Router::new().route(TOKEN, routing::post(async || ()))).into_future());
     let settings = vec![("egress.allow".to_owned(), "127.0.0.1".to_owned())];
-    let cluster = TestCluster::with(Options { nodes: 1, alone: false, settings, ..Options::default() }).await;
+    let cluster = TestCluster::with(Options { nodes: 1, settings, ..Options::default() }).await;
     run(&cluster, "project create shop").expect("a project");
     let webhook = |arguments: &str| run(&cluster, &format!("webhook {arguments} -p shop"));
     says(&webhook(&format!("create {url} --dry-run -o json")).expect("a dry run"), "effects");

@@ -173,7 +173,7 @@ async fn a_missing_root_key_stops_no_other_config() {
 
 #[tokio::test]
 async fn a_candidate_with_an_unreadable_secret_aborts_and_names_the_permission() {
-    let cluster = TestCluster::with(Options { nodes: 1, alone: false, ..Options::default() }).await;
+    let cluster = TestCluster::with(Options { nodes: 1, ..Options::default() }).await;
     let project = Project::create(cluster.client(0)).await;
     project.create_config("a", &json!(1)).await;
     let mut instance = MovingInstance::start(&cluster, &project.key_with(&READER).await, 0).await;

@@ -24,7 +24,7 @@ fn options(nodes: usize) -> Options {
         ("identity.database", "sqlite:../identity.db"),
     ];
     let settings = settings.map(|(key, value)| (key.to_owned(), value.to_owned())).into();
-    Options { nodes, settings, alone: nodes > 1, ..Options::default() }
+    Options { nodes, settings, ..Options::default() }
 }
 
 /// A webhook, and the endpoint that it names.

@@ -21,7 +21,10 @@ const ATTEMPTS_MAX: usize = 4;
 /// The log message of a node whose port is in use.
 const PORT_TAKEN: &str = "cannot be bound";
 
-/// Clusters with faults run one at a time, so that deadlines hold on two cores.
+/// The election timeout of most clusters. With it, a busy machine does not cost the leader its leadership.
+const LONG_ELECTION_TIMEOUT_MS: &str = "1500";
+
+/// Clusters with the default election timeout run one at a time, so that their leaders get enough CPU time.
 static TURN: Mutex<()> = Mutex::const_new(());
 
 /// The properties of a cluster.
@@ -35,8 +38,8 @@ pub struct Options {
     pub database: Option<String>,
     /// Environment variables of every node.
     pub env: Vec<(&'static str, String)>,
-    /// Clusters with this option run one at a time within a test process.
-    pub alone: bool,
+    /// For tests of failover: keeps the default election timeout. Such clusters run one at a time within a test process.
+    pub tests_failover: bool,
     /// Restores a backup on the first node, with these arguments of `guardian restore`. Empty for a new cluster.
     pub restore: Vec<String>,
 }
@@ -48,7 +51,7 @@ impl Default for Options {
             settings: Vec::new(),
             database: None,
             env: Vec::new(),
-            alone: true,
+            tests_failover: false,
             restore: Vec::new(),
         }
     }
@@ -71,9 +74,14 @@ impl TestCluster {
         Self::with(Options::default()).await
     }
 
+    /// Three nodes with the default election timeout, ready.
+    pub async fn for_failover() -> Self {
+        Self::with(Options { tests_failover: true, ..Options::default() }).await
+    }
+
     /// A cluster with these properties, ready.
     pub async fn with(options: Options) -> Self {
-        let mut turn = if options.alone { Some(TURN.lock().await) } else { None };
+        let mut turn = if options.tests_failover { Some(TURN.lock().await) } else { None };
         for _ in 0..ATTEMPTS_MAX {
             let cluster = Self::create(&options, turn.take());
             (0..options.nodes).for_each(|at| cluster.spawn(at));
@@ -102,6 +110,10 @@ impl TestCluster {
             folder,
             turn,
         };
+        if !options.tests_failover {
+            let timeout = ("raft.election_timeout_ms".to_owned(), LONG_ELECTION_TIMEOUT_MS.to_owned());
+            cluster.settings.insert(0, timeout);
+        }
         if let Some(address) = &options.database {
             let file = cluster.folder.path().join("database");
             write_secret(&file, address).expect("the folder of the run is writable");

@@ -8,8 +8,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-/// Maximum time until the cluster is ready, on a busy machine.
-const READY_WITHIN: Duration = Duration::from_mins(1);
 /// Maximum number of attempts. An attempt fails when another process takes one of its ports.
 const ATTEMPTS_MAX: usize = 6;
 /// Number of nodes. Their API ports are consecutive; the peer port of a node is its API port plus 1000.
@@ -24,9 +22,17 @@ pub struct DevCluster {
 }
 
 impl DevCluster {
+    /// Maximum time until the cluster is ready, on a busy machine.
+    pub const READY_WITHIN: Duration = Duration::from_mins(3);
+
     /// Starts three nodes and waits until they are ready.
     pub async fn start() -> Self {
         Self::with(NODES, &[]).await
+    }
+
+    /// Starts one node and waits until it is ready.
+    pub async fn single() -> Self {
+        Self::with(1, &[]).await
     }
 
     /// Starts this number of nodes with further options of `guardian dev`, and waits until they are ready.
@@ -36,7 +42,7 @@ impl DevCluster {
             let port = free_ports(1)[0];
             let mut child = start(&folder.path().join("dev"), port, nodes, options);
             let record = folder.path().join("dev/dev.json");
-            let ready = wait::until("guardian dev is ready", READY_WITHIN, async || {
+            let ready = wait::until("guardian dev is ready", Self::READY_WITHIN, async || {
                 if let Ok(text) = fs::read_to_string(&record) {
                     return Some(serde_json::from_str::<Value>(&text).ok());
                 }
@@ -56,7 +62,7 @@ impl DevCluster {
     pub async fn stop(&mut self) {
         kill_process(Pid::from_child(&self.process), Signal::TERM).expect("guardian dev can be signalled");
         let exited = async || self.process.try_wait().expect("the status of the process is readable");
-        let status = wait::until("guardian dev exits", READY_WITHIN, exited).await;
+        let status = wait::until("guardian dev exits", Self::READY_WITHIN, exited).await;
         assert!(status.success(), "guardian dev: {status}");
     }
 
@@ -90,9 +96,6 @@ fn start(dir: &Path, port: u16, nodes: usize, options: &[&str]) -> Child {
     let mut command = Command::new(guardian());
     command.arg("dev").arg("--data-dir").arg(dir).args(["--nodes", &nodes.to_string()]).args(options);
     command.args(["--port", &port.to_string(), "--die-with-parent", &std::process::id().to_string()]);
-    // A low bcrypt cost makes sign-ins fast, and test passwords need no protection. The nodes inherit this
-    // variable.
-    command.env("GUARDIAN__IDENTITY__BCRYPT_COST", "10");
     command.stdin(Stdio::null()).stdout(log.try_clone().expect("a second handle")).stderr(log);
     spawner::spawn(command).expect("guardian can be started")
 }
