@@ -3,6 +3,7 @@
 
 #![expect(clippy::print_stdout, reason = "the program prints its results")]
 
+mod bounds;
 mod client;
 mod cluster;
 mod groups;
@@ -15,17 +16,21 @@ mod weather;
 mod world;
 
 use application::planted::RolloutFault;
+use bounds::Bounds;
 use clap::Parser;
 use oracle::{RunResult, Violation};
 use scenario::Scenario;
+use std::ops::Range;
 use std::process::ExitCode;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 use summary::SeedRun;
 use world::World;
 
 /// The most commands that a rollout to 10,000 instances may write.
 const LARGE_COMMANDS_MAX: u64 = 50;
+/// The seeds of every CI run, besides the rare ones.
+const FIXED_SEEDS: Range<u64> = 0..100;
 /// Situations that occur in about one of 10,000 scenarios, and that only a rule of their own gets right.
 const RARE_SEEDS: &[u64] = &[
     106_811, // A hang in the guard less than triples the goodbyes of recycled workers.
@@ -41,7 +46,8 @@ const RARE_SEEDS: &[u64] = &[
 /// Simulates rollouts to fleets in virtual time.
 #[derive(Parser)]
 enum FleetCommand {
-    /// Runs many seeds, and prints their figures. Fails on a violation.
+    /// Runs many seeds, and prints their figures. Fails on a violation, on too many false aborts, and on too
+    /// little stopped harm.
     Many {
         #[arg(long, default_value_t = 1000)]
         count: u64,
@@ -49,9 +55,11 @@ enum FleetCommand {
         first: u64,
         #[arg(long, default_value_t = 2)]
         jobs: usize,
-        /// Begins no further seed after this time.
-        #[arg(long)]
-        seconds: Option<u64>,
+    },
+    /// As `many`, for the fixed seeds and the rare ones.
+    Fixed {
+        #[arg(long, default_value_t = 2)]
+        jobs: usize,
     },
     /// Runs the seeds of rare situations. Fails on a violation.
     Rare,
@@ -69,8 +77,9 @@ enum FleetCommand {
 
 fn main() -> ExitCode {
     let has_passed = match FleetCommand::parse() {
-        FleetCommand::Many { count, first, jobs, seconds } => many(count, first, jobs, seconds),
-        FleetCommand::Rare => judge(&RARE_SEEDS.iter().map(|seed| run(*seed, None)).collect::<Vec<_>>()),
+        FleetCommand::Many { count, first, jobs } => many(count, first, jobs),
+        FleetCommand::Fixed { jobs } => fixed(jobs),
+        FleetCommand::Rare => judge(&run_all(RARE_SEEDS, 1)),
         FleetCommand::One { seed } => one(seed),
         FleetCommand::Mutants { count } => mutants(count),
         FleetCommand::Large => large(),
@@ -88,22 +97,39 @@ fn run(seed: u64, fault: Option<RolloutFault>) -> SeedRun {
     SeedRun { scenario, result }
 }
 
-fn many(count: u64, first: u64, jobs: usize, seconds: Option<u64>) -> bool {
+fn run_all(seeds: &[u64], jobs: usize) -> Vec<SeedRun> {
     let began = Instant::now();
-    let next = AtomicU64::new(0);
+    let next = AtomicUsize::new(0);
     let work = || {
-        std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed))
-            .take_while(|at| *at < count && seconds.is_none_or(|most| began.elapsed().as_secs() < most))
-            .map(|at| run(first.wrapping_add(at), None))
+        std::iter::from_fn(|| seeds.get(next.fetch_add(1, Ordering::Relaxed)))
+            .map(|seed| run(*seed, None))
             .collect::<Vec<_>>()
     };
     let mut runs: Vec<_> = std::thread::scope(|scope| {
         let workers: Vec<_> = (0..jobs).map(|_| scope.spawn(work)).collect();
         workers.into_iter().flat_map(|worker| worker.join().expect("panics are caught")).collect()
     });
+
     runs.sort_by_key(|run| run.scenario.seed);
-    println!("{} scenarios from seed {first} in {:.0?}", runs.len(), began.elapsed());
-    judge(&runs)
+    println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
+    runs
+}
+
+fn many(count: u64, first: u64, jobs: usize) -> bool {
+    let seeds: Vec<_> = (0..count).map(|at| first.wrapping_add(at)).collect();
+    run_within_bounds(&seeds, jobs)
+}
+
+fn fixed(jobs: usize) -> bool {
+    let seeds: Vec<_> = RARE_SEEDS.iter().copied().chain(FIXED_SEEDS).collect();
+    run_within_bounds(&seeds, jobs)
+}
+
+fn run_within_bounds(seeds: &[u64], jobs: usize) -> bool {
+    let runs = run_all(seeds, jobs);
+
+    let breaks_no_rule = judge(&runs);
+    Bounds::for_sample(&runs).check(&runs) && breaks_no_rule
 }
 
 fn judge(runs: &[SeedRun]) -> bool {

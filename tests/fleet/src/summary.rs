@@ -14,8 +14,16 @@ impl SeedRun {
         !self.result.violations.is_empty()
     }
 
+    pub fn is_harmful(&self) -> bool {
+        self.scenario.harm.is_some()
+    }
+
+    pub fn is_stopped_harm(&self) -> bool {
+        self.is_harmful() && self.result.stops.contains_key(&0)
+    }
+
     pub fn is_false_alarm(&self) -> bool {
-        self.scenario.harm.is_none() && !self.result.stops.is_empty()
+        !self.is_harmful() && !self.result.stops.is_empty()
     }
 
     fn weather(&self) -> Vec<String> {
@@ -33,17 +41,16 @@ impl SeedRun {
 
 pub fn print(runs: &[SeedRun]) {
     let all: Vec<_> = runs.iter().collect();
-    let (harmful, harmless): (Vec<_>, Vec<_>) = runs.iter().partition(|run| run.scenario.harm.is_some());
+    let (harmful, harmless): (Vec<_>, Vec<_>) = runs.iter().partition(|run| run.is_harmful());
     println!("Scenarios with a violation: {}", share(&all, SeedRun::has_violation));
     for (kind, runs) in grouped(&all, |run| run.result.violations.keys().copied().collect()) {
         println!("  {kind:?}: {}\n    {}", seeds(&runs), runs[0].result.violations[&kind]);
     }
 
-    let is_stopped = |run: &SeedRun| run.result.stops.contains_key(&0);
-    println!("Harmful changes that were stopped: {}", share(&harmful, is_stopped));
+    println!("Harmful changes that were stopped: {}", share(&harmful, SeedRun::is_stopped_harm));
     println!("Harm that left a stage, and is not promised to be caught:");
     for (excuse, runs) in grouped(&harmful, |run| run.result.excuse.into_iter().collect()) {
-        let stopped = runs.iter().filter(|run| is_stopped(run)).count();
+        let stopped = runs.iter().filter(|run| run.is_stopped_harm()).count();
         println!("  {excuse:?}: {}; {stopped} stopped later", seeds(&runs));
     }
 
