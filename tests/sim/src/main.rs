@@ -4,6 +4,7 @@
 mod audit;
 mod backups;
 mod client;
+mod coverage;
 mod disk;
 mod driver;
 mod history;
@@ -24,6 +25,7 @@ mod rollouts;
 mod run;
 mod secrets;
 mod stage;
+mod sums;
 mod trace;
 mod watch;
 
@@ -50,6 +52,10 @@ enum Command {
     Many(many::ManyArgs),
     /// Runs each seed twice and compares the traces byte by byte. A violation is a failure too.
     Twice(many::ManyArgs),
+    /// Runs the seeds of `seeds.txt`, the first one twice, and further seeds until every situation has occurred.
+    Cover(coverage::CoverArgs),
+    /// Writes the fewest seeds that together reach every situation to `seeds.txt`.
+    Choose(coverage::ChooseArgs),
     /// Activates each planted fault (a deliberate bug) in turn and prints the seed that detects it.
     Mutants(many::MutantArgs),
 }
@@ -83,6 +89,8 @@ fn main() -> anyhow::Result<ExitCode> {
         Command::Run(args) => run_one(&args),
         Command::Many(args) => many::many(&args),
         Command::Twice(args) => many::twice(&args),
+        Command::Cover(args) => coverage::cover(&args),
+        Command::Choose(args) => coverage::choose(&args),
         Command::Mutants(args) => many::mutants(&args),
     }
 }

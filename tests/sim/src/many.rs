@@ -1,20 +1,18 @@
 //! Many runs, each in a separate process, because a process has one random source and one clock.
 
-use crate::nemesis::STEP_KILLS;
+use crate::sums::Sums;
 use anyhow::Context as _;
 use clap::Args;
 use planted::Fault;
-use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use serde_json::Value;
 use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitCode, Stdio};
 
 /// The default duration of faults in a run, in virtual seconds.
 pub const SECONDS: u64 = 30;
-/// In runs with so many virtual seconds of faults in total, every case of protected environments and of
-/// rollouts must occur.
-const COVERAGE_SECONDS: u64 = 20 * SECONDS;
+/// In so many runs of that duration, every situation must occur.
+pub const COVERAGE_SEEDS: u64 = 20;
 
 #[derive(Args, Debug)]
 pub struct ManyArgs {
@@ -22,7 +20,7 @@ pub struct ManyArgs {
     #[arg(long, default_value_t = 1)]
     from: u64,
     /// Number of seeds.
-    #[arg(long, default_value_t = 20)]
+    #[arg(long, default_value_t = COVERAGE_SEEDS, value_parser = clap::value_parser!(u64).range(1..))]
     count: u64,
     /// Number of concurrent runs.
     #[arg(long, default_value_t = 2)]
@@ -57,11 +55,23 @@ struct Run {
     child: Child,
 }
 
-struct RunResult {
-    seed: u64,
-    good: bool,
-    report: Value,
+pub struct RunResult {
+    pub seed: u64,
+    pub good: bool,
+    pub report: Value,
     errors: String,
+}
+
+impl RunResult {
+    /// Grows with the CPU time of the run, but is the same on every machine.
+    pub fn cost(&self) -> u64 {
+        ["nodes", "virtual_ms"].iter().filter_map(|name| self.report[name].as_u64()).product()
+    }
+
+    fn print_failure(&self, seconds: u64) -> anyhow::Result<()> {
+        out(format_args!("seed {} failed:\n{}", self.seed, self.errors.trim_end()))?;
+        out(format_args!("  repeat with: scripts/sim run --seed {} --seconds {seconds}", self.seed))
+    }
 }
 
 fn start(seed: u64, seconds: u64, fault: Option<Fault>, more: &[&str]) -> anyhow::Result<Run> {
@@ -117,132 +127,76 @@ fn for_each(
     Ok(())
 }
 
-/// Sums of the counters of many runs.
-#[derive(Default)]
-struct Sums {
-    runs: u64,
-    numbers: BTreeMap<String, u64>,
-    faults: BTreeMap<String, u64>,
-    reviews: BTreeMap<String, u64>,
-    rollouts: BTreeMap<String, u64>,
-    bad: Vec<u64>,
+/// Runs seeds without a planted fault while `each` returns true, and prints their failures.
+pub fn run_all(
+    seeds: impl Iterator<Item = u64>,
+    jobs: usize,
+    seconds: u64,
+    mut each: impl FnMut(RunResult) -> bool,
+) -> anyhow::Result<()> {
+    for_each(
+        seeds,
+        jobs,
+        |seed| start(seed, seconds, None, &[]),
+        |ended| {
+            if !ended.good {
+                ended.print_failure(seconds)?;
+            }
+            Ok(each(ended))
+        },
+    )
 }
 
-impl Sums {
-    fn add(&mut self, ended: &RunResult) {
-        self.runs += 1;
-        if !ended.good {
-            self.bad.push(ended.seed);
-        }
-        for (name, value) in ended.report.as_object().into_iter().flatten() {
-            if let Some(number) = value.as_u64().filter(|_| name != "seed" && name != "nodes") {
-                *self.numbers.entry(name.clone()).or_default() += number;
-            }
-        }
-        for (group, sums) in
-            [("faults", &mut self.faults), ("reviews", &mut self.reviews), ("rollouts", &mut self.rollouts)]
-        {
-            for (name, value) in ended.report[group].as_object().into_iter().flatten() {
-                *sums.entry(name.clone()).or_default() += value.as_u64().unwrap_or_default();
-            }
-        }
-    }
-
-    /// The cases of protected environments, rollouts and secrets that never occurred, although the runs were long enough.
-    fn missed(&self, seconds: u64) -> Vec<&str> {
-        let never = self
-            .reviews
-            .iter()
-            .chain(&self.rollouts)
-            .chain(
-                self.numbers
-                    .iter()
-                    .filter(|(name, _)| matches!(name.as_str(), "resealed_versions" | "revealed_reads")),
-            )
-            .filter(|(_, count)| **count == 0)
-            .map(|(name, _)| name.as_str());
-        let never = never.chain(STEP_KILLS.into_iter().filter(|name| !self.faults.contains_key(*name)));
-        if self.runs * seconds >= COVERAGE_SECONDS { never.collect() } else { Vec::new() }
-    }
-}
-
-fn out(line: std::fmt::Arguments<'_>) -> anyhow::Result<()> {
+pub fn out(line: std::fmt::Arguments<'_>) -> anyhow::Result<()> {
     Ok(writeln!(std::io::stdout(), "{line}")?)
 }
 
 pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     let mut sums = Sums::default();
-    for_each(
-        args.from..args.from + args.count,
-        args.jobs,
-        |seed| start(seed, args.seconds, None, &[]),
-        |ended| {
-            sums.add(&ended);
-            if !ended.good {
-                out(format_args!("seed {} failed:\n{}", ended.seed, ended.errors.trim_end()))?;
-                out(format_args!(
-                    "  repeat with: scripts/sim run --seed {} --seconds {}",
-                    ended.seed, args.seconds
-                ))?;
-            }
-            Ok(true)
-        },
-    )?;
-    let report = json!({
-        "runs": sums.runs, "sums": sums.numbers, "faults": sums.faults, "reviews": sums.reviews,
-        "rollouts": sums.rollouts, "bad_seeds": sums.bad,
-    });
+    run_all(args.from..args.from + args.count, args.jobs, args.seconds, |ended| {
+        sums.add(&ended);
+        true
+    })?;
+
     if let Some(path) = &args.report {
-        std::fs::write(path, report.to_string())?;
+        std::fs::write(path, sums.to_json().to_string())?;
     }
-    out(format_args!("{:<28} {:>9}", "histories checked", sums.runs))?;
-    for (name, number) in &sums.numbers {
-        out(format_args!("{name:<28} {number:>9}"))?;
+    sums.conclude(args.count * args.seconds >= COVERAGE_SEEDS * SECONDS)
+}
+
+/// Runs a seed twice at the same time. The result is good only if both runs are, and their traces are equal.
+pub fn repeat(seed: u64, seconds: u64) -> anyhow::Result<RunResult> {
+    let dir = tempfile::tempdir()?;
+    let paths = ["first", "second"].map(|name| dir.path().join(name));
+    let mut runs = Vec::new();
+    for path in &paths {
+        let path = path.to_str().context("a path in UTF-8")?;
+        runs.push(start(seed, seconds, None, &["--trace", path])?);
     }
-    for (title, group) in [
-        ("protected environments", &sums.reviews),
-        ("rollouts", &sums.rollouts),
-        ("faults injected", &sums.faults),
-    ] {
-        out(format_args!("{title}"))?;
-        for (name, number) in group {
-            out(format_args!("  {name:<26} {number:>9}"))?;
-        }
+
+    let ended = runs.into_iter().map(Run::wait).collect::<anyhow::Result<Vec<_>>>()?;
+    let mut worse = ended.into_iter().min_by_key(|run| run.good).context("no run has ended")?;
+    if !worse.good {
+        worse.print_failure(seconds)?;
+        return Ok(worse);
     }
-    let missed = sums.missed(args.seconds);
-    if !missed.is_empty() {
-        out(format_args!("the runs never reached: {}", missed.join(", ")))?;
+
+    let first = std::fs::read(&paths[0])?;
+    let second = std::fs::read(&paths[1])?;
+    worse.good = first == second && !first.is_empty();
+    if worse.good {
+        out(format_args!("seed {seed}: the two traces are equal ({} bytes)", first.len()))?;
+    } else {
+        let differ = first.iter().zip(&second).position(|(a, b)| a != b);
+        out(format_args!("seed {seed}: the traces differ from byte {differ:?} on"))?;
     }
-    out(format_args!("{:<28} {:>9}", "histories with violations", sums.bad.len()))?;
-    let (faults, operations) = (sums.faults.values().sum::<u64>(), sums.numbers.get("operations"));
-    let operations = operations.copied().unwrap_or_default();
-    out(format_args!("sums: {faults} {} {operations} {}", sums.runs, sums.bad.len()))?;
-    Ok(if sums.bad.is_empty() && missed.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(worse)
 }
 
 pub fn twice(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     let mut failed = 0;
-    let dir = tempfile::tempdir()?;
     for seed in args.from..args.from + args.count {
-        let paths = ["first", "second"].map(|name| dir.path().join(format!("{seed}-{name}")));
-        let mut runs = Vec::new();
-        for path in &paths {
-            let path = path.to_str().context("a path in UTF-8")?;
-            runs.push(start(seed, args.seconds, None, &["--trace", path])?);
-        }
-        let ended = runs.into_iter().map(Run::wait).collect::<anyhow::Result<Vec<_>>>()?;
-        if let Some(bad) = ended.iter().find(|run| !run.good) {
-            failed += 1;
-            out(format_args!("seed {seed} failed:\n{}", bad.errors.trim_end()))?;
-        }
-        let [first, second] = [std::fs::read(&paths[0])?, std::fs::read(&paths[1])?];
-        if first == second && !first.is_empty() {
-            out(format_args!("seed {seed}: the two traces are equal ({} bytes)", first.len()))?;
-        } else {
-            failed += 1;
-            let differ = first.iter().zip(&second).position(|(a, b)| a != b);
-            out(format_args!("seed {seed}: the traces differ from byte {differ:?} on"))?;
-        }
+        failed += u64::from(!repeat(seed, args.seconds)?.good);
     }
     out(format_args!("sums: - {} - {failed}", 2 * args.count))?;
     Ok(if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
