@@ -1,0 +1,144 @@
+"""The jobs of the two suites of scripts/test. Every test is in exactly one of them.
+
+The seconds of a job are its approximate duration on two cores. They only order the queue.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from suite_queue import Job, Load
+
+ROOT = Path(__file__).resolve().parents[2]
+
+# The main jobs of a cluster.
+MAIN_CLUSTER_TESTS = (
+    "backup::backups_and_increments_become_a_new_cluster",
+    "crash::a_killed_leader_is_replaced_at_once",
+    "members::a_member_that_lost_its_disk_is_replaced_under_load",
+    "minority::a_follower_without_running_peers_refuses_writes",
+    "power_loss::acknowledged_writes_survive_a_power_loss_of_all_nodes",
+    "rolling_restart::a_rolling_restart_fails_no_request",
+    "rollouts::a_rollout_outlives_its_leader_and_the_loss_of_a_majority",
+    "watch::watchers_of_a_lost_node_resume_without_gaps_or_duplicates",
+)
+MAIN_SDK = "python"
+# The quick suite does not compile these packages; see scripts/test.
+REST_PACKAGES = ("bench", "faults", "fleet", "fuzz", "sim")
+CLUSTER = "tests.test.cluster"
+RELEASED = "tests.test.released"
+# These programs mostly wait for real processes, so they run more tests at a time.
+END_TO_END = ("tests.test.api", "tests.test.cli", CLUSTER)
+PROGRAM_SECONDS = {
+    "tests.test.cli": 400,
+    CLUSTER: 400,
+    "tests.test.api": 200,
+    RELEASED: 150,
+    "sql.test.stores": 120,
+    "http.test.http": 120,
+    "domain.lib.domain": 80,
+    "raft.lib.adapter_raft": 80,
+    "cluster main": 80,
+    "application.test.use_cases": 60,
+    "proof.test.oracle": 60,
+    "fuzz.test.targets": 60,
+}
+OTHER_PROGRAM_SECONDS = 10
+
+
+@dataclass(frozen=True)
+class Program:
+    """A test program that cargo has built."""
+
+    # The folder of its package, its kind and its name, such as `domain.lib.domain`.
+    name: str
+    file: str
+    folder: Path
+
+    def job(self, slots: int, name: str = "", arguments: Sequence[str] = (), must_run: Sequence[str] = ()) -> Job:
+        threads = max(2, slots * 2 // 3 if self.name in END_TO_END else slots // 3)
+        return Job(
+            name or self.name,
+            [self.file, "-Zunstable-options", "--report-time", f"--test-threads={threads}", *arguments],
+            PROGRAM_SECONDS.get(name or self.name, OTHER_PROGRAM_SECONDS),
+            slots=threads,
+            folder=self.folder,
+            # A stable libtest prints the time of each test only with RUSTC_BOOTSTRAP.
+            variables={"CARGO_MANIFEST_DIR": str(self.folder), "RUSTC_BOOTSTRAP": "1"},
+            must_run=must_run,
+        )
+
+    def is_quick(self) -> bool:
+        return self.name not in (CLUSTER, RELEASED) and self.folder.name not in REST_PACKAGES
+
+
+def read_programs(messages: Path) -> dict[str, Program]:
+    """The test programs in cargo's JSON messages."""
+    programs = {}
+    for message in map(json.loads, messages.read_text().splitlines()):
+        if message.get("executable") and message["profile"]["test"]:
+            folder = Path(message["manifest_path"]).parent
+            target = message["target"]
+            name = f"{folder.name}.{target['kind'][0]}.{target['name']}"
+            programs[name] = Program(name, message["executable"], folder)
+    return programs
+
+
+def shell(name: str, line: str, seconds: int, load: Load = Load.SHARED) -> Job:
+    return Job(name, ["bash", "-euo", "pipefail", "-c", line], seconds, load=load)
+
+
+def sdk(language: str, seconds: int) -> Job:
+    return shell(f"sdk {language}", f"scripts/sdks {language}", seconds)
+
+
+def quick_jobs(programs: dict[str, Program], slots: int) -> list[Job]:
+    without_rest = "--exclude={bench,faults,fleet-sim,fuzz,sim}"
+    return [
+        *(program.job(slots) for program in programs.values() if program.is_quick()),
+        programs[CLUSTER].job(slots, "cluster main", ["--exact", *MAIN_CLUSTER_TESTS], MAIN_CLUSTER_TESTS),
+        shell("doc tests", f"cargo test --locked --doc --workspace {without_rest}", 20),
+        shell("console main", "scripts/console main", 150),
+        sdk(MAIN_SDK, 100),
+    ]
+
+
+def rest_jobs(programs: dict[str, Program], slots: int, logs: Path) -> list[Job]:
+    skip_main = ["--exact", *(f"--skip={test}" for test in MAIN_CLUSTER_TESTS)]
+    schema_suite = "tests::suite::the_official_suite_passes_except_for_the_listed_cases"
+    faults = "scripts/faults --slice ci --seed 1"
+    if os.geteuid() != 0:
+        faults = ". scripts/lib/skip.sh; skip 'the faults on real processes' 'they need root'"
+    return [
+        programs[CLUSTER].job(slots, arguments=skip_main),
+        *(program.job(slots) for name, program in programs.items() if not program.is_quick() and name != CLUSTER),
+        programs["schema.lib.adapter_schema"].job(slots, "JSON Schema suite", ["--ignored", schema_suite], [schema_suite]),
+        shell("console rest", "scripts/console rest", 600),
+        sdk("rust", 100),
+        sdk("go", 150),
+        sdk("node", 150),
+        sdk("java", 250),
+        shell("faults on real processes", faults, 150, Load.ALONE),
+        shell("sessions of the README", "scripts/check-readme", 150),
+        *computing_jobs(logs),
+    ]
+
+
+def computing_jobs(logs: Path) -> list[Job]:
+    clippy = "cargo clippy --locked --workspace --all-targets --message-format json-render-diagnostics -- -D warnings"
+    lines = [
+        ("clippy", f"{clippy} >'{logs}/lints.json'", 500),
+        ("simulation", "target/debug/sim cover --jobs 1", 600),
+        ("fleet simulation", "target/debug/fleet-sim fixed --jobs 1", 250),
+        ("console check", "scripts/console check", 200),
+        ("lints of the SDKs", "scripts/sdks lint", 100),
+        ("lints of the scripts", "scripts/lint-scripts && scripts/workflows", 100),
+        ("files for deployments", "scripts/manifests", 60),
+        ("manual", "scripts/manual check", 20),
+        ("compatibility", "scripts/compatibility", 60),
+    ]
+    return [shell(name, line, seconds, Load.COMPUTES) for name, line, seconds in lines]

@@ -1,0 +1,130 @@
+"""One queue for all jobs of a test run. The longest start first, so that none of them runs alone at the end."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import subprocess
+import time
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from pathlib import Path
+
+# Most tests wait for a process more than they compute.
+SLOTS_PER_CORE = 3
+# Only ends a job that hangs.
+JOB_SECONDS_MAX = 3600
+STOP_SECONDS_MAX = 10
+POLL_SECONDS = 0.1
+
+
+class Load(Enum):
+    """What may run beside a job."""
+
+    SHARED = auto()
+    # No clock can fail it. It takes no slot, and gets only the CPU time that the others leave.
+    COMPUTES = auto()
+    # It judges how soon a cluster recovers, so only jobs that compute run beside it.
+    ALONE = auto()
+
+
+@dataclass(frozen=True)
+class Job:
+    """A command that runs once."""
+
+    name: str
+    command: Sequence[str]
+    # Its approximate duration, which only orders the queue.
+    seconds: int
+    # How many tests it runs at a time.
+    slots: int = 1
+    load: Load = Load.SHARED
+    folder: Path | None = None
+    variables: Mapping[str, str] = field(default_factory=dict)
+    # The names of tests that it must run.
+    must_run: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class JobResult:
+    job: Job
+    log: Path
+    seconds: float
+    # Why the job failed, or None.
+    failure: str | None
+
+
+class RunningJob:
+    """A job in a process group of its own, so that it can be stopped with all its child processes."""
+
+    def __init__(self, job: Job, logs: Path) -> None:
+        self.job = job
+        self.log = logs / f"{job.name.replace(' ', '-')}.log"
+        self.began = time.monotonic()
+        command = ["nice", "-n", "19", *job.command] if job.load is Load.COMPUTES else job.command
+        with self.log.open("wb") as output:
+            self.process = subprocess.Popen(
+                command,
+                cwd=job.folder,
+                env={**os.environ, **job.variables},
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=output,
+                preexec_fn=os.setpgrp,
+            )
+
+    def poll(self) -> JobResult | None:
+        """The result, once the job has ended or has used up its time."""
+        seconds = time.monotonic() - self.began
+        status = self.process.poll()
+        if status is not None:
+            return JobResult(self.job, self.log, seconds, f"exit status {status}" if status else None)
+        if seconds > JOB_SECONDS_MAX:
+            self.stop()
+            return JobResult(self.job, self.log, seconds, f"not finished after {JOB_SECONDS_MAX} s")
+        return None
+
+    def stop(self) -> None:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGTERM)
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                self.process.wait(STOP_SECONDS_MAX)
+            os.killpg(self.process.pid, signal.SIGKILL)
+
+
+def cores_of_machine() -> int:
+    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+
+
+def may_start(job: Job, running: Sequence[Job], cores: int) -> bool:
+    if job.load is Load.COMPUTES:
+        return sum(other.load is Load.COMPUTES for other in running) < cores
+
+    timed = [other for other in running if other.load is not Load.COMPUTES]
+    if any(other.load is Load.ALONE for other in [job, *timed]):
+        return not timed
+    # One free slot is enough. Waiting for all the slots of a job would leave the machine idle.
+    return sum(other.slots for other in timed) < SLOTS_PER_CORE * cores
+
+
+def run_queue(jobs: Sequence[Job], cores: int, logs: Path, on_end: Callable[[JobResult], None]) -> None:
+    """Runs every job once. A failure does not stop the others."""
+    waiting = sorted(jobs, key=lambda job: (job.load is Load.ALONE, -job.seconds))
+    running: list[RunningJob] = []
+    try:
+        while waiting or running:
+            for job in list(waiting):
+                if may_start(job, [started.job for started in running], cores):
+                    waiting.remove(job)
+                    running.append(RunningJob(job, logs))
+
+            time.sleep(POLL_SECONDS)
+            for started in list(running):
+                if result := started.poll():
+                    running.remove(started)
+                    on_end(result)
+    finally:
+        for started in running:
+            started.stop()
