@@ -55,12 +55,12 @@ impl AdminClient {
         Ok(())
     }
 
-    /// Creates the project unless it exists.
-    pub(super) async fn ensure_project(&self, url: &str, name: &str) -> anyhow::Result<()> {
-        let call = ApiCall::new("POST", "/projects", json!({ "name": name }));
-        let reply = self.send(url, Some(&self.key), &call).await?;
+    /// Creates something unless it exists. The retry of a request for an API key gets a conflict too, because the secret
+    /// is shown only once.
+    pub(super) async fn ensure(&self, url: &str, creation: &ApiCall) -> anyhow::Result<()> {
+        let reply = self.send(url, Some(&self.key), creation).await?;
         if reply.status != StatusCode::CONFLICT {
-            reply.json().with_context(|| format!("cannot create the project {name}"))?;
+            reply.json().with_context(|| format!("{} {}", creation.method, creation.path))?;
         }
         Ok(())
     }

@@ -75,7 +75,7 @@ pub(super) async fn create(client: &AdminClient, url: &str, password: &str) -> a
         as_admin("POST", format!("{project}/environments"), environment).await?;
     }
     for api_key in company.api_keys {
-        as_admin("POST", format!("{project}/api-keys"), api_key).await?;
+        client.ensure(url, &ApiCall::new("POST", format!("{project}/api-keys"), api_key)).await?;
     }
     let email = |name: &str| format!("{}@example.com", name.to_lowercase());
     for DemoUser { name, role } in company.users {

@@ -18,11 +18,12 @@ use crate::signals::StopSignals;
 use crate::terminal;
 use anyhow::Context as _;
 use banner::DemoState;
-use client::AdminClient;
+use client::{AdminClient, ApiCall};
 use demo::{ENVIRONMENT, PROJECT};
 use folder::{ADMIN_KEY_FILE, DevFolder};
 use instances::DemoInstances;
 use nodes::{NodeProcesses, Pids};
+use serde_json::json;
 use std::time::Duration;
 
 pub use args::DevArgs;
@@ -121,7 +122,7 @@ async fn make_ready(
     let url = &folder.nodes[0].url;
     // The context is stored only after a complete set-up.
     if !folder.dir.join(CONTEXT_FILE).exists() {
-        client.ensure_project(url, PROJECT).await?;
+        client.ensure(url, &ApiCall::new("POST", "/projects", json!({ "name": PROJECT }))).await?;
         if let Some(admin) = &folder.admin {
             client.ensure_admin(url, admin).await?;
         }
