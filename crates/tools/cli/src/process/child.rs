@@ -10,6 +10,7 @@ use super::spawn::Launch;
 use super::terminal::ControllingTerminal;
 use super::tree::{ProcessTree, SideCommand};
 use crate::output::note;
+use futures_util::FutureExt as _;
 use guardian_client::InstanceReporter;
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -138,15 +139,24 @@ impl Child {
                 }
                 self.tree.signal_all(Signal::KILL);
             }
-            match timeout(STOP_PAUSE, signals.next()).await {
-                // A script that ends its own group with `kill 0` does not mean the supervisor.
-                Ok(received) if received.signal != Signal::CHILD && self.tree.was_asked(received.sender) => {}
-                Ok(received) => self.handle(received),
-                Err(_) => {}
+            if let Ok(received) = timeout(STOP_PAUSE, signals.next()).await {
+                self.handle_while_stopping(received);
             }
+        }
+
+        // A request to shut down that arrived during the last look must still prevent a restart.
+        while let Some(received) = signals.next().now_or_never() {
+            self.handle_while_stopping(received);
         }
         self.take_terminal_back();
         Ok(())
+    }
+
+    fn handle_while_stopping(&mut self, received: ReceivedSignal) {
+        // A script that ends its own group with `kill 0` does not mean the supervisor.
+        if received.signal == Signal::CHILD || !self.tree.was_asked(received.sender) {
+            self.handle(received);
+        }
     }
 
     fn handle(&mut self, received: ReceivedSignal) {
