@@ -27,12 +27,12 @@ impl PlayedFleet {
     }
 
     /// Sends a report with these members. Its default revision is the present one of `web`.
-    pub async fn report(&self, id: &str, members: Value) {
-        self.report_in("default", id, members).await;
+    pub fn report(&self, id: &str, members: Value) {
+        self.report_in("default", id, members);
     }
 
-    /// Returns once every node has the report.
-    pub async fn report_in(&self, environment: &str, id: &str, members: Value) {
+    /// As [`Self::report`], in another environment.
+    pub fn report_in(&self, environment: &str, id: &str, members: Value) {
         let mut report = members;
         report["boot_id"] = "1".into();
         if report["applied_revision"].is_null() {

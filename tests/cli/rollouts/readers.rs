@@ -10,15 +10,15 @@ async fn the_wait_ends_when_the_readers_of_the_key_have_applied_it() {
     let shell = &fleet.shell;
     assert_eq!(shell.run_line("set web 2 --wait").ok(), "web has version 2.\nNo live instance reads it.");
     shell.run_line("env create eu --base default").ok();
-    fleet.report("web-1", json!({"keys": ["web"]})).await;
-    fleet.report("other", json!({"prefixes": ["db"]})).await;
-    fleet.report_in("eu", "heir", json!({"prefixes": ["we"]})).await;
+    fleet.report("web-1", json!({"keys": ["web"]}));
+    fleet.report("other", json!({"prefixes": ["db"]}));
+    fleet.report_in("eu", "heir", json!({"prefixes": ["we"]}));
 
     let mut set = Background::start(shell, "set web 3 --wait --wait-timeout 10m");
     set.prints("web has version 3.").await;
-    fleet.report("web-1", json!({"keys": ["web"]})).await;
+    fleet.report("web-1", json!({"keys": ["web"]}));
     set.prints("waiting for the readers: 1 applied, 1 pending\n").await;
-    fleet.report_in("eu", "heir", json!({"prefixes": ["we"]})).await;
+    fleet.report_in("eu", "heir", json!({"prefixes": ["we"]}));
     assert_eq!(set.end().await.ok(), "web has version 3.\nApplied by 2 instances.");
 }
 
@@ -28,12 +28,12 @@ async fn a_reader_that_rejects_the_change_is_named() {
     let shell = &fleet.shell;
     let rejects = |key| json!({"rejected": [{"key": key, "reason": HOSTILE}]});
     // These rejections are about an older version, and about another config.
-    fleet.report("web-1", rejects("web")).await;
-    fleet.report("web-2", rejects("db")).await;
+    fleet.report("web-1", rejects("web"));
+    fleet.report("web-2", rejects("db"));
     let mut set = Background::start(shell, "set web 2 --wait --wait-timeout 10m");
     set.prints("2 pending").await;
-    fleet.report("web-1", rejects("web")).await;
-    fleet.report("web-2", rejects("db")).await;
+    fleet.report("web-1", rejects("web"));
+    fleet.report("web-2", rejects("db"));
     // The same command again changes nothing, and has the same result.
     for message in [set.end().await.fails(14), shell.run_line("set web 2 --wait").fails(14)] {
         assert!(message.contains("the change was made, but 1 instance rejected it"), "{message}");
@@ -67,7 +67,7 @@ async fn every_direct_change_names_a_reader_that_does_not_answer() {
         "import all.ndjson",
         "set web 4 --emergency outage",
     ] {
-        fleet.report("mute", json!({"applied_revision": revision})).await;
+        fleet.report("mute", json!({"applied_revision": revision}));
         let message = shell.run_line(&format!("{line} --wait --wait-timeout 0")).fails(15);
         assert!(message.contains("1 instance did not answer"), "{line}: {message}");
         assert!(message.contains("mute in default: no answer"), "{line}: {message}");
@@ -78,15 +78,13 @@ async fn every_direct_change_names_a_reader_that_does_not_answer() {
 async fn the_list_says_who_runs_which_version() {
     let fleet = PlayedFleet::new().await;
     let shell = &fleet.shell;
-    fleet.report("old", json!({"labels": {"zone": "a", "tier": "web"}})).await;
+    fleet.report("old", json!({"labels": {"zone": "a", "tier": "web"}}));
     shell.run_line("set web 2").ok();
-    fleet.report("new", json!({"labels": {"zone": "a"}})).await;
-    fleet
-        .report(
-            "db-1",
-            json!({"sdk": "go/0.3.0", "keys": ["db"], "rejected": [{"key": "db", "reason": HOSTILE}]}),
-        )
-        .await;
+    fleet.report("new", json!({"labels": {"zone": "a"}}));
+    fleet.report(
+        "db-1",
+        json!({"sdk": "go/0.3.0", "keys": ["db"], "rejected": [{"key": "db", "reason": HOSTILE}]}),
+    );
 
     let list = shell.run_line("instance list --key web");
     assert!(list.err.contains("web: 1 on version 1, 1 on version 2."), "{list:?}");
@@ -117,10 +115,10 @@ async fn the_list_says_who_runs_which_version() {
 async fn a_reader_that_was_unhealthy_before_holds_the_wait_only_if_there_is_no_other() {
     let fleet = PlayedFleet::new().await;
     let shell = &fleet.shell;
-    fleet.report("sick", json!({"health": {"state": "failing", "reason": HOSTILE}})).await;
+    fleet.report("sick", json!({"health": {"state": "failing", "reason": HOSTILE}}));
     let text = "sick in default: unhealthy since before the change";
     assert!(shell.run_line("set web 2 --wait --wait-timeout 0").fails(15).contains(text));
-    fleet.report("well", json!({})).await;
+    fleet.report("well", json!({}));
     assert!(shell.run_line("set web 2 --wait").fails(0).contains(text));
     let table = shell.run_line("instance list").ok();
     assert!(table.contains(" failing ") && table.contains(&format!("unhealthy: {HARMLESS}")), "{table}");
@@ -130,7 +128,7 @@ async fn a_reader_that_was_unhealthy_before_holds_the_wait_only_if_there_is_no_o
 async fn a_seal_names_the_readers_that_may_not_read_secrets() {
     let fleet = PlayedFleet::new().await;
     fleet.shell.run_line(r#"set web {"pin":"1234"}"#).ok();
-    fleet.report("web-1", json!({})).await;
+    fleet.report("web-1", json!({}));
     let text = "lack config:secret:read, and will not get the config: default/web-1";
     assert!(fleet.shell.run_line("set web --seal /pin --dry-run").ok().contains(text));
     assert!(fleet.shell.run_line("set web --seal /pin").fails(0).contains(text));

@@ -8,8 +8,8 @@ use serde_json::json;
 /// `web-1` is in the zone a, and `web-2` in the zone b.
 async fn two_zones() -> PlayedFleet {
     let fleet = PlayedFleet::new().await;
-    fleet.report("web-1", json!({"labels": {"zone": "a"}})).await;
-    fleet.report("web-2", json!({"labels": {"zone": "b"}})).await;
+    fleet.report("web-1", json!({"labels": {"zone": "a"}}));
+    fleet.report("web-2", json!({"labels": {"zone": "b"}}));
     fleet
 }
 
@@ -26,19 +26,19 @@ async fn the_wait_follows_each_stage_to_the_end() {
     let mut set = Background::start(shell, "set web 2 --stages zone=a+manual --bake 0 --wait");
     set.prints("1 pending, 1 stable").await;
     assert!(shell.run_line("change list").ok().contains("stage 1 of 2"));
-    fleet.report("web-1", applied("a", 1)).await;
+    fleet.report("web-1", applied("a", 1));
     set.prints("stage 1 of 2: manual; 1 applied, 1 stable. ").await;
     set.prints("`guardian rollout advance 1`").await;
     assert_eq!(shell.run_line("change pause 1").ok(), "Change request 1 is paused in stage 1 of 2.");
     set.prints("`guardian rollout resume 1`").await;
     assert_eq!(shell.run_line("change resume 1").ok(), "Change request 1 is rolling out in stage 1 of 2.");
     // On a slow machine, the instances would be lost without new reports.
-    fleet.report("web-1", applied("a", 1)).await;
-    fleet.report("web-2", json!({"labels": {"zone": "b"}})).await;
+    fleet.report("web-1", applied("a", 1));
+    fleet.report("web-2", json!({"labels": {"zone": "b"}}));
     shell.run_line("change advance 1").ok();
     set.prints("; 1 applied, 1 pending. ").await;
     assert_eq!(shell.run_line("get web").ok(), "1");
-    fleet.report("web-2", applied("b", 1)).await;
+    fleet.report("web-2", applied("b", 1));
 
     let ended = set.end().await;
     assert!(!ended.err.contains('\u{1b}'), "{ended:?}");
@@ -55,7 +55,7 @@ async fn a_rejection_ends_the_wait_with_13_and_names_the_instance() {
     let mut set = Background::start(shell, "set web 2 --stages zone=a --wait -o json");
     set.prints("1 pending").await;
     let changes = json!([{"id": 1, "state": "rejected", "reason": HOSTILE}]);
-    fleet.report("web-1", json!({"labels": {"zone": "a"}, "changes": changes})).await;
+    fleet.report("web-1", json!({"labels": {"zone": "a"}, "changes": changes}));
     let ended = set.end().await;
     let request: serde_json::Value = serde_json::from_str(&ended.out).expect("one JSON value");
     assert_eq!(request["state"], "aborted");
@@ -120,10 +120,10 @@ async fn a_minimum_plan_says_what_to_type_and_survives_other_changes() {
     let message = shell.run_line("set web 2").fails(4);
     assert!(!message.contains("propose=true"), "{message}");
     let options = message.split_once("repeat the command with ").and_then(|(_, rest)| rest.split('.').next());
-    fleet.report("web-1", json!({"labels": {"zone": "a"}})).await;
+    fleet.report("web-1", json!({"labels": {"zone": "a"}}));
     let mut set = Background::start(shell, &format!("set web 2 {}", options.expect(&message)));
     set.prints("stage 1 of 2").await;
-    fleet.report("web-1", applied("a", 1)).await;
+    fleet.report("web-1", applied("a", 1));
     set.end().await.ok();
     assert_eq!(shell.run_line("get web").ok(), "2");
 
@@ -141,10 +141,10 @@ async fn a_folder_rolls_out_its_documents_after_its_schemas() {
     shell.write("config/schemas/any.json", "true");
     shell.write("config/default/web.json", "2");
     assert!(shell.run_line("apply -f config --stages 100% --wait").fails(2).contains("--yes"));
-    fleet.report("web-1", json!({"labels": {"zone": "a"}})).await;
+    fleet.report("web-1", json!({"labels": {"zone": "a"}}));
     let mut apply = Background::start(shell, "apply -f config --stages 100% --bake 0 --wait --yes");
     apply.prints("Started the rollout of change request 2.").await;
     assert_eq!(shell.run_line("schema list -o name").ok(), "any");
-    fleet.report("web-1", applied("a", 2)).await;
+    fleet.report("web-1", applied("a", 2));
     assert!(apply.end().await.ok().ends_with("Applied: 1 created, 1 updated."));
 }

@@ -83,16 +83,16 @@ async fn a_rollback_only_stops_a_rollout_which_can_be_retried_and_undone() {
 async fn an_abort_names_who_still_runs_the_change() {
     let fleet = PlayedFleet::new().await;
     let shell = &fleet.shell;
-    fleet.report("web-1", json!({"labels": {"zone": "a"}})).await;
+    fleet.report("web-1", json!({"labels": {"zone": "a"}}));
     shell.run_line("set web 2 --stages 100%").ok();
     fleet.shows(1, "1 pending").await;
-    fleet.report("web-1", applied("a", 1)).await;
+    fleet.report("web-1", applied("a", 1));
     let text = "Still running the change: web-1 in default.";
     for line in ["rollout abort 1", "change abort 1 --now"] {
         assert!(shell.run_line(line).fails(0).contains(text), "{line}");
     }
     assert!(shell.run_line("rollout show 1").ok().contains(text));
-    fleet.report("web-1", json!({"labels": {"zone": "a"}})).await;
+    fleet.report("web-1", json!({"labels": {"zone": "a"}}));
     assert!(!shell.run_line("rollout show 1").ok().contains(text));
 }
 

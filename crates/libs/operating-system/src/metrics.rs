@@ -162,7 +162,7 @@ mod tests {
                 "process_cpu_seconds_total" => {}
                 "process_max_fds" => assert!((value - expected).abs() < 1.0, "{value}, {expected}"),
                 "process_start_time_seconds" => {
-                    assert!((value - expected).abs() < 60.0, "{value}, {expected}")
+                    assert!((value - expected).abs() < 60.0, "{value}, {expected}");
                 }
                 // Other tests open files and start threads meanwhile. A wrong unit is a factor of 1024.
                 _ => assert!((0.01..100.0).contains(&(value / expected)), "{name}: {value}, {expected}"),

@@ -3,6 +3,7 @@
 use super::folder::Admin;
 use super::retry::{NodeReply, RETRY_PAUSE, send};
 use crate::cluster_files::SHARED_MACHINE_REQUEST_TIMEOUT_MS;
+use adapter_security::random_text;
 use anyhow::Context as _;
 use reqwest::{Certificate, StatusCode};
 use serde_json::{Value, json};
@@ -157,7 +158,7 @@ impl AdminClient {
             request = request.header("content-type", "application/json").body(body.clone());
         }
         if *method != "GET" {
-            request = request.header("idempotency-key", format!("dev-{:032x}", rand::random::<u128>()));
+            request = request.header("idempotency-key", format!("dev-{}", random_text()));
         }
         send(request).await
     }
