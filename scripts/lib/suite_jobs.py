@@ -37,7 +37,7 @@ PROGRAM_SECONDS = {
     "tests.test.cli": 400,
     CLUSTER: 400,
     "tests.test.api": 200,
-    RELEASED: 150,
+    RELEASED: 300,
     "sql.test.stores": 120,
     "http.test.http": 120,
     "domain.lib.domain": 80,
@@ -60,7 +60,7 @@ class Program:
     folder: Path
 
     def job(self, slots: int, name: str = "", arguments: Sequence[str] = (), must_run: Sequence[str] = ()) -> Job:
-        threads = max(2, slots * 2 // 3 if self.name in END_TO_END else slots // 3)
+        threads = max(2, slots * 3 // 4 if self.name in END_TO_END else slots // 2)
         return Job(
             name or self.name,
             [self.file, "-Zunstable-options", "--report-time", f"--test-threads={threads}", *arguments],
@@ -88,12 +88,12 @@ def read_programs(messages: Path) -> dict[str, Program]:
     return programs
 
 
-def shell(name: str, line: str, seconds: int, load: Load = Load.SHARED) -> Job:
-    return Job(name, ["bash", "-euo", "pipefail", "-c", line], seconds, load=load)
+def shell(name: str, line: str, seconds: int, load: Load = Load.SHARED, slots: int = 1) -> Job:
+    return Job(name, ["bash", "-euo", "pipefail", "-c", line], seconds, slots, load)
 
 
 def sdk(language: str, seconds: int) -> Job:
-    return shell(f"sdk {language}", f"scripts/sdks {language}", seconds)
+    return shell(f"sdk {language}", f"scripts/sdks {language}", seconds, slots=2)
 
 
 def quick_jobs(programs: dict[str, Program], slots: int) -> list[Job]:
@@ -109,6 +109,7 @@ def quick_jobs(programs: dict[str, Program], slots: int) -> list[Job]:
 
 def rest_jobs(programs: dict[str, Program], slots: int, logs: Path) -> list[Job]:
     skip_main = ["--exact", *(f"--skip={test}" for test in MAIN_CLUSTER_TESTS)]
+    schema_tests = programs["schema.lib.adapter_schema"]
     schema_suite = "tests::suite::the_official_suite_passes_except_for_the_listed_cases"
     faults = "scripts/faults --slice ci --seed 1"
     if os.geteuid() != 0:
@@ -116,8 +117,8 @@ def rest_jobs(programs: dict[str, Program], slots: int, logs: Path) -> list[Job]
     return [
         programs[CLUSTER].job(slots, arguments=skip_main),
         *(program.job(slots) for name, program in programs.items() if not program.is_quick() and name != CLUSTER),
-        programs["schema.lib.adapter_schema"].job(slots, "JSON Schema suite", ["--ignored", schema_suite], [schema_suite]),
-        shell("console rest", "scripts/console rest", 600),
+        schema_tests.job(slots, "JSON Schema suite", ["--ignored", schema_suite], [schema_suite]),
+        shell("console rest", "scripts/console rest", 600, slots=2),
         sdk("rust", 100),
         sdk("go", 150),
         sdk("node", 150),
@@ -130,9 +131,10 @@ def rest_jobs(programs: dict[str, Program], slots: int, logs: Path) -> list[Job]
 
 def computing_jobs(logs: Path) -> list[Job]:
     clippy = "cargo clippy --locked --workspace --all-targets --message-format json-render-diagnostics -- -D warnings"
+    sim = "target/debug/sim"
     lines = [
         ("clippy", f"{clippy} >'{logs}/lints.json'", 500),
-        ("simulation", "target/debug/sim cover --jobs 1", 600),
+        ("simulation", f"{sim} twice --count 1 && {sim} many --from 2 --count 2 --jobs 1", 600),
         ("fleet simulation", "target/debug/fleet-sim fixed --jobs 1", 250),
         ("console check", "scripts/console check", 200),
         ("lints of the SDKs", "scripts/sdks lint", 100),

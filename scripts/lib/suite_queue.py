@@ -12,8 +12,8 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from pathlib import Path
 
-# Most tests wait for a process more than they compute.
-SLOTS_PER_CORE = 3
+# Two tests keep a core busy. More only slow each other down, until a node misses one of its own time limits.
+SLOTS_PER_CORE = 2
 # Only ends a job that hangs.
 JOB_SECONDS_MAX = 3600
 STOP_SECONDS_MAX = 10
