@@ -131,10 +131,9 @@ def rest_jobs(programs: dict[str, Program], slots: int, logs: Path) -> list[Job]
 
 def computing_jobs(logs: Path) -> list[Job]:
     clippy = "cargo clippy --locked --workspace --all-targets --message-format json-render-diagnostics -- -D warnings"
-    sim = "target/debug/sim"
     lines = [
         ("clippy", f"{clippy} >'{logs}/lints.json'", 500),
-        ("simulation", f"{sim} twice --count 1 && {sim} many --from 2 --count 2 --jobs 1", 600),
+        ("simulation", "target/debug/sim cover --jobs 1", 600),
         ("fleet simulation", "target/debug/fleet-sim fixed --jobs 1", 250),
         ("console check", "scripts/console check", 200),
         ("lints of the SDKs", "scripts/sdks lint", 100),

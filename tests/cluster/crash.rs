@@ -4,14 +4,10 @@
 use serde_json::json;
 use std::time::Duration;
 use testkit::{Project, TestCluster, until};
-use tokio::time::Instant;
 
 /// The message that a follower logs before it starts an early election.
 const STARTED: &str = "the leader's process has exited";
 const DEADLINE: Duration = Duration::from_secs(30);
-const ATTEMPTS_WITHIN: Duration = Duration::from_mins(1);
-/// The timeout of a write. After it, the node reports an unknown outcome.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 
 fn elections(cluster: &TestCluster) -> usize {
     (0..cluster.size()).map(|at| cluster.node(at).log_text().matches(STARTED).count()).sum()
@@ -49,28 +45,4 @@ async fn a_killed_leader_is_replaced_at_once() {
     cluster.restart(next).await;
     let config = project.through(cluster.client(survivor)).read("a").await;
     assert_eq!(config["content"], json!(1));
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn requests_do_not_wait_for_a_vanished_leader_after_the_election() {
-    let cluster = TestCluster::for_failover().await;
-    let project = Project::create(cluster.client(0)).await;
-    project.create_config("a", &json!(0)).await;
-    let config = project.config("a");
-    // A node that waits for the vanished leader never responds before its timeout. A correct node can be that late on
-    // a slow machine, so the test tries again with the next leader.
-    until("requests end before their timeout", ATTEMPTS_WITHIN, async || {
-        let leader = cluster.leader().await;
-        let follower = cluster.client((leader + 1) % cluster.size());
-        cluster.pause(leader);
-        let began = Instant::now();
-        let write = follower.put(&config).if_any().json(&json!({ "content": 1 })).send();
-        let (read, write) = tokio::join!(follower.get(&config).send(), write);
-        let is_early = began.elapsed() < WRITE_TIMEOUT;
-        cluster.resume(leader);
-        cluster.ready(leader).await;
-        // The read is repeated at the new leader.
-        (is_early && read.status == 200 && matches!(write.status, 200 | 504)).then_some(())
-    })
-    .await;
 }

@@ -24,7 +24,7 @@ const HEAL_MS: u64 = 30_000;
 /// Maximum time until the leader applies a request that is due, in virtual milliseconds. After a refusal, for example
 /// by a freeze that has just begun, it waits 30 seconds.
 const SCHEDULE_MS: u64 = 40_000;
-/// Maximum time after that until all rollouts have ended and their readers have caught up, in virtual milliseconds.
+/// Maximum time after that until all rollouts have ended, and for each half of the drill, in virtual milliseconds.
 const ROLLOUTS_MS: u64 = 60_000;
 /// Maximum time to read every version that the clients made, in virtual milliseconds.
 const READ_MS: u64 = 90_000;
@@ -138,7 +138,9 @@ impl Driver<'_> {
 
     /// Checks that the cluster ends every rollout, and that all readers get there.
     fn await_rollouts(&mut self) {
-        if self.until(ROLLOUTS_MS, false, |driver| driver.rollouts.is_done.get()) {
+        let is_ready =
+            |driver: &Self| driver.rollouts.awaits_drill.get() && driver.nemesis.leader().is_some();
+        if self.until(ROLLOUTS_MS, false, is_ready) && self.drill() {
             self.trace.line(format_args!("all rollouts have ended"));
         } else if self.trace.violations.is_empty() {
             let rolling = self.rollouts.rolling();
@@ -146,6 +148,18 @@ impl Driver<'_> {
                 "rollouts or their readers had not finished after {ROLLOUTS_MS} ms; still rolling: {rolling:?}"
             ));
         }
+    }
+
+    /// Lets the operator of rollouts play its drill; returns whether that has ended in time.
+    fn drill(&mut self) -> bool {
+        self.trace.line(format_args!("the drill begins"));
+        self.rollouts.drill_leader.set(self.nemesis.leader());
+        if !self.until(ROLLOUTS_MS, false, |driver| driver.rollouts.awaits_kills.get()) {
+            return false;
+        }
+
+        self.nemesis.complete_step_kills();
+        self.until(ROLLOUTS_MS, false, |driver| driver.rollouts.is_done.get() && driver.nemesis.all_up())
     }
 
     /// Advances time until the condition holds, at most `longest_ms`; returns whether it holds.

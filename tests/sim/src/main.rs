@@ -52,10 +52,8 @@ enum Command {
     Many(many::ManyArgs),
     /// Runs each seed twice and compares the traces byte by byte. A violation is a failure too.
     Twice(many::ManyArgs),
-    /// Runs the seeds of `seeds.txt`, the first one twice, and further seeds until every situation has occurred.
+    /// Runs the seeds of CI, the first one twice. Fails unless every situation occurs.
     Cover(coverage::CoverArgs),
-    /// Writes the fewest seeds that together reach every situation to `seeds.txt`.
-    Choose(coverage::ChooseArgs),
     /// Activates each planted fault (a deliberate bug) in turn and prints the seed that detects it.
     Mutants(many::MutantArgs),
 }
@@ -90,7 +88,6 @@ fn main() -> anyhow::Result<ExitCode> {
         Command::Many(args) => many::many(&args),
         Command::Twice(args) => many::twice(&args),
         Command::Cover(args) => coverage::cover(&args),
-        Command::Choose(args) => coverage::choose(&args),
         Command::Mutants(args) => many::mutants(&args),
     }
 }

@@ -12,7 +12,7 @@ use std::process::{Child, Command, ExitCode, Stdio};
 /// The default duration of faults in a run, in virtual seconds.
 pub const SECONDS: u64 = 30;
 /// In so many runs of that duration, every situation must occur.
-pub const COVERAGE_SEEDS: u64 = 20;
+const COVERAGE_SEEDS: u64 = 20;
 
 #[derive(Args, Debug)]
 pub struct ManyArgs {
@@ -63,11 +63,6 @@ pub struct RunResult {
 }
 
 impl RunResult {
-    /// Grows with the CPU time of the run, but is the same on every machine.
-    pub fn cost(&self) -> u64 {
-        ["nodes", "virtual_ms"].iter().filter_map(|name| self.report[name].as_u64()).product()
-    }
-
     fn print_failure(&self, seconds: u64) -> anyhow::Result<()> {
         out(format_args!("seed {} failed:\n{}", self.seed, self.errors.trim_end()))?;
         out(format_args!("  repeat with: scripts/sim run --seed {} --seconds {seconds}", self.seed))
@@ -127,12 +122,12 @@ fn for_each(
     Ok(())
 }
 
-/// Runs seeds without a planted fault while `each` returns true, and prints their failures.
+/// Runs seeds without a planted fault, and prints their failures.
 pub fn run_all(
     seeds: impl Iterator<Item = u64>,
     jobs: usize,
     seconds: u64,
-    mut each: impl FnMut(RunResult) -> bool,
+    mut each: impl FnMut(&RunResult),
 ) -> anyhow::Result<()> {
     for_each(
         seeds,
@@ -142,7 +137,8 @@ pub fn run_all(
             if !ended.good {
                 ended.print_failure(seconds)?;
             }
-            Ok(each(ended))
+            each(&ended);
+            Ok(true)
         },
     )
 }
@@ -153,10 +149,7 @@ pub fn out(line: std::fmt::Arguments<'_>) -> anyhow::Result<()> {
 
 pub fn many(args: &ManyArgs) -> anyhow::Result<ExitCode> {
     let mut sums = Sums::default();
-    run_all(args.from..args.from + args.count, args.jobs, args.seconds, |ended| {
-        sums.add(&ended);
-        true
-    })?;
+    run_all(args.from..args.from + args.count, args.jobs, args.seconds, |ended| sums.add(ended))?;
 
     if let Some(path) = &args.report {
         std::fs::write(path, sums.to_json().to_string())?;

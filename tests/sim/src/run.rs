@@ -86,8 +86,7 @@ pub fn run(options: &Options, dir: &Path) -> anyhow::Result<Report> {
         let playing = play(number, stage.clone(), recorder.clone(), callers.clone(), own);
         let own = StdRng::seed_from_u64(random.random());
         let layering = play_layers(number, stage.clone(), callers.clone(), own);
-        let own = StdRng::seed_from_u64(options.seed ^ u64::from(u32::MAX));
-        let rolling = Box::pin(play_rollouts(rollouts.clone(), callers.clone(), own)).map(Ok);
+        let rolling = Box::pin(play_rollouts(rollouts.clone(), callers.clone(), options.seed)).map(Ok);
         let playing = async move {
             match number {
                 0 => try_join3(playing, layering, rolling).await.map(|_| ()),

@@ -36,12 +36,12 @@ impl Sums {
         }
     }
 
-    pub fn is_good(&self) -> bool {
+    fn is_good(&self) -> bool {
         self.bad.is_empty()
     }
 
     /// The situations of protected environments, rollouts and secrets that never occurred.
-    pub fn missed(&self) -> Vec<&str> {
+    fn missed(&self) -> Vec<&str> {
         let secrets = self
             .numbers
             .iter()

@@ -128,7 +128,7 @@ impl Nemesis {
         self.kill_unanswered(sim, trace);
         self.cut_flushes(sim, trace);
         self.end_race(trace);
-        if inject {
+        if inject || self.step_kills.are_certain {
             self.kill_at_step(sim, trace);
         }
         if inject && trace.now_ms >= self.next_race_ms {
@@ -274,7 +274,7 @@ impl Nemesis {
     }
 
     /// The current leader, if any machine knows it.
-    fn leader(&self) -> Option<usize> {
+    pub fn leader(&self) -> Option<usize> {
         let leads = |machine: &&Arc<Machine>| machine.node().is_some_and(|node| node.stats().leads());
         self.machines.iter().filter(leads).max_by_key(|machine| term(machine)).map(|machine| machine.number)
     }

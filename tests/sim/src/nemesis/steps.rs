@@ -29,9 +29,11 @@ pub const STEP_KILLS: [&str; 5] = [
     "kill-at-rollout-abort",
 ];
 
-/// The state of these kills. A run has at most one for each kind of step, so that the cluster also gets work done.
+/// The state of these kills. A run has one for each kind of step, so that the cluster also gets work done.
 #[derive(Default)]
 pub(super) struct StepKills {
+    /// Whether each kill that is left takes its next occasion.
+    pub(super) are_certain: bool,
     done: Vec<&'static str>,
     /// The next log index to look at.
     index: u64,
@@ -40,6 +42,12 @@ pub(super) struct StepKills {
 }
 
 impl Nemesis {
+    /// From now on, kills the leader at the next step of each kind that has had no kill yet.
+    pub fn complete_step_kills(&mut self) {
+        self.step_kills.are_certain = true;
+        self.step_kills.due = None;
+    }
+
     pub(super) fn kill_at_step(&mut self, sim: &mut Sim<'_>, trace: &mut Trace) {
         if self.step_kills.due.is_none() {
             self.step_kills.due = self.find_step(trace.now_ms);
@@ -49,6 +57,8 @@ impl Nemesis {
         };
         if self.leader() == Some(at) {
             self.step_kills.done.push(name);
+            // The next leader's log may be shorter.
+            self.step_kills.index = 0;
             trace.count(name, format_args!("{}", self.machines[at].host()));
             let outage = self.random.random_range(AWAY_MS);
             self.crash(sim, trace, at, Crash::Kill, outage);
@@ -65,7 +75,8 @@ impl Nemesis {
         self.step_kills.index = machine.disks.log.last_index() + 1;
         let (name, chance) =
             entries.iter().filter_map(kill_at).find(|(name, _)| !self.step_kills.done.contains(name))?;
-        self.random.random_bool(chance).then(|| (now_ms + self.random.random_range(DELAY_MS), leader, name))
+        let is_taken = self.step_kills.are_certain || self.random.random_bool(chance);
+        is_taken.then(|| (now_ms + self.random.random_range(DELAY_MS), leader, name))
     }
 }
 

@@ -2,6 +2,7 @@
 //! [`ReviewModel`].
 
 mod client;
+mod drill;
 mod stories;
 mod users;
 

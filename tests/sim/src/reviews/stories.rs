@@ -19,7 +19,7 @@ const CLIENTS: usize = 2;
 /// Pause between two sequences of a client, in milliseconds. Each sequence costs much CPU time.
 const PACE_MS: Range<u64> = 300..1400;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
-const EDITOR: Sender = Sender::User("dan");
+pub(super) const EDITOR: Sender = Sender::User("dan");
 const SENDERS: [Sender; 6] =
     [Sender::Key, Sender::Key, Sender::User("ann"), Sender::User("bob"), Sender::User("cat"), EDITOR];
 const ENVIRONMENTS: [&str; 8] = ["base", "base", "staging", "prod", "prod", "solo", "solo", "default"];
@@ -27,12 +27,13 @@ const PROTECTED: [&str; 2] = ["prod", "solo"];
 const KEYS: u64 = 8;
 /// Above this number of requests that may be open, clients end the oldest. A project may have 100.
 const LEFTOVERS_MAX: usize = 8;
-const UNSCHEDULED: ReviewRoute = ReviewRoute::Propose { not_before: None, not_after: None };
+pub(super) const UNSCHEDULED: ReviewRoute = ReviewRoute::Propose { not_before: None, not_after: None };
 /// A time that has passed on every clock, and a freeze that is in force on every clock.
 const PAST_MS: i64 = BEGIN_MS - SKEW_MS;
-const ALWAYS: FreezeSpan = FreezeSpan { from: PAST_MS, until: BEGIN_MS + 24 * SKEW_MS };
+pub(super) const ALWAYS: FreezeSpan = FreezeSpan { from: PAST_MS, until: BEGIN_MS + 24 * SKEW_MS };
 
-/// Prepares the project and runs its clients until the faults end. Then leaves an approved request to the leader.
+/// Prepares the project and runs its clients until the faults end. Then plays the drill, and leaves an approved
+/// request to the leader.
 pub async fn play_reviews(stage: Rc<Stage>, callers: Vec<SimCaller>, mut random: StdRng) {
     let reviews = &*stage.reviews;
     let clients =
@@ -47,6 +48,12 @@ pub async fn play_reviews(stage: Rc<Stage>, callers: Vec<SimCaller>, mut random:
         sleep(POLL_INTERVAL).await;
     }
     join_all(clients.iter().map(ReviewClient::play)).await;
+
+    while stage.playing.get() {
+        sleep(POLL_INTERVAL).await;
+    }
+    Box::pin(clients[0].drill()).await;
+
     while clients[0].schedule_last().await.is_none() {
         sleep(POLL_INTERVAL).await;
     }
@@ -95,11 +102,7 @@ impl ReviewClient<'_> {
     async fn race(&self) -> Option<()> {
         let wish = Wish::Put(vec![("solo", self.layer().1)]);
         let request = self.propose(self.pick(&SENDERS), &wish, UNSCHEDULED).await?;
-        for user in REVIEW_ADMINS {
-            if self.approve(Sender::User(user), &request).await? {
-                break;
-            }
-        }
+        self.approve_fully(&request).await?;
         self.apply_twice(request.id).await;
         Some(())
     }
@@ -202,7 +205,7 @@ impl ReviewClient<'_> {
         self.read("solo").await
     }
 
-    async fn protect(&self, environment: &'static str, route: ReviewRoute) -> Option<()> {
+    pub(super) async fn protect(&self, environment: &'static str, route: ReviewRoute) -> Option<()> {
         let wish = Wish::Policy(environment, Some(rules(self.pick(&[1, 2]))));
         self.change(Sender::Key, &wish, route).await.map(drop)
     }
@@ -232,7 +235,7 @@ impl ReviewClient<'_> {
         if self.chance(40) { self.apply_twice(id).await } else { self.apply(self.pick(&SENDERS), id).await }
     }
 
-    async fn apply_twice(&self, id: u64) {
+    pub(super) async fn apply_twice(&self, id: u64) {
         self.count(ReviewCase::ApplyRaced);
         join(self.apply(Sender::Key, id), self.apply(Sender::Key, id)).await;
     }
@@ -261,6 +264,6 @@ impl ReviewClient<'_> {
     }
 }
 
-fn rules(approvals: usize) -> ReviewRules {
+pub(super) fn rules(approvals: usize) -> ReviewRules {
     ReviewRules { approvals, freezes: Vec::new() }
 }

@@ -31,6 +31,12 @@ pub struct RolloutBoard {
     /// The instances that have reported since then, and those that have connected their watch to a member.
     pub(super) heard: RefCell<BTreeSet<String>>,
     pub(super) connected: RefCell<BTreeSet<String>>,
+    /// Whether all rollouts before the drill have ended.
+    pub awaits_drill: Cell<bool>,
+    /// The machine that leads when the drill begins. The driver sets it.
+    pub drill_leader: Cell<Option<usize>>,
+    /// Whether the drill has reached the steps at which the leader is killed.
+    pub awaits_kills: Cell<bool>,
     /// The revision that every watcher must reach, once all rollouts have ended.
     pub(super) last_revision: Cell<Option<u64>>,
     pub is_done: Cell<bool>,

@@ -58,6 +58,10 @@ impl CaseCounts {
         *self.0.borrow_mut().entry(case).or_default() += 1;
     }
 
+    pub fn has(&self, case: RolloutCase) -> bool {
+        self.0.borrow().contains_key(&case)
+    }
+
     /// The counts by name, with those that are 0.
     pub fn named(&self) -> BTreeMap<&'static str, u64> {
         let counts = self.0.borrow();

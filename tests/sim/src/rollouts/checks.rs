@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 /// On a healthy cluster, the time from a step to the watches that it concerns, in virtual milliseconds. It is shorter
 /// than the heartbeat, which wakes every watch.
-const PROMPT_MS: u64 = 200;
+pub(super) const PROMPT_MS: u64 = 200;
 
 /// Returns the violations. The board must have observed all `entries`.
 pub fn check_rollouts(board: &RolloutBoard, entries: &[AuditEntry]) -> Vec<String> {

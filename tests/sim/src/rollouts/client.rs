@@ -71,6 +71,10 @@ impl FleetClient {
         self.node.set(self.random.borrow_mut().random_range(0..self.callers.len()));
     }
 
+    pub(super) fn turn_to(&self, machine: usize) {
+        self.node.set(machine);
+    }
+
     /// The present node. After the faults it is a member, because a removed node still serves its old state.
     pub(super) fn caller(&self) -> &SimCaller {
         if let Some(members) = self.board.members.get().filter(|members| !members.contains(&self.node.get()))
@@ -194,16 +198,27 @@ impl FleetClient {
             SightSource::Get(slot.key),
             SightSource::Get(slot.companion().key),
         ]);
+        let consistency = self.pick(&["stale", "stale", "linearizable"]);
+
+        self.roam();
+        self.read_here(reader, source, consistency).await
+    }
+
+    /// Reads from the present node, and records the result.
+    pub(super) async fn read_here(
+        &self,
+        reader: &Rc<SimReader>,
+        source: SightSource,
+        consistency: &str,
+    ) -> Option<()> {
         let resource = match source {
             SightSource::Get(key) => format!("/{key}?"),
             SightSource::List | SightSource::Watch | SightSource::WatchEvent { .. } => {
                 format!("?include=content&prefix={}&", reader.prefix)
             }
         };
-        let consistency = self.pick(&["stale", "stale", "linearizable"]);
         let configs =
             format!("environments/{}/configs{resource}consistency={consistency}", reader.environment);
-        self.roam();
         let answer = self.attempt(introduced(reader, Request::new("GET", path(&configs)))).await?;
         // A refusal names no revision.
         let revision = answer.revision().filter(|_| answer.status == 200)?;

@@ -6,6 +6,7 @@ mod cases;
 mod checks;
 mod client;
 mod cohort;
+mod drill;
 mod instance;
 mod metrics;
 mod model;

@@ -100,6 +100,7 @@ pub struct RolloutIntent {
     pub edits: LayerEdits,
     /// The last one is everyone.
     pub stages: Vec<StageIntent>,
+    pub timeout_seconds: u64,
     pub flaw: Option<Flaw>,
     pub waives: bool,
     /// Whether it runs after the faults, when the leader knows all its readers.

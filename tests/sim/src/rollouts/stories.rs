@@ -2,6 +2,7 @@
 
 use super::board::{RolloutBoard, now_ms};
 use super::cases::RolloutCase;
+use super::checks::PROMPT_MS;
 use super::client::{FleetClient, action, delete_contract, post, put_contract, until};
 use super::instance::readers;
 use super::metrics::SERVER;
@@ -13,6 +14,7 @@ use crate::client::SimCaller;
 use domain::Actor;
 use futures::future::{join, join_all, join3};
 use proof::{Request, Response};
+use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use std::ops::Range;
@@ -33,17 +35,27 @@ const EXCHANGE_MS: u64 = 2000;
 /// Its keep-alive ends it within 10 s, of which 2 s have passed when the cluster counts as settled.
 const RECONNECTION: std::time::Duration = std::time::Duration::from_secs(9);
 /// A bake or a deadline that no run reaches.
-const NEVER_SECONDS: u64 = 600;
-const EMERGENCY: &str = "?emergency=outage";
+pub(super) const NEVER_SECONDS: u64 = 600;
+pub(super) const EMERGENCY: &str = "?emergency=outage";
+
+/// A change of what a rollout has locked, or a contract that its candidate may break.
+#[derive(Clone, Copy)]
+pub(super) enum Disturbance {
+    Write,
+    Schema,
+    Contract,
+}
 
 /// Prepares the project, and runs its readers and operators until all rollouts have ended.
-pub async fn play_rollouts(board: Rc<RolloutBoard>, callers: Vec<SimCaller>, random: StdRng) {
+pub async fn play_rollouts(board: Rc<RolloutBoard>, callers: Vec<SimCaller>, seed: u64) {
+    let random = StdRng::seed_from_u64(seed ^ u64::from(u32::MAX));
     let operator = FleetClient::new(board.clone(), callers, random);
     let secrets = operator.prepare().await;
     board.secrets.get_or_init(|| secrets);
     let readers: Vec<_> = readers(&operator).into_iter().map(tokio::task::spawn_local).collect();
     until(|| board.is_playing.get()).await;
-    let silent = operator.pick(&[Flaw::Hanging, Flaw::Mute]);
+
+    let silent = if seed.is_multiple_of(2) { Flaw::Hanging } else { Flaw::Mute };
     let [a, b, c, racer] = [(); 4].map(|()| operator.fork());
     let web = async {
         let reconnected = async {
@@ -56,6 +68,13 @@ pub async fn play_rollouts(board: Rc<RolloutBoard>, callers: Vec<SimCaller>, ran
     };
     let job = c.direct(ROLLED[2], &[Flaw::RejectedLater, Flaw::Crashing]);
     join3(Box::pin(web), Box::pin(job), Box::pin(racer.race_contracts())).await;
+
+    // The last step on the healthy cluster must reach the watches before the next fault.
+    operator.pause(PROMPT_MS..PROMPT_MS + 1).await;
+    board.awaits_drill.set(true);
+    until(|| board.drill_leader.get().is_some()).await;
+    Box::pin(operator.drill(board.drill_leader.get().expect("the drill has begun"))).await;
+
     board.last_revision.set(Some(board.revision()));
     for ended in join_all(readers).await {
         ended.expect("no reader panics");
@@ -133,12 +152,32 @@ impl FleetClient {
             edits.insert(slot.companion(), self.chance(55).then_some(content));
         }
         let waives = is_high && self.chance(45);
-        let intent = RolloutIntent { edits, stages: self.stages(flaw, is_calm), flaw, waives, is_calm };
+        // Only silence may end at the deadline: the cluster must notice each other flaw.
+        let timeout_seconds = match flaw {
+            Some(Flaw::Hanging | Flaw::Mute) => 3,
+            None if !is_calm => 5,
+            _ => NEVER_SECONDS,
+        };
+        let stages = self.stages(flaw, is_calm);
+        let intent = RolloutIntent { edits, stages, timeout_seconds, flaw, waives, is_calm };
+        let number = self.propose(slot, label, intent).await?;
+
+        let rival = match self.within(0..100) {
+            0..35 if is_high => Some(put_contract(slot)),
+            35..60 if is_high => Some(self.schema_version(slot, NARROW)),
+            60..70 if !is_calm => Some(self.write(slot, Some(LOW), "")),
+            _ => None,
+        };
+        self.apply(number, rival).await
+    }
+
+    /// Returns the number of the request, unless it is refused.
+    pub(super) async fn propose(&self, slot: LayerSlot, label: String, intent: RolloutIntent) -> Option<u64> {
         let body = json!({
             "operations": self.operations(&intent.edits),
             "message": label,
             "plan": self.plan(&intent, &label),
-            "waive": Vec::from_iter(waives.then_some(CONSUMER)),
+            "waive": Vec::from_iter(intent.waives.then_some(CONSUMER)),
         });
         self.board.log.borrow_mut().intents.insert(label.clone(), intent);
         let proposed = self.send(post("changes", body).header("idempotency-key", label)).await;
@@ -146,12 +185,11 @@ impl FleetClient {
             self.make_way(slot, &proposed).await;
             return None;
         };
-        let rival = match self.within(0..100) {
-            0..35 if is_high => Some(put_contract(slot)),
-            35..60 if is_high => Some(self.schema_version(slot, NARROW)),
-            60..70 if !is_calm => Some(self.write(slot, Some(LOW), "")),
-            _ => None,
-        };
+        Some(number)
+    }
+
+    /// Applies a request while another client sends `rival`. Returns its number if its rollout has started.
+    pub(super) async fn apply(&self, number: u64, rival: Option<Request>) -> Option<u64> {
         let other = self.fork();
         let racing = async { other.race(rival?).await };
         if join(self.send(action(number, "apply")), racing).await.0.status == 200 {
@@ -200,19 +238,14 @@ impl FleetClient {
         stages
     }
 
-    /// Only silence may end at the deadline: the cluster must notice each other flaw.
     fn plan(&self, intent: &RolloutIntent, label: &str) -> Value {
         let stages = intent.stages.iter().map(|stage| {
             let selector = stage.zone.map_or_else(|| json!({}), |zone| json!({ "zone": zone }));
             json!({ "percent": stage.percent, "selector": selector, "bake_seconds": stage.bake_seconds,
                 "manual": stage.is_manual })
         });
-        let timeout_seconds = match intent.flaw {
-            Some(Flaw::Hanging | Flaw::Mute) => 3,
-            None if !intent.is_calm => 5,
-            _ => NEVER_SECONDS,
-        };
-        let mut plan = json!({ "stages": stages.collect::<Vec<_>>(), "timeout_seconds": timeout_seconds });
+        let mut plan =
+            json!({ "stages": stages.collect::<Vec<_>>(), "timeout_seconds": intent.timeout_seconds });
         if intent.flaw == Some(Flaw::Erring) || self.chance(20) {
             let check = json!({ "name": "errors", "server": SERVER, "query": label, "max": 0.5, "interval_seconds": 1 });
             plan["checks"] = json!([check]);
@@ -239,48 +272,69 @@ impl FleetClient {
         self.attempt(request).await;
     }
 
-    /// Tries to change what a rollout has locked, or to register a contract that its candidate may break.
     async fn disturb(&self, slot: LayerSlot) {
-        let near = self.pick(&[slot, slot, LayerSlot { environment: BASE, ..slot }]);
-        let (request, code, case) = match self.within(0..100) {
-            0..50 => {
-                (self.write(near, Some(LOW), ""), "rollout_in_progress", RolloutCase::RefusedLockedWrite)
-            }
-            50..75 => {
-                (self.schema_version(slot, NARROW), "rollout_in_progress", RolloutCase::RefusedLockedSchema)
-            }
-            _ => (put_contract(slot), "contract_violated", RolloutCase::RefusedContract),
+        let disturbance = match self.within(0..100) {
+            0..50 => Disturbance::Write,
+            50..75 => Disturbance::Schema,
+            _ => Disturbance::Contract,
         };
+
         self.roam();
-        if self.attempt(request).await.is_some_and(|answer| answer.code() == Some(code)) {
-            self.board.cases.count(case);
+        if let Some(answer) = self.attempt(self.disturbing_request(disturbance, slot)).await {
+            self.count_refusal(disturbance, &answer);
+        }
+    }
+
+    pub(super) fn disturbing_request(&self, disturbance: Disturbance, slot: LayerSlot) -> Request {
+        match disturbance {
+            Disturbance::Write => {
+                let near = self.pick(&[slot, slot, LayerSlot { environment: BASE, ..slot }]);
+                self.write(near, Some(LOW), "")
+            }
+            Disturbance::Schema => self.schema_version(slot, NARROW),
+            Disturbance::Contract => put_contract(slot),
+        }
+    }
+
+    pub(super) fn count_refusal(&self, disturbance: Disturbance, answer: &Response) {
+        let case = match (disturbance, answer.code()) {
+            (Disturbance::Write, Some("rollout_in_progress")) => RolloutCase::RefusedLockedWrite,
+            (Disturbance::Schema, Some("rollout_in_progress")) => RolloutCase::RefusedLockedSchema,
+            (Disturbance::Contract, Some("contract_violated")) => RolloutCase::RefusedContract,
+            _ => return,
+        };
+        self.board.cases.count(case);
+    }
+
+    async fn race_contracts(&self) {
+        let other = self.fork();
+        while !self.board.is_settled() {
+            self.race_contract(self.pick(&RACED), &other).await;
+            self.pause(RACE_PAUSE_MS).await;
         }
     }
 
     /// Registers a contract and breaks it at the same moment. Each is valid alone, so exactly one must be refused.
-    async fn race_contracts(&self) {
-        let other = self.fork();
-        while !self.board.is_settled() {
-            let slot = self.pick(&RACED);
-            self.send(self.write(slot, Some(LOW), "")).await;
-            self.send(delete_contract(slot)).await;
-            let write = self.write(slot, self.chance(80).then_some(HIGH), "");
-            let writing = async {
-                self.pause(WRITE_DELAY_MS).await;
-                self.race(write).await
-            };
-            let (written, registered) = join(writing, other.race(put_contract(slot))).await;
-            let is_refused =
-                |answer: Option<Response>| answer.is_some_and(|one| one.code() == Some("contract_violated"));
-            if is_refused(registered) {
-                self.board.cases.count(RolloutCase::RaceWonByWrite);
-            } else if is_refused(written) {
-                self.board.cases.count(RolloutCase::RaceWonByContract);
-                if self.chance(50) {
-                    self.attempt(self.write(slot, Some(HIGH), EMERGENCY)).await;
-                }
+    pub(super) async fn race_contract(&self, slot: LayerSlot, other: &Self) {
+        self.send(self.write(slot, Some(LOW), "")).await;
+        self.send(delete_contract(slot)).await;
+
+        let write = self.write(slot, self.chance(80).then_some(HIGH), "");
+        let writing = async {
+            self.pause(WRITE_DELAY_MS).await;
+            self.race(write).await
+        };
+        let (written, registered) = join(writing, other.race(put_contract(slot))).await;
+
+        let is_refused =
+            |answer: Option<Response>| answer.is_some_and(|one| one.code() == Some("contract_violated"));
+        if is_refused(registered) {
+            self.board.cases.count(RolloutCase::RaceWonByWrite);
+        } else if is_refused(written) {
+            self.board.cases.count(RolloutCase::RaceWonByContract);
+            if self.chance(50) {
+                self.attempt(self.write(slot, Some(HIGH), EMERGENCY)).await;
             }
-            self.pause(RACE_PAUSE_MS).await;
         }
     }
 
