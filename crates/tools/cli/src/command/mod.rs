@@ -380,8 +380,10 @@ impl FromArgMatches for ClientCommand {
 
 impl Subcommand for ClientCommand {
     fn augment_subcommands(program: clap::Command) -> clap::Command {
-        let own = CommandTree::augment_subcommands(clap::Command::new("guardian"));
-        program.subcommands(own.get_subcommands().cloned().map(with_options))
+        // Every start of the program builds all commands. Only the chosen one needs the common options.
+        CommandTree::augment_subcommands(program).mut_subcommands(|command| {
+            if Self::has_subcommand(command.get_name()) { command.defer(with_options) } else { command }
+        })
     }
 
     fn augment_subcommands_for_update(program: clap::Command) -> clap::Command {
