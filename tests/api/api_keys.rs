@@ -2,7 +2,7 @@
 
 use crate::fixture::{cluster, everywhere, project};
 use serde_json::{Value, json};
-use testkit::{Project, TestClient};
+use testkit::{Options, Project, TestClient, TestCluster};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
@@ -155,7 +155,9 @@ async fn a_rotation_replaces_the_secret() {
 
 #[tokio::test]
 async fn a_request_that_began_before_a_rotation_cannot_create_a_key() {
-    let project = project().await;
+    // The node must still wait for the body when the rotation has ended.
+    let node = TestCluster::with(Options { nodes: 1, ..Options::default() }.patient()).await;
+    let project = Project::create(node.client(0)).await;
     let (made, leaked) =
         project.create_key(&json!({ "name": "ci", "permissions": ["project:key:write"] })).await;
     let body = json!({ "name": "backdoor", "permissions": ["project:key:write"] }).to_string();
@@ -173,12 +175,14 @@ async fn a_request_that_began_before_a_rotation_cannot_create_a_key() {
     let mut proceed = *b"HTTP/1.1 100 Continue\r\n\r\n";
     sender.read_exact(&mut proceed).await.expect("the node responds");
     assert!(proceed.starts_with(b"HTTP/1.1 100"));
+
     let rotate = format!("/api-keys/{}/rotate?overlap_seconds=0", made["id"].as_str().expect("an id"));
     project.client.post(&project.path(&rotate)).send().await.is(200);
-    // On a very slow machine, the node has stopped waiting for the body. No key is created in either case.
-    if sender.write_all(body.as_bytes()).await.is_ok() {
-        drop(sender.read_to_end(&mut Vec::new()).await);
-    }
+
+    sender.write_all(body.as_bytes()).await.expect("the node reads");
+    let mut response = String::new();
+    sender.read_to_string(&mut response).await.expect("the node responds");
+    assert!(response.starts_with("HTTP/1.1 401"), "{response}");
     assert_eq!(project.all(&project.path("/api-keys")).await.len(), 1);
 }
 

@@ -7,7 +7,7 @@ use proof::{CallError, Caller, LayerClient, LayerResults, Request, Response, Ste
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use serde_json::json;
-use testkit::{TestClient, TestCluster, print};
+use testkit::{EVENTUALLY, Options, TestClient, TestCluster, print};
 use tokio::task::JoinSet;
 
 /// Number of clients. `OPERATIONS` is the number of operations per client.
@@ -33,6 +33,8 @@ impl Caller for CheckedNode {
             call = call.json(body);
         }
         let answer = call.try_send().await.map_err(|lost| CallError::Unknown(lost.message))?;
+        assert!(answer.status < 500, "{}: {}", answer.request, answer.text());
+
         let headers = answer.headers.iter().map(|(name, value)| {
             (name.as_str().to_owned(), String::from_utf8_lossy(value.as_bytes()).into_owned())
         });
@@ -74,9 +76,12 @@ fn seed() -> u64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn concurrent_layers_leave_no_invalid_document() {
-    let (cluster, seed) = (TestCluster::start().await, seed());
+    // A write is checked again whenever another one overtakes it, which can take long on a busy machine.
+    let cluster = TestCluster::with(Options::default().patient()).await;
+    let seed = seed();
     print(format_args!("layer race: GUARDIAN_LAYER_SEED={seed}"));
-    let nodes: Vec<CheckedNode> = cluster.clients().into_iter().map(CheckedNode).collect();
+    let nodes: Vec<CheckedNode> =
+        cluster.clients().into_iter().map(|client| CheckedNode(client.timeout(EVENTUALLY))).collect();
     proof::prepare_layers(&nodes[0]).await.expect("the tree is created");
     let mut clients = JoinSet::new();
     for number in 0..CLIENTS {

@@ -43,27 +43,24 @@ async fn a_hanging_endpoint_and_a_killed_leader_delay_only_their_own_events() {
         let last = async || hanging.endpoint.received().pop().filter(|last| last.pending.strong_count() > 0);
         until("a request waits for its response", EVENTUALLY, last).await
     };
-    // A write and its delivery to the other endpoint happen within one attempt at the hanging endpoint. An attempt has
-    // a time limit, so a slow machine may need another round.
-    let mut count = 1;
-    loop {
-        let attempt = waiting().await;
-        put(&project, count).await;
-        count += 1;
-        expect_puts(&healthy, count).await;
-        if attempt.pending.strong_count() > 0 {
-            break;
-        }
-        assert!(count < 6, "the other endpoint gets its events only between two attempts");
-    }
 
-    let (interrupted, leader) = (waiting().await, cluster.leader().await);
+    // A write and its delivery to the other endpoint happen within one attempt at the hanging endpoint.
+    let attempt = waiting().await;
+    put(&project, 1).await;
+    expect_puts(&healthy, 2).await;
+    assert!(
+        attempt.pending.strong_count() > 0,
+        "the other endpoint gets its events only between two attempts"
+    );
+
+    let interrupted = waiting().await;
+    let leader = cluster.leader().await;
     cluster.kill(leader);
     let project = project.through(cluster.client((leader + 1) % 3));
-    for n in count..count + 3 {
+    for n in 2..5 {
         put(&project, n).await;
     }
-    expect_puts(&healthy, count + 3).await;
+    expect_puts(&healthy, 5).await;
     until("the killed leader's connection ends", EVENTUALLY, async || {
         (interrupted.pending.strong_count() == 0).then_some(())
     })
@@ -74,7 +71,7 @@ async fn a_hanging_endpoint_and_a_killed_leader_delay_only_their_own_events() {
         "the first event comes first"
     );
     hanging.endpoint.respond(204);
-    expect_puts(&hanging, count + 3).await;
+    expect_puts(&hanging, 5).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -57,6 +57,16 @@ impl Default for Options {
     }
 }
 
+impl Options {
+    /// Gives the nodes their longest time limits, for a test that must not depend on how soon a request ends.
+    #[must_use]
+    pub fn patient(mut self) -> Self {
+        let limits = [("http.request_timeout_ms", "600000"), ("raft.election_timeout_ms", "2000")];
+        self.settings.extend(limits.map(|(key, value)| (key.to_owned(), value.to_owned())));
+        self
+    }
+}
+
 /// Running nodes and the administrator key. Nodes are identified by index, from 0.
 #[derive(Debug)]
 pub struct TestCluster {
