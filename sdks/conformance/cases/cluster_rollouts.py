@@ -1,7 +1,7 @@
 """Changes and rollouts on a real cluster. The fleet and the change requests say what an SDK has done."""
 import secrets
 
-from harness.checks import DEADLINE_S, Failure, contains, equal, eventually, lacks, until_passes
+from harness.checks import DEADLINE_S, Failure, contains, equal, eventually, lacks
 from harness.driver import Client
 from harness.example import Example
 from harness.live import Project
@@ -112,8 +112,10 @@ def a_key_that_lacks_a_permission_and_is_then_revoked(t: Trial) -> None:
     contains("the error", app.fails("bind", key="db"), "config:secret:read")
     t.cluster().call("DELETE", f"{project.path}/api-keys/{key['id']}")
     app.runs("a", 1)
-    until_passes(lambda: lacks("the error", t.open_fails(project, token=key["key"], timeout_ms=DEADLINE_S * 10_000),
-                               key["key"]))
+    configs = f"{project.path}/environments/default/configs?consistency=stale"
+    eventually("what the nodes answer to the revoked key",
+               lambda: {node.call(key["key"], "GET", configs).status for node in t.cluster().nodes}, {401})
+    lacks("the error", t.open_fails(project, token=key["key"], timeout_ms=DEADLINE_S * 10_000), key["key"])
 
 
 @case(needs="contract")

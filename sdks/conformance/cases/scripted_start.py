@@ -4,7 +4,7 @@ import secrets
 import socket
 from pathlib import Path
 
-from harness.checks import DEADLINE_S, contains, equal, eventually, lacks, until_passes
+from harness.checks import DEADLINE_S, FAILING_START_MS, contains, equal, eventually, lacks, until_passes
 from harness.script import Script
 from harness.states import Secret, limits
 from harness.trial import Trial, case
@@ -135,9 +135,8 @@ def no_server_and_no_cache(t: Trial) -> None:
     unused = t.enter_context(socket.socket())
     unused.bind(("127.0.0.1", 0))
     script, node = t.script(), f"127.0.0.1:{unused.getsockname()[1]}"
-    # On a slow machine, the timeout may come before the first failure.
-    until_passes(lambda: contains("the error", t.open_fails(script, servers=[f"http://{node}"], timeout_ms=1000),
-                                  "no cache", node))
+    error = t.open_fails(script, servers=[f"http://{node}"], timeout_ms=FAILING_START_MS)
+    contains("the error", error, "no cache", node)
 
 
 @case()

@@ -3,7 +3,7 @@ import ssl
 import subprocess
 from pathlib import Path
 
-from harness.checks import DEADLINE_S, contains, equal, until_passes
+from harness.checks import DEADLINE_S, FAILING_START_MS, contains, equal
 from harness.states import limits
 from harness.trial import Trial, case
 
@@ -38,8 +38,7 @@ def trust(t: Trial) -> dict[str, str]:
 def a_private_authority_is_refused_until_it_is_trusted(t: Trial) -> None:
     script = t.script(tls=certify(t.folder))
     cause = "certification path" if t.language == "java" else "certificate"
-    # On a slow machine, the timeout may come before the first failure.
-    until_passes(lambda: contains("the error", t.open_fails(script, timeout_ms=1000), cause))
+    contains("the error", t.open_fails(script, timeout_ms=FAILING_START_MS), cause)
     equal("requests", len(script.streams), 0)
     t.own_driver(**trust(t))
     app = t.open(script).bind("a")

@@ -5,6 +5,9 @@ from collections.abc import Callable
 
 # Only a failing case waits this long.
 DEADLINE_S = 180 if os.environ.get("CI") == "true" else 90
+# The timeout of a start whose error must name a failed connection. Only the timeout ends such a start, so it must
+# outlast the first attempt on a busy machine.
+FAILING_START_MS = 20_000
 
 
 class Failure(Exception):
