@@ -5,8 +5,8 @@ use std::path::Path;
 use std::process::Command;
 use testkit::skip_without;
 
-/// Program names of Chromium.
-const PROGRAMS: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
+/// Program names of Chromium. The headless shell needs the least CPU time.
+const PROGRAMS: [&str; 4] = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 /// An anchor far down the page.
 const TARGET: &str = "schema-Violation";
 

@@ -11,6 +11,8 @@ use tokio::net::TcpStream;
 pub const NDJSON: &str = "application/x-ndjson";
 /// Number of documents in the large export and import. Set `GUARDIAN_IMPORT_DOCUMENTS=10000` for a longer test.
 const DOCUMENTS: usize = 1000;
+/// The time that a node allows for an import. Other requests get much less.
+const TRANSFER_TIMEOUT: Duration = Duration::from_mins(10);
 
 /// The first line of an import file for this project.
 pub fn header(project: &Project) -> String {
@@ -43,7 +45,8 @@ pub const LIMITS: &str =
     r#"{"schema":{"name":"limits","version":1,"mode":"strict","schema":{"type":"integer"}}}"#;
 
 pub async fn send(project: &Project, query: &str, file: impl Into<Vec<u8>>) -> Answer {
-    project.client.post(&project.path(&format!("/import{query}"))).text(NDJSON, file).send().await
+    let client = project.client.clone().timeout(TRANSFER_TIMEOUT);
+    client.post(&project.path(&format!("/import{query}"))).text(NDJSON, file).send().await
 }
 
 async fn import(project: &Project, query: &str, lines: &[String]) -> Answer {
@@ -52,7 +55,8 @@ async fn import(project: &Project, query: &str, lines: &[String]) -> Answer {
 
 /// The export of the project.
 pub async fn export(project: &Project) -> String {
-    let answer = project.client.get(&project.path("/export")).send().await.is(200);
+    let client = project.client.clone().timeout(TRANSFER_TIMEOUT);
+    let answer = client.get(&project.path("/export")).send().await.is(200);
     assert_eq!(answer.header("content-type"), Some(NDJSON));
     answer.text().to_owned()
 }
