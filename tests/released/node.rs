@@ -67,6 +67,8 @@ impl UpgradedNode {
             ("identity.database_file", "database"),
             // The URLs in the archives have another address.
             ("egress.allow", "127.0.0.1"),
+            // Otherwise a busy machine leaves the names of users out of a response.
+            ("http.request_timeout_ms", "120000"),
             ("shutdown.lame_duck_ms", "0"),
         ];
         let mut settings: Vec<_> = archive.manifest.settings.clone().into_iter().collect();

@@ -51,7 +51,7 @@ pub(crate) fn identity(
     if own.database.is_empty() && own.database_file.is_empty() {
         return None;
     }
-    let database = database(faults, own, folder).map(adapter_sql::DatabaseSettings::new);
+    let database = database(faults, own, folder).map(|url| database_settings(url, settings));
     if let Some(Err(fault)) = database.as_ref().map(adapter_sql::DatabaseSettings::check) {
         faults.add("identity.database", fault.to_string());
     }
@@ -92,6 +92,14 @@ pub(crate) fn cluster_keys(
     environment: &BTreeMap<String, String>,
 ) -> Option<ClusterKeys> {
     secrets(&mut Faults::default(), &settings.identity, folder, environment).map(|secrets| secrets.cluster)
+}
+
+/// A request with a longer time limit than the default may also wait longer for a connection.
+fn database_settings(url: SecretString, settings: &Settings) -> adapter_sql::DatabaseSettings {
+    let mut database = adapter_sql::DatabaseSettings::new(url);
+    let share_of_request = Duration::from_millis(settings.http.request_timeout_ms) / 5;
+    database.acquire_timeout = database.acquire_timeout.max(share_of_request);
+    database
 }
 
 /// The database URL. A relative path in it is relative to the settings' folder.

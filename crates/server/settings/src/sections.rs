@@ -76,7 +76,8 @@ pub struct HttpSection {
     #[default(SocketAddr::from(([127, 0, 0, 1], 8080)))]
     #[schemars(extend("format" = ADDRESS))]
     pub listen: SocketAddr,
-    /// Time limit of a request. The outcome of a write that exceeds it is unknown.
+    /// Time limit of a request. The outcome of a write that exceeds it is unknown. A value above the default also lengthens
+    /// the waits for a connection to the identity database (a fifth of it) and for the names of users (a tenth).
     #[default = 10_000]
     #[schemars(range(min = 100, max = 600_000))]
     pub request_timeout_ms: u64,

@@ -26,7 +26,7 @@ pub(super) async fn add_emails(
     }
     let users = items.iter().filter_map(NamesActor::user).collect();
     let emails = identity.emails.of_users(ctx, project, users);
-    let Some(emails) = optional(emails).await else { return };
+    let Some(emails) = optional(api, emails).await else { return };
     for item in items {
         if let Some(email) = item.user().and_then(|user| emails.get(&user)) {
             item.set_email(email.to_string());
@@ -44,7 +44,7 @@ pub(super) async fn authored<T: NamesActor>(
 ) -> Vec<Authored<T>> {
     let authors = items.iter().filter_map(NamesActor::user).collect();
     let identity = api.app.identity.as_ref().filter(|_| freshness.consistency == Consistency::Linearizable);
-    let names = async { optional(identity?.emails.names_of_authors(ctx, authors)).await };
+    let names = async { optional(api, identity?.emails.names_of_authors(ctx, authors)).await };
     let (names, ()) = tokio::join!(names, add_emails(api, ctx, Some(project), freshness, &mut items));
     let actors = items.iter().map(NamesActor::actor).collect();
     let keys = api.app.overview.key_names(ctx, Some(project), freshness, actors).await;

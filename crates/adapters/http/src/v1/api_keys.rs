@@ -45,7 +45,7 @@ refusals! {
 /// The last use of each key; `None` on a node without an identity database.
 async fn last_uses(api: &Api, keys: &[ApiKey]) -> Vec<Option<Timestamp>> {
     let uses = match &api.app.identity {
-        Some(identity) => optional(identity.key_uses.last(keys)).await,
+        Some(identity) => optional(api, identity.key_uses.last(keys)).await,
         None => None,
     };
     uses.unwrap_or_else(|| vec![None; keys.len()])

@@ -85,8 +85,8 @@ pub(super) async fn add_names(
     let users: BTreeSet<UserId> = users.into_iter().take(USERS_MAX).collect();
     let Some(identity) = identity.filter(|_| !users.is_empty()) else { return };
     let (names, emails) = tokio::join!(
-        optional(identity.emails.names_of_authors(ctx, users.clone())),
-        optional(identity.emails.of_users(ctx, project, users))
+        optional(api, identity.emails.names_of_authors(ctx, users.clone())),
+        optional(api, identity.emails.of_users(ctx, project, users))
     );
     let (names, emails) = (names.unwrap_or_default(), emails.unwrap_or_default());
     for item in items {

@@ -43,7 +43,7 @@ refusals! {
 async fn with_warnings(api: &Api, ctx: &RequestContext, policy: &domain::Policy) -> PolicyBody {
     let unmatched = api.app.policies.unmatched_exceptions(ctx, policy).await;
     let warning = |number| format!("exception {number} matches no config of {}", policy.id.name);
-    let too_few = optional(api.app.policies.approver_warning(ctx, policy)).await.flatten();
+    let too_few = optional(api, api.app.policies.approver_warning(ctx, policy)).await.flatten();
     PolicyBody {
         warnings: unmatched.into_iter().map(warning).chain(too_few).collect(),
         ..policy_body(policy, &api.app.policies)

@@ -220,14 +220,14 @@ impl Server {
         self.router = router(self.test.application.clone(), ports);
     }
 
-    /// Replaces ports of the identity services.
+    /// Replaces ports of the identity services. Requests then have the default time limit of a node.
     pub fn replace_ports(&mut self, change: impl FnOnce(&mut IdentityPorts)) {
         let mut ports = self.identity().ports.clone();
         change(&mut ports);
         let identity = Identity::new(&self.test.ports, ports, IdentityRules::default());
         self.test.application = self.test.with_identity(identity);
         let (watch, edge) = (WatchRules::default(), EdgeRules::default());
-        let ports = http_ports(&self.world, Duration::from_secs(30), watch, edge);
+        let ports = http_ports(&self.world, Duration::from_secs(10), watch, edge);
         self.router = router(self.test.application.clone(), ports);
     }
 
