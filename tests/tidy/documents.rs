@@ -11,7 +11,7 @@ const ELSEWHERE: &[&str] = &["application/json", "bin/guardian", "deploy/cluster
 /// The folders in which a path may begin.
 const ROOTS: &[&str] = &["", "crates/", "crates/libs/", "crates/server/", "crates/tools/"];
 /// Folders that are not part of the repository.
-const SKIPPED: &[&str] = &[".git", "target", "node_modules"];
+const SKIPPED: &[&str] = &[".git", "target", "node_modules", "guardian-dev"];
 
 /// The paths of all files and folders.
 fn entries() -> BTreeSet<String> {
