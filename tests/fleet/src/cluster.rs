@@ -218,6 +218,11 @@ impl SimulatedCluster {
         found.expect("a request").item.progress.map(|progress| progress.detail).unwrap_or_default()
     }
 
+    /// What the leader tells the other nodes about a rollout.
+    pub fn progress_note(&self, change: usize) -> Option<Arc<str>> {
+        self.nodes[self.leader].app.exchange.note(&request_id(change))
+    }
+
     pub fn fault_of(&self, node: usize) -> Option<Weather> {
         self.outage.filter(|outage| outage.node == node).map(|outage| outage.kind)
     }

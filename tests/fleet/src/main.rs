@@ -6,6 +6,7 @@
 mod bounds;
 mod client;
 mod cluster;
+mod digest;
 mod groups;
 mod harm;
 mod oracle;
@@ -25,7 +26,7 @@ use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 use summary::SeedRun;
-use world::World;
+use world::{Recording, World};
 
 /// The most commands that a rollout to 10,000 instances may write.
 const LARGE_COMMANDS_MAX: u64 = 50;
@@ -61,6 +62,13 @@ enum FleetCommand {
         #[arg(long, default_value_t = 2)]
         jobs: usize,
     },
+    /// Prints a digest of the controller's decisions for the rare seeds and the first others.
+    Digests {
+        #[arg(long, default_value_t = 2000)]
+        count: u64,
+        #[arg(long, default_value_t = 2)]
+        jobs: usize,
+    },
     /// Runs the seeds of rare situations. Fails on a violation.
     Rare,
     /// Prints the scenario of a seed, and what happens in it.
@@ -79,7 +87,8 @@ fn main() -> ExitCode {
     let has_passed = match FleetCommand::parse() {
         FleetCommand::Many { count, first, jobs } => many(count, first, jobs),
         FleetCommand::Fixed { jobs } => fixed(jobs),
-        FleetCommand::Rare => judge(&run_all(RARE_SEEDS, 1)),
+        FleetCommand::Digests { count, jobs } => digests(count, jobs),
+        FleetCommand::Rare => judge(&run_all(RARE_SEEDS, 1, Recording::Nothing)),
         FleetCommand::One { seed } => one(seed),
         FleetCommand::Mutants { count } => mutants(count),
         FleetCommand::Large => large(),
@@ -87,22 +96,22 @@ fn main() -> ExitCode {
     if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn run(seed: u64, fault: Option<RolloutFault>) -> SeedRun {
+fn run(seed: u64, fault: Option<RolloutFault>, recording: Recording) -> SeedRun {
     RolloutFault::plant(fault);
     let scenario = Scenario::new(seed);
-    let result = std::panic::catch_unwind(|| World::run(&scenario, false)).unwrap_or_else(|_| RunResult {
-        violations: [(Violation::Panic, "the message is on standard error".to_owned())].into(),
-        ..RunResult::default()
-    });
+    let result =
+        std::panic::catch_unwind(|| World::run(&scenario, recording)).unwrap_or_else(|_| RunResult {
+            violations: [(Violation::Panic, "the message is on standard error".to_owned())].into(),
+            ..RunResult::default()
+        });
     SeedRun { scenario, result }
 }
 
-fn run_all(seeds: &[u64], jobs: usize) -> Vec<SeedRun> {
-    let began = Instant::now();
+fn run_all(seeds: &[u64], jobs: usize, recording: Recording) -> Vec<SeedRun> {
     let next = AtomicUsize::new(0);
     let work = || {
         std::iter::from_fn(|| seeds.get(next.fetch_add(1, Ordering::Relaxed)))
-            .map(|seed| run(*seed, None))
+            .map(|seed| run(*seed, None, recording))
             .collect::<Vec<_>>()
     };
     let mut runs: Vec<_> = std::thread::scope(|scope| {
@@ -111,7 +120,6 @@ fn run_all(seeds: &[u64], jobs: usize) -> Vec<SeedRun> {
     });
 
     runs.sort_by_key(|run| run.scenario.seed);
-    println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
     runs
 }
 
@@ -126,10 +134,23 @@ fn fixed(jobs: usize) -> bool {
 }
 
 fn run_within_bounds(seeds: &[u64], jobs: usize) -> bool {
-    let runs = run_all(seeds, jobs);
+    let began = Instant::now();
+    let runs = run_all(seeds, jobs, Recording::Nothing);
+    println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
 
     let breaks_no_rule = judge(&runs);
     Bounds::for_sample(&runs).check(&runs) && breaks_no_rule
+}
+
+fn digests(count: u64, jobs: usize) -> bool {
+    let seeds: Vec<_> = RARE_SEEDS.iter().copied().chain(0..count).collect();
+    let runs = run_all(&seeds, jobs, Recording::Digest);
+
+    for SeedRun { scenario, result } in &runs {
+        let digest = result.digest.map_or("panicked".to_owned(), |digest| format!("{digest:016x}"));
+        println!("{} {digest}", scenario.seed);
+    }
+    runs.iter().all(|run| run.result.digest.is_some())
 }
 
 fn judge(runs: &[SeedRun]) -> bool {
@@ -151,7 +172,7 @@ fn one(seed: u64) -> bool {
     for deployment in &scenario.deployments {
         println!("{deployment:?}");
     }
-    let result = World::run(&scenario, true);
+    let result = World::run(&scenario, Recording::Trace);
     println!(
         "{}\n{} commands, violations: {:?}",
         result.trace.join("\n"),
@@ -165,8 +186,10 @@ fn mutants(count: u64) -> bool {
     let fails = |run: &SeedRun| run.has_violation() || run.is_false_alarm();
     let mut are_all_found = true;
     for fault in RolloutFault::ALL {
-        let mut planted = (0..count).map(|seed| run(seed, Some(*fault)));
-        if let Some(found) = planted.find(|one| fails(one) && !fails(&run(one.scenario.seed, None))) {
+        let mut planted = (0..count).map(|seed| run(seed, Some(*fault), Recording::Nothing));
+        if let Some(found) =
+            planted.find(|one| fails(one) && !fails(&run(one.scenario.seed, None, Recording::Nothing)))
+        {
             let first = found.result.violations.keys().next();
             let how = first.map_or("a harmless change is stopped".to_owned(), |kind| format!("{kind:?}"));
             println!("{fault:?}: found by seed {}: {how}", found.scenario.seed);
@@ -179,7 +202,8 @@ fn mutants(count: u64) -> bool {
 }
 
 fn large() -> bool {
-    let RunResult { commands, violations, stops, duration_ratio, .. } = World::run(&Scenario::large(), false);
+    let RunResult { commands, violations, stops, duration_ratio, .. } =
+        World::run(&Scenario::large(), Recording::Nothing);
     println!(
         "{commands} commands; duration ratio {duration_ratio:.2?}; stops {stops:?}; violations {violations:?}"
     );

@@ -38,6 +38,7 @@ pub struct RunResult {
     pub duration_ratio: Option<f64>,
     pub commands: u64,
     pub trace: Vec<String>,
+    pub digest: Option<u64>,
 }
 
 #[derive(Default)]

@@ -2,6 +2,7 @@
 
 use crate::client::Process;
 use crate::cluster::SimulatedCluster;
+use crate::digest::DecisionDigest;
 use crate::oracle::{Oracle, RunResult};
 use crate::scenario::{Deployment, Grouping, SECOND, START, Scenario, Weather};
 use application::{InstanceIdentity, RequestContext};
@@ -33,6 +34,15 @@ pub struct World<'a> {
     credentials: BTreeMap<Option<usize>, RequestContext>,
     announced: Revision,
     pub trace: Option<Vec<String>>,
+    digest: Option<DecisionDigest>,
+}
+
+/// What a run records besides its verdict.
+#[derive(Clone, Copy, Eq, PartialEq)]
+pub enum Recording {
+    Nothing,
+    Trace,
+    Digest,
 }
 
 /// A place in a deployment. It has one process at a time.
@@ -110,7 +120,7 @@ impl Slot {
 }
 
 impl<'a> World<'a> {
-    pub fn run(scenario: &'a Scenario, is_traced: bool) -> RunResult {
+    pub fn run(scenario: &'a Scenario, recording: Recording) -> RunResult {
         let now = START - scenario.history;
         let mut world = Self {
             scenario,
@@ -124,7 +134,8 @@ impl<'a> World<'a> {
             queue: BTreeMap::new(),
             credentials: BTreeMap::new(),
             announced: Revision(0),
-            trace: is_traced.then(Vec::new),
+            trace: (recording == Recording::Trace).then(Vec::new),
+            digest: (recording == Recording::Digest).then(DecisionDigest::default),
         };
         world.forecast();
         while !world.oracle.is_finished {
@@ -138,7 +149,11 @@ impl<'a> World<'a> {
                 world.check_limits();
             }
         }
-        RunResult { trace: world.trace.unwrap_or_default(), ..world.oracle.result }
+        RunResult {
+            trace: world.trace.unwrap_or_default(),
+            digest: world.digest.as_ref().map(DecisionDigest::finish),
+            ..world.oracle.result
+        }
     }
 
     pub fn schedule(&mut self, at: u32, event: FleetEvent) {
@@ -276,6 +291,9 @@ impl<'a> World<'a> {
         if self.now >= PRESENT {
             self.cluster.control(self.now);
             self.observe_rollouts();
+            if let Some(digest) = &mut self.digest {
+                digest.observe(&self.cluster, self.now);
+            }
         }
         if self.announced != self.cluster.revision {
             self.announced = self.cluster.revision;
