@@ -49,7 +49,8 @@ const INSIDE: &[(&str, &[&str])] = &[
     // This crate is independent of Guardian too.
     ("operating-system", &[]),
     ("format-writers", &["exact-json"]),
-    ("application", &["backup-names", "domain", "exact-json"]),
+    ("rollout-rules", &["domain"]),
+    ("application", &["backup-names", "domain", "exact-json", "rollout-rules"]),
     // This crate is independent of Guardian too.
     ("flag-rules", &["exact-json"]),
     // What the adapters `http` and `compat` know of each other.
@@ -154,7 +155,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     // `e2e` contains only tests, whose dependencies are not restricted.
     ("e2e", &[]),
     ("faults", &["proof", "testkit"]),
-    ("fleet-sim", &["application", "domain"]),
+    ("fleet-sim", &["application", "domain", "rollout-rules"]),
     ("planted", &[]),
     ("postgres-fixture", &["testkit"]),
     ("proof", &[]),
@@ -229,6 +230,7 @@ const OUTSIDE: &[(&str, &[&str])] = &[
             "unicode-normalization",
         ],
     ),
+    ("rollout-rules", &["serde"]),
     ("exact-json", &["memchr", "serde", "serde_json", "similar", "thiserror"]),
     (
         "application",

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 /// The lowest first. A module may use only the modules on earlier lines.
 const ORDER: &[&[&str]] = &[
     // Basics.
-    &["debug", "jobs", "key_filter", "layer_ref", "planted", "project_cache"],
+    &["debug", "jobs", "layer_ref", "project_cache"],
     &["ports"],
     &["error"],
     &["request"],

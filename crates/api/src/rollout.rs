@@ -121,14 +121,24 @@ pub struct RolloutBody {
     pub phase: String,
     /// What it waits for or why it stopped, and what to do next.
     pub detail: String,
+    /// A stable code for what it waits for, or for why Guardian stopped it, such as `baking` or `error_rate`. Absent
+    /// just after a step, without a leader, after any other end, and after an end before format version 5. Later
+    /// releases may add codes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason_code: Option<String>,
     /// When the bake of the stage ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub bake_ends_at: Option<String>,
-    /// When it aborts, if it still waits.
+    /// When its present wait times out. A failure can abort it sooner.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(format = DateTime))]
     pub deadline_at: Option<String>,
+    /// While a signal, a metric check or an overdue instance looks like a failure: the earliest time at which that can
+    /// stop the change, if it is before the deadline. It may be in the past.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(format = DateTime))]
+    pub earliest_abort_at: Option<String>,
     /// All stages of the plan.
     pub stages: Vec<StageProgressBody>,
     /// The instances that read a changed key. After the end, as the last stage left them.

@@ -10,7 +10,6 @@
 mod debug;
 mod error;
 pub mod jobs;
-mod key_filter;
 mod layer_ref;
 pub mod ports;
 mod project_cache;
@@ -46,8 +45,6 @@ pub mod enrolment;
 mod housekeeping;
 pub mod overview;
 mod plans;
-#[doc(hidden)]
-pub mod planted;
 mod projects;
 mod review;
 mod rollouts;
@@ -77,13 +74,12 @@ pub use documents::{
     ComparedDocument, ConfigList, Difference, LIST_CONTENT_BYTES_MAX, Moment, Versions, compact, difference,
     difference_between,
 };
-pub use domain::{EffectAction, ResourceKind};
+pub use domain::{EffectAction, KeyFilter, ResourceKind};
 pub use error::{
     AddressRefusal, BrokenDocuments, ContractViolation, DocumentFailure, DocumentFault, Error,
     FAILURES_LISTED_MAX, PromotionConflict, PromotionConflicts, SecretError, StepFailure,
 };
 pub use housekeeping::{AuditCopy, Housekeeping, PurgeReport, PurgeSelection, Purges};
-pub use key_filter::KeyFilter;
 pub use layer_ref::LayerRef;
 pub use layers::{ConfigTag, EffectiveChange, ResolvedConfig};
 pub use node_ports::Ports;
@@ -95,10 +91,11 @@ pub use projects::{
     BaseChange, ChangeProject, ChangedProject, CreateEnvironment, ProjectDetail, Projects, UpdateEnvironment,
 };
 pub use request::{
-    AtRevision, BlockingThreads, ChangeRoute, DetachedWork, EnrolledCaller, Env, INLINE_BYTES_MAX,
-    InstanceIdentity, Origin, Page, PageRequest, RequestContext,
+    AtRevision, BlockingThreads, ChangeRoute, DetachedWork, EnrolledCaller, Env, INLINE_BYTES_MAX, Origin,
+    Page, PageRequest, RequestContext,
 };
 pub use review::{Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, Policies};
+pub use rollout_rules::InstanceIdentity;
 pub use rollouts::Rollouts;
 pub use schemas::{
     CreateSchema, FailuresPage, PLAN_FAILURES_LISTED_MAX, PLAN_VIOLATIONS_MAX, SchemaDetail, Schemas,

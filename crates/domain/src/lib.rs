@@ -27,6 +27,7 @@ mod ids;
 mod incarnation;
 mod ip_range;
 mod kept_fields;
+mod key_filter;
 mod large_transaction;
 mod layer;
 pub mod limits;
@@ -100,6 +101,7 @@ pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPl
 pub use entities::rollout::progress::{
     GuardState, GuardUndo, Rollout, RolloutGuard, RolloutPause, StageStart,
 };
+pub use entities::rollout::stop_code::StopCode;
 pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };
@@ -122,6 +124,7 @@ pub use ids::{
 pub use incarnation::{Incarnation, IncarnationId};
 pub use ip_range::IpRange;
 pub use kept_fields::{KeptField, KeptFields};
+pub use key_filter::{KeyFilter, KeyRange};
 pub use large_transaction::LARGE_TRANSACTIONS_VERSION;
 pub use layer::{LayerMode, LayerTag, LayersHold};
 pub use log_position::LogPosition;

@@ -159,6 +159,8 @@ pub const WARNING_FORMAT_VERSION: u32 = 4;
 pub const PERSONAL_FORMAT_VERSION: u32 = 4;
 /// The format version of sealed webhooks, and of skipped events.
 pub const SEALED_WEBHOOK_FORMAT_VERSION: u32 = 4;
+/// The format version from which a stopped rollout has a code for its reason.
+pub const STOP_CODE_FORMAT_VERSION: u32 = 5;
 /// Maximum number of approvals that a policy demands.
 pub const APPROVALS_MAX: usize = 10;
 /// Maximum number of approvers that a policy lists, and of approvals of one change request.

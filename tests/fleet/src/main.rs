@@ -16,10 +16,10 @@ mod summary;
 mod weather;
 mod world;
 
-use application::planted::RolloutFault;
 use bounds::Bounds;
 use clap::Parser;
 use oracle::{RunResult, Violation};
+use rollout_rules::RolloutFault;
 use scenario::Scenario;
 use std::ops::Range;
 use std::process::ExitCode;

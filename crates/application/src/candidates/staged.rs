@@ -3,13 +3,13 @@
 use super::cache::{Candidate, CandidateCache};
 use crate::debug::debug_by_name;
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::layers::{Merger, ResolvedConfig, present};
 use crate::ports::{Clock, View};
 use crate::request::{Page, PageRequest, RequestContext};
 use domain::access::authorize;
 use domain::{
-    ChangeRequest, CohortTag, ConfigId, ConfigKey, EnvironmentId, Permission, Resource, ReviewOutcome,
+    ChangeRequest, CohortTag, ConfigId, ConfigKey, EnvironmentId, KeyFilter, Permission, Resource,
+    ReviewOutcome,
 };
 use std::collections::BTreeMap;
 use std::ops::Bound;

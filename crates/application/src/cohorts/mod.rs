@@ -1,16 +1,15 @@
-//! The instances that a change reaches: their groups, who is in the cohort, and how each one stands. Any node computes
-//! this from its own table. What follows from it is decided in the module `rollouts`.
+//! The instances that a change reaches, and the progress of its rollout as users see it. Any node computes this from its
+//! own table and the leader's note. The crate `rollout-rules` has the rules.
 
-mod groups;
+mod findings;
 mod note;
-mod participant;
 mod progress;
 mod readers;
+mod returning;
+pub(crate) mod sentences;
 
-pub(crate) use groups::{FleetSurvey, ReaderGroup, count};
+pub(crate) use findings::{findings_of, retained};
 pub use note::RolloutPhase;
-pub(crate) use note::{StageNote, pending_result};
-pub(crate) use participant::{CandidateRun, KeyReader, MemberMemory, RolloutMoment};
+pub(crate) use note::StageNote;
 pub use progress::RolloutProgress;
-pub(crate) use progress::{command_for, paused_sentence, retained};
 pub(crate) use readers::Cohorts;

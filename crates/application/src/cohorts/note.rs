@@ -1,10 +1,8 @@
 //! The leader's note on a rollout: what the other nodes cannot see in their own tables.
 
 use crate::exchange::NOTE_BYTES_MAX;
-use domain::{
-    ChangeRequest, CohortTag, MetricCheck, MetricResult, MetricVerdict, Revision, SignalResult,
-    SignalVerdict, Timestamp,
-};
+use domain::{ChangeRequest, CohortTag, MetricResult, Revision, SignalResult, SignalVerdict, Timestamp};
+use rollout_rules::HoldReason;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,6 +23,22 @@ pub enum RolloutPhase {
 }
 
 impl RolloutPhase {
+    pub(crate) fn of(reason: &HoldReason) -> Self {
+        match reason {
+            HoldReason::Waiting(_)
+            | HoldReason::NewLeader
+            | HoldReason::Admitting
+            | HoldReason::NextStepNeedsNode => Self::Waiting,
+            HoldReason::Baking
+            | HoldReason::BakingUntested
+            | HoldReason::ConfirmingBake
+            | HoldReason::Guarding => Self::Baking,
+            HoldReason::Manual => Self::Manual,
+            HoldReason::Paused => Self::Paused,
+            HoldReason::Blocked(_) | HoldReason::BrokenInvariant(_) => Self::Blocked,
+        }
+    }
+
     /// The name in the API.
     pub fn name(self) -> &'static str {
         match self {
@@ -45,8 +59,12 @@ pub(crate) struct StageNote {
     pub(crate) stepped: Revision,
     pub(crate) phase: RolloutPhase,
     pub(crate) detail: String,
+    /// `None` from a leader of an earlier release.
+    pub(crate) reason_code: Option<String>,
     pub(crate) bake_ends_at: Option<Timestamp>,
     pub(crate) deadline_at: Option<Timestamp>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) earliest_abort_at: Option<Timestamp>,
     pub(crate) checks: Vec<MetricResult>,
     /// By group.
     #[serde(default)]
@@ -85,17 +103,5 @@ impl StageNote {
             }
             round += 1;
         }
-    }
-}
-
-/// The result of a check before its first query has ended.
-pub(crate) fn pending_result(check: &MetricCheck) -> MetricResult {
-    MetricResult {
-        name: check.name.clone(),
-        query: check.query.clone(),
-        verdict: MetricVerdict::Pending,
-        value: None,
-        failures: 0,
-        history: Vec::new(),
     }
 }

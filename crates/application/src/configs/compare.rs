@@ -4,12 +4,11 @@ use super::Configs;
 use crate::documents::history::{LIST_CONTENT_BYTES_MAX, PageCost};
 use crate::documents::{ConfigList, Moment};
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::layers::{ResolvedConfig, content_bytes, list_resolved};
 use crate::ports::Freshness;
 use crate::replica::require_environment;
 use crate::request::{Page, PageRequest, RequestContext};
-use domain::{ConfigKey, EnvironmentId, Permission};
+use domain::{ConfigKey, EnvironmentId, KeyFilter, Permission};
 use std::collections::BTreeMap;
 
 /// A page of differences ends once its documents reach this size, in bytes. A page has at least one item.

@@ -2,9 +2,8 @@
 
 use super::history::Instant;
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::ports::{Consistency, Freshness, View};
-use domain::{ConfigId, Revision, Timestamp};
+use domain::{ConfigId, KeyFilter, Revision, Timestamp};
 
 /// The moment of a read.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]

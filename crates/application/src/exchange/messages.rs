@@ -8,10 +8,10 @@ use super::limited::RefusalCounts;
 use super::notes::RolloutNotes;
 use super::usage::UsageBucket;
 use crate::fleet::{
-    Arrival, FORGOTTEN_AFTER, FleetPeer, FleetRows, InstanceKey, InstanceRecord, Micros, PullCursor,
-    ReaderNews,
+    Arrival, FORGOTTEN_AFTER, FleetPeer, FleetRows, InstanceKey, InstanceRecord, PullCursor, ReaderNews,
 };
 use domain::{ChangeRequestId, EnvironmentId};
+use rollout_rules::SteadyTime;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -41,11 +41,11 @@ pub struct ExchangePull {
 pub(super) struct ExchangeNews {
     /// The cursor of the next pull.
     pub(super) cursor: PullCursor,
-    pub(super) sent: Micros,
+    pub(super) sent: SteadyTime,
     pub(super) records: Vec<(InstanceKey, InstanceRecord)>,
     /// Repeated reports: the instance, the edition of its report, and the new arrival.
     pub(super) contacts: Vec<(InstanceKey, (u64, u64), Arrival)>,
-    pub(super) notes: Vec<(ChangeRequestId, Arc<str>, Micros)>,
+    pub(super) notes: Vec<(ChangeRequestId, Arc<str>, SteadyTime)>,
     /// `None` if unchanged.
     pub(super) watchers: Option<Vec<(EnvironmentId, u64)>>,
     pub(super) usage: Vec<(UsageBucket, u32)>,
@@ -109,7 +109,7 @@ impl ExchangeNews {
         rows: &mut FleetRows,
         notes: &mut RolloutNotes,
         peer: &mut FleetPeer,
-        now: Micros,
+        now: SteadyTime,
     ) {
         let offset = peer.offset(self.sent, now);
         if let Some(watchers) = self.watchers {
@@ -124,7 +124,7 @@ impl ExchangeNews {
             }
         }
         for (key, edition, arrival) in self.contacts {
-            let arrival = Arrival { at: arrival.at.saturating_add(offset), ..arrival };
+            let arrival = Arrival { at: offset.convert(arrival.at), ..arrival };
             match rows.row(&key).and_then(|row| row.record.last.as_ref()) {
                 Some(last) if last.edition == edition => rows.repeat(key, arrival),
                 Some(last) if !arrival.is_after(last.arrival) => {}
@@ -134,7 +134,7 @@ impl ExchangeNews {
             }
         }
         for (id, text, published) in self.notes {
-            notes.merge(id, text, published.saturating_add(offset), self.cursor.origin);
+            notes.merge(id, text, offset.convert(published), self.cursor.origin);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The leader's notes on the progress of rollouts. They expire unless the leader repeats them.
 
-use crate::fleet::{Micros, age};
 use domain::ChangeRequestId;
+use rollout_rules::SteadyTime;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,11 +17,11 @@ const NOTE_REFRESH: Duration = Duration::from_secs(1);
 #[derive(Debug)]
 pub(super) struct NoteRow {
     pub(super) text: Arc<str>,
-    pub(super) published: Micros,
+    pub(super) published: SteadyTime,
     /// Its position among the changes that this node sends; 0 for the note of a peer, which only that peer sends.
     pub(super) position: u64,
     /// When it got its position.
-    logged: Micros,
+    logged: SteadyTime,
     /// The process that published it; `None` for this one.
     origin: Option<u64>,
 }
@@ -30,8 +30,8 @@ pub(super) struct NoteRow {
 pub(super) struct RolloutNotes(BTreeMap<ChangeRequestId, NoteRow>);
 
 impl RolloutNotes {
-    pub(super) fn get(&self, id: &ChangeRequestId, now: Micros) -> Option<Arc<str>> {
-        self.0.get(id).filter(|note| age(note.published, now) < NOTE_LIFETIME).map(|note| note.text.clone())
+    pub(super) fn get(&self, id: &ChangeRequestId, now: SteadyTime) -> Option<Arc<str>> {
+        self.0.get(id).filter(|note| now.since(note.published) < NOTE_LIFETIME).map(|note| note.text.clone())
     }
 
     /// Stores a note of this node. Returns whether its text is new.
@@ -39,12 +39,12 @@ impl RolloutNotes {
         &mut self,
         id: &ChangeRequestId,
         text: Arc<str>,
-        now: Micros,
+        now: SteadyTime,
         next_position: impl FnOnce() -> u64,
     ) -> bool {
         let same = self.0.get_mut(id).filter(|known| known.text == text);
         let is_new = same.is_none();
-        if let Some(recent) = same.filter(|known| age(known.logged, now) < NOTE_REFRESH) {
+        if let Some(recent) = same.filter(|known| now.since(known.logged) < NOTE_REFRESH) {
             recent.published = now;
         } else {
             let note = NoteRow { text, published: now, position: next_position(), logged: now, origin: None };
@@ -54,7 +54,7 @@ impl RolloutNotes {
     }
 
     /// Stores the note of a peer if it is newer.
-    pub(super) fn merge(&mut self, id: ChangeRequestId, text: Arc<str>, published: Micros, origin: u64) {
+    pub(super) fn merge(&mut self, id: ChangeRequestId, text: Arc<str>, published: SteadyTime, origin: u64) {
         if self.0.get(&id).is_none_or(|known| known.origin == Some(origin) || known.published <= published) {
             self.insert(
                 id,
@@ -74,7 +74,7 @@ impl RolloutNotes {
     fn insert(&mut self, id: ChangeRequestId, note: NoteRow) {
         let now = note.published;
         if self.0.insert(id, note).is_none() {
-            self.0.retain(|_, known| age(known.published, now) < NOTE_LIFETIME);
+            self.0.retain(|_, known| now.since(known.published) < NOTE_LIFETIME);
         }
     }
 }

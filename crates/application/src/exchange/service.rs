@@ -9,6 +9,7 @@ use super::usage::{UsageBucket, UsageLog};
 use crate::debug::debug_by_name;
 use crate::fleet::{FleetPeer, FleetTable, PullCursor, locked};
 use domain::{Actor, ChangeRequestId, Timestamp};
+use rollout_rules::SteadyTime;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
@@ -188,7 +189,7 @@ impl MemberExchange {
         peer.cursor = news.cursor;
         peer.is_heard |= !has_more;
         peer.heard_at = now;
-        peer.uptime = news.sent;
+        peer.uptime = news.sent.since(SteadyTime::START);
         let mut rows = locked(&self.table.rows);
         let urgent = rows.urgent;
         news.merge(&mut rows, &mut locked(&self.notes), peer, now);

@@ -1,7 +1,7 @@
 //! The requests that this node has admitted under rate limits, kept for a moment so that the other members can count
 //! them too.
 
-use crate::fleet::{Micros, age};
+use rollout_rules::SteadyTime;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -21,14 +21,14 @@ pub struct UsageBucket {
 #[derive(Debug)]
 struct UsageBatch {
     number: u64,
-    closed: Micros,
+    closed: SteadyTime,
     requests: BTreeMap<UsageBucket, u32>,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct UsageLog {
     /// The requests since the last batch, and the time of the first one.
-    open: (BTreeMap<UsageBucket, u32>, Micros),
+    open: (BTreeMap<UsageBucket, u32>, SteadyTime),
     batches: VecDeque<UsageBatch>,
     /// The number of the last batch.
     closed: u64,
@@ -38,7 +38,12 @@ pub(super) struct UsageLog {
 
 impl UsageLog {
     /// Counts one request. Returns whether it makes the open batch urgent.
-    pub(super) fn count(&mut self, bucket: UsageBucket, urgent_at: u32, now: impl Fn() -> Micros) -> bool {
+    pub(super) fn count(
+        &mut self,
+        bucket: UsageBucket,
+        urgent_at: u32,
+        now: impl Fn() -> SteadyTime,
+    ) -> bool {
         let (open, since) = &mut self.open;
         if open.is_empty() {
             *since = now();
@@ -60,15 +65,15 @@ impl UsageLog {
     }
 
     /// The requests after the batch `after`, and the number of the last batch that they include.
-    pub(super) fn read(&mut self, after: u64, now: Micros) -> (Vec<(UsageBucket, u32)>, u64) {
+    pub(super) fn read(&mut self, after: u64, now: SteadyTime) -> (Vec<(UsageBucket, u32)>, u64) {
         let (requests, since) = std::mem::take(&mut self.open);
         if !requests.is_empty() {
             self.closed += 1;
-            if age(since, now) < USAGE_LIFETIME {
+            if now.since(since) < USAGE_LIFETIME {
                 self.batches.push_back(UsageBatch { number: self.closed, closed: now, requests });
             }
         }
-        self.batches.retain(|batch| age(batch.closed, now) < USAGE_LIFETIME);
+        self.batches.retain(|batch| now.since(batch.closed) < USAGE_LIFETIME);
         let mut found = Vec::new();
         for batch in self.batches.iter().filter(|batch| batch.number > after) {
             if found.len() >= BUCKETS_MAX {

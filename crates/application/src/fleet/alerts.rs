@@ -2,14 +2,13 @@
 //! names instances, but no key and no reason, because more people read alerts than configs.
 
 use super::instances::Fleet;
-use super::report::LOST_AFTER;
 use super::standing::InstanceJudge;
-use super::time::micros;
 use crate::jobs::{Job, JobFuture, JobHandle, JobPlan, JobTime};
 use crate::ports::Freshness;
 use async_trait::async_trait;
 use domain::limits::WARNING_FORMAT_VERSION;
 use domain::{Actor, AlertCommand, AlertKind, Command, EnvironmentId, InstanceName, Revision, State};
+use rollout_rules::{EndKind, InstanceHistory, LOST_AFTER, SteadyTime};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -102,11 +101,12 @@ impl FleetAlertJob {
     fn restarting(&self, state: &State, environment: &EnvironmentId) -> Vec<InstanceName> {
         let is_open = state.unresolved_alert(environment, AlertKind::InstancesRestarting).is_some();
         let rate = if is_open { LOOP_LASTS } else { LOOP_BEGINS };
-        let since = self.fleet.table().now() - micros(rate.within);
+        let since = self.fleet.table().now() - rate.within;
         let all = self.fleet.table().histories(state, environment).into_iter();
-        let looping =
-            all.filter(|one| !one.seen.has_left && one.restarts_without_candidate(since) >= rate.count);
-        looping.map(|one| one.seen.report.identity.name.clone()).collect()
+        let looping = all.filter(|instance| {
+            !instance.latest.has_left && restarts_without_candidate(instance, since) >= rate.count
+        });
+        looping.map(|instance| instance.report().identity.name.clone()).collect()
     }
 
     /// The commands that bring the alerts of an environment up to date.
@@ -205,4 +205,13 @@ impl Job for FleetAlertJob {
             failure.map_or(Ok(done), |error| Err(error.into()))
         })
     }
+}
+
+/// The crash of a process with a candidate counts against its rollout instead.
+fn restarts_without_candidate(instance: &InstanceHistory, since: SteadyTime) -> usize {
+    let stable = instance.processes.iter().filter(|process| !process.holds_a_candidate());
+    stable
+        .filter_map(|process| process.end)
+        .filter(|end| end.kind == EndKind::Restart && end.at > since)
+        .count()
 }

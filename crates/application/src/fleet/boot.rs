@@ -1,7 +1,9 @@
 //! One process of an instance, as its reports describe it. Its successor's reports do not erase what it did.
 
-use super::report::{CandidateVerdict, InstanceHealth, InstanceReport};
-use super::time::{Arrival, Micros};
+use super::arrival::Arrival;
+use rollout_rules::{
+    CandidateTrial, CandidateVerdict, ClockOffset, InstanceHealth, InstanceReport, SteadyTime,
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,10 +21,10 @@ pub(super) struct BootSpan {
     pub(super) last: Arrival,
     /// When it first said that it is stopping.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) stopping: Option<Micros>,
+    pub(super) stopping: Option<SteadyTime>,
     /// Since when it has been starting, if it still is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) starting: Option<Micros>,
+    pub(super) starting: Option<SteadyTime>,
     /// Whether every report so far said that it is starting or failing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) was_never_ready: bool,
@@ -31,21 +33,7 @@ pub(super) struct BootSpan {
     pub(super) trials: Arc<BTreeMap<u64, CandidateTrial>>,
 }
 
-/// What one process did with one candidate.
-#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
-pub(crate) struct CandidateTrial {
-    /// The first report that named the candidate.
-    pub(crate) took: Micros,
-    pub(crate) applied: Option<Micros>,
-    pub(crate) proven_ms: Option<u64>,
-    pub(crate) has_rejected: bool,
-    /// Whether a health check failed, and the process blamed nothing else.
-    pub(crate) was_failing: bool,
-    /// Whether its last report names the candidate.
-    pub(crate) is_held: bool,
-}
-
-fn earliest(one: Option<Micros>, other: Option<Micros>) -> Option<Micros> {
+fn earliest(one: Option<SteadyTime>, other: Option<SteadyTime>) -> Option<SteadyTime> {
     one.into_iter().chain(other).min()
 }
 
@@ -117,12 +105,12 @@ impl BootSpan {
     }
 
     /// Converts all times to another clock.
-    pub(super) fn shift(&mut self, by: Micros) {
+    pub(super) fn shift(&mut self, offset: ClockOffset) {
         let trials = Arc::make_mut(&mut self.trials).values_mut();
         let of_trials = trials.flat_map(|trial| trial.applied.iter_mut().chain([&mut trial.took]));
         let own = [&mut self.first.at, &mut self.last.at];
         for at in of_trials.chain(own).chain(&mut self.stopping).chain(&mut self.starting) {
-            *at = at.saturating_add(by);
+            *at = offset.convert(*at);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! How many instances read and reject each config. It knows nothing of permissions.
 
-use super::report::InstanceReport;
 use domain::ConfigKey;
+use rollout_rules::InstanceReport;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;

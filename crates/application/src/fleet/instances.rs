@@ -1,15 +1,17 @@
 //! The use cases of instances: reports and goodbyes. Neither writes to the replicated state, nor needs a leader.
 
-use super::report::{InstanceReport, ReportReply};
+use super::reply::ReportReply;
 use super::rows::InstanceKey;
 use super::table::{FleetTable, ReportRefusal};
 use crate::commit::Committer;
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
-use domain::{Actor, EnvironmentId, InstanceName, Labels, Permission, Resource, ResourceKind, Revision};
+use domain::{
+    Actor, EnvironmentId, InstanceName, KeyFilter, Labels, Permission, Resource, ResourceKind, Revision,
+};
+use rollout_rules::InstanceReport;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -2,19 +2,18 @@
 
 use super::by_key::InstancesByKey;
 use super::instances::Fleet;
-use super::report::{CandidateVerdict, InstanceReport, KnownInstance};
 use super::standing::{InstanceCounts, InstanceJudge, InstanceState};
 use crate::documents::history::Instant;
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::layers::past;
 use crate::ports::{Freshness, View};
 use crate::replica::require_environment;
 use crate::request::{AtRevision, Page, PageRequest, RequestContext};
 use domain::{
-    ChangeRequestId, ChangeSubject, ConfigId, ConfigKey, EnvironmentId, InstanceName, Labels, Permission,
-    Resource, Revision, State, Timestamp, Version,
+    ChangeRequestId, ChangeSubject, ConfigId, ConfigKey, EnvironmentId, InstanceName, KeyFilter, Labels,
+    Permission, Resource, Revision, State, Timestamp, Version,
 };
+use rollout_rules::{CandidateVerdict, InstanceHealth, InstanceReport, KnownInstance};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -298,7 +297,7 @@ impl FleetReader<'_> {
             report.reads.keys().iter().filter(|key| has_key(key)).cloned().collect(),
             report.reads.prefixes().iter().filter(has_prefix).cloned().collect(),
         );
-        if let Some(super::report::InstanceHealth::Failing(reason)) = &mut report.vitals.health {
+        if let Some(InstanceHealth::Failing(reason)) = &mut report.vitals.health {
             reason.clear();
         }
         report.vitals.start_failure = None;

@@ -4,13 +4,12 @@
 //! it the changes of the other members' tables.
 
 mod alerts;
+mod arrival;
 mod boot;
 mod by_key;
 mod counters;
-mod history;
 mod instances;
 mod listing;
-mod pace;
 mod peers;
 mod quota;
 mod readers;
@@ -20,27 +19,22 @@ mod report;
 mod rows;
 mod standing;
 mod table;
-mod time;
 
-pub(crate) use boot::CandidateTrial;
+pub(crate) use arrival::Arrival;
 pub use by_key::{InstancesByKey, KeyRejection};
-pub(crate) use counters::counted_since;
-pub(crate) use history::{InstanceHistory, ProcessEnd, ProcessSpan, is_single};
 pub use instances::Fleet;
 pub use listing::{InstanceFilter, InstanceList, InstancePosition, ListedInstance, RunningVersion};
-pub(crate) use pace::{EnvironmentPace, PacePlace, PaceSlots, RecalledChange};
 pub(crate) use peers::{FleetPeer, PullCursor};
 pub use quota::FleetQuota;
 pub(crate) use readers::ReaderNews;
 pub use readers::SilentReader;
 pub(crate) use record::InstanceRecord;
-pub use report::{
-    CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, ReportReply,
+pub use reply::ReportReply;
+pub use rollout_rules::{
+    CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER,
 };
-pub(crate) use report::{OVERDUE, ServiceKey};
 pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
 pub(crate) use standing::InstanceJudge;
 pub use standing::{InstanceCounts, InstanceState};
 pub(crate) use table::locked;
 pub use table::{FleetTable, ReportCounts, ReportRefusal, WatcherMark};
-pub(crate) use time::{Arrival, Micros, SECOND, age, micros};

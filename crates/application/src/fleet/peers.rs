@@ -1,10 +1,11 @@
 //! What a node remembers about the table of another member.
 
 use super::rows::InstanceKey;
-use super::time::Micros;
 use domain::EnvironmentId;
+use rollout_rules::{ClockOffset, SteadyTime};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
 /// The number of messages from which the offset of a peer's clock is estimated.
 const OFFSET_SAMPLES: usize = 16;
@@ -28,24 +29,24 @@ pub(crate) struct FleetPeer {
     /// Whether this node has read the peer's whole table, and the last pull has succeeded.
     pub(crate) is_heard: bool,
     /// When its last message arrived.
-    pub(crate) heard_at: Micros,
+    pub(crate) heard_at: SteadyTime,
     /// The age of its table at that time.
-    pub(crate) uptime: Micros,
+    pub(crate) uptime: Duration,
     /// Instances whose report the peer has left out, but this node lacks.
     pub(crate) wanted: Vec<InstanceKey>,
     /// The peer's watchers that do not report.
     pub(crate) watchers: BTreeMap<EnvironmentId, u64>,
     /// For the last messages: the time of receipt on this node's clock, less the time of sending on the peer's.
-    offsets: VecDeque<Micros>,
+    offsets: VecDeque<ClockOffset>,
 }
 
 impl FleetPeer {
     /// What converts the peer's times to this node's. The quickest recent message gives the estimate, so a delayed
     /// message does not make old reports look new.
-    pub(crate) fn offset(&mut self, sent: Micros, received: Micros) -> Micros {
-        let offset = received.saturating_sub(sent);
+    pub(crate) fn offset(&mut self, sent: SteadyTime, received: SteadyTime) -> ClockOffset {
+        let offset = ClockOffset::between(sent, received);
         self.offsets.truncate(OFFSET_SAMPLES - 1);
         self.offsets.push_front(offset);
-        self.offsets.iter().copied().fold(offset, Micros::min)
+        self.offsets.iter().copied().fold(offset, ClockOffset::min)
     }
 }

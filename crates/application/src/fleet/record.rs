@@ -3,12 +3,15 @@
 //! Restarts and duplicates are derived from the boots and goodbyes, not counted as they arrive. So nodes that learn the
 //! same facts in different orders agree.
 
+use super::arrival::Arrival;
 use super::boot::{BootSpan, TRIAL_BYTES};
 use super::counters::CounterMarks;
-use super::history::{ProcessEnd, ProcessSpan};
-use super::report::{InstanceReport, KnownInstance, LOST_AFTER, OVERDUE};
-use super::time::{Arrival, Micros, age, micros};
+use super::report::{differs_only_in_progress, report_bytes};
 use domain::{Actor, Revision};
+use rollout_rules::{
+    ClockOffset, EndKind, InstanceReport, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan,
+    SteadyTime,
+};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::time::Duration;
@@ -93,7 +96,7 @@ impl InstanceRecord {
     /// What it counts for in the quotas, in bytes.
     pub(super) fn bytes(&self) -> usize {
         let trials: usize = self.boots.iter().map(|boot| boot.trials.len()).sum();
-        RECORD_BYTES + trials * TRIAL_BYTES + self.last.as_ref().map_or(0, |last| last.report.bytes())
+        RECORD_BYTES + trials * TRIAL_BYTES + self.last.as_ref().map_or(0, |last| report_bytes(&last.report))
     }
 
     /// The last report or goodbye.
@@ -110,8 +113,8 @@ impl InstanceRecord {
         goodbyes.find(|goodbye| last.is_none_or(|last| goodbye.is_after(last.arrival))).copied()
     }
 
-    pub(crate) fn silent(&self, now: Micros) -> Duration {
-        self.newest().map_or(Duration::MAX, |newest| age(newest.at, now))
+    pub(crate) fn silent(&self, now: SteadyTime) -> Duration {
+        self.newest().map_or(Duration::MAX, |newest| now.since(newest.at))
     }
 
     pub(super) fn has_left(&self) -> bool {
@@ -119,14 +122,14 @@ impl InstanceRecord {
     }
 
     /// Converts all times to another clock.
-    pub(crate) fn shift(&mut self, by: Micros) {
+    pub(crate) fn shift(&mut self, offset: ClockOffset) {
         for boot in &mut self.boots {
-            boot.shift(by);
+            boot.shift(offset);
         }
         let named = self.named_goodbyes.iter_mut().map(|(_, goodbye)| goodbye);
         for arrival in named.chain(&mut self.goodbyes).chain(self.last.as_mut().map(|last| &mut last.arrival))
         {
-            arrival.at = arrival.at.saturating_add(by);
+            arrival.at = offset.convert(arrival.at);
         }
     }
 
@@ -186,7 +189,8 @@ impl InstanceRecord {
         if yields(&new, old) || !(new.arrival.is_after(old.arrival) || yields(old, &new)) {
             return RecordChange::None;
         }
-        let change = if old.enrolment != new.enrolment || !old.report.differs_only_in_progress(&new.report) {
+        let change = if old.enrolment != new.enrolment || !differs_only_in_progress(&old.report, &new.report)
+        {
             RecordChange::Content
         } else if old.report.applied != new.report.applied {
             RecordChange::Progress
@@ -250,7 +254,7 @@ impl InstanceRecord {
     }
 
     /// When a process said that it leaves.
-    fn goodbye_of(&self, boot: &BootSpan, next: Option<&BootSpan>) -> Option<Micros> {
+    fn goodbye_of(&self, boot: &BootSpan, next: Option<&BootSpan>) -> Option<SteadyTime> {
         let named = self.named_goodbyes.iter().filter(|(id, _)| *id == boot.id).map(|(_, goodbye)| goodbye);
         let unnamed =
             self.goodbyes.iter().filter(|goodbye| next.is_none_or(|next| next.first.is_after(**goodbye)));
@@ -263,38 +267,38 @@ impl InstanceRecord {
     pub(super) fn processes(
         &self,
         seen: &KnownInstance,
-        heard: &std::collections::BTreeMap<u64, Micros>,
-        now: Micros,
+        heard: &std::collections::BTreeMap<u64, SteadyTime>,
+        now: SteadyTime,
     ) -> Vec<ProcessSpan> {
         let span = |(at, boot): (usize, &BootSpan)| {
             let next = self.boots.get(at + 1);
-            let overdue = boot.last.at + micros(OVERDUE);
+            let overdue = boot.last.at + OVERDUE;
             let successor = next.filter(|next| next.first.is_after(boot.last)).map(|next| next.first.at);
             let goodbye = self.goodbye_of(boot, next);
             let end = match (goodbye, successor) {
-                (Some(at), _) => Some((ProcessEnd::Goodbye, at)),
-                (None, Some(at)) if age(at, now) < RESTART_CONFIRMED_AFTER => {
-                    Some((ProcessEnd::Suspected, at.min(overdue)))
+                (Some(at), _) => Some((EndKind::Shutdown, at)),
+                (None, Some(at)) if now.since(at) < RESTART_CONFIRMED_AFTER => {
+                    Some((EndKind::Suspected, at.min(overdue)))
                 }
                 // Its node may have a goodbye that it could not pass on.
                 (None, Some(at)) if heard.get(&boot.last.origin).is_some_and(|heard| *heard < at) => {
-                    Some((ProcessEnd::Goodbye, at))
+                    Some((EndKind::Shutdown, at))
                 }
-                (None, Some(at)) => Some((ProcessEnd::Restart, at.min(overdue))),
+                (None, Some(at)) => Some((EndKind::Restart, at.min(overdue))),
                 // Its credential was revoked, or it was one of two processes with this id.
                 (None, None) if seen.has_left || (now >= overdue && boot.id != seen.report.boot_id) => {
-                    Some((ProcessEnd::Goodbye, boot.last.at))
+                    Some((EndKind::Shutdown, boot.last.at))
                 }
-                (None, None) if seen.silent >= LOST_AFTER => Some((ProcessEnd::Silence, overdue)),
-                (None, None) => (now >= overdue).then_some((ProcessEnd::Suspected, overdue)),
+                (None, None) if seen.silent >= LOST_AFTER => Some((EndKind::Silence, overdue)),
+                (None, None) => (now >= overdue).then_some((EndKind::Suspected, overdue)),
             };
             ProcessSpan {
                 began: boot.first.at,
-                heard: boot.last.at,
-                alive: goodbye.unwrap_or(boot.last.at),
-                starting: boot.starting,
+                last_report: boot.last.at,
+                alive_until: goodbye.unwrap_or(boot.last.at),
+                starting_since: boot.starting,
                 was_never_ready: boot.was_never_ready,
-                end,
+                end: end.map(|(kind, at)| ProcessEnd { kind, at }),
                 trials: boot.trials.clone(),
             }
         };
@@ -306,18 +310,18 @@ impl InstanceRecord {
     }
 
     /// Whether a process has reported after the start of a later one, and neither is lost.
-    fn is_duplicate(&self, now: Micros) -> bool {
+    fn is_duplicate(&self, now: SteadyTime) -> bool {
         let live = || {
-            self.boots.iter().filter(|boot| age(boot.last.at, now) < LOST_AFTER && boot.stopping.is_none())
+            self.boots.iter().filter(|boot| now.since(boot.last.at) < LOST_AFTER && boot.stopping.is_none())
         };
         live().enumerate().any(|(at, old)| live().skip(at + 1).any(|new| old.last.is_after(new.first)))
     }
 
     /// `None` without a report.
-    pub(super) fn instance(&self, credential: &Actor, now: Micros) -> Option<KnownInstance> {
+    pub(super) fn instance(&self, credential: &Actor, now: SteadyTime) -> Option<KnownInstance> {
         let (mut restarted, mut restarts) = (None, self.earlier_restarts);
         for pair in self.boots.windows(2) {
-            let since = age(pair[1].first.at, now);
+            let since = now.since(pair[1].first.at);
             if since >= RESTART_CONFIRMED_AFTER && self.is_restart(&pair[0], &pair[1]) {
                 (restarted, restarts) = (Some(since), restarts.saturating_add(1));
             }

@@ -1,12 +1,9 @@
 //! The answer to a report: when to report again, and whether the instance may restart. Any node gives it without the
 //! leader.
 
-use super::pace::{EnvironmentPace, RecalledChange};
-use super::report::{InstanceReport, ReportReply};
 use super::table::{FleetTable, locked};
-use super::time::{Micros, SECOND};
-use crate::planted::RolloutFault;
 use domain::{Actor, ChangeRequest, CohortTag, EnvironmentId, Revision, State, Timestamp};
+use rollout_rules::{EnvironmentPace, InstanceReport, PacedChanges, RolloutFault};
 use std::time::Duration;
 
 const USUAL_MS: i64 = 15_000;
@@ -19,7 +16,16 @@ const WAITING_REPORTS_PER_SECOND: usize = 1_000;
 /// The pause of an instance that waits for its turn to restart.
 const TURN_MS: i64 = 1_000;
 /// For this long, all reports of an environment get their turns from one look at its instances.
-const TURNS_LIFETIME: Micros = SECOND / 5;
+const TURNS_LIFETIME: Duration = Duration::from_millis(200);
+
+/// What a node answers to a report.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub struct ReportReply {
+    /// When the instance should report again.
+    pub report_after: Duration,
+    /// `None` unless the report asks.
+    pub may_restart: Option<bool>,
+}
 
 impl FleetTable {
     pub(super) fn reply(
@@ -59,17 +65,19 @@ impl FleetTable {
                 return false;
             }
         }
-        if !RecalledChange::paced(state, environment, time).iter().any(|change| change.is_run_by(report)) {
+
+        let changes = PacedChanges::of(state, environment, time);
+        if !changes.recalled.iter().any(|change| change.is_run_by(report)) {
             return true;
         }
         let now = self.now();
         let mut turns = locked(&self.turns);
         turns.retain(|id, known| {
-            now - known.at < TURNS_LIFETIME && (id != environment || known.revision >= revision)
+            now.since(known.at) < TURNS_LIFETIME && (id != environment || known.revision >= revision)
         });
         let known = turns.entry(environment.clone()).or_insert_with(|| {
             let instances = self.histories(state, environment);
-            let waiting = EnvironmentPace::new(state, environment, &instances, None, now, time).waiting;
+            let waiting = EnvironmentPace::new(&instances, &changes, now, time).waiting;
             super::table::ReturnTurns { at: now, revision: state.revision(), waiting }
         });
         !known.waiting.contains(&tag)

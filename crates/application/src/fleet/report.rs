@@ -1,185 +1,55 @@
-//! What an instance reports, and what a node knows about an instance.
+//! What the table needs to know about a report: whether it is news, and what it counts for in the quotas.
 
-use crate::key_filter::KeyFilter;
-use crate::request::InstanceIdentity;
-use domain::{Actor, ConfigKey, ConsumerName, Revision, SignalCounts};
-use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
-use std::time::Duration;
+use domain::{ConfigKey, ConsumerName, SignalCounts};
+use rollout_rules::{CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals};
+use std::collections::BTreeMap;
 
-/// An instance that is silent for this long is lost.
-pub const LOST_AFTER: Duration = Duration::from_secs(45);
-/// An instance that is silent for this long has missed a report. It holds a stage, and no new cohort counts on it.
-pub(crate) const OVERDUE: Duration = Duration::from_secs(25);
 /// What each text of a report counts for besides its length, in bytes.
 const TEXT_OVERHEAD_BYTES: usize = 64;
 
-/// The whole state of an instance. It replaces the previous report.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct InstanceReport {
-    pub identity: InstanceIdentity,
-    /// Differs at each start of the process.
-    pub boot_id: String,
-    /// The instance has processed all changes up to this revision.
-    pub applied: Revision,
-    pub reads: KeyFilter,
-    /// The stable configs that it refuses, with the reasons.
-    pub rejected: Vec<(ConfigKey, String)>,
-    /// What it did with candidates, by change request.
-    pub changes: BTreeMap<u64, CandidateVerdict>,
-    /// The consumers whose contracts it relies on; empty for all contracts of its keys.
-    pub consumers: BTreeSet<ConsumerName>,
-    /// Members and clients of format version 3 do not know it.
-    #[serde(default)]
-    pub vitals: InstanceVitals,
+/// Whether all is the same except the counters and the applied revision.
+pub(super) fn differs_only_in_progress(report: &InstanceReport, other: &InstanceReport) -> bool {
+    let bare = |vitals: &InstanceVitals| InstanceVitals {
+        proven_ms: BTreeMap::new(),
+        signals: SignalCounts::new(),
+        ..vitals.clone()
+    };
+    let InstanceReport { identity, boot_id, applied: _, reads, rejected, changes, consumers, vitals } =
+        report;
+    *identity == other.identity
+        && *boot_id == other.boot_id
+        && *reads == other.reads
+        && *rejected == other.rejected
+        && *changes == other.changes
+        && *consumers == other.consumers
+        && bare(vitals) == bare(&other.vitals)
 }
 
-/// What a report says about the process.
-#[derive(Clone, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(default)]
-pub struct InstanceVitals {
-    /// `None` without a health check.
-    pub health: Option<InstanceHealth>,
-    /// Why the checks fail while it is starting.
-    pub start_failure: Option<String>,
-    pub is_stopping: bool,
-    /// The change requests whose candidates it takes, or has taken without being ready yet.
-    pub pending: BTreeSet<u64>,
-    /// By change request: the time from taking the candidate to the start of the last successful check.
-    pub proven_ms: BTreeMap<u64, u64>,
-    /// Since the start of the process.
-    pub signals: SignalCounts,
-    /// A client that names itself also reports `pending`.
-    pub sdk: Option<String>,
-    pub reloads_by_restart: bool,
-    /// The revision for which it asks to restart.
-    pub restart_for: Option<Revision>,
-}
-
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum InstanceHealth {
-    Ok,
-    Starting,
-    /// With the reason, which may be empty.
-    Failing(String),
-}
-
-/// What a node answers to a report.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub struct ReportReply {
-    /// When the instance should report again.
-    pub report_after: Duration,
-    /// `None` unless the report asks.
-    pub may_restart: Option<bool>,
-}
-
-/// What an instance did with a candidate.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum CandidateVerdict {
-    Applied,
-    /// With the reason, which may be empty.
-    Rejected(String),
-}
-
-/// What a node knows about an instance at one moment.
-#[derive(Clone, Debug)]
-pub struct KnownInstance {
-    pub credential: Actor,
-    pub report: Arc<InstanceReport>,
-    /// The time since its last report or goodbye.
-    pub silent: Duration,
-    /// Whether it said goodbye, was forgotten by an administrator, or has lost its credential.
-    pub has_left: bool,
-    /// The age of its last restart without a goodbye.
-    pub restarted: Option<Duration>,
-    /// The number of such restarts.
-    pub restarts: u32,
-    /// Whether two processes report with its id.
-    pub is_duplicate: bool,
-}
-
-/// What the instances of one service have in common.
-#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub(crate) enum ServiceKey<'a> {
-    Label(&'a str),
-    Credential(&'a Actor),
-}
-
-impl KnownInstance {
-    pub(crate) fn service(&self) -> ServiceKey<'_> {
-        let label = self.report.identity.labels.iter().find(|(name, _)| name.as_str() == "service");
-        label.map_or(ServiceKey::Credential(&self.credential), |(_, value)| ServiceKey::Label(value.as_str()))
-    }
-}
-
-impl InstanceReport {
-    pub(crate) fn is_ready(&self) -> bool {
-        matches!(self.vitals.health, None | Some(InstanceHealth::Ok))
-    }
-
-    /// Whether it says only that the process runs well. Such a report misleads if it is read late: the process may have
-    /// a successor by then. Any other report may be the last one before a crash.
-    pub fn is_routine(&self) -> bool {
-        self.is_ready()
-            && !self.vitals.is_stopping
-            && self.vitals.pending.is_empty()
-            && self.changes.values().all(|verdict| *verdict == CandidateVerdict::Applied)
-    }
-
-    /// Why its health check fails, unless it is stopping, or blames a config or a candidate for that.
-    pub(crate) fn unexplained_failure(&self) -> Option<&str> {
-        let Some(InstanceHealth::Failing(reason)) = &self.vitals.health else { return None };
-        let blames = !self.rejected.is_empty()
-            || self.changes.values().any(|verdict| *verdict != CandidateVerdict::Applied);
-        (!blames && !self.vitals.is_stopping).then_some(reason)
-    }
-
-    /// Whether all is the same except the counters and the applied revision.
-    pub(super) fn differs_only_in_progress(&self, other: &Self) -> bool {
-        let bare = |vitals: &InstanceVitals| InstanceVitals {
-            proven_ms: BTreeMap::new(),
-            signals: SignalCounts::new(),
-            ..vitals.clone()
-        };
-        let Self { identity, boot_id, applied: _, reads, rejected, changes, consumers, vitals } = self;
-        *identity == other.identity
-            && *boot_id == other.boot_id
-            && *reads == other.reads
-            && *rejected == other.rejected
-            && *changes == other.changes
-            && *consumers == other.consumers
-            && bare(vitals) == bare(&other.vitals)
-    }
-
-    /// An estimate of the memory that its texts need, in bytes.
-    pub(super) fn bytes(&self) -> usize {
-        let labels = self.identity.labels.iter().flat_map(|(name, value)| [name.as_str(), value.as_str()]);
-        let verdicts = self.changes.values().map(|verdict| match verdict {
-            CandidateVerdict::Applied => "",
-            CandidateVerdict::Rejected(reason) => reason.as_str(),
-        });
-        let failure = if let Some(InstanceHealth::Failing(reason)) = &self.vitals.health {
-            Some(reason.as_str())
-        } else {
-            None
-        };
-        [self.identity.name.as_str(), self.boot_id.as_str()]
-            .into_iter()
-            .chain(labels)
-            .chain(self.reads.keys().iter().map(ConfigKey::as_str))
-            .chain(self.reads.prefixes().iter().map(String::as_str))
-            .chain(self.rejected.iter().flat_map(|(key, reason)| [key.as_str(), reason.as_str()]))
-            .chain(verdicts)
-            .chain(failure)
-            .chain(self.vitals.start_failure.as_deref())
-            .chain(self.vitals.sdk.as_deref())
-            // A node keeps earlier readings of each signal too.
-            .chain(self.vitals.signals.keys().flat_map(|name| [name.as_str(); 3]))
-            .chain(self.consumers.iter().map(ConsumerName::as_str))
-            .map(|text| text.len() + TEXT_OVERHEAD_BYTES)
-            .sum()
-    }
+/// An estimate of the memory that its texts need, in bytes.
+pub(super) fn report_bytes(report: &InstanceReport) -> usize {
+    let labels = report.identity.labels.iter().flat_map(|(name, value)| [name.as_str(), value.as_str()]);
+    let verdicts = report.changes.values().map(|verdict| match verdict {
+        CandidateVerdict::Applied => "",
+        CandidateVerdict::Rejected(reason) => reason.as_str(),
+    });
+    let failure = if let Some(InstanceHealth::Failing(reason)) = &report.vitals.health {
+        Some(reason.as_str())
+    } else {
+        None
+    };
+    [report.identity.name.as_str(), report.boot_id.as_str()]
+        .into_iter()
+        .chain(labels)
+        .chain(report.reads.keys().iter().map(ConfigKey::as_str))
+        .chain(report.reads.prefixes().iter().map(String::as_str))
+        .chain(report.rejected.iter().flat_map(|(key, reason)| [key.as_str(), reason.as_str()]))
+        .chain(verdicts)
+        .chain(failure)
+        .chain(report.vitals.start_failure.as_deref())
+        .chain(report.vitals.sdk.as_deref())
+        // A node keeps earlier readings of each signal too.
+        .chain(report.vitals.signals.keys().flat_map(|name| [name.as_str(); 3]))
+        .chain(report.consumers.iter().map(ConsumerName::as_str))
+        .map(|text| text.len() + TEXT_OVERHEAD_BYTES)
+        .sum()
 }

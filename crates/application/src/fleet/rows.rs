@@ -1,10 +1,11 @@
 //! The rows of the fleet's table, and the log that orders them by their last change. A peer needs only its position in
 //! this log, so there is no queue for each peer.
 
+use super::arrival::Arrival;
 use super::quota::{FleetLoads, FleetQuota, QuotaScope};
 use super::record::{InstanceRecord, RecordChange};
-use super::time::{Arrival, Micros, age};
 use domain::{Actor, CohortTag, EnvironmentId, InstanceName, ProjectName};
+use rollout_rules::SteadyTime;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -60,9 +61,9 @@ pub(crate) struct FleetRows {
     /// The last position that peers should learn at once.
     pub(crate) urgent: u64,
     loads: FleetLoads,
-    swept: Option<Micros>,
+    swept: Option<SteadyTime>,
     /// When a search for room last found nothing for a project, unless an instance of it has left since.
-    searched: BTreeMap<ProjectName, Micros>,
+    searched: BTreeMap<ProjectName, SteadyTime>,
 }
 
 impl FleetRows {
@@ -80,10 +81,10 @@ impl FleetRows {
     }
 
     /// An arrival at this node. It is later than all that the node knows of the instance.
-    pub(super) fn arrival(&mut self, key: &InstanceKey, origin: u64, now: Micros) -> Arrival {
+    pub(super) fn arrival(&mut self, key: &InstanceKey, origin: u64, now: SteadyTime) -> Arrival {
         let elsewhere =
             self.row(key).and_then(|row| row.record.newest()).filter(|known| known.origin != origin);
-        let at = elsewhere.map_or(now, |known| now.max(known.at.saturating_add(1)));
+        let at = elsewhere.map_or(now, |known| now.max(known.at + Duration::from_micros(1)));
         Arrival { origin, sequence: self.next_position(), at }
     }
 
@@ -99,7 +100,7 @@ impl FleetRows {
         key: InstanceKey,
         record: InstanceRecord,
         peer: Option<u64>,
-        now: Micros,
+        now: SteadyTime,
     ) -> Result<(), FleetQuota> {
         let is_of_peer = peer.is_some();
         self.sweep(now);
@@ -156,8 +157,8 @@ impl FleetRows {
     }
 
     /// Removes expired rows, at most once in [`SWEEP_INTERVAL`].
-    pub(super) fn sweep(&mut self, now: Micros) {
-        if self.swept.is_some_and(|swept| age(swept, now) < SWEEP_INTERVAL) {
+    pub(super) fn sweep(&mut self, now: SteadyTime) {
+        if self.swept.is_some_and(|swept| now.since(swept) < SWEEP_INTERVAL) {
             return;
         }
         self.swept = Some(now);
@@ -166,8 +167,8 @@ impl FleetRows {
     }
 
     /// Removes the instances in the scope of a quota that have left or are long lost.
-    fn evict(&mut self, key: &InstanceKey, scope: QuotaScope, now: Micros) {
-        if self.searched.get(&key.0.project).is_some_and(|searched| age(*searched, now) < EVICTION_PAUSE) {
+    fn evict(&mut self, key: &InstanceKey, scope: QuotaScope, now: SteadyTime) {
+        if self.searched.get(&key.0.project).is_some_and(|searched| now.since(*searched) < EVICTION_PAUSE) {
             return;
         }
         let rows_before = self.log.len();

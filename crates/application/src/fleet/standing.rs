@@ -1,7 +1,7 @@
 //! The state of an instance, judged from its report and the replicated state.
 
-use super::report::{CandidateVerdict, InstanceReport, KnownInstance, LOST_AFTER};
 use domain::{ConfigKey, EnvironmentId, Revision, State};
+use rollout_rules::{CandidateVerdict, InstanceReport, KnownInstance, LOST_AFTER};
 use std::collections::BTreeMap;
 use std::ops::Bound;
 

@@ -1,18 +1,18 @@
 //! The table of instances on one node, with the number of silent watchers. All ages are measured on the steady clock.
 
 use super::counters::counter_fault;
-use super::history::InstanceHistory;
 use super::peers::FleetPeer;
 use super::quota::FleetQuota;
 use super::record::{InstanceRecord, LastReport};
-use super::report::{InstanceReport, KnownInstance, OVERDUE};
 use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey, InstanceRow};
-use super::time::{Micros, SECOND, micros};
 use crate::debug::debug_by_name;
 use crate::error::Error;
-use crate::planted::RolloutFault;
 use crate::request::Env;
-use domain::{Actor, CohortTag, EnrolledId, EnvironmentId, InstanceName, Revision, State, Timestamp};
+use domain::{
+    Actor, ChangeRequestId, CohortTag, Ending, EnrolledId, EnvironmentId, InstanceName, Revision, State,
+    Timestamp,
+};
+use rollout_rules::{InstanceHistory, InstanceReport, KnownInstance, OVERDUE, RolloutFault, SteadyTime};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -22,7 +22,7 @@ use std::time::Duration;
 const WARM_AFTER: Duration = Duration::from_secs(3);
 
 /// A peer that is silent for this long may have reports that this node lacks, even if no pull has failed yet.
-const PEER_SILENCE: Micros = 20 * SECOND;
+const PEER_SILENCE: Duration = Duration::from_secs(20);
 
 /// The instances of all environments, as far as this node knows them.
 pub struct FleetTable {
@@ -43,7 +43,7 @@ debug_by_name!(FleetTable);
 
 /// The instances of an environment that had to wait for their turn to restart, at one moment.
 pub(super) struct ReturnTurns {
-    pub(super) at: Micros,
+    pub(super) at: SteadyTime,
     pub(super) revision: Revision,
     pub(super) waiting: BTreeSet<CohortTag>,
 }
@@ -100,31 +100,36 @@ impl FleetTable {
 
     /// As [`Self::instances`], with their processes.
     pub(crate) fn histories(&self, state: &State, environment: &EnvironmentId) -> Vec<InstanceHistory> {
-        let is_unheard = |peer: &&FleetPeer| !peer.is_heard || self.now() - peer.heard_at > PEER_SILENCE;
+        let is_unheard = |peer: &&FleetPeer| !peer.is_heard || self.now().since(peer.heard_at) > PEER_SILENCE;
         let peers = locked(&self.peers);
         let heard: BTreeMap<_, _> = peers.values().map(|peer| (peer.cursor.origin, peer.heard_at)).collect();
         let unheard: BTreeSet<_> = peers.values().filter(is_unheard).map(|peer| peer.cursor.origin).collect();
         drop(peers);
+
+        let was_aborted = |number| {
+            let request = state.change(&ChangeRequestId { project: environment.project.clone(), number });
+            request.and_then(|request| request.end.as_ref()).is_none_or(|end| end.ending != Ending::Applied)
+        };
         self.collect(state, environment, |mut seen, row, now| {
             let arrival = row.record.last.as_ref()?.arrival;
             let is_unheard = seen.silent >= OVERDUE
                 && !seen.has_left
                 && unheard.contains(&arrival.origin)
-                && arrival.at + micros(OVERDUE) > heard[&arrival.origin];
+                && arrival.at + OVERDUE > heard[&arrival.origin];
             seen.has_left |= is_unheard && RolloutFault::UnheardExcused.is_planted();
             let node_heard = if seen.has_left {
-                heard.values().filter(|at| **at + PEER_SILENCE > now - micros(seen.silent)).min()
+                heard.values().filter(|at| **at + PEER_SILENCE > now - seen.silent).min()
             } else {
                 heard.get(&arrival.origin)
             };
             let processes = row.record.processes(&seen, &heard, now);
             (!processes.is_empty()).then(|| InstanceHistory {
-                seen,
+                latest: seen,
                 tag: row.tag,
                 processes,
-                marks: row.record.marks.clone(),
-                is_unheard,
-                node_heard: node_heard.copied().unwrap_or(now),
+                earlier_counters: row.record.marks.as_ref().map(|marks| marks.earlier_counters(was_aborted)),
+                is_node_unheard: is_unheard,
+                known_until: node_heard.copied().unwrap_or(now),
             })
         })
     }
@@ -133,7 +138,7 @@ impl FleetTable {
         &self,
         state: &State,
         environment: &EnvironmentId,
-        convert: impl Fn(KnownInstance, &InstanceRow, Micros) -> Option<T>,
+        convert: impl Fn(KnownInstance, &InstanceRow, SteadyTime) -> Option<T>,
     ) -> Vec<T> {
         let Some(created) = state.environment(environment).map(|found| found.revision) else {
             return Vec::new();
@@ -168,7 +173,7 @@ impl FleetTable {
     /// Whether this table, or one that it has read, is old enough to have a report of every instance.
     pub(crate) fn has_everyone(&self) -> bool {
         self.uptime() >= OVERDUE
-            || locked(&self.peers).values().any(|peer| peer.is_heard && peer.uptime >= micros(OVERDUE))
+            || locked(&self.peers).values().any(|peer| peer.is_heard && peer.uptime >= OVERDUE)
     }
 
     /// Counts a watch without an instance.
@@ -214,7 +219,7 @@ impl FleetTable {
         let known = rows.row(&key).filter(|row| row.record.created == created);
         let last = known.and_then(|row| row.record.last.as_ref());
         if let Some(message) =
-            last.and_then(|last| counter_fault(&last.report, &report, now - last.arrival.at))
+            last.and_then(|last| counter_fault(&last.report, &report, now.since(last.arrival.at)))
         {
             return Err(Error::Invalid { field: "signals", message }.into());
         }
@@ -260,8 +265,8 @@ impl FleetTable {
         named.filter(|(_, row)| row.record.last.is_some()).map(|(key, _)| key.1.clone()).collect()
     }
 
-    pub(crate) fn now(&self) -> Micros {
-        micros(self.uptime())
+    pub(crate) fn now(&self) -> SteadyTime {
+        SteadyTime::START + self.uptime()
     }
 
     /// Identifies this process among all that ever were members. Never 0.

@@ -5,12 +5,13 @@
 use super::reach::{Reach, require_reader};
 use super::{Overview, ProjectPart};
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::layers::is_relinked;
 use crate::ports::{CHANGES_READ_MAX, ChangePosition, ChangeQuery, Changes, Freshness, View};
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
-use domain::{ConfigKey, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource, Revision};
+use domain::{
+    ConfigKey, EnvironmentId, EnvironmentName, KeyFilter, Permission, ProjectName, Resource, Revision,
+};
 use std::collections::BTreeSet;
 
 /// A part of a project other than its configs.

@@ -1,13 +1,12 @@
 //! The keys that a caller may read in each environment of a project.
 
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::ports::View;
 use crate::request::RequestContext;
 use domain::access::authorize_somewhere;
 use domain::{
-    Actor, ConfigKey, Environment, EnvironmentId, EnvironmentName, Permission, ProjectName, Resource,
-    ResourceKind, Timestamp,
+    Actor, ConfigKey, Environment, EnvironmentId, EnvironmentName, KeyFilter, Permission, ProjectName,
+    Resource, ResourceKind, Timestamp,
 };
 use std::collections::BTreeSet;
 

@@ -3,9 +3,8 @@
 //! Watchers have no queue. Each watcher keeps its position and continues from there, no matter how long it was
 //! disconnected.
 
-use crate::key_filter::KeyFilter;
 use async_trait::async_trait;
-use domain::{ConfigId, ConfigRevision, EnvironmentId, Revision};
+use domain::{ConfigId, ConfigRevision, EnvironmentId, KeyFilter, Revision};
 use std::fmt;
 use std::sync::Arc;
 

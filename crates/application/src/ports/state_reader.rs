@@ -1,11 +1,10 @@
 //! Reading the replicated state and the archive.
 
 use super::{ChangeQuery, ChangeSignal, Changes, ConsensusError};
-use crate::key_filter::KeyFilter;
 use async_trait::async_trait;
 use domain::{
-    AuditEntry, ConfigId, ConfigRevision, EnvironmentId, Revision, SchemaId, SchemaRevision, SchemaVersion,
-    State, Version,
+    AuditEntry, ConfigId, ConfigRevision, EnvironmentId, KeyFilter, Revision, SchemaId, SchemaRevision,
+    SchemaVersion, State, Version,
 };
 use std::fmt;
 use std::sync::Arc;

@@ -1,16 +1,16 @@
 //! The context of a request: the first parameter of every use case.
 
-use super::instance::{EnrolledCaller, InstanceIdentity};
+use super::instance::EnrolledCaller;
 use super::route::ChangeRoute;
 use super::threads::{BlockingThreads, INLINE_BYTES_MAX};
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::ports::View;
 use domain::access::{Denial, Principal, authorize, identify};
 use domain::{
-    Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, KeptFields, Labels, Message,
-    Permission, Provenance, RequestId, Resource, SessionId, Timestamp, TraceId, UserRights,
+    Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, KeptFields, KeyFilter, Labels,
+    Message, Permission, Provenance, RequestId, Resource, SessionId, Timestamp, TraceId, UserRights,
 };
+use rollout_rules::InstanceIdentity;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The origin of a request, for the audit.

@@ -1,16 +1,6 @@
 //! The instance behind a request.
 
 use domain::{EnrolledId, InstanceName, KeyRef, Labels, Revision, State};
-use serde::{Deserialize, Serialize};
-
-/// What places an instance in a cohort.
-#[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub struct InstanceIdentity {
-    pub name: InstanceName,
-    pub labels: Labels,
-    /// Whether a join token or a trust rule fixed the labels. Otherwise they are only claims.
-    pub is_enrolled: bool,
-}
 
 /// The holder of a credential that an enrolment or a trust rule has issued.
 #[derive(Clone, Debug, Eq, PartialEq)]

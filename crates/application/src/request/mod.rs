@@ -15,7 +15,7 @@ pub use address_book::AddressBook;
 pub use at_revision::AtRevision;
 pub use context::{Origin, RequestContext};
 pub use env::Env;
-pub use instance::{EnrolledCaller, InstanceIdentity};
+pub use instance::EnrolledCaller;
 pub(crate) use networks::check_networks;
 pub use paging::{Page, PageRequest};
 pub use route::ChangeRoute;

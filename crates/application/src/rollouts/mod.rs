@@ -1,18 +1,13 @@
-//! Rollouts: the leader's controller, which advances or aborts them, and the use cases that steer them. The rules of the
-//! steps are the domain's. What instances read is in the module `candidates`, and how they stand in `cohorts`.
+//! Rollouts: the leader's controller, and the use cases that steer them. The controller decides nothing itself. It
+//! collects the input of [`rollout_rules::decide`], and carries out its output. What instances read is in the module
+//! `candidates`, and what users see in `cohorts`.
 
-mod admission;
-mod bake;
-mod churn;
+mod actions;
+mod blocker;
 mod controller;
-mod group;
-mod judge;
-mod metric_checks;
-mod seats;
+mod metric_queries;
+mod reporting;
 mod service;
-mod signals;
-mod thresholds;
 mod watched;
-mod words;
 
 pub use service::Rollouts;

@@ -3,12 +3,11 @@
 use super::service::SecretValues;
 use crate::candidates::StagedConfigs;
 use crate::error::{Error, SecretError};
-use crate::key_filter::KeyFilter;
 use crate::layers::present;
 use crate::ports::View;
 use crate::replica::LocalReplica;
 use crate::request::{RequestContext, yield_now};
-use domain::{ConfigId, ConfigRevision, Content, EnvironmentId, Permission, Resource, SecretForm};
+use domain::{ConfigId, ConfigRevision, Content, EnvironmentId, KeyFilter, Permission, Resource, SecretForm};
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 

@@ -3,14 +3,13 @@
 //! The checks write to their own projects (`contract-…`), so they can run on a cluster that is in use. They can run
 //! only once on each cluster. They panic with the expectation that failed.
 
-use crate::key_filter::KeyFilter;
 use crate::ports::{
     CHANGES_READ_MAX, ChangePosition, ChangeQuery, Changes, Consensus, ConsensusError, Freshness,
     StateReader, View,
 };
 use domain::{
     Actor, BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, DeletionRequest, Dialect,
-    DisplayName, Message, Outcome, Precondition, Proposal, Rejection, RequestId, Revision, Row,
+    DisplayName, KeyFilter, Message, Outcome, Precondition, Proposal, Rejection, RequestId, Revision, Row,
     SchemaCreation, SchemaId, SchemaMode, SchemaUpdate, SchemaVersion, Timestamp, Version,
 };
 

@@ -3,15 +3,14 @@
 use super::{Capacity, Portion, Step, Transact, TransactionResult, Transactions, is_conflict, unchanged};
 use crate::commit::require_first_step;
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::ports::{Freshness, View};
 use crate::replica::require_environment;
 use crate::request::{RequestContext, yield_now};
 use crate::write::{Attempts, WriteOutcome};
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{
-    Binding, BindingChange, ChangeKind, Config, Content, EnvironmentId, LayerMode, Message, Permission,
-    Precondition,
+    Binding, BindingChange, ChangeKind, Config, Content, EnvironmentId, KeyFilter, LayerMode, Message,
+    Permission, Precondition,
 };
 
 /// A change to the binding of many configs.

@@ -3,15 +3,14 @@
 use super::{ConfigRecord, EnvironmentRecord, ExportHeader, ExportRecord, SchemaRecord, Totals};
 use crate::candidates::StagedConfigs;
 use crate::error::{Error, SecretError};
-use crate::key_filter::KeyFilter;
 use crate::layers::{is_based, present};
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
 use crate::request::{RequestContext, yield_now};
 use crate::secrets::SecretValues;
 use domain::{
-    ConfigId, ConfigKey, Content, Environment, EnvironmentId, EnvironmentName, LayerMode, Permission,
-    ProjectName, Resource, ResourceKind, Revision, Schema, SchemaId, SchemaName, SchemaRevision,
+    ConfigId, ConfigKey, Content, Environment, EnvironmentId, EnvironmentName, KeyFilter, LayerMode,
+    Permission, ProjectName, Resource, ResourceKind, Revision, Schema, SchemaId, SchemaName, SchemaRevision,
     SchemaVersion,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

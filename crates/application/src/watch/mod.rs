@@ -15,15 +15,14 @@ use crate::candidates::{Candidates, StagedConfigs};
 use crate::documents::history;
 use crate::error::Error;
 use crate::fleet::{FleetTable, WatcherMark};
-use crate::key_filter::KeyFilter;
 use crate::layers::{ConfigTag, is_based};
 use crate::ports::{ChangePosition, ChangeSignal, ConfigChange, Consistency, Freshness, View};
 use crate::replica::{LocalReplica, require_environment};
 use crate::request::RequestContext;
 use crate::secrets::SecretValues;
 use domain::{
-    ConfigId, ConfigKey, ConfigRevision, EnvironmentId, Permission, ProjectName, Resource, ResourceKind,
-    Revision, Timestamp,
+    ConfigId, ConfigKey, ConfigRevision, EnvironmentId, KeyFilter, Permission, ProjectName, Resource,
+    ResourceKind, Revision, Timestamp,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -3,11 +3,10 @@
 use crate::documents::history::{Instant, PageCost};
 use crate::documents::{ConfigList, Moment};
 use crate::error::Error;
-use crate::key_filter::KeyFilter;
 use crate::layers::{Merger, ResolvedConfig, is_based, is_relinked, layered_changes, list_resolved};
 use crate::ports::{ChangeQuery, Changes, View};
 use crate::request::{Page, PageRequest};
-use domain::{ConfigKey, EnvironmentId, Revision};
+use domain::{ConfigKey, EnvironmentId, KeyFilter, Revision};
 
 /// Maximum number of configs in one part of a reset. A reset sends the complete current state to the watcher.
 pub(super) const RESET_ITEMS_MAX: usize = 64;

@@ -8,10 +8,9 @@ use crate::candidates::StagedConfigs;
 use crate::documents::history;
 use crate::error::{Error, SecretError};
 use crate::fleet::WatcherMark;
-use crate::key_filter::KeyFilter;
 use crate::ports::{ChangePosition, ChangeQuery, ChangeSignal, Changes, Consistency, Freshness, View};
 use crate::request::{RequestContext, yield_now};
-use domain::{CohortTag, ConfigKey, ConfigRevision, Content, EnvironmentId, Permission, Revision};
+use domain::{CohortTag, ConfigKey, ConfigRevision, Content, EnvironmentId, KeyFilter, Permission, Revision};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 

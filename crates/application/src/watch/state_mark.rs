@@ -2,10 +2,9 @@
 //! its sender miss documents.
 
 use crate::candidates::StagedConfigs;
-use crate::key_filter::KeyFilter;
 use crate::ports::View;
 use crate::request::RequestContext;
-use domain::{Digest, EnvironmentId, Permission, Revision, Timestamp};
+use domain::{Digest, EnvironmentId, KeyFilter, Permission, Revision, Timestamp};
 use std::fmt;
 
 /// As text: the revision, a hyphen and 33 hexadecimal digits.

@@ -14,14 +14,15 @@ use super::{
 use crate::commit::require_first_step;
 use crate::documents::history::{Instant, require_unpurged};
 use crate::error::{BrokenDocuments, DocumentFailure, Error, FAILURES_LISTED_MAX, StepFailure};
-use crate::key_filter::KeyFilter;
 use crate::layers::is_based;
 use crate::ports::{Freshness, View};
 use crate::replica::require_environment;
 use crate::request::{RequestContext, yield_now};
 use crate::write::{Attempts, WriteOutcome};
 use conflicts::ConflictList;
-use domain::{ConfigKey, EnvironmentId, Message, Permission, Precondition, Rejection, Revision, Version};
+use domain::{
+    ConfigKey, EnvironmentId, KeyFilter, Message, Permission, Precondition, Rejection, Revision, Version,
+};
 use exact_json::{MergeSide, ThreeWayMerge};
 use layer::PromotedLayer;
 use std::collections::{BTreeMap, BTreeSet};

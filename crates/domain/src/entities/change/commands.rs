@@ -116,8 +116,10 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             | ChangeCommand::Emergency { command, .. } => {
                 return wrapped(command);
             }
-            ChangeCommand::Undo { command, .. } => {
-                return CommandProperties { format_version: COHORT_FORMAT_VERSION, ..command.properties() };
+            ChangeCommand::Undo { undo, command } => {
+                let inner = command.properties();
+                let own = undo.findings.format_version().max(COHORT_FORMAT_VERSION);
+                return CommandProperties { format_version: inner.format_version.max(own), ..inner };
             }
             ChangeCommand::ReportMissed { id, .. } => {
                 return CommandProperties::new(

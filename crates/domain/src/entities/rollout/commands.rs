@@ -74,21 +74,19 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             | RolloutAction::FailGuard { .. }
             | RolloutAction::ReportPause => CommandWeight::Upkeep,
         };
-        let is_released = match &self.action {
-            RolloutAction::Admit(_)
-            | RolloutAction::AbortAtOnce { .. }
-            | RolloutAction::PassGuard { .. }
-            | RolloutAction::FailGuard { .. }
-            | RolloutAction::ReportPause => false,
-            RolloutAction::Abort { findings, .. } => {
-                findings.clone().in_format(REVIEW_FORMAT_VERSION) == *findings
+        let version = match &self.action {
+            RolloutAction::Admit(_) | RolloutAction::ReportPause => COHORT_FORMAT_VERSION,
+            RolloutAction::AbortAtOnce { findings, .. }
+            | RolloutAction::PassGuard { findings }
+            | RolloutAction::FailGuard { findings, .. } => {
+                findings.format_version().max(COHORT_FORMAT_VERSION)
             }
+            RolloutAction::Abort { findings, .. } => findings.format_version(),
             RolloutAction::Place(_)
             | RolloutAction::Pause
             | RolloutAction::Resume
-            | RolloutAction::Release => true,
+            | RolloutAction::Release => REVIEW_FORMAT_VERSION,
         };
-        let version = if is_released { REVIEW_FORMAT_VERSION } else { COHORT_FORMAT_VERSION };
         CommandProperties::new(Some(&self.id.project), weight, version)
     }
 

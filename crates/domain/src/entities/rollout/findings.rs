@@ -1,6 +1,8 @@
 //! What the instances, their signals and the metrics say about a stage. A request retains it when it is stopped.
 
 use super::plan::MetricValue;
+use super::stop_code::StopCode;
+use crate::limits::{COHORT_FORMAT_VERSION, REVIEW_FORMAT_VERSION, STOP_CODE_FORMAT_VERSION};
 use crate::{CheckName, ConfigKey, EnvironmentName, InstanceName, LabelName, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +14,9 @@ pub struct StageFindings {
     pub checks: Vec<MetricResult>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<GroupFindings>,
+    /// `None` unless Guardian itself has stopped the change, and before format version 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stop_code: Option<StopCode>,
 }
 
 /// The instances that read a key of a rollout, by standing.
@@ -178,10 +183,19 @@ impl StageFindings {
         members.chain(checks).chain(signals).sum::<usize>() + 512 * self.groups.len()
     }
 
+    /// The first format version that can store all of it.
+    pub(crate) fn format_version(&self) -> u32 {
+        let mut earlier = REVIEW_FORMAT_VERSION..STOP_CODE_FORMAT_VERSION;
+        earlier.find(|version| self.clone().in_format(*version) == *self).unwrap_or(STOP_CODE_FORMAT_VERSION)
+    }
+
     /// Without what this format version cannot store.
     #[must_use]
     pub fn in_format(mut self, version: u32) -> Self {
-        if version < crate::limits::COHORT_FORMAT_VERSION {
+        if version < STOP_CODE_FORMAT_VERSION {
+            self.stop_code = None;
+        }
+        if version < COHORT_FORMAT_VERSION {
             self.groups.clear();
             self.counts.sick = 0;
             self.members.retain(|one| one.standing != CohortStanding::Sick);

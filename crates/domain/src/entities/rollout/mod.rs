@@ -12,4 +12,5 @@ pub(crate) mod minimum;
 pub(crate) mod pause;
 pub(crate) mod plan;
 pub(crate) mod progress;
+pub(crate) mod stop_code;
 mod table;

@@ -1,0 +1,70 @@
+//! A survey in the form that the API shows, and that a stopped request retains.
+
+use super::sentences;
+use domain::{
+    CohortCounts, CohortMember, CohortStanding, GroupFindings, SignalVerdict, StageFindings, State,
+};
+use rollout_rules::{FleetSurvey, RolloutMoment, count};
+
+/// Maximum number of instances, and of groups, that a stopped request retains.
+const RETAINED_MAX: usize = 10;
+
+/// How every instance and group stands, without signals and checks. Failed instances come first.
+pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> StageFindings {
+    let mut findings = StageFindings::default();
+    for group in &survey.groups {
+        let mut counts = CohortCounts::default();
+        for instance in &group.instances {
+            let Some((standing, cause)) = instance.standing(moment) else { continue };
+            counts.add(standing);
+            findings.counts.add(standing);
+            findings.members.push(CohortMember {
+                name: instance.name().clone(),
+                environment: group.environment.clone(),
+                standing,
+                reason: cause.map(|cause| sentences::standing_cause(cause).to_owned()),
+                group: Some(group.name.clone()),
+            });
+        }
+
+        if counts != CohortCounts::default() {
+            findings.groups.push(GroupFindings {
+                tag: group.tag,
+                name: group.name.clone(),
+                environment: group.environment.clone(),
+                keys: group.keys.clone(),
+                share: count(group.share(moment.stage())),
+                counts,
+                is_untested: group.is_all_unhealthy && !group.has_tried_candidate,
+                signals: Vec::new(),
+            });
+        }
+    }
+
+    // Many unhealthy instances must not push those that the stage waits for out of a list.
+    let order = |instance: &CohortMember| match instance.standing {
+        CohortStanding::Sick => CohortStanding::Pending,
+        CohortStanding::Pending => CohortStanding::Sick,
+        other => other,
+    };
+    findings.members.sort_by(|left, right| (order(left), &left.name).cmp(&(order(right), &right.name)));
+    findings
+}
+
+/// What a request keeps of its findings when it is stopped.
+pub(crate) fn retained(mut findings: StageFindings, state: &State) -> StageFindings {
+    let has_failures = findings.counts.failed() > 0;
+    findings.members.retain(|instance| match instance.standing {
+        CohortStanding::Pending => !has_failures,
+        other => other.is_failure() || other == CohortStanding::Sick,
+    });
+    findings.members.truncate(RETAINED_MAX);
+
+    findings.groups.sort_by_key(|group| {
+        group.counts.failed() == 0
+            && group.signals.iter().all(|signal| signal.verdict != SignalVerdict::Failing)
+    });
+    findings.groups.truncate(RETAINED_MAX);
+
+    findings.in_format(state.header().active_version)
+}

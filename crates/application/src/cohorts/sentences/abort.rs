@@ -1,0 +1,63 @@
+//! Why a rollout was aborted. The request, its alert and the audit keep this text.
+
+use super::obstacle::awaited;
+use super::words::{instances, listed};
+use domain::SignalResult;
+use rollout_rules::{AbortReason, CHECK_FAILURES_MAX, FailedInstances, RolloutMoment};
+
+/// A clause that can follow a colon.
+pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> String {
+    match reason {
+        AbortReason::FailedInstances(failed) => failed_instances(failed),
+        AbortReason::ErrorRate { group, signal } => error_rates(group, signal),
+        AbortReason::RestartLoop(names) => instances(
+            names,
+            "kept stopping and restarting with the change, as under a failing liveness probe",
+        ),
+        AbortReason::RepeatedBakes(names) => {
+            instances(names, "kept stopping and restarting with the change, so that the bake never ended")
+        }
+        AbortReason::TooManyReplacements { group, replacements } => {
+            format!(
+                "instances of group {group} kept stopping with the change, and {replacements} had to be replaced"
+            )
+        }
+        AbortReason::FailedCheck { check, value } => {
+            let value = value.map_or_else(|| "infinite".to_owned(), String::from);
+            format!("check {check} failed {CHECK_FAILURES_MAX} times in a row; its last value was {value}")
+        }
+        AbortReason::UntestedKeys(keys) => {
+            format!("no instance reads {}, and the plan refuses untested keys", listed(keys))
+        }
+        AbortReason::Timeout(wait) => {
+            let subject = if moment.is_guard() { "guard" } else { "stage" };
+            format!("the {subject} waited {} s for {}", moment.plan.timeout_seconds, awaited(wait))
+        }
+    }
+}
+
+fn failed_instances(failed: &FailedInstances) -> String {
+    let kinds = [
+        (&failed.rejected, "rejected the change"),
+        (&failed.crashed, "crashed and restarted"),
+        (&failed.lost, "went silent"),
+        (&failed.duplicate, "shared an id with another process"),
+    ];
+
+    let found = kinds.into_iter().filter(|(names, _)| names.count > 0);
+    found.map(|(names, predicate)| instances(names, predicate)).collect::<Vec<_>>().join("; ")
+}
+
+fn error_rates(group: &str, signal: &SignalResult) -> String {
+    let rates = [
+        (signal.rate, "with the change"),
+        (signal.earlier_rate, "before"),
+        (signal.stable_rate, "on stable instances"),
+    ];
+
+    let known: Vec<_> = rates
+        .into_iter()
+        .filter_map(|(rate, whose)| Some(format!("{:.1} % {whose}", rate?.get() * 100.0)))
+        .collect();
+    format!("the error rate of signal {} in group {group} is {}", signal.name, known.join(", "))
+}

@@ -1,0 +1,77 @@
+//! What a rollout in progress is doing.
+
+use super::obstacle::{advice, awaited};
+use super::words::command;
+use rollout_rules::{Blocker, HoldReason, RolloutMoment};
+
+pub(crate) const PASSED: &str = "The bake has ended well, and the next step follows.";
+pub(crate) const JUST_STEPPED: &str = "It has just taken a step, and waits for the reports of the instances.";
+pub(crate) const NO_LEADER: &str = "It waits for a leader of the cluster; see `guardian cluster status`.";
+
+pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
+    let command = |words| command(moment.request, words);
+    match reason {
+        HoldReason::Paused => {
+            format!(
+                "It is paused, and a failure still aborts it; continue with {}.",
+                command("rollout resume")
+            )
+        }
+        HoldReason::Waiting(wait) => {
+            let awaited = awaited(wait);
+            let full_stop = if awaited.ends_with(['…', '.']) { "" } else { "." };
+            format!("It waits for {awaited}{full_stop} {}", advice(&wait.obstacle, moment))
+        }
+        HoldReason::NewLeader => {
+            "It waits a few seconds for all instances to report to the new leader.".to_owned()
+        }
+        HoldReason::Admitting => format!(
+            "It gives the change to more instances, at most {} % of a service at a time over all rollouts.",
+            moment.plan.pace_percent()
+        ),
+        HoldReason::Baking => {
+            "The cohort runs the change, and the stage bakes; there is nothing to do.".to_owned()
+        }
+        HoldReason::BakingUntested => {
+            "No instance tests the change in this stage, which passes after its bake and its checks."
+                .to_owned()
+        }
+        HoldReason::ConfirmingBake => {
+            "The bake is over, and it waits for the cohort to show that it is still healthy.".to_owned()
+        }
+        HoldReason::Guarding => format!(
+            "The change is applied, and the guard undoes it if instances fail; {} does so now.",
+            command("change undo")
+        ),
+        HoldReason::Manual => {
+            format!(
+                "The stage is healthy, and waits for somebody to advance it with {}.",
+                command("rollout advance")
+            )
+        }
+        HoldReason::NextStepNeedsNode => {
+            "It waits for instances whose node the leader does not hear. See `guardian cluster status`."
+                .to_owned()
+        }
+        HoldReason::Blocked(blocker) => blocked(*blocker).to_owned(),
+        HoldReason::BrokenInvariant(_) => format!(
+            "Guardian has found an error in its own decision, and holds the change where it is. Take it back with {}, \
+             and report the error in the leader's log.",
+            command(if moment.is_guard() { "change undo" } else { "rollout abort" })
+        ),
+    }
+}
+
+fn blocked(blocker: Blocker) -> &'static str {
+    match blocker {
+        Blocker::ReadOnly => "The cluster is read-only; the rollout goes on when it accepts changes again.",
+        Blocker::Suspended => "The project is suspended; the rollout goes on when the project is resumed.",
+        Blocker::Frozen => "An environment that it reaches is frozen; the rollout goes on after the freeze.",
+        Blocker::ApprovalsMissing => "It lacks approvals now; the rollout goes on once it has them.",
+        Blocker::PlanTooLoose => {
+            "A policy now demands a more careful plan; abort the rollout, and propose the change again."
+        }
+        Blocker::DiskFull => "A disk of the cluster is full; the rollout goes on once there is space.",
+        Blocker::CommitFailed => "The cluster did not accept the next step; the leader tries again.",
+    }
+}

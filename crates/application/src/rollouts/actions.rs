@@ -1,0 +1,120 @@
+//! Turns a decision into a command, and commits it.
+
+use super::service::Rollouts;
+use crate::cohorts::sentences::{abort_reason, as_message};
+use crate::cohorts::{findings_of, retained};
+use crate::error::Error;
+use crate::request::{ChangeRoute, RequestContext};
+use crate::review::is_about_change;
+use domain::{
+    ChangeRequest, ChangeRequestId, Command, Message, Rejection, Revision, RolloutAction, RolloutCommand,
+    StageFindings, State, StopCode,
+};
+use rollout_rules::{NextStep, RolloutDecision, RolloutMoment, StageVerdict};
+
+pub(super) enum ControllerAction {
+    /// Aborts the rollout, or undoes the change during its guard.
+    Stop(Message, StageFindings),
+    Step(RolloutAction),
+    PassGuard(StageFindings),
+    /// With the revision of the last step.
+    Apply(Revision),
+}
+
+impl ControllerAction {
+    pub(super) fn of(decision: &RolloutDecision, state: &State, moment: &RolloutMoment<'_>) -> Option<Self> {
+        if let StageVerdict::Abort(reason) = &decision.verdict {
+            let findings = StageFindings { stop_code: Some(reason.code()), ..evidence(decision, moment) };
+            return Some(Self::Stop(as_message(&abort_reason(reason, moment)), retained(findings, state)));
+        }
+
+        Some(match decision.step.clone()? {
+            NextStep::Admit(wave) => Self::Step(RolloutAction::Admit(wave)),
+            NextStep::Place(placement) => Self::Step(RolloutAction::Place(placement)),
+            NextStep::Apply => Self::Apply(moment.rollout.stepped),
+            NextStep::PassGuard => Self::PassGuard(retained(evidence(decision, moment), state)),
+        })
+    }
+
+    /// Aborts come first, and the validation before an apply holds up nothing else.
+    pub(super) fn order(&self) -> u8 {
+        match self {
+            Self::Stop(..) => 0,
+            Self::Step(_) | Self::PassGuard(_) => 1,
+            Self::Apply(_) => 2,
+        }
+    }
+
+    pub(super) fn is_wave(&self) -> bool {
+        matches!(self, Self::Step(RolloutAction::Admit(_)))
+    }
+}
+
+impl Rollouts {
+    pub(super) async fn carry_out(
+        &self,
+        action: ControllerAction,
+        request: &ChangeRequest,
+        state: &State,
+    ) -> Result<(), Error> {
+        let id = &request.id;
+        match action {
+            ControllerAction::Stop(reason, findings) if request.is_guarded() => {
+                Box::pin(self.undo_guarded(id, reason, findings)).await
+            }
+            ControllerAction::Stop(reason, findings) => {
+                self.commit_step(id, RolloutAction::Abort { reason, findings }).await
+            }
+            ControllerAction::Step(step) => self.commit_step(id, step).await,
+            ControllerAction::PassGuard(findings) => self.pass_guard(id, findings).await,
+            ControllerAction::Apply(after) => self.apply_or_abort(id, after, state).await,
+        }
+    }
+
+    /// The change is checked once more, like any write.
+    async fn apply_or_abort(
+        &self,
+        id: &ChangeRequestId,
+        after: Revision,
+        state: &State,
+    ) -> Result<(), Error> {
+        let ctx =
+            RequestContext { route: ChangeRoute::Finish(id.clone(), after), ..self.replica.system_context() };
+        let cause = match self.requests.check_and_commit(&ctx, id).await {
+            Err(Error::Rejected(Rejection::QuotaExceeded { .. })) => "it would exceed a quota of the project",
+            Err(error @ Error::Rejected(Rejection::Review(_))) => return Err(error),
+            Err(error) if is_about_change(&error) => {
+                "a precondition or a check of the change no longer holds"
+            }
+            done => return done.map(drop),
+        };
+
+        let reason = as_message(&format!("the change could not be applied after its last stage: {cause}"));
+        let findings = StageFindings { stop_code: Some(StopCode::ApplyRefused), ..StageFindings::default() };
+        tracing::warn!(
+            project = %id.project,
+            change = id.number,
+            reason_code = StopCode::ApplyRefused.name(),
+            detail = reason.as_str(),
+            "a rollout has failed"
+        );
+        self.commit_step(id, RolloutAction::Abort { reason, findings: retained(findings, state) }).await
+    }
+
+    async fn commit_step(&self, id: &ChangeRequestId, action: RolloutAction) -> Result<(), Error> {
+        let command = Command::Rollout(RolloutCommand { id: id.clone(), action });
+        self.committer.commit(&self.replica.system_context(), command).await.map(drop)
+    }
+}
+
+/// The instances, signals and checks on which a decision rests.
+pub(super) fn evidence(decision: &RolloutDecision, moment: &RolloutMoment<'_>) -> StageFindings {
+    let mut findings = findings_of(&decision.survey, moment);
+    findings.checks = decision.memory.check_results();
+
+    let mut signals = decision.memory.signal_results();
+    for group in &mut findings.groups {
+        group.signals = signals.remove(&group.tag).unwrap_or_default();
+    }
+    findings
+}

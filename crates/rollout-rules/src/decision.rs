@@ -1,0 +1,131 @@
+//! One decision about one rollout, from the observations to the actions.
+
+use crate::choosing::{NextStep, uses_thresholds};
+use crate::invariant_checks::{check_observations, check_step};
+use crate::judging::{CheckMemory, StageEvidence, StageTimes, judge_stage, refused_untested_keys};
+use crate::memory::RolloutMemory;
+use crate::observations::{CheckQuery, Observations, RolloutMoment};
+use crate::planted::RolloutFault;
+use crate::survey::{FleetSurvey, Participant};
+use crate::time::SteadyTime;
+use crate::verdict::{Blocker, HoldReason, StageVerdict};
+use domain::Sickness;
+
+#[derive(Debug)]
+pub struct RolloutDecision {
+    pub verdict: StageVerdict,
+    /// The step to commit. An abort has none.
+    pub step: Option<NextStep>,
+    /// The queries to send. Each must get an answer, if only one without data.
+    pub queries: Vec<CheckQuery>,
+    /// For the next decision.
+    pub memory: RolloutMemory,
+    pub times: StageTimes,
+    /// The instances on which the verdict rests.
+    pub survey: FleetSurvey,
+}
+
+/// Decides what a rollout or its guard does now. A step or an abort that could not be committed is simply decided again.
+pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> RolloutDecision {
+    let validity = check_observations(&observations);
+    let Observations { moment, environments, leader, check_answers, blocker, refused_step, format_version } =
+        observations;
+    memory.catch_up(&moment, check_answers, refused_step);
+    if let Err(invariant) = validity {
+        return RolloutDecision::without_evidence(HoldReason::BrokenInvariant(invariant), memory);
+    }
+
+    // Classify the instances.
+    let moment = &RolloutMoment { stage_began: memory.stage.began, ..moment };
+    let survey = FleetSurvey::new(environments, moment, &memory.instances, leader.has_led_for);
+    let uses_thresholds = uses_thresholds(moment, format_version);
+    if uses_thresholds {
+        memory.record_health_outside_cohort(&survey);
+    }
+
+    // Judge each service group, then the stage.
+    let groups = memory.judge_groups(&survey, moment);
+    let evidence = StageEvidence { moment, leader, survey: &survey, groups: &groups };
+    let mut stage =
+        judge_stage(&evidence, memory.stage.watched_since, &memory.stage.checks, &mut memory.waits);
+    for instance in stage.tolerated {
+        memory.instances.set_unhealthy(instance, Some(Sickness::Stuck));
+    }
+    if moment.is_guard() && RolloutFault::BlindGuard.is_planted() {
+        stage.verdict = StageVerdict::Pass;
+    }
+
+    // Choose the actions.
+    let queries = due_queries(&evidence, stage.times.bake_end, &mut memory.stage.checks);
+    let (verdict, step) = choose_step(stage.verdict, &evidence, blocker, uses_thresholds, &mut memory);
+    if let Some(NextStep::Admit(wave)) = &step {
+        memory.record_wave(wave, &survey, moment.now);
+    }
+
+    RolloutDecision { verdict, step, queries, memory, times: stage.times, survey }
+}
+
+/// Metric checks run from the moment at which there is something to measure.
+fn due_queries(
+    evidence: &StageEvidence<'_>,
+    bake_end: Option<SteadyTime>,
+    checks: &mut [CheckMemory],
+) -> Vec<CheckQuery> {
+    let runs_change = |instance: &Participant| instance.is_in_cohort() && instance.has_applied();
+    if bake_end.is_none() && !evidence.survey.instances().any(runs_change) {
+        return Vec::new();
+    }
+
+    checks.iter_mut().filter_map(|check| check.start_query(bake_end, evidence.moment)).collect()
+}
+
+/// Returns the step, if one may be taken. If something prevents it, that replaces the verdict.
+fn choose_step(
+    verdict: StageVerdict,
+    evidence: &StageEvidence<'_>,
+    blocker: Option<Blocker>,
+    uses_thresholds: bool,
+    memory: &mut RolloutMemory,
+) -> (StageVerdict, Option<NextStep>) {
+    let StageEvidence { moment, leader, survey, .. } = *evidence;
+    let hold = |reason| (StageVerdict::Hold(reason), None);
+
+    let has_reports = memory.await_reports(leader, moment.now);
+    if let Some(reason) = refused_untested_keys(evidence) {
+        let is_certain = has_reports && !leader.may_lack_instances;
+        return (if is_certain { StageVerdict::Abort(reason) } else { verdict }, None);
+    }
+    if matches!(verdict, StageVerdict::Abort(_)) || moment.rollout.is_paused {
+        return (verdict, None);
+    }
+
+    let has_passed = verdict == StageVerdict::Pass;
+    let step =
+        if has_reports { memory.stage.steps.choose(evidence, has_passed, uses_thresholds) } else { None };
+    let Some(step) = step else {
+        let needs_node = has_passed && survey.instances().any(Participant::is_cut_off);
+        return if needs_node { hold(HoldReason::NextStepNeedsNode) } else { (verdict, None) };
+    };
+
+    // Rule `blocked_step`: a step that the cluster would refuse, as in a freeze, waits. An abort never does.
+    if let Some(blocker) = blocker.or(memory.stage.steps.recent_refusal(moment.now)) {
+        return hold(HoldReason::Blocked(blocker));
+    }
+    match check_step(&step, evidence) {
+        Ok(()) => (verdict, Some(step)),
+        Err(invariant) => hold(HoldReason::BrokenInvariant(invariant)),
+    }
+}
+
+impl RolloutDecision {
+    fn without_evidence(reason: HoldReason, memory: RolloutMemory) -> Self {
+        Self {
+            verdict: StageVerdict::Hold(reason),
+            step: None,
+            queries: Vec::new(),
+            memory,
+            times: StageTimes::default(),
+            survey: FleetSurvey::default(),
+        }
+    }
+}

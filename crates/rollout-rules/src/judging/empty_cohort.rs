@@ -1,0 +1,46 @@
+//! What happens to a change that no instance tests.
+
+use super::evidence::StageEvidence;
+use crate::verdict::{AbortReason, EmptyCohort, NameSample};
+use domain::UntestedRule;
+
+/// Rule `empty_cohort`: a stage without instances passes only where nothing changes, or if the plan allows untested keys
+/// and it is certain that nobody reads them.
+pub(super) fn empty_cohort(evidence: &StageEvidence<'_>) -> Option<EmptyCohort> {
+    let StageEvidence { moment, survey, leader, .. } = evidence;
+    if moment.is_guard() || moment.is_before_first_stage() || !evidence.is_untested() {
+        return None;
+    }
+
+    // The replicated state never lets an empty stage with a threshold end.
+    let stage = moment.stage();
+    let changes_nothing = !survey.changed_environments.iter().any(|name| stage.reaches(name));
+    if changes_nothing && moment.cohort().is_some() {
+        return None;
+    }
+
+    if survey.groups.iter().any(|group| group.is_all_unhealthy && group.share(stage) > 0) {
+        Some(EmptyCohort::OnlyUnhealthy)
+    } else if survey.read_environments.iter().any(|name| stage.reaches(name)) {
+        Some(EmptyCohort::NoneSelected)
+    } else if moment.plan.untested != Some(UntestedRule::Allow) {
+        let keys = moment.request.changed_layers().map(|layer| &layer.key);
+        Some(EmptyCohort::NoReaders(NameSample::of(keys.collect())))
+    } else if leader.hears_all_nodes {
+        None
+    } else {
+        Some(EmptyCohort::NodesUnheard)
+    }
+}
+
+/// Rule `refused_untested_keys`: with `untested: refuse`, the first stage does not begin if any key is untested.
+pub(crate) fn refused_untested_keys(evidence: &StageEvidence<'_>) -> Option<AbortReason> {
+    let StageEvidence { moment, survey, .. } = evidence;
+    let is_refused = moment.plan.untested == Some(UntestedRule::Refuse)
+        && moment.is_before_first_stage()
+        && !survey.untested.is_empty();
+
+    is_refused.then(|| {
+        AbortReason::UntestedKeys(NameSample::of(survey.untested.iter().map(|id| &id.key).collect()))
+    })
+}

@@ -1,0 +1,79 @@
+//! Counts the failed instances of the cohort against the plan's `abort_after_failures`.
+
+use super::restarts::UnusualCrashes;
+use crate::observations::EndKind;
+use crate::planted::RolloutFault;
+use crate::survey::{CohortRole, Participant, ServiceGroup, names_of};
+use crate::verdict::{AbortReason, FailedInstances, Obstacle};
+use std::collections::BTreeSet;
+
+/// The failed instances of one service group, or of several.
+#[derive(Debug, Default)]
+pub(super) struct GroupFailures<'a> {
+    /// It can be lower than the lists suggest: the usual restart rate explains a number of crashes, not certain ones.
+    pub(super) count: usize,
+    rejected: Vec<&'a Participant>,
+    duplicate: Vec<&'a Participant>,
+    crashed: Vec<&'a Participant>,
+    lost: Vec<&'a Participant>,
+}
+
+impl<'a> GroupFailures<'a> {
+    /// Rule `failed_instances`: an instance of the cohort has failed if it rejects the change, fails its health check,
+    /// shares its id, or has an unexplained crash. Each instance counts once.
+    pub(super) fn of(group: &'a ServiceGroup, crashes: &UnusualCrashes<'a>) -> Self {
+        let mut failures = Self {
+            rejected: group.with_role(CohortRole::Rejecting),
+            duplicate: group.with_role(CohortRole::Duplicate),
+            ..Self::default()
+        };
+        if RolloutFault::RejectionsExcused.is_planted() {
+            failures.rejected.clear();
+        }
+
+        let mut listed: BTreeSet<_> =
+            failures.rejected.iter().chain(&failures.duplicate).map(|instance| instance.tag()).collect();
+        failures.count = listed.len();
+        if crashes.unexplained == 0 {
+            return failures;
+        }
+
+        for crash in crashes.ends.iter().filter(|crash| listed.insert(crash.instance.tag())) {
+            if crash.kind == EndKind::Restart {
+                failures.crashed.push(crash.instance);
+            } else {
+                failures.lost.push(crash.instance);
+            }
+        }
+        failures.count += crashes.unexplained.min(failures.crashed.len() + failures.lost.len());
+        failures
+    }
+
+    pub(super) fn plus(mut self, other: &Self) -> Self {
+        self.count += other.count;
+        self.rejected.extend(&other.rejected);
+        self.duplicate.extend(&other.duplicate);
+        self.crashed.extend(&other.crashed);
+        self.lost.extend(&other.lost);
+        self
+    }
+
+    pub(super) fn abort_at(&self, limit: usize) -> Option<AbortReason> {
+        (self.count >= limit).then(|| {
+            AbortReason::FailedInstances(FailedInstances {
+                rejected: names_of(&self.rejected),
+                crashed: names_of(&self.crashed),
+                lost: names_of(&self.lost),
+                duplicate: names_of(&self.duplicate),
+            })
+        })
+    }
+
+    /// Rule `most_must_run`: even if the plan tolerates the rejections, a service group passes only if more instances
+    /// test the change than reject it.
+    pub(super) fn most_must_run(&self, testers: usize) -> Option<Obstacle> {
+        let failed = self.rejected.len();
+        (failed > 0 && failed >= testers)
+            .then_some(Obstacle::MostFailed { failed, cohort_size: failed + testers })
+    }
+}

@@ -1,0 +1,43 @@
+//! The result of judging one service group.
+
+use super::failed_instances::GroupFailures;
+use crate::survey::ServiceGroup;
+use crate::time::SteadyTime;
+use crate::verdict::{AbortReason, Obstacle};
+use domain::GroupBaseline;
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub(crate) enum GroupVerdict {
+    Failed(AbortReason),
+    /// Something may be wrong, so the stage waits, and admits no further instance of this service group.
+    Suspicious(Obstacle),
+    Waiting(Obstacle),
+    /// Its part of the cohort needs more instances, as soon as the pace allows.
+    Admitting,
+    Baking,
+    Passed,
+    /// None of its instances tests the change in this stage. It neither passes nor holds the stage.
+    Untested,
+}
+
+/// The verdict, with what the rules of the stage and of the next wave need to know.
+#[derive(Debug)]
+pub(crate) struct GroupJudgement<'a> {
+    pub(crate) group: &'a ServiceGroup,
+    pub(crate) verdict: GroupVerdict,
+    pub(crate) baseline: GroupBaseline,
+    /// `None` until its bake has begun.
+    pub(crate) bake_end: Option<SteadyTime>,
+    /// Whether its cohort has more crashes or shutdowns than is usual.
+    pub(crate) has_unusual_ends: bool,
+    pub(super) failures: GroupFailures<'a>,
+    pub(super) has_signals: bool,
+    /// The earliest time at which a present suspicion can become an abort.
+    pub(super) earliest_abort: Option<SteadyTime>,
+}
+
+impl GroupVerdict {
+    pub(crate) fn is_suspicious(&self) -> bool {
+        matches!(self, Self::Suspicious(_))
+    }
+}

@@ -1,0 +1,61 @@
+//! Judges the shutdowns in the cohort of one service group. Their pattern tells the three causes apart: a scale-in starts
+//! no successors, a deploy replaces each process once, and a failing liveness probe also replaces the successors.
+
+use super::cohort_ends::CohortEnd;
+use super::usual_rate::PoissonMean;
+use crate::survey::ServiceGroup;
+use std::time::Duration;
+
+const LOOP_SHUTDOWNS_MIN: usize = 3;
+const LOOP_REPETITIONS_MIN: usize = 2;
+/// Shutdowns that are only unusual are a loop too, once they have replaced the whole service group this often. A guard
+/// needs this, because it cannot bake again.
+const LOOP_GENERATIONS: usize = 5;
+/// A process that began this long before another one ended may be its successor.
+const SUCCESSOR_OVERLAP: Duration = Duration::from_secs(2);
+/// A successor is a part of a loop if it ends within two bakes and this time, which a probe needs to act.
+const PROBE_DELAY: Duration = Duration::from_mins(1);
+
+#[derive(Debug, Default)]
+pub(crate) struct UnusualShutdowns<'a> {
+    /// All shutdowns if their number is unusual, and otherwise none.
+    pub(crate) ends: Vec<CohortEnd<'a>>,
+    /// How many of them were followed by a new process.
+    pub(crate) replaced: usize,
+    /// How many of those stopped a process that was a successor itself.
+    pub(crate) repeated: usize,
+    pub(crate) is_restart_loop: bool,
+}
+
+impl<'a> UnusualShutdowns<'a> {
+    /// Rule `restart_loop`: at least three shutdowns, two of which stopped successors that were replaced again. Their
+    /// number must be unexplained, or have gone on for five generations.
+    pub(super) fn find(
+        group: &ServiceGroup,
+        shutdowns: Vec<CohortEnd<'a>>,
+        expected: PoissonMean,
+        bake: Duration,
+    ) -> Self {
+        let total = shutdowns.len();
+        let first_shutdown = shutdowns.iter().map(|shutdown| shutdown.at).min();
+        let Some(first_shutdown) = first_shutdown.filter(|_| expected.is_unusual(total)) else {
+            return Self::default();
+        };
+
+        // A successor may have another id, so successors are counted, not matched.
+        let processes = group.representatives().flat_map(|instance| &instance.history.processes);
+        let successors = processes.filter(|process| process.began >= first_shutdown - SUCCESSOR_OVERLAP);
+        let replaced = successors.count().min(total);
+
+        let stopped_successors = shutdowns.iter().filter(|shutdown| {
+            shutdown.process_began >= first_shutdown
+                && shutdown.at.since(shutdown.run.began) < 2 * bake + PROBE_DELAY
+        });
+        let repeated = stopped_successors.count().saturating_sub(total - replaced);
+
+        let has_pattern = total >= LOOP_SHUTDOWNS_MIN && repeated >= LOOP_REPETITIONS_MIN;
+        let is_lasting = repeated >= LOOP_GENERATIONS * group.size().max(1);
+        let is_restart_loop = has_pattern && (is_lasting || expected.unexplained(total) > 0);
+        Self { ends: shutdowns, replaced, repeated, is_restart_loop }
+    }
+}

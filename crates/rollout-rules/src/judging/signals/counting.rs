@@ -1,0 +1,154 @@
+//! Turns the counters in the reports of a service group into events of its cohort and of its stable instances.
+
+use super::rates::{InstanceEvents, error_rate};
+use super::windows::SignalWindows;
+use crate::observations::{InstanceReport, OVERDUE, RolloutMoment};
+use crate::survey::{Participant, ServiceGroup};
+use crate::time::SteadyTime;
+use crate::verdict::{AbortReason, Obstacle};
+use domain::{CohortTag, EventCounts, LabelName, SignalCounts, SignalResult, SignalVerdict};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Maximum number of signals of one service group.
+pub(super) const SIGNALS_MAX: usize = 16;
+
+/// What the leader remembers about the signals of one service group.
+#[derive(Debug, Default)]
+pub(crate) struct SignalMemory {
+    readings: BTreeMap<CohortTag, CounterReading>,
+    last_counted: Option<SteadyTime>,
+    signals: BTreeMap<LabelName, SignalWindows>,
+}
+
+/// The last report of an instance that was counted.
+#[derive(Debug)]
+struct CounterReading {
+    report: Arc<InstanceReport>,
+    runs_change: bool,
+}
+
+impl SignalMemory {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.signals.is_empty()
+    }
+
+    pub(crate) fn results(&self) -> impl Iterator<Item = &SignalResult> {
+        self.signals.values().map(SignalWindows::result)
+    }
+
+    pub(crate) fn begin_stage(&mut self) {
+        self.signals.values_mut().for_each(SignalWindows::begin_stage);
+    }
+
+    /// Adds the events since the last decision. `earlier` are the events from before the change.
+    pub(crate) fn count_and_judge(
+        &mut self,
+        group: &ServiceGroup,
+        earlier: &SignalCounts,
+        moment: &RolloutMoment<'_>,
+    ) {
+        let mut has_news = false;
+        for instance in &group.instances {
+            has_news |= self.count(instance, moment);
+        }
+        self.last_counted = Some(moment.now);
+
+        for (name, signal) in &mut self.signals {
+            if has_news || signal.may_close(moment.now) {
+                signal.judge(
+                    earlier.get(name).copied().unwrap_or_default(),
+                    group.has_several_services,
+                    moment,
+                );
+            }
+        }
+    }
+
+    pub(crate) fn failure(&self, group: &ServiceGroup) -> Option<AbortReason> {
+        let failed = self.signals.values().find(|signal| signal.has_failed())?;
+        Some(AbortReason::ErrorRate { group: group.name.clone(), signal: Box::new(failed.result().clone()) })
+    }
+
+    pub(crate) fn suspicion(&self, group: &ServiceGroup) -> Option<Obstacle> {
+        self.results().find_map(|result| match result.verdict {
+            SignalVerdict::Failing => {
+                Some(Obstacle::SuspiciousSignal { group: group.name.clone(), signal: result.name.clone() })
+            }
+            SignalVerdict::Shared => {
+                Some(Obstacle::SharedErrors { group: group.name.clone(), signal: result.name.clone() })
+            }
+            SignalVerdict::Pending | SignalVerdict::Passing => None,
+        })
+    }
+
+    pub(crate) fn earliest_abort(&self) -> Option<SteadyTime> {
+        self.signals.values().filter_map(SignalWindows::earliest_abort).min()
+    }
+
+    /// Adds the new events of one instance to the open windows. Returns whether it had a new report that counts.
+    fn count(&mut self, instance: &Participant, moment: &RolloutMoment<'_>) -> bool {
+        let runs_change = instance.is_in_cohort() && instance.has_applied();
+        let is_counted =
+            if instance.is_in_cohort() { runs_change && instance.is_judged } else { instance.is_healthy() };
+        let Some(events) = self.take_new_events(instance, runs_change).filter(|_| is_counted) else {
+            return false;
+        };
+
+        let place = moment.place_of(instance.tag());
+        let mut has_news = false;
+        for (name, counts) in events {
+            if self.signals.len() >= SIGNALS_MAX && !self.signals.contains_key(&name) {
+                continue;
+            }
+
+            let own_earlier_rate =
+                place.and_then(|place| place.signals.get(&name)).copied().map_or(0.0, error_rate);
+            let signal = self
+                .signals
+                .entry(name)
+                .or_insert_with_key(|name| SignalWindows::new(name.clone(), moment.now));
+            signal.add(instance.tag(), runs_change, InstanceEvents { counts, own_earlier_rate });
+            has_news = true;
+        }
+        has_news
+    }
+
+    /// Rule `counted_events`: events count only if they belong to one config. Those between the reports before and after
+    /// an instance's switch are left out. Returns `None` without a new report.
+    fn take_new_events(&mut self, instance: &Participant, runs_change: bool) -> Option<SignalCounts> {
+        let report = &instance.history.latest.report;
+        if instance.is_gone && instance.silent_for() > OVERDUE {
+            self.readings.remove(&instance.tag());
+            return None;
+        }
+        if self.readings.get(&instance.tag()).is_some_and(|known| Arc::ptr_eq(&known.report, report)) {
+            return None;
+        }
+
+        let previous =
+            self.readings.insert(instance.tag(), CounterReading { report: report.clone(), runs_change });
+        let has_just_started = self.last_counted.is_some_and(|at| instance.process().began >= at);
+
+        let counters = &report.vitals.signals;
+        Some(match previous.filter(|previous| previous.report.boot_id == report.boot_id) {
+            Some(previous) if previous.runs_change == runs_change => {
+                events_between(&previous.report.vitals.signals, counters)
+            }
+            None if has_just_started => counters.clone(),
+            // No event counts, but the signals are known from now on.
+            Some(_) | None => counters.keys().map(|name| (name.clone(), EventCounts::default())).collect(),
+        })
+    }
+}
+
+/// The events between two readings of the counters of one process.
+pub(super) fn events_between(earlier: &SignalCounts, later: &SignalCounts) -> SignalCounts {
+    let mut events = later.clone();
+    for (name, counts) in &mut events {
+        let before = earlier.get(name).copied().unwrap_or_default();
+        counts.total = counts.total.saturating_sub(before.total);
+        counts.bad = counts.bad.saturating_sub(before.bad).min(counts.total);
+    }
+    events
+}

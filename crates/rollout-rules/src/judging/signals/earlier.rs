@@ -1,0 +1,65 @@
+//! The error rates from before the change. Waves replicate them, because a later leader can no longer measure them.
+
+use super::counting::{SIGNALS_MAX, events_between};
+use super::rates::{EventSum, InstanceEvents, RELIABLE_EVENTS, error_rate};
+use crate::survey::{Participant, ServiceGroup};
+use domain::{EventCounts, LabelName, SignalCounts};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// The counters of an instance that has been silent for this long are outdated.
+const COUNTERS_OUTDATED_AFTER: Duration = Duration::from_mins(4);
+/// An instance is noisy if its rate exceeds that of its service group times this, plus [`NOISY_MARGIN`].
+const NOISY_FACTOR: f64 = 1.25;
+const NOISY_MARGIN: f64 = 0.005;
+/// Fewer bad events may be chance.
+const NOISY_BAD_EVENTS_MIN: u64 = 5;
+
+/// Fills in the earlier rates of a service group from its stable instances, where they are missing or rest on few events.
+pub(crate) fn add_earlier_rates(earlier: &mut SignalCounts, group: &ServiceGroup) {
+    let mut samples: BTreeMap<LabelName, Vec<_>> = BTreeMap::new();
+    for instance in group.representatives().filter(|instance| shows_stable_rate(instance)) {
+        for (name, counts) in recent_events(instance) {
+            samples.entry(name).or_default().push(InstanceEvents { counts, own_earlier_rate: 0.0 });
+        }
+    }
+
+    for (name, instances) in samples {
+        let sum = EventSum::weighted(instances.into_iter(), group.has_several_services);
+        let is_better = match earlier.get(&name) {
+            Some(known) => (known.total as f64) < sum.total.min(RELIABLE_EVENTS),
+            None => earlier.len() < SIGNALS_MAX,
+        };
+        if is_better {
+            earlier.insert(name, EventCounts { total: sum.total as u64, bad: sum.bad.round() as u64 });
+        }
+    }
+}
+
+/// Rule `noisy_instance`: an instance that had more errors than its service group before its admission is compared with
+/// its own earlier rate. Returns the signals in which that is so.
+pub(crate) fn own_earlier_rates(instance: &Participant, of_group: &SignalCounts) -> SignalCounts {
+    let mut own = recent_events(instance);
+    own.retain(|name, counts| {
+        let group_rate = of_group.get(name).copied().map_or(0.0, error_rate);
+        counts.bad >= NOISY_BAD_EVENTS_MIN && error_rate(*counts) > NOISY_FACTOR * group_rate + NOISY_MARGIN
+    });
+    own
+}
+
+fn shows_stable_rate(instance: &Participant) -> bool {
+    let has_ended_with_a_candidate = instance.is_gone && !instance.report().changes.is_empty();
+    !instance.is_in_cohort()
+        && instance.trial.is_none()
+        && instance.silent_for() < COUNTERS_OUTDATED_AFTER
+        && !has_ended_with_a_candidate
+}
+
+/// The events of the last minutes.
+fn recent_events(instance: &Participant) -> SignalCounts {
+    let counters = &instance.report().vitals.signals;
+    match &instance.history.earlier_counters {
+        Some(earlier) => events_between(earlier, counters),
+        None => counters.clone(),
+    }
+}

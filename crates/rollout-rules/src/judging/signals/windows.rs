@@ -1,0 +1,216 @@
+//! One signal of one service group, judged over its last windows of time.
+
+use super::rates::{EventSum, InstanceEvents, ReferenceRates};
+use crate::judging::recent_values::push_recent;
+use crate::observations::RolloutMoment;
+use crate::survey::count;
+use crate::time::SteadyTime;
+use domain::{CohortTag, EventCounts, LabelName, MetricValue, SignalResult, SignalVerdict, TimedValue};
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+const WINDOW_LENGTH_MIN: Duration = Duration::from_secs(5);
+const WINDOW_EVENTS_MIN: f64 = 10.0;
+/// A window without a report from the cohort is dropped after this time, so that the stable rate stays recent.
+const EMPTY_WINDOW_LENGTH_MAX: Duration = Duration::from_secs(15);
+const WINDOWS_KEPT: usize = 6;
+/// An abort needs so many of the kept windows above the limit. A burst of ten seconds touches fewer.
+const BAD_WINDOWS_MIN: usize = 4;
+/// Errors are a burst if the worst window has more than so many times the rate of the fourth worst.
+const BURST_FACTOR: f64 = 4.0;
+const ABORT_LIKELIHOOD_RATIO: f64 = 1000.0;
+const SUSPICION_LIKELIHOOD_RATIO: f64 = 20.0;
+/// Rates are shown with five decimal places.
+const SHOWN_RATE_STEPS: f64 = 1e5;
+
+#[derive(Debug)]
+pub(super) struct SignalWindows {
+    open: OpenWindow,
+    /// The oldest first. They outlast a stage.
+    closed: VecDeque<WindowSums>,
+    /// The events of the cohort in this stage, less those of the open window.
+    stage_events: f64,
+    /// How many of the closed windows were above the limit when the last one closed.
+    bad_windows: usize,
+    has_failed: bool,
+    result: SignalResult,
+}
+
+#[derive(Debug, Default)]
+struct OpenWindow {
+    began: SteadyTime,
+    cohort: BTreeMap<CohortTag, InstanceEvents>,
+    stable: BTreeMap<CohortTag, InstanceEvents>,
+}
+
+/// The events in one window, or in several.
+#[derive(Clone, Copy, Debug, Default)]
+struct WindowSums {
+    cohort: EventSum,
+    stable: EventSum,
+}
+
+impl SignalWindows {
+    pub(super) fn new(name: LabelName, now: SteadyTime) -> Self {
+        Self {
+            open: OpenWindow { began: now, ..OpenWindow::default() },
+            closed: VecDeque::new(),
+            stage_events: 0.0,
+            bad_windows: 0,
+            has_failed: false,
+            result: SignalResult {
+                name,
+                verdict: SignalVerdict::Pending,
+                events: 0,
+                rate: None,
+                earlier_rate: None,
+                stable_rate: None,
+                limit: None,
+                history: Vec::new(),
+            },
+        }
+    }
+
+    pub(super) fn result(&self) -> &SignalResult {
+        &self.result
+    }
+
+    pub(super) fn has_failed(&self) -> bool {
+        self.has_failed
+    }
+
+    /// When enough bad windows can have closed, if the signal is suspicious.
+    pub(super) fn earliest_abort(&self) -> Option<SteadyTime> {
+        let missing_windows = count(BAD_WINDOWS_MIN.saturating_sub(self.bad_windows).max(1));
+        (self.result.verdict == SignalVerdict::Failing)
+            .then(|| self.open.began + WINDOW_LENGTH_MIN * missing_windows)
+    }
+
+    pub(super) fn may_close(&self, now: SteadyTime) -> bool {
+        now.since(self.open.began) >= WINDOW_LENGTH_MIN
+    }
+
+    pub(super) fn begin_stage(&mut self) {
+        // What the open window has so far belongs to the stage before.
+        self.stage_events = -EventSum::weighted(self.open.cohort.values().copied(), false).total;
+        self.result.events = 0;
+    }
+
+    pub(super) fn add(&mut self, instance: CohortTag, runs_change: bool, new: InstanceEvents) {
+        let side = if runs_change { &mut self.open.cohort } else { &mut self.open.stable };
+        let known = side.entry(instance).or_insert(InstanceEvents { counts: EventCounts::default(), ..new });
+
+        known.counts.total = known.counts.total.saturating_add(new.counts.total);
+        known.counts.bad = known.counts.bad.saturating_add(new.counts.bad);
+    }
+
+    /// `earlier` are the events of the service group before the change.
+    pub(super) fn judge(
+        &mut self,
+        earlier: EventCounts,
+        has_several_services: bool,
+        moment: &RolloutMoment<'_>,
+    ) {
+        let open = WindowSums {
+            cohort: EventSum::weighted(self.open.cohort.values().copied(), has_several_services),
+            stable: EventSum::weighted(self.open.stable.values().copied(), has_several_services),
+        };
+        let recent = self.closed.iter().copied().fold(WindowSums::default(), WindowSums::plus).plus(open);
+        let newest_two = self.closed.back().map_or(open, |last| last.plus(open));
+        let references = ReferenceRates::new(earlier, recent.stable);
+
+        self.result.verdict = suspicious_signal(recent, newest_two, &references);
+        self.result.events = (self.stage_events + open.cohort.total) as u64;
+        self.result.rate = shown(recent.cohort.rate()).filter(|_| recent.cohort.total > 0.0);
+        self.result.earlier_rate = references.earlier.and_then(|sum| shown(sum.rate()));
+        self.result.stable_rate = references.stable.and_then(|sum| shown(sum.rate()));
+        self.result.limit = shown(recent.cohort.limit(references.highest));
+
+        // Rule `signal_windows`: a window closes once it has lasted five seconds and has ten events from the cohort.
+        let closes = self.may_close(moment.now) && open.cohort.total >= WINDOW_EVENTS_MIN;
+        if closes {
+            self.close(open, &references, moment);
+            self.has_failed = self.is_failure(recent, &references);
+        }
+
+        let is_dropped =
+            self.open.cohort.is_empty() && moment.now.since(self.open.began) > EMPTY_WINDOW_LENGTH_MAX;
+        if closes || is_dropped {
+            self.open = OpenWindow { began: moment.now, ..OpenWindow::default() };
+        }
+    }
+
+    fn close(&mut self, window: WindowSums, references: &ReferenceRates, moment: &RolloutMoment<'_>) {
+        let value = TimedValue {
+            at: moment.wall_time,
+            value: shown(window.cohort.rate()),
+            is_failing: window.exceeds(references, SUSPICION_LIKELIHOOD_RATIO),
+        };
+        push_recent(&mut self.result.history, value);
+        self.stage_events += window.cohort.total;
+
+        if self.closed.len() == WINDOWS_KEPT {
+            self.closed.pop_front();
+        }
+        self.closed.push_back(window);
+        self.bad_windows = self.closed.iter().filter(|closed| closed.is_above_limit(references)).count();
+    }
+
+    /// Rule `failed_signal`: the rollout aborts if four of the last six windows are above the limit, the errors are no
+    /// burst, and the recent windows together exceed the limit with a likelihood ratio of 1,000.
+    fn is_failure(&self, recent: WindowSums, references: &ReferenceRates) -> bool {
+        if self.bad_windows < BAD_WINDOWS_MIN {
+            return false;
+        }
+
+        let mut worst_first: Vec<_> = self.closed.iter().map(|window| window.cohort.rate()).collect();
+        worst_first.sort_by(|left, right| right.total_cmp(left));
+        let is_burst = worst_first[0] > BURST_FACTOR * worst_first[BAD_WINDOWS_MIN - 1];
+
+        !is_burst && recent.exceeds(references, ABORT_LIKELIHOOD_RATIO)
+    }
+}
+
+impl WindowSums {
+    fn plus(self, other: Self) -> Self {
+        Self { cohort: self.cohort.plus(other.cohort), stable: self.stable.plus(other.stable) }
+    }
+
+    fn is_above_limit(self, references: &ReferenceRates) -> bool {
+        self.cohort.rate() > self.cohort.limit(self.reference(references))
+    }
+
+    fn exceeds(self, references: &ReferenceRates, likelihood_ratio: f64) -> bool {
+        self.cohort.exceeds(self.reference(references), likelihood_ratio)
+    }
+
+    /// Errors that the stable instances had in the same time are not the change's.
+    fn reference(self, references: &ReferenceRates) -> EventSum {
+        references.highest.raised_to(self.stable)
+    }
+}
+
+/// Rule `suspicious_signal`: the stage waits if the recent windows, or the newest two, exceed the limit with a likelihood
+/// ratio of 20. It also waits if only the errors of the stable instances excuse that.
+///
+/// The stored verdict `Failing` means suspicious. Only the rule `failed_signal` aborts before the timeout.
+fn suspicious_signal(
+    recent: WindowSums,
+    newest_two: WindowSums,
+    references: &ReferenceRates,
+) -> SignalVerdict {
+    let spans = [recent, newest_two];
+    if spans.iter().any(|span| span.exceeds(references, SUSPICION_LIKELIHOOD_RATIO)) {
+        SignalVerdict::Failing
+    } else if spans.iter().any(|span| span.cohort.exceeds(references.usual, SUSPICION_LIKELIHOOD_RATIO)) {
+        SignalVerdict::Shared
+    } else if recent.cohort.total > 0.0 {
+        SignalVerdict::Passing
+    } else {
+        SignalVerdict::Pending
+    }
+}
+
+fn shown(rate: f64) -> Option<MetricValue> {
+    MetricValue::new((rate.min(1.0) * SHOWN_RATE_STEPS).round() / SHOWN_RATE_STEPS)
+}

@@ -1,0 +1,81 @@
+//! Ends every wait: with an abort, or by going on without the instances that did not answer.
+
+use super::evidence::StageEvidence;
+use super::group_verdict::GroupVerdict;
+use crate::observations::RolloutMoment;
+use crate::time::SteadyTime;
+use crate::verdict::Obstacle;
+use domain::CohortTag;
+
+#[derive(Debug, Default)]
+pub(crate) struct WaitMemory {
+    deadline: Option<SteadyTime>,
+    /// The largest size of the cohort in this stage.
+    largest_cohort: usize,
+    /// The instances that the rollout has gone on without, in all its stages.
+    tolerated: usize,
+}
+
+impl WaitMemory {
+    pub(crate) fn begin_stage(&mut self) {
+        *self = Self { tolerated: self.tolerated, ..Self::default() };
+    }
+
+    pub(super) fn deadline(&self) -> Option<SteadyTime> {
+        self.deadline
+    }
+
+    /// How many further failed instances abort the rollout.
+    pub(super) fn failure_limit(&self, moment: &RolloutMoment<'_>) -> usize {
+        (moment.plan.abort_after_failures as usize).saturating_sub(self.tolerated)
+    }
+
+    /// Rule `timeout`: a stage may wait for `timeout_seconds` without a break, even if the obstacle changes meanwhile.
+    /// The time starts again with each wave that enlarges the cohort.
+    pub(super) fn update_deadline(
+        &mut self,
+        obstacle: Option<&Obstacle>,
+        is_bake_over: bool,
+        evidence: &StageEvidence<'_>,
+    ) {
+        let moment = evidence.moment;
+        let cohort_size = moment.cohort().map_or(0, |cohort| cohort.members.len());
+        if cohort_size > self.largest_cohort {
+            self.largest_cohort = cohort_size;
+            self.deadline = None;
+        }
+
+        let is_paused = moment.rollout.is_paused;
+        let is_replacing = is_bake_over && !is_paused && evidence.any_group_is(&GroupVerdict::Admitting);
+        self.deadline = match obstacle {
+            // These two waits are not the fault of the change.
+            Some(_) if evidence.leader.may_lack_instances => None,
+            Some(obstacle) if is_paused && obstacle.needs_admission() => None,
+            Some(_) => self.deadline.or(Some(moment.now + moment.timeout())),
+            // A replacement is no break, or instances that keep leaving would hold the stage for ever.
+            None if is_replacing => self.deadline,
+            None => None,
+        };
+    }
+
+    /// Rule `tolerated_instances`: at the timeout, each healthy instance that has not answered is one failed instance. If
+    /// the plan tolerates so many, the stage goes on without them. Returns them, or `None` if the rollout must abort.
+    pub(super) fn tolerate(
+        &mut self,
+        obstacle: &Obstacle,
+        other_failures: usize,
+        moment: &RolloutMoment<'_>,
+    ) -> Option<Vec<CohortTag>> {
+        let (Obstacle::NotApplied(awaited) | Obstacle::NoHealthReport(awaited)) = obstacle else {
+            return None;
+        };
+        if awaited.healthy.is_empty() || other_failures + awaited.healthy.len() >= self.failure_limit(moment)
+        {
+            return None;
+        }
+
+        self.tolerated += awaited.healthy.len();
+        self.deadline = None;
+        Some(awaited.healthy.clone())
+    }
+}

@@ -1,0 +1,135 @@
+//! What the leader remembers about one rollout between two decisions. Each part belongs to the module of its rules.
+
+use crate::choosing::StepMemory;
+use crate::judging::{CheckMemory, GroupJudgement, GroupMemory, WaitMemory};
+use crate::observations::{CheckAnswer, LeaderKnowledge, RefusedStep, RolloutMoment};
+use crate::survey::{FleetSurvey, InstanceMemory};
+use crate::time::SteadyTime;
+use domain::{CohortTag, CohortWave, MetricResult, SignalResult};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// The time in which a report reaches the leader from another node.
+const REPORT_TRANSIT_TIME: Duration = Duration::from_millis(200);
+
+/// Rule `new_leader`: this is not replicated. A new leader starts with the default, so its bakes, timeouts and
+/// measurements begin again. It has the cohort and the reports, and so acts on rejections at once.
+#[derive(Debug, Default)]
+pub struct RolloutMemory {
+    /// The first decision at which the leader had the tables of the other nodes.
+    informed_since: Option<SteadyTime>,
+    groups: BTreeMap<CohortTag, GroupMemory>,
+    pub(crate) instances: InstanceMemory,
+    pub(crate) waits: WaitMemory,
+    pub(crate) stage: StageMemory,
+}
+
+/// What begins afresh with each stage, and with the guard.
+#[derive(Debug, Default)]
+pub(crate) struct StageMemory {
+    /// `None` before the first decision.
+    number: Option<usize>,
+    /// Its start on the steady clock. It is kept, so that a jump of the wall clock does not move it.
+    pub(crate) began: SteadyTime,
+    /// When this leader first saw it.
+    pub(crate) watched_since: SteadyTime,
+    pub(crate) checks: Vec<CheckMemory>,
+    pub(crate) steps: StepMemory,
+}
+
+impl RolloutMemory {
+    /// The last result of each metric check.
+    pub fn check_results(&self) -> Vec<MetricResult> {
+        self.stage.checks.iter().map(|check| check.result().clone()).collect()
+    }
+
+    /// The signals of each service group that has any.
+    pub fn signal_results(&self) -> BTreeMap<CohortTag, Vec<SignalResult>> {
+        let results = self
+            .groups
+            .iter()
+            .map(|(tag, group)| (*tag, group.signal_results().cloned().collect::<Vec<_>>()));
+        results.filter(|(_, signals)| !signals.is_empty()).collect()
+    }
+
+    /// Takes in what has become of the earlier actions. What belongs to an earlier stage is dropped.
+    pub(crate) fn catch_up(
+        &mut self,
+        moment: &RolloutMoment<'_>,
+        answers: Vec<CheckAnswer>,
+        refused: Option<RefusedStep>,
+    ) {
+        let is_same_stage = self.stage.number == Some(moment.stage_number());
+        if !is_same_stage {
+            self.begin_stage(moment);
+        }
+
+        self.stage.steps.observe(moment, refused.filter(|_| is_same_stage));
+        for answer in answers.into_iter().filter(|answer| answer.query.stage_number == moment.stage_number())
+        {
+            if let Some(check) = self.stage.checks.get_mut(answer.query.check) {
+                check.record(answer);
+            }
+        }
+    }
+
+    /// Forgets the service groups that no longer exist.
+    pub(crate) fn judge_groups<'a>(
+        &mut self,
+        survey: &'a FleetSurvey,
+        moment: &'a RolloutMoment<'a>,
+    ) -> Vec<GroupJudgement<'a>> {
+        let mut known = std::mem::take(&mut self.groups);
+        if moment.is_before_first_stage() {
+            // The baselines are measured anew until the first wave replicates them.
+            known.clear();
+        }
+
+        let mut judgements = Vec::new();
+        for group in &survey.groups {
+            let mut memory = known.remove(&group.tag).unwrap_or_else(|| GroupMemory::new(group, moment));
+            judgements.push(memory.judge(group, moment));
+            self.groups.insert(group.tag, memory);
+        }
+        judgements
+    }
+
+    /// Whether the reports from before this leader's first decision have reached it. Until then it takes no step.
+    pub(crate) fn await_reports(&mut self, leader: LeaderKnowledge, now: SteadyTime) -> bool {
+        leader.has_read_peers && now.since(*self.informed_since.get_or_insert(now)) >= REPORT_TRANSIT_TIME
+    }
+
+    /// A threshold does not replicate who was already unhealthy, so the leader must remember it.
+    pub(crate) fn record_health_outside_cohort(&mut self, survey: &FleetSurvey) {
+        for instance in survey.instances().filter(|instance| !instance.is_in_cohort()) {
+            self.instances.set_unhealthy(instance.tag(), instance.membership.unhealthy);
+        }
+    }
+
+    pub(crate) fn record_wave(&mut self, wave: &CohortWave, survey: &FleetSurvey, now: SteadyTime) {
+        self.stage.steps.record_wave(now);
+
+        let removed = survey
+            .instances()
+            .filter(|instance| instance.is_healthy() && wave.removed.contains(&instance.tag()));
+        let admissions = removed.filter_map(|instance| Some((instance.tag(), instance.membership.admitted?)));
+        self.instances.record_removals(admissions, now);
+    }
+
+    fn begin_stage(&mut self, moment: &RolloutMoment<'_>) {
+        let checks = moment.plan.checks.iter().enumerate();
+        self.stage = StageMemory {
+            number: Some(moment.stage_number()),
+            began: moment.stage_began,
+            watched_since: moment.now,
+            checks: checks.map(|(index, check)| CheckMemory::new(index, check)).collect(),
+            steps: StepMemory::new(moment.now),
+        };
+
+        self.instances.begin_stage();
+        self.waits.begin_stage();
+        for group in self.groups.values_mut() {
+            group.begin_stage(moment.now);
+        }
+    }
+}

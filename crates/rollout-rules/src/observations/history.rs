@@ -1,0 +1,114 @@
+//! An instance with its recent processes. An *instance* is an id that reports; each start under that id is a *process*.
+
+use super::report::{InstanceReport, KnownInstance, OVERDUE};
+use crate::time::SteadyTime;
+use domain::{CohortTag, ConfigKey, SignalCounts};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+#[derive(Clone, Debug)]
+pub struct InstanceHistory {
+    pub latest: KnownInstance,
+    pub tag: CohortTag,
+    /// Never empty. The last one sent the latest report.
+    pub processes: Vec<ProcessSpan>,
+    /// The counters of its signals a few minutes ago, or when it gave up an aborted candidate.
+    pub earlier_counters: Option<Arc<SignalCounts>>,
+    /// Whether it fell silent together with its node, so that it may still report there.
+    pub is_node_unheard: bool,
+    /// Later news of it may be missing. This is when its node was last heard; after a shutdown, it is the earliest such
+    /// time among the nodes that were up then.
+    pub known_until: SteadyTime,
+}
+
+#[derive(Clone, Debug)]
+pub struct ProcessSpan {
+    pub began: SteadyTime,
+    pub last_report: SteadyTime,
+    /// The time of its shutdown, or else of its last report.
+    pub alive_until: SteadyTime,
+    /// `None` unless it says that it is starting.
+    pub starting_since: Option<SteadyTime>,
+    pub was_never_ready: bool,
+    pub end: Option<ProcessEnd>,
+    /// By change request.
+    pub trials: Arc<BTreeMap<u64, CandidateTrial>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct ProcessEnd {
+    pub kind: EndKind,
+    pub at: SteadyTime,
+}
+
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum EndKind {
+    /// It has reported that it stops.
+    Shutdown,
+    /// A crash: another process took its id, although it had reported no shutdown.
+    Restart,
+    /// A crash: it has been silent for [`LOST_AFTER`](crate::LOST_AFTER).
+    Silence,
+    /// Perhaps a crash: it has missed a report, or the news of its shutdown may still be on the way.
+    Suspected,
+}
+
+/// What one process did with one candidate. Nodes exchange it, so its fields keep their names.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
+pub struct CandidateTrial {
+    /// The first report that named the candidate.
+    pub took: SteadyTime,
+    pub applied: Option<SteadyTime>,
+    /// The time from taking the candidate to the start of the last successful health check.
+    pub proven_ms: Option<u64>,
+    pub has_rejected: bool,
+    /// Whether a health check failed, and the process blamed nothing else.
+    pub was_failing: bool,
+    /// Whether its last report names the candidate.
+    pub is_held: bool,
+}
+
+impl InstanceHistory {
+    pub fn report(&self) -> &InstanceReport {
+        &self.latest.report
+    }
+
+    /// Whether it reports, and is not about to leave.
+    pub fn is_present(&self) -> bool {
+        !self.latest.has_left && self.latest.silent < OVERDUE && !self.report().vitals.is_stopping
+    }
+
+    pub fn reads_any(&self, keys: &BTreeSet<ConfigKey>) -> bool {
+        keys.iter().any(|key| self.report().reads.covers(key))
+    }
+
+    /// Whether any of its processes has had the candidate of this change request.
+    pub fn has_tried(&self, candidate: u64) -> bool {
+        self.trials_of(candidate).next().is_some()
+    }
+
+    pub(crate) fn trials_of(&self, candidate: u64) -> impl Iterator<Item = &CandidateTrial> {
+        self.processes.iter().filter_map(move |process| process.trials.get(&candidate))
+    }
+
+    /// The process of the latest report.
+    pub(crate) fn process(&self) -> &ProcessSpan {
+        &self.processes[self.processes.len() - 1]
+    }
+
+    pub(crate) fn first_seen(&self) -> SteadyTime {
+        self.processes[0].began
+    }
+}
+
+impl ProcessSpan {
+    /// Whether its last report names the candidate of any rollout.
+    pub fn holds_a_candidate(&self) -> bool {
+        self.trials.values().any(|trial| trial.is_held)
+    }
+
+    pub(crate) fn ended_at(&self) -> Option<SteadyTime> {
+        self.end.map(|end| end.at)
+    }
+}

@@ -1,0 +1,105 @@
+//! A rollout or its guard at one moment: its replicated state, and the time.
+
+use crate::time::{SteadyTime, seconds};
+use domain::{ChangeRequest, Cohort, CohortSeat, CohortTag, PlanStage, Rollout, RolloutPlan, Timestamp};
+use std::time::Duration;
+
+/// Wall clocks that differ by no more count as equal.
+const CLOCK_TOLERANCE: Duration = Duration::from_secs(1);
+
+#[derive(Clone, Copy, Debug)]
+pub struct RolloutMoment<'a> {
+    pub request: &'a ChangeRequest,
+    pub plan: &'a RolloutPlan,
+    pub rollout: &'a Rollout,
+    pub now: SteadyTime,
+    /// `now` on the wall clock, on which the replicated state has its times.
+    pub wall_time: Timestamp,
+    /// When the present stage or the guard began.
+    pub stage_began: SteadyTime,
+}
+
+impl<'a> RolloutMoment<'a> {
+    /// `None` if the request has no rollout.
+    pub fn new(request: &'a ChangeRequest, now: SteadyTime, wall_time: Timestamp) -> Option<Self> {
+        let plan = request.plan.as_deref()?;
+        let rollout = request.rollout.as_deref()?;
+
+        let guard_began = request.end.as_ref().map(|end| end.at);
+        let began = guard_began.or(rollout.stages.last().map(|stage| stage.at)).unwrap_or(wall_time);
+        Some(Self { request, plan, rollout, now, wall_time, stage_began: now - elapsed(began, wall_time) })
+    }
+
+    pub fn is_guard(&self) -> bool {
+        self.request.end.is_some()
+    }
+
+    /// The present stage. That is the first one before any has begun, and the last one during a guard.
+    pub fn stage(&self) -> &'a PlanStage {
+        &self.plan.stages[self.stage_index()]
+    }
+
+    /// The number of stages that have begun, with one more for the guard.
+    pub fn stage_number(&self) -> usize {
+        self.rollout.stages.len() + usize::from(self.is_guard())
+    }
+
+    pub(crate) fn stage_index(&self) -> usize {
+        self.rollout.stages.len().saturating_sub(1)
+    }
+
+    pub(crate) fn is_before_first_stage(&self) -> bool {
+        self.rollout.stages.is_empty()
+    }
+
+    /// The number of the change request, by which reports name its candidate.
+    pub(crate) fn candidate(&self) -> u64 {
+        self.request.id.number
+    }
+
+    /// A recorded time on the steady clock. It is never in the future, even if the wall clock has jumped back.
+    pub(crate) fn steady(&self, recorded: Timestamp) -> SteadyTime {
+        self.now - elapsed(recorded, self.wall_time)
+    }
+
+    /// The recorded start may come from a clock that was ahead, whereas that of a stage is corrected.
+    pub(crate) fn rollout_began(&self) -> SteadyTime {
+        let stage_starts = self.rollout.stages.iter().map(|stage| stage.at);
+        self.steady(stage_starts.fold(self.rollout.started_at, Timestamp::min))
+    }
+
+    /// Whether an earlier leader, whose clock was ahead, recorded the start of the stage. A step must then correct it,
+    /// or the replicated state would enforce the bake until this leader's clock has caught up.
+    pub(crate) fn is_stage_start_in_future(&self) -> bool {
+        self.rollout.stages.last().is_some_and(|stage| elapsed(self.wall_time, stage.at) > CLOCK_TOLERANCE)
+    }
+
+    /// `None` before the first stage, and if the cohort is defined by thresholds.
+    pub(crate) fn cohort(&self) -> Option<&'a Cohort> {
+        self.rollout.cohort.as_deref()
+    }
+
+    /// The place of an instance that was admitted by name.
+    pub(crate) fn place_of(&self, instance: CohortTag) -> Option<&'a CohortSeat> {
+        self.cohort()?.members.get(&instance)
+    }
+
+    /// Whether instances join the cohort without being chosen: because the last stage has admitted everyone, or by a
+    /// threshold.
+    pub(crate) fn is_cohort_open(&self) -> bool {
+        self.cohort().map_or(!self.is_before_first_stage(), |cohort| cohort.opened_at.is_some())
+    }
+
+    pub(crate) fn guard_end(&self) -> SteadyTime {
+        self.stage_began + seconds(self.plan.guard_seconds.unwrap_or(0))
+    }
+
+    pub(crate) fn timeout(&self) -> Duration {
+        seconds(self.plan.timeout_seconds)
+    }
+}
+
+/// Zero if `from` is later.
+pub(crate) fn elapsed(from: Timestamp, until: Timestamp) -> Duration {
+    Duration::from_millis(until.0.saturating_sub(from.0).max(0).unsigned_abs())
+}

@@ -1,0 +1,74 @@
+//! Deliberate bugs in the rules of rollouts, which show that the fleet simulation finds them. Without the feature
+//! `testing` there are none.
+
+macro_rules! faults {
+    ($($(#[$doc:meta])+ $variant:ident,)+) => {
+        #[derive(Clone, Copy, Debug, Eq, PartialEq)]
+        pub enum RolloutFault {
+            $($(#[$doc])+ $variant,)+
+        }
+
+        impl RolloutFault {
+            pub const ALL: &[Self] = &[$(Self::$variant,)+];
+        }
+    };
+}
+
+faults! {
+    /// All instances of an environment form one group.
+    OneGroup,
+    /// A stage takes twice its share.
+    DoubleShare,
+    /// A group that appears later gets its whole share at once.
+    LateGroupUnbaked,
+    /// A stage admits all its instances at once.
+    NoPace,
+    /// The pace ignores the other rollouts.
+    PaceOfOneRollout,
+    /// After an abort, all instances restart at once.
+    ReturnUnpaced,
+    /// A stage passes on reports from before the end of its bake.
+    EarlyEvidence,
+    /// Rejections and failed health checks do not count.
+    RejectionsExcused,
+    /// Crashes do not count.
+    CrashesExcused,
+    /// Shutdowns do not count.
+    ShutdownsExcused,
+    /// A stage passes although no process has run for the whole bake.
+    NoWholeBake,
+    /// An instance whose node is not heard counts as gone.
+    UnheardExcused,
+    /// Signals are not judged.
+    SignalsIgnored,
+    /// The guard passes whatever happens.
+    BlindGuard,
+    /// Instances that were already unhealthy count as healthy.
+    SicknessIgnored,
+    /// No end of a process is usual.
+    NoUsualRate,
+}
+
+#[cfg(feature = "testing")]
+thread_local! {
+    static PLANTED: std::cell::Cell<Option<RolloutFault>> = const { std::cell::Cell::new(None) };
+}
+
+impl RolloutFault {
+    /// Makes a fault active on this thread, or none.
+    #[cfg(feature = "testing")]
+    pub fn plant(fault: Option<Self>) {
+        PLANTED.set(fault);
+    }
+
+    pub fn is_planted(self) -> bool {
+        Self::planted() == Some(self)
+    }
+
+    pub(crate) fn planted() -> Option<Self> {
+        #[cfg(feature = "testing")]
+        return PLANTED.get();
+        #[cfg(not(feature = "testing"))]
+        None
+    }
+}

@@ -1,0 +1,115 @@
+//! What the processes of an instance did with the change: when they took it, for how long they were healthy, and whether
+//! they rejected it.
+
+use super::membership::CohortMembership;
+use crate::observations::{CandidateVerdict, InstanceHistory, ProcessSpan, RolloutMoment};
+use crate::time::SteadyTime;
+use std::time::Duration;
+
+/// The time of one process with the change.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CandidateRun {
+    pub(crate) began: SteadyTime,
+    /// For how long it is known to have run well; `None` if it has not reported the candidate as applied.
+    pub(crate) healthy_for: Option<Duration>,
+    /// Whether the process was last heard before the rollout, and so may have ended without the candidate.
+    pub(crate) is_uncertain: bool,
+}
+
+impl CandidateRun {
+    /// `None` if the process ran only the earlier configs.
+    pub(super) fn of(
+        process: &ProcessSpan,
+        instance: &InstanceHistory,
+        membership: &CohortMembership,
+        moment: &RolloutMoment<'_>,
+    ) -> Option<Self> {
+        if let Some(trial) = process.trials.get(&moment.candidate())
+            && (trial.is_held || moment.is_guard())
+        {
+            let healthy_for = trial.applied.and_then(|applied| {
+                trial.proven_ms.map(Duration::from_millis).or(process.alive_until.checked_since(applied))
+            });
+            return Some(Self { began: trial.took, healthy_for, is_uncertain: false });
+        }
+
+        // During a guard, the change is the stable config of every process.
+        if moment.is_guard() && process.last_report >= moment.stage_began {
+            let began = process.began.max(moment.stage_began);
+            return Some(Self { began, healthy_for: None, is_uncertain: false });
+        }
+
+        // An older client names a candidate only after it has survived it. So its place in the cohort must do.
+        let admitted = match membership.former {
+            Some(place) if process.last_report <= place.removed => place.admitted,
+            _ => membership.admitted.filter(|_| membership.unhealthy.is_none())?,
+        };
+        let may_have_taken =
+            instance.report().is_older_client() && process.end.is_none_or(|end| end.at >= admitted);
+        may_have_taken.then(|| Self {
+            began: admitted.max(process.began),
+            // A planted fault of the cluster's simulation.
+            healthy_for: domain::is_silence_success().then_some(Duration::MAX),
+            is_uncertain: process.alive_until < moment.rollout_began(),
+        })
+    }
+}
+
+/// The time up to which the instance is known to have been healthy with the change. `None` unless its latest report says
+/// that it runs the change, and is ready.
+pub(super) fn healthy_until(instance: &InstanceHistory, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+    let report = instance.report();
+    let runs_change = report.changes.get(&moment.candidate()) == Some(&CandidateVerdict::Applied)
+        || moment.request.end.as_ref().is_some_and(|end| report.applied >= end.revision);
+    let runs_well = (runs_change && report.is_ready()) || domain::is_silence_success();
+    if !runs_well {
+        return None;
+    }
+
+    // A process whose health check hangs keeps reporting, so the last successful check counts.
+    let process = instance.process();
+    let trial = process.trials.get(&moment.candidate()).filter(|trial| trial.is_held);
+    let last_check = trial.and_then(|trial| Some(trial.took + Duration::from_millis(trial.proven_ms?)));
+    Some(last_check.map_or(process.last_report, |checked| checked.min(process.last_report)))
+}
+
+/// The words of an instance of the cohort that has rejected the change, or has failed its health check with it. They may
+/// be empty.
+pub(super) fn rejection<'a>(
+    instance: &'a InstanceHistory,
+    membership: &CohortMembership,
+    moment: &RolloutMoment<'_>,
+) -> Option<&'a str> {
+    let admitted = membership.admitted?;
+    if let Some(CandidateVerdict::Rejected(words)) = instance.report().changes.get(&moment.candidate()) {
+        return Some(words);
+    }
+
+    let was_healthy = membership.unhealthy.is_none();
+    if was_healthy
+        && instance.process().last_report >= admitted
+        && let Some(words) = present_failure(instance, moment)
+    {
+        return Some(words);
+    }
+
+    // A later report or a restart does not erase a failure.
+    let mut trials = instance.trials_of(moment.candidate());
+    trials.any(|trial| trial.has_rejected || (was_healthy && trial.was_failing)).then_some("")
+}
+
+fn present_failure<'a>(instance: &'a InstanceHistory, moment: &RolloutMoment<'_>) -> Option<&'a str> {
+    let report = instance.report();
+    if !moment.is_guard() {
+        return report.unexplained_failure();
+    }
+
+    let is_changed = |key| moment.request.changed_layers().any(|layer| &layer.key == key);
+    if let Some((_, words)) = report.rejected.iter().find(|(key, _)| is_changed(key)) {
+        return Some(words);
+    }
+
+    // A guard leaves the failure to any other rollout whose candidate the instance runs.
+    let mut candidates = report.changes.keys().chain(&report.vitals.pending);
+    report.unexplained_failure().filter(|_| candidates.all(|number| *number == moment.candidate()))
+}

@@ -1,0 +1,125 @@
+//! Whether an instance is in the cohort, and whether it was already unhealthy before it got the candidate.
+
+use super::health::symptom;
+use super::pace::InstancePace;
+use crate::observations::{InstanceHistory, RolloutMoment};
+use crate::planted::RolloutFault;
+use crate::time::SteadyTime;
+use domain::{CohortTag, Revision, Sickness, Timestamp};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// An instance that still lacks an earlier change this long after the start of a rollout is stuck.
+const CATCH_UP_TIME: Duration = Duration::from_secs(10);
+/// For this long, the leader remembers that it has removed an instance from the cohort.
+const REMOVAL_MEMORY: Duration = Duration::from_hours(1);
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CohortMembership {
+    /// `None` outside the cohort.
+    pub(crate) admitted: Option<SteadyTime>,
+    /// `Some` if it was healthy, and was removed from the cohort in this stage.
+    pub(crate) former: Option<FormerPlace>,
+    /// Why it is unhealthy; in the cohort, why it was before its admission.
+    pub(crate) unhealthy: Option<Sickness>,
+    /// Whether it is busy with an earlier change, and may yet turn out healthy or stuck.
+    pub(crate) is_catching_up: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct FormerPlace {
+    pub(super) admitted: SteadyTime,
+    pub(super) removed: SteadyTime,
+}
+
+/// What the leader remembers about single instances, beyond the replicated cohort.
+#[derive(Debug, Default)]
+pub(crate) struct InstanceMemory {
+    unhealthy: BTreeMap<CohortTag, Sickness>,
+    former: BTreeMap<CohortTag, FormerPlace>,
+}
+
+impl CohortMembership {
+    /// Rule `already_unhealthy`: an instance is judged by its health before it got the candidate.
+    ///
+    /// `missing_change` is the last stable change that it has not applied.
+    pub(super) fn of(
+        instance: &InstanceHistory,
+        pace: InstancePace,
+        missing_change: Option<Revision>,
+        moment: &RolloutMoment<'_>,
+        memory: &InstanceMemory,
+    ) -> Self {
+        let admitted = admission(instance, moment).map(|at| moment.steady(at));
+        let is_behind = missing_change.is_some_and(|missing| missing < moment.rollout.revision)
+            && instance.is_present()
+            && instance.process().starting_since.is_none();
+
+        let remembered = memory.unhealthy.get(&instance.tag).copied();
+        let unhealthy = if let Some(admitted) = admitted {
+            remembered
+                .or(moment.place_of(instance.tag).and_then(|place| place.sickness))
+                .or(was_unready_at(instance, admitted).then_some(Sickness::Failing))
+        } else {
+            let is_stuck = is_behind
+                && !pace.is_returning
+                && moment.now.since(moment.rollout_began()) >= CATCH_UP_TIME.min(moment.timeout() / 2);
+            // With thresholds, the memory follows the present health until the instance joins the cohort.
+            remembered
+                .filter(|_| moment.cohort().is_some())
+                .or(symptom(instance, moment.now))
+                .or(is_stuck.then_some(Sickness::Stuck))
+        };
+
+        Self {
+            admitted,
+            former: memory.former.get(&instance.tag).copied(),
+            unhealthy: unhealthy
+                .filter(|cause| *cause == Sickness::Silent || !RolloutFault::SicknessIgnored.is_planted()),
+            is_catching_up: (is_behind || pace.is_returning) && unhealthy.is_none(),
+        }
+    }
+}
+
+impl InstanceMemory {
+    pub(crate) fn begin_stage(&mut self) {
+        self.former.clear();
+    }
+
+    pub(crate) fn set_unhealthy(&mut self, instance: CohortTag, cause: Option<Sickness>) {
+        match cause {
+            Some(cause) => self.unhealthy.insert(instance, cause),
+            None => self.unhealthy.remove(&instance),
+        };
+    }
+
+    /// Takes the instances that are removed from the cohort now, with the times of their admission.
+    pub(crate) fn record_removals(
+        &mut self,
+        removals: impl Iterator<Item = (CohortTag, SteadyTime)>,
+        now: SteadyTime,
+    ) {
+        self.former.retain(|_, place| now.since(place.removed) < REMOVAL_MEMORY);
+        self.former.extend(removals.map(|(tag, admitted)| (tag, FormerPlace { admitted, removed: now })));
+    }
+}
+
+fn admission(instance: &InstanceHistory, moment: &RolloutMoment<'_>) -> Option<Timestamp> {
+    if let Some(cohort) = moment.cohort() {
+        return moment.place_of(instance.tag).map(|place| place.at).or(cohort.opened_at);
+    }
+
+    let identity = &instance.report().identity;
+    let stage =
+        moment.rollout.stage_of(moment.plan, &identity.name, &identity.labels, identity.is_enrolled)?;
+    Some(moment.rollout.stages[stage].at)
+}
+
+/// A health check that fails from the start looks like a slow start, until the process is ready or fails anew.
+fn was_unready_at(instance: &InstanceHistory, admitted: SteadyTime) -> bool {
+    let process = instance.process();
+    process.was_never_ready
+        && process.began < admitted
+        && process.end.is_none()
+        && process.trials.values().all(|trial| !trial.has_rejected)
+}

@@ -1,0 +1,28 @@
+//! Classifies each instance that reads a changed key, and divides these instances into service groups. The rules read
+//! this result instead of the reports. Any node can make a survey, to show the progress of a rollout.
+
+mod candidate_run;
+mod fleet;
+mod forecast;
+mod grouping;
+mod health;
+mod membership;
+mod pace;
+mod participant;
+mod places;
+mod service_group;
+mod standing;
+mod untested;
+
+pub(crate) use candidate_run::CandidateRun;
+pub use fleet::FleetSurvey;
+pub use forecast::RolloutForecast;
+pub(crate) use health::{has_recovered, serves_earlier_configs};
+pub(crate) use membership::InstanceMemory;
+pub use pace::EnvironmentPace;
+pub(crate) use pace::PaceRoom;
+pub use participant::Participant;
+pub(crate) use participant::{CohortRole, awaited, names_of};
+pub(crate) use places::{CRASH_LOOP_PAUSE_MAX, CohortPlaces};
+pub use service_group::{ServiceGroup, count};
+pub use standing::StandingCause;

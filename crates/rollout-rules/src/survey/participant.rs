@@ -1,0 +1,189 @@
+//! An instance that reads a changed key, with all that the rules need to know about it.
+
+use super::candidate_run::{CandidateRun, healthy_until, rejection};
+use super::membership::CohortMembership;
+use super::pace::InstancePace;
+use crate::observations::{
+    CandidateTrial, InstanceHistory, InstanceReport, LOST_AFTER, OVERDUE, ProcessSpan, RolloutMoment,
+};
+use crate::time::SteadyTime;
+use crate::verdict::{AwaitedInstances, NameSample};
+use domain::{CohortTag, InstanceName, Sickness};
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+/// An instance that is silent for this long is not expected back. A crash loop pauses for up to five minutes.
+const GONE_AFTER: Duration = Duration::from_mins(10);
+/// For this long, but for at most half of the timeout, an instance may turn up at a node that the leader does not hear.
+/// After that, it was probably lost in the same outage.
+const UNHEARD_NODE_WAIT: Duration = Duration::from_mins(5);
+
+#[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
+pub struct Participant {
+    pub(crate) history: InstanceHistory,
+    pub(crate) membership: CohortMembership,
+    pub(crate) pace: InstancePace,
+    /// Whether it has shut down, or has been silent for so long that nobody counts on it.
+    pub(crate) is_gone: bool,
+    /// Whether its silence counts as a crash.
+    pub(crate) is_lost: bool,
+    /// Whether it was heard so recently that it may be well at a node that the leader does not hear.
+    pub(crate) may_turn_up: bool,
+    /// Whether what happens to it with the candidate counts. See the rule `unhealthy_testers`.
+    pub(crate) is_judged: bool,
+    /// What its present process did with the candidate.
+    pub(crate) trial: Option<CandidateTrial>,
+    /// Until when it is known to have been healthy with the change; `None` unless it runs the change and is ready.
+    pub(crate) healthy_until: Option<SteadyTime>,
+    /// Its own words, if it has rejected the change or has failed its health check with it.
+    pub(crate) rejection: Option<String>,
+    /// In the order of its processes.
+    runs: Vec<Option<CandidateRun>>,
+}
+
+/// What an instance means for the verdict on its service group.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum CohortRole {
+    /// It is outside the cohort.
+    Stable,
+    /// It was already unhealthy, and does not test the change.
+    Excused,
+    /// It has rejected the change, or has failed its health check.
+    Rejecting,
+    /// It is stopping, has shut down or is lost. The rules about restarts judge that.
+    Leaving,
+    /// Two processes report with its id.
+    Duplicate,
+    /// It tests the change, so the stage must hear from it.
+    Tester,
+}
+
+impl Participant {
+    pub(super) fn classify(
+        history: InstanceHistory,
+        membership: CohortMembership,
+        pace: InstancePace,
+        moment: &RolloutMoment<'_>,
+        has_led_for: Duration,
+    ) -> Self {
+        let latest = &history.latest;
+        let is_healthy = membership.unhealthy.is_none();
+        let is_in_cohort = membership.admitted.is_some();
+        let may_run_unseen = is_in_cohort && is_healthy && history.is_node_unheard;
+
+        let healthy_until = healthy_until(&history, moment);
+        let was_chosen_and_recovered = !moment.is_cohort_open() && healthy_until.is_some();
+
+        let run_of = |process| CandidateRun::of(process, &history, &membership, moment);
+        Self {
+            is_gone: latest.has_left || (latest.silent >= GONE_AFTER && !may_run_unseen),
+            is_lost: is_lost(&history, &membership, has_led_for),
+            may_turn_up: latest.silent < UNHEARD_NODE_WAIT.min(moment.timeout() / 2),
+            is_judged: is_healthy || !is_in_cohort || was_chosen_and_recovered,
+            trial: history.process().trials.get(&moment.candidate()).copied(),
+            healthy_until,
+            rejection: rejection(&history, &membership, moment).map(str::to_owned),
+            runs: history.processes.iter().map(run_of).collect(),
+            history,
+            membership,
+            pace,
+        }
+    }
+
+    pub fn name(&self) -> &InstanceName {
+        &self.report().identity.name
+    }
+
+    pub(crate) fn role(&self) -> CohortRole {
+        if !self.is_in_cohort() {
+            CohortRole::Stable
+        } else if !self.is_judged {
+            CohortRole::Excused
+        } else if self.rejection.is_some() {
+            CohortRole::Rejecting
+        } else if self.is_gone || self.is_lost || self.report().vitals.is_stopping {
+            CohortRole::Leaving
+        } else if self.is_healthy() && self.history.latest.is_duplicate {
+            CohortRole::Duplicate
+        } else if self.is_healthy() || self.trial.is_some() {
+            CohortRole::Tester
+        } else {
+            CohortRole::Excused
+        }
+    }
+
+    pub(crate) fn tag(&self) -> CohortTag {
+        self.history.tag
+    }
+
+    pub(crate) fn report(&self) -> &InstanceReport {
+        self.history.report()
+    }
+
+    /// The process of its latest report.
+    pub(crate) fn process(&self) -> &ProcessSpan {
+        self.history.process()
+    }
+
+    /// Its processes, each with its time with the change.
+    pub(crate) fn runs(&self) -> impl Iterator<Item = (&ProcessSpan, Option<CandidateRun>)> {
+        self.history.processes.iter().zip(self.runs.iter().copied())
+    }
+
+    pub(crate) fn silent_for(&self) -> Duration {
+        self.history.latest.silent
+    }
+
+    pub(crate) fn has_shut_down(&self) -> bool {
+        self.history.latest.has_left
+    }
+
+    pub(crate) fn is_in_cohort(&self) -> bool {
+        self.membership.admitted.is_some()
+    }
+
+    /// Whether it is healthy apart from the change. What the candidate does to it does not alter this.
+    pub(crate) fn is_healthy(&self) -> bool {
+        self.membership.unhealthy.is_none()
+    }
+
+    pub(crate) fn was_healthy_when_last_heard(&self) -> bool {
+        matches!(self.membership.unhealthy, None | Some(Sickness::Silent))
+    }
+
+    /// Whether its latest report says that it runs the change, and is ready.
+    pub(crate) fn has_applied(&self) -> bool {
+        self.healthy_until.is_some()
+    }
+
+    /// Whether it fell silent together with its node, and is still expected to be well.
+    pub(crate) fn is_cut_off(&self) -> bool {
+        self.history.is_node_unheard && self.may_turn_up
+    }
+}
+
+pub(crate) fn names_of(instances: &[&Participant]) -> NameSample<InstanceName> {
+    // Instances in different environments may have the same name.
+    let tags: BTreeSet<_> = instances.iter().map(|instance| instance.tag()).collect();
+    NameSample {
+        count: tags.len(),
+        ..NameSample::of(instances.iter().map(|instance| instance.name()).collect())
+    }
+}
+
+pub(crate) fn awaited(instances: &[&Participant]) -> AwaitedInstances {
+    let healthy = instances.iter().filter(|instance| instance.is_healthy());
+    AwaitedInstances { names: names_of(instances), healthy: healthy.map(|instance| instance.tag()).collect() }
+}
+
+/// Rule `lost_instance`: silence counts only if the leader would have heard a report. During an election, reports may
+/// have reached nobody, so a new leader counts only instances that were silent before their admission.
+fn is_lost(instance: &InstanceHistory, membership: &CohortMembership, has_led_for: Duration) -> bool {
+    if instance.latest.silent < LOST_AFTER || instance.latest.has_left || instance.is_node_unheard {
+        return false;
+    }
+
+    has_led_for >= LOST_AFTER
+        || membership.admitted.is_some_and(|admitted| instance.process().last_report + OVERDUE < admitted)
+}

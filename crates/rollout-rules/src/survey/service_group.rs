@@ -1,0 +1,119 @@
+//! A service group: the instances of one service in one environment that read the same changed keys.
+
+use super::grouping::GroupOutline;
+use super::participant::{CohortRole, Participant};
+use crate::observations::{OVERDUE, RolloutMoment};
+use crate::planted::RolloutFault;
+use crate::time::SteadyTime;
+use domain::{CohortTag, ConfigKey, EnvironmentName, PlanStage};
+
+#[derive(Debug)]
+pub struct ServiceGroup {
+    pub tag: CohortTag,
+    pub name: String,
+    pub environment: EnvironmentName,
+    /// The first few.
+    pub keys: Vec<ConfigKey>,
+    /// Sorted by id, with those that left in the last hour.
+    pub instances: Vec<Participant>,
+    /// Whether it has instances, and all of them were already unhealthy.
+    pub is_all_unhealthy: bool,
+    /// Whether any process has reported the candidate.
+    pub has_tried_candidate: bool,
+    /// Whether it is a pool of different services, whose instances need not behave alike.
+    pub(crate) has_several_services: bool,
+    /// Instances that began later do not raise its share yet: they may replace others whose shutdown is not known here.
+    counted_until: SteadyTime,
+}
+
+impl ServiceGroup {
+    /// Rule `unhealthy_testers`: the failures of instances that were already unhealthy do not count. But if a service
+    /// group has no others, they test the change, so that the fix for an outage can roll out.
+    pub(super) fn new(
+        outline: GroupOutline,
+        environment: EnvironmentName,
+        mut instances: Vec<Participant>,
+        moment: &RolloutMoment<'_>,
+    ) -> Self {
+        let has_healthy = instances.iter().any(|instance| {
+            let is_being_replaced = instance.is_in_cohort() && instance.silent_for() < OVERDUE;
+            instance.is_healthy() && (!instance.is_gone || is_being_replaced)
+        });
+        let is_all_unhealthy = !has_healthy && instances.iter().any(|instance| !instance.is_gone);
+        for instance in &mut instances {
+            instance.is_judged |= is_all_unhealthy;
+        }
+
+        let present = instances.iter().filter(|instance| instance.history.is_present());
+        let known_until = present.map(|instance| instance.history.known_until).min().unwrap_or(moment.now);
+        Self {
+            tag: outline.tag,
+            name: outline.name,
+            environment,
+            keys: outline.keys,
+            is_all_unhealthy,
+            has_tried_candidate: instances
+                .iter()
+                .any(|instance| instance.history.has_tried(moment.candidate())),
+            has_several_services: outline.has_several_services,
+            counted_until: known_until.max(moment.rollout_began()),
+            instances,
+        }
+    }
+
+    /// Rule `stage_share`: a stage takes its percentage, rounded up, of the healthy instances that it selects.
+    pub fn share(&self, stage: &PlanStage) -> usize {
+        let mut counted = self.selected_by(stage).filter(|instance| {
+            if self.is_all_unhealthy {
+                !instance.is_gone
+            } else {
+                instance.is_healthy() && instance.history.is_present()
+            }
+        });
+
+        let certain =
+            counted.clone().filter(|instance| instance.history.first_seen() <= self.counted_until).count();
+        let at_least = usize::from(counted.next().is_some());
+        share_of(stage, certain.max(at_least))
+    }
+
+    pub(crate) fn selected_by<'a>(
+        &'a self,
+        stage: &'a PlanStage,
+    ) -> impl Iterator<Item = &'a Participant> + Clone {
+        let reached = if stage.reaches(&self.environment) { &self.instances[..] } else { &[] };
+        reached.iter().filter(|instance| stage.selects(&instance.report().identity.labels))
+    }
+
+    pub(crate) fn in_cohort(&self) -> impl Iterator<Item = &Participant> {
+        self.instances.iter().filter(|instance| instance.is_in_cohort())
+    }
+
+    pub(crate) fn outside_cohort(&self) -> impl Iterator<Item = &Participant> {
+        self.instances.iter().filter(|instance| !instance.is_in_cohort())
+    }
+
+    pub(crate) fn with_role(&self, role: CohortRole) -> Vec<&Participant> {
+        self.instances.iter().filter(|instance| instance.role() == role).collect()
+    }
+
+    /// The instances that show how the service behaves: the healthy ones, or all if none is healthy.
+    pub(crate) fn representatives(&self) -> impl Iterator<Item = &Participant> {
+        self.instances.iter().filter(|instance| instance.is_healthy() || self.is_all_unhealthy)
+    }
+
+    /// The number of its instances that are not gone.
+    pub(crate) fn size(&self) -> usize {
+        self.instances.iter().filter(|instance| !instance.is_gone).count()
+    }
+}
+
+pub(super) fn share_of(stage: &PlanStage, size: usize) -> usize {
+    let factor = if RolloutFault::DoubleShare.is_planted() { 2 } else { 1 };
+    (size * usize::from(stage.percent) * factor).div_ceil(100).min(size)
+}
+
+/// A number of instances, as the replicated state stores it.
+pub fn count(number: usize) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
+}

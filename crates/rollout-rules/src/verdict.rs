@@ -1,0 +1,251 @@
+//! The verdict on a stage or a guard, with its reason and the evidence for it. The codes are a part of the API, so none
+//! is ever renamed.
+
+use crate::invariant::Invariant;
+use domain::{CheckName, CohortTag, ConfigKey, InstanceName, LabelName, MetricValue, SignalResult, StopCode};
+use std::collections::BTreeSet;
+
+/// Maximum number of names in a reason.
+const NAMES_MAX: usize = 3;
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub enum StageVerdict {
+    Pass,
+    Hold(HoldReason),
+    /// The caller must abort the rollout, or during a guard undo the change.
+    Abort(AbortReason),
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub enum AbortReason {
+    /// As many instances have failed as the plan's `abort_after_failures`. See the rules `failed_instances` and
+    /// `unexplained_crashes`.
+    FailedInstances(FailedInstances),
+    /// See the rule `failed_signal`.
+    ErrorRate { group: String, signal: Box<SignalResult> },
+    /// See the rule `restart_loop`.
+    RestartLoop(NameSample<InstanceName>),
+    /// See the rule `repeated_bakes`.
+    RepeatedBakes(NameSample<InstanceName>),
+    /// See the rule `too_many_replacements`.
+    TooManyReplacements { group: String, replacements: u32 },
+    /// See the rule `failed_check`. The value is `None` if it is infinite.
+    FailedCheck { check: CheckName, value: Option<MetricValue> },
+    /// See the rule `refused_untested_keys`.
+    UntestedKeys(NameSample<ConfigKey>),
+    /// See the rule `timeout`, and the rule of the obstacle.
+    Timeout(StageWait),
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct FailedInstances {
+    /// They rejected the change, or failed their health check with it.
+    pub rejected: NameSample<InstanceName>,
+    /// They crashed, and a new process took their id.
+    pub crashed: NameSample<InstanceName>,
+    /// They stopped reporting without a shutdown, which counts as a crash too.
+    pub lost: NameSample<InstanceName>,
+    /// Two processes report with their id.
+    pub duplicate: NameSample<InstanceName>,
+}
+
+/// Why a stage or a guard has not passed yet. Only `Waiting` ends in an abort at the timeout.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub enum HoldReason {
+    Paused,
+    Waiting(StageWait),
+    /// Instances may not have reported to this leader yet.
+    NewLeader,
+    /// The cohort grows at the pace.
+    Admitting,
+    Baking,
+    /// It bakes without any instance.
+    BakingUntested,
+    /// The bake is over, and the reports from after its end are on their way.
+    ConfirmingBake,
+    Guarding,
+    /// A manual stage is healthy, and somebody must advance it.
+    Manual,
+    /// The stage is healthy, but the next step needs instances whose node the leader does not hear.
+    NextStepNeedsNode,
+    Blocked(Blocker),
+    BrokenInvariant(Invariant),
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct StageWait {
+    /// The most serious one.
+    pub obstacle: Obstacle,
+    /// Whether further service groups have one too.
+    pub has_other_groups: bool,
+}
+
+/// What a stage or a guard waits for, until its timeout.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub enum Obstacle {
+    /// See the rule `unheard_node`.
+    UnheardNode(NameSample<InstanceName>),
+    /// See the rule `outage`.
+    Outage,
+    /// These instances may have crashed. See the rule `unexplained_crashes`.
+    OverdueReports(NameSample<InstanceName>),
+    /// See the rule `suspicious_signal`.
+    SuspiciousSignal { group: String, signal: LabelName },
+    /// The stable instances have more errors too. See the rule `suspicious_signal`.
+    SharedErrors { group: String, signal: LabelName },
+    /// See the rule `most_must_run`.
+    MostFailed { failed: usize, cohort_size: usize },
+    /// See the rules `bake_begins` and `health_after_bake`.
+    NotApplied(AwaitedInstances),
+    /// See the rule `health_after_bake`.
+    NoHealthReport(AwaitedInstances),
+    /// See the rule `whole_bake`.
+    NoWholeBake { group: String },
+    /// See the rule `min_events`.
+    TooFewEvents { group: String, wanted: u64, counted: u64 },
+    /// See the rule `events_need_signals`.
+    NoSignals,
+    /// The instances that the cohort needs are taking another change, or their node is not heard. See the rule
+    /// `bake_begins`.
+    BusyInstances,
+    /// See the rule `bake_begins`.
+    NoHealthyInstance,
+    /// See the rule `empty_cohort`.
+    EmptyCohort(EmptyCohort),
+    /// See the rule `check_after_bake`.
+    Check(CheckName, CheckObstacle),
+}
+
+/// Instances of the cohort that have not answered.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct AwaitedInstances {
+    pub names: NameSample<InstanceName>,
+    /// Those that were healthy before the change. At the timeout, each is one failed instance.
+    pub(crate) healthy: Vec<CohortTag>,
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub enum EmptyCohort {
+    /// Only unhealthy instances read the change, and none has taken it.
+    OnlyUnhealthy,
+    /// Instances read the change, but the stage selects none.
+    NoneSelected,
+    NoReaders(NameSample<ConfigKey>),
+    /// The plan allows untested keys, but a reader may be reporting to a node that the leader does not hear.
+    NodesUnheard,
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub enum CheckObstacle {
+    NoResult,
+    Failing,
+    FailsOften {
+        failed: u32,
+        total: u32,
+    },
+    /// With the cause that the answer gave.
+    NoData(String),
+}
+
+/// Why the cluster would refuse, or has just refused, the next step.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Blocker {
+    ReadOnly,
+    Suspended,
+    Frozen,
+    ApprovalsMissing,
+    PlanTooLoose,
+    DiskFull,
+    CommitFailed,
+}
+
+/// A number of instances or keys, and the first few names in alphabetical order.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct NameSample<T> {
+    pub count: usize,
+    pub first: Vec<T>,
+}
+
+impl StageVerdict {
+    pub fn broken_invariant(&self) -> Option<Invariant> {
+        if let Self::Hold(HoldReason::BrokenInvariant(invariant)) = self { Some(*invariant) } else { None }
+    }
+
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::Pass => "passed",
+            Self::Hold(reason) => reason.code(),
+            Self::Abort(reason) => reason.code().name(),
+        }
+    }
+}
+
+impl AbortReason {
+    /// The API has the name of the code in snake case.
+    pub fn code(&self) -> StopCode {
+        match self {
+            Self::FailedInstances(failed) if failed.rejected.count > 0 => StopCode::Rejected,
+            Self::FailedInstances(failed) if failed.crashed.count > 0 => StopCode::Crashed,
+            Self::FailedInstances(failed) if failed.lost.count > 0 => StopCode::Lost,
+            Self::FailedInstances(_) => StopCode::DuplicateId,
+            Self::ErrorRate { .. } => StopCode::ErrorRate,
+            Self::RestartLoop(_) => StopCode::RestartLoop,
+            Self::RepeatedBakes(_) => StopCode::RepeatedBakes,
+            Self::TooManyReplacements { .. } => StopCode::TooManyReplacements,
+            Self::FailedCheck { .. } => StopCode::FailedCheck,
+            Self::UntestedKeys(_) => StopCode::UntestedKeys,
+            Self::Timeout(_) => StopCode::Timeout,
+        }
+    }
+}
+
+impl HoldReason {
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::Paused => "paused",
+            Self::Waiting(wait) => wait.obstacle.code(),
+            Self::NewLeader => "new_leader",
+            Self::Admitting => "admitting",
+            Self::Baking | Self::BakingUntested | Self::ConfirmingBake => "baking",
+            Self::Guarding => "guarding",
+            Self::Manual => "manual",
+            Self::NextStepNeedsNode => "unheard_node",
+            Self::Blocked(_) => "blocked",
+            Self::BrokenInvariant(_) => "internal_error",
+        }
+    }
+}
+
+impl Obstacle {
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::UnheardNode(_) => "unheard_node",
+            Self::Outage => "outage",
+            Self::OverdueReports(_) => "overdue_reports",
+            Self::SuspiciousSignal { .. } => "suspicious_signal",
+            Self::SharedErrors { .. } => "shared_errors",
+            Self::MostFailed { .. } => "most_failed",
+            Self::NotApplied(_) => "not_applied",
+            Self::NoHealthReport(_) => "no_health_report",
+            Self::NoWholeBake { .. } => "no_whole_bake",
+            Self::TooFewEvents { .. } | Self::NoSignals => "too_few_events",
+            Self::BusyInstances | Self::NoHealthyInstance => "no_instance_available",
+            Self::EmptyCohort(_) => "empty_cohort",
+            Self::Check(..) => "awaiting_check",
+        }
+    }
+
+    /// Whether the wait may need another instance in the cohort to end, which a pause prevents.
+    pub(crate) fn needs_admission(&self) -> bool {
+        matches!(
+            self,
+            Self::NoWholeBake { .. } | Self::BusyInstances | Self::NoHealthyInstance | Self::EmptyCohort(_)
+        )
+    }
+}
+
+impl<T: Clone + Ord> NameSample<T> {
+    pub(crate) fn of(names: BTreeSet<&T>) -> Self {
+        Self { count: names.len(), first: names.into_iter().take(NAMES_MAX).cloned().collect() }
+    }
+}
