@@ -1,5 +1,5 @@
-//! The code of the inner crates (`domain`, `application`) names no technology, so it needs no change when a technology
-//! is replaced. Comments may name technologies.
+//! The code of the inner crates (`domain`, `rollout-rules`, `application`) names no technology, so it needs no change
+//! when a technology is replaced. Comments may name technologies.
 
 use crate::sources::rust_files;
 use std::path::PathBuf;
@@ -88,7 +88,7 @@ fn technologies(files: &[(PathBuf, String)]) -> Vec<String> {
 
 #[test]
 fn the_inner_crates_name_no_technology() {
-    let files = [rust_files("crates/domain"), rust_files("crates/application")].concat();
+    let files = ["crates/domain", "crates/rollout-rules", "crates/application"].map(rust_files).concat();
     let found = technologies(&files);
     assert!(found.is_empty(), "{found:#?}");
 }
