@@ -8,6 +8,11 @@ use guardian_client::api::{CohortCountsBody, CohortGroupBody, MeasurementBody, S
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 pub fn counts_text(counts: &CohortCountsBody) -> String {
+    tally(&by_state(counts))
+}
+
+/// Each count with the name of its state.
+pub fn by_state(counts: &CohortCountsBody) -> [(u64, &'static str); 7] {
     let counts = [
         (counts.applied, "applied"),
         (counts.pending, "pending"),
@@ -17,11 +22,11 @@ pub fn counts_text(counts: &CohortCountsBody) -> String {
         (counts.sick, "sick"),
         (counts.stable, "stable"),
     ];
-    tally(&counts.map(|(count, state)| (u64::from(count), state)))
+    counts.map(|(count, state)| (u64::from(count), state))
 }
 
 /// A table with a row for each group.
-pub fn group_lines(groups: &[CohortGroupBody]) -> Vec<String> {
+pub fn group_lines(groups: &[CohortGroupBody], counts_heading: &'static str) -> Vec<String> {
     if groups.is_empty() {
         return Vec::new();
     }
@@ -29,7 +34,7 @@ pub fn group_lines(groups: &[CohortGroupBody]) -> Vec<String> {
         .column("ENVIRONMENT", |group| inert(&group.environment))
         .column("READS", |group| inert(&group.keys.join(" ")))
         .column("SHARE", |group| group.share.to_string())
-        .column("INSTANCES", |group| {
+        .column(counts_heading, |group| {
             counts_text(&group.counts) + if group.untested { "; untested" } else { "" }
         });
     table.render(groups, None).lines().map(str::to_owned).collect()

@@ -1,7 +1,7 @@
 //! The progress of a rollout and of its guard as text for users.
 
 use super::amount::{INSTANCES_SHOWN_MAX, counted, named, span};
-use super::evidence::{counts_text, group_lines, history_line, percentage, rounded, signal_text};
+use super::evidence::{by_state, counts_text, group_lines, history_line, percentage, rounded, signal_text};
 use super::plan::{bounds, cohort, untested_line};
 use super::table::ListTable;
 use super::{inert, parse_time};
@@ -29,10 +29,10 @@ pub fn stage_text(request: &ChangeRequestBody) -> String {
     }
 }
 
-/// The time from now until a timestamp, rounded up to seconds.
-fn remaining(time: Option<&String>) -> Option<String> {
-    let left = parse_time(time?)? - OffsetDateTime::now_utc() + time::Duration::milliseconds(999);
-    Some(span(u64::try_from(left.whole_seconds()).unwrap_or_default()))
+/// The seconds until a timestamp, rounded up; 0 once it has passed.
+fn seconds_until(time: &str, now: OffsetDateTime) -> Option<u64> {
+    let left = parse_time(time)? - now + time::Duration::milliseconds(999);
+    Some(u64::try_from(left.whole_seconds()).unwrap_or_default())
 }
 
 /// The progress of one rollout.
@@ -55,14 +55,16 @@ impl<'a> RolloutView<'a> {
         let detail = if phase == "baking" { "" } else { detail };
         let checks: Vec<_> = checks.iter().map(|check| (&check.state, check.failures)).collect();
         let signals: Vec<_> = self.signals().map(|(_, signal)| &signal.state).collect();
-        format!("{} {phase} {detail} {} {checks:?} {signals:?}", self.place(), self.counts())
+        let may_abort = self.rollout.earliest_abort_at.is_some();
+        format!("{} {phase} {may_abort} {detail} {} {checks:?} {signals:?}", self.place(), self.counts())
     }
 
     /// The progress on one line.
     pub fn line(self) -> String {
         let checks = self.rollout.checks.iter().map(|check| format!("check {}", self.check(check)));
+        let phase = self.phase(OffsetDateTime::now_utc());
         let parts: Vec<String> =
-            [self.phase(), self.counts()].into_iter().chain(self.failing_signals()).chain(checks).collect();
+            [phase, self.counts()].into_iter().chain(self.failing_signals()).chain(checks).collect();
         format!("{}: {}. {}", self.place(), parts.join("; "), self.sentence())
     }
 
@@ -86,13 +88,17 @@ impl<'a> RolloutView<'a> {
             .column("STATE", |row| row[4].clone());
         let mut lines = vec![self.sentence()];
         if is_in_progress(self.request) {
-            lines.push(format!("Now: {}: {}", self.place(), self.phase()));
+            lines.push(format!("Now: {}: {}", self.place(), self.phase(OffsetDateTime::now_utc())));
+        } else if let Some(code) = &self.rollout.reason_code {
+            lines.push(format!("Reason code: {}", inert(code)));
         }
         lines.push(String::new());
         lines.extend(table.render(&rows.collect::<Vec<_>>(), None).lines().map(str::to_owned));
         lines.push(String::new());
-        lines.extend(group_lines(&self.rollout.groups));
-        lines.push(format!("Instances: {}", self.counts()));
+
+        let counts_heading = if self.has_stopped() { "WHEN IT STOPPED" } else { "INSTANCES" };
+        lines.extend(group_lines(&self.rollout.groups, counts_heading));
+        lines.extend(self.counts_line("Instances"));
         for states in [&["rejected", "lost", "restarted"][..], &["sick"]] {
             lines.extend(self.instances(states).iter().map(|one| format!("  {one}")));
         }
@@ -121,7 +127,7 @@ impl<'a> RolloutView<'a> {
         let checks = self.rollout.checks.iter().filter(|one| matches!(&*one.state, "failing" | "no_data"));
         lines.extend(checks.map(|check| format!("check {}", self.check(check))));
         lines.extend(self.failing_signals());
-        lines.push(format!("{}: {}", self.place(), self.counts()));
+        lines.extend(self.counts_line(&self.place()));
         lines.extend(self.still_running());
         lines.push(self.sentence());
         lines
@@ -161,20 +167,42 @@ impl<'a> RolloutView<'a> {
         self.hints.complete(&inert(&self.rollout.detail.replacen(&format!(" ({reason})"), "", 1)))
     }
 
-    fn phase(self) -> String {
-        let RolloutBody { phase, bake_ends_at, deadline_at, .. } = self.rollout;
-        let timed = match (phase.as_str(), &self.request.guard) {
-            ("baking", Some(guard)) => {
-                remaining(Some(&guard.ends_at)).map(|left| format!("watching, {left} left"))
-            }
-            ("baking", None) => remaining(bake_ends_at.as_ref()).map(|left| format!("baking, {left} left")),
-            ("waiting", None) => {
-                remaining(deadline_at.as_ref()).map(|left| format!("waiting, aborts in {left}"))
-            }
+    /// The phase with the time that matters most: a possible abort, or else the end of the bake or of the wait.
+    fn phase(self, now: OffsetDateTime) -> String {
+        let RolloutBody { phase, bake_ends_at, deadline_at, earliest_abort_at, .. } = self.rollout;
+        let guard = self.request.guard.as_ref();
+        let name = if phase == "baking" && guard.is_some() { "watching".to_owned() } else { inert(phase) };
+        let until = |time: Option<&String>| seconds_until(time?, now);
 
-            _ => None,
+        if let Some(left) = until(earliest_abort_at.as_ref()) {
+            let action = if guard.is_some() { "undo the change" } else { "abort" };
+            let when = if left == 0 { "at any moment".to_owned() } else { format!("in {}", span(left)) };
+            return format!("{name}, may {action} {when}");
+        }
+
+        let timed = if phase == "baking" {
+            let end = guard.map(|guard| &guard.ends_at).or(bake_ends_at.as_ref());
+            until(end).map(|left| format!("{name}, {} left", span(left)))
+        } else {
+            until(deadline_at.as_ref()).map(|left| format!("{name}, times out in {}", span(left)))
         };
-        timed.unwrap_or_else(|| inert(phase))
+        timed.unwrap_or(name)
+    }
+
+    /// Whether the rollout or its guard was stopped. The counts then describe that moment, not the present.
+    fn has_stopped(self) -> bool {
+        !matches!(self.request.state.as_str(), "rolling" | "applied")
+            || matches!(guard_state(self.request), Some("undone" | "failed"))
+    }
+
+    /// `None` after a stop that has recorded no counts, such as an undo by a person.
+    fn counts_line(self, label: &str) -> Option<String> {
+        if !self.has_stopped() {
+            return Some(format!("{label}: {}", self.counts()));
+        }
+
+        let has_counts = by_state(&self.rollout.counts).iter().any(|(count, _)| *count > 0);
+        has_counts.then(|| format!("{label}, when it stopped: {}", self.counts()))
     }
 
     fn counts(self) -> String {
@@ -253,6 +281,75 @@ mod tests {
         ];
         assert_eq!(block[0], "It bakes.");
         assert_eq!(block[7..], expected);
+    }
+
+    fn guarded(state: &str) -> ChangeRequestBody {
+        let guard = json!({"state": state, "ends_at": "2020-01-01T01:00:00Z"});
+        let guard = serde_json::from_value(guard).expect("a guard");
+        ChangeRequestBody { state: "applied".to_owned(), guard, ..request() }
+    }
+
+    /// The phase at 00:00:30, ten minutes before the deadline.
+    fn phase_of(mut request: ChangeRequestBody, phase: &str, earliest_abort: Option<&str>) -> String {
+        let rollout = request.rollout.as_mut().expect("a rollout");
+        phase.clone_into(&mut rollout.phase);
+        rollout.deadline_at = Some("2020-01-01T00:10:30Z".to_owned());
+        rollout.earliest_abort_at = earliest_abort.map(|time| format!("2020-01-01T{time}Z"));
+
+        let now = parse_time("2020-01-01T00:00:30Z").expect("a time");
+        RolloutView::of(&request, &HintOptions::default()).expect("a rollout").phase(now)
+    }
+
+    #[test]
+    fn a_possible_abort_takes_the_place_of_every_other_time() {
+        for phase in ["waiting", "baking", "manual", "paused", "blocked"] {
+            assert_eq!(phase_of(request(), phase, Some("00:00:40")), format!("{phase}, may abort in 10s"));
+        }
+        assert_eq!(phase_of(request(), "waiting", Some("00:00:20")), "waiting, may abort at any moment");
+        assert_eq!(
+            phase_of(guarded("watching"), "baking", Some("00:00:40")),
+            "watching, may undo the change in 10s"
+        );
+    }
+
+    #[test]
+    fn the_deadline_is_called_a_timeout() {
+        assert_eq!(phase_of(request(), "waiting", None), "waiting, times out in 10m");
+        assert_eq!(phase_of(request(), "paused", None), "paused, times out in 10m");
+        assert_eq!(phase_of(guarded("watching"), "waiting", None), "waiting, times out in 10m");
+    }
+
+    #[test]
+    fn a_stopped_rollout_has_its_code_and_its_counts_are_in_the_past() {
+        let hints = HintOptions::default();
+        hints.name_project("shop");
+
+        for mut request in [ChangeRequestBody { state: "aborted".to_owned(), ..request() }, guarded("undone")]
+        {
+            let rollout = request.rollout.as_mut().expect("a rollout");
+            rollout.reason_code = Some("error_rate".to_owned());
+            "See `guardian rollout show 7`. See `guardian instance list`.".clone_into(&mut rollout.detail);
+
+            let block = RolloutView::of(&request, &hints).expect("a rollout").block();
+            assert_eq!(
+                block[0],
+                "See `guardian rollout show 7 --project shop`. See `guardian instance list --project shop`."
+            );
+            assert_eq!(block[1], "Reason code: error_rate");
+            assert!(block[6].ends_with("WHEN IT STOPPED"), "{block:?}");
+            assert_eq!(block[8], "Instances, when it stopped: 2 applied, 1 sick");
+        }
+    }
+
+    #[test]
+    fn a_stop_without_counts_does_not_claim_that_there_were_no_instances() {
+        let mut request = guarded("undone");
+        let counts = &mut request.rollout.as_mut().expect("a rollout").counts;
+        counts.applied = 0;
+        counts.sick = 0;
+
+        let block = RolloutView::of(&request, &HintOptions::default()).expect("a rollout").block();
+        assert!(!block.iter().any(|line| line.starts_with("Instances")), "{block:?}");
     }
 
     #[test]
