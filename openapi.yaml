@@ -8661,8 +8661,17 @@ components:
         counts:
           $ref: '#/components/schemas/CohortCounts'
           description: The instances that read a changed key. After the end, as the last stage left them.
-        deadline_at: {type: string, format: date-time, description: 'When it aborts, if it still waits.'}
+        deadline_at:
+          type: string
+          format: date-time
+          description: When its present wait times out. A failure can abort it sooner.
         detail: {type: string, description: 'What it waits for or why it stopped, and what to do next.'}
+        earliest_abort_at:
+          type: string
+          format: date-time
+          description: |-
+            While a signal, a metric check or an overdue instance looks like a failure: the earliest time at which that can
+            stop the change, if it is before the deadline. It may be in the past.
         groups:
           type: array
           items: {$ref: '#/components/schemas/CohortGroup'}
@@ -8676,6 +8685,12 @@ components:
           description: |-
             `waiting` for instances or metrics, `baking`, `manual`, `paused`, `blocked` by a policy or the cluster, or
             `ended`. Later releases may add phases.
+        reason_code:
+          type: string
+          description: |-
+            A stable code for what it waits for, or for why Guardian stopped it, such as `baking` or `error_rate`. Absent
+            just after a step, without a leader, after any other end, and after an end before format version 5. Later
+            releases may add codes.
         revision:
           type: integer
           format: int64
