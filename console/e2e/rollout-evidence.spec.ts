@@ -105,7 +105,7 @@ test('the command that the demo prints is stopped by the error rate of one servi
     group(page, 'checkout in prod').getByRole('img', { name: /^http over time.* [1-9]\d* out of/ }),
   ).toBeVisible();
   await expect(group(page, 'cart in prod')).toContainText('http passing');
-  await expect(list(page, 'Failed instances')).toBeHidden();
+  await expect(list(page, 'Instances that had failed')).toBeHidden();
   expect((await own.get('prod/checkout.service')).content.timeout_ms).toBe(3500);
   await expectFitsDarkPhone(page);
 });

@@ -49,10 +49,10 @@ test('a bad change stops in its first cohort, and the fleet shows who rejects a 
     'Stopped in stage 1 of 2, at 1 of 4 instances',
   );
   await expect(stages(page)).toHaveText([/Stopped here/, /Never began/]);
-  await expect(group(page, 'web in prod')).toContainText('3 on the stable config');
+  await expect(group(page, 'web in prod')).toContainText('3 stayed on the stable config');
   const [reached, ...others] = instances.reachedBy(500);
   expect([reached, others, await items()]).toEqual([expect.stringMatching(/web-[24]/), [], 10]);
-  await expect(page.getByRole('list', { name: 'Failed instances' })).toHaveText(
+  await expect(page.getByRole('list', { name: 'Instances that had failed' })).toHaveText(
     new RegExp(`^rejected${reached}(web)?<b>500</b> items do not fit$`),
   );
   await expectFitsDarkPhone(page);
@@ -158,11 +158,15 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   instances.isStuck = true;
   await choose(page, 'Abort', 'Not today');
   await expect(list(page, 'Still running the change').getByRole('link')).toHaveText([/web-\d/]);
+  await expect(rollout(page).locator('header')).toContainText(/1 instance still runs the change.*rollout show 2 -p/);
+  await expect(rollout(page).locator('header')).not.toContainText('restart');
   const hurried = page.waitForResponse(/abort\?now=true$/);
   await choose(page, 'Return all now');
   expect((await hurried).status()).toBe(200);
   instances.isStuck = false;
   await expect(list(page, 'Still running the change')).toBeHidden();
+  await expect(rollout(page)).toContainText('All instances are back on the stable configs.');
+  await expect(group(page, 'web in prod')).toContainText('1 had applied it');
   await expect(rollout(page)).toContainText(/Not today.*Administrator aborted the rollout/);
   await link(page, 'Change requests').click();
   await field(page, 'State').selectOption('aborted');

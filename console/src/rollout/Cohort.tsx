@@ -23,6 +23,12 @@ const LOOKS: Record<State, [words: string, icon?: IconName]> = {
   sick: ['sick before it', 'alert'],
   stable: ['on the stable config'],
 };
+/** After a stop, the counts describe that moment. These replace the words that would read as the present. */
+const PAST_WORDS: Partial<Record<State, string>> = {
+  applied: 'had applied it',
+  pending: 'had not answered',
+  stable: 'stayed on the stable config',
+};
 /** In a larger fleet, a square stands for several instances. */
 const SQUARES_MAX = 200;
 /** More instances of a list than this are folded away. */
@@ -36,13 +42,19 @@ export function reach(rollout: Progress): [cohort: number, all: number] {
   return [sum(rollout, COHORT), sum(rollout, STATES)];
 }
 
-/** `scale` is the number of instances per square. */
-function Squares({ counts, scale }: { counts: Progress['counts']; scale: number }): ReactElement {
+interface Drawing {
+  /** The number of instances per square. */
+  scale: number;
+  hasStopped: boolean;
+}
+
+function Squares({ counts, scale, hasStopped }: Drawing & { counts: Progress['counts'] }): ReactElement {
+  const words = (state: State): string => (hasStopped ? PAST_WORDS[state] : undefined) ?? LOOKS[state][0];
   const present = STATES.map((state) => ({ state, count: counts[state] ?? 0 })).filter(({ count }) => count > 0);
   const squares = present.flatMap(({ state, count }) => {
-    const [words, icon] = LOOKS[state];
+    const [, icon] = LOOKS[state];
     return Array.from({ length: Math.ceil(count / scale) }, (_, at) => (
-      <span key={`${state} ${at}`} className={`square ${state}`} title={words}>
+      <span key={`${state} ${at}`} className={`square ${state}`} title={words(state)}>
         {icon && <Icon name={icon} />}
       </span>
     ));
@@ -55,7 +67,7 @@ function Squares({ counts, scale }: { counts: Progress['counts']; scale: number 
       <ul className="row tally">
         {present.map(({ state, count }) => (
           <li key={state} className={state}>
-            <strong>{count.toLocaleString('en')}</strong> {LOOKS[state][0]}
+            <strong>{count.toLocaleString('en')}</strong> {words(state)}
           </li>
         ))}
       </ul>
@@ -63,7 +75,7 @@ function Squares({ counts, scale }: { counts: Progress['counts']; scale: number 
   );
 }
 
-function Group({ group, scale }: { group: Schemas['CohortGroup']; scale: number }): ReactElement {
+function Group({ group, scale, hasStopped }: Drawing & { group: Schemas['CohortGroup'] }): ReactElement {
   const { name, environment, keys, share, counts, untested, signals } = group;
   return (
     <div className="cohort-group" role="group" aria-label={`${name} in ${environment}`}>
@@ -72,11 +84,11 @@ function Group({ group, scale }: { group: Schemas['CohortGroup']; scale: number 
           <h3>{name}</h3>
           <EnvironmentBadge name={environment} />
           <small>
-            reads {keys.join(', ')} · the stage takes {share.toLocaleString('en')}
+            reads {keys.join(', ')} · the stage {hasStopped ? 'took' : 'takes'} {share.toLocaleString('en')}
           </small>
-          {untested && <Badge tone="warn">untested: all are sick</Badge>}
+          {untested && <Badge tone="warn">untested: all {hasStopped ? 'were' : 'are'} sick</Badge>}
         </div>
-        <Squares counts={counts} scale={scale} />
+        <Squares counts={counts} scale={scale} hasStopped={hasStopped} />
       </div>
       <Signals signals={signals} />
     </div>
@@ -125,7 +137,14 @@ function Roster({ project, label, items }: ListProps): ReactNode {
   );
 }
 
-export function Cohort({ project, rollout }: { project: string; rollout: Progress }): ReactElement {
+interface Props {
+  project: string;
+  rollout: Progress;
+  /** Whether the rollout or its guard was stopped. Only `still_running` then describes the present. */
+  hasStopped: boolean;
+}
+
+export function Cohort({ project, rollout, hasStopped }: Props): ReactElement {
   const { counts, instances, groups = [], still_running = [] } = rollout;
   const [, all] = reach(rollout);
   const scale = Math.max(1, Math.ceil(all / SQUARES_MAX));
@@ -134,15 +153,20 @@ export function Cohort({ project, rollout }: { project: string; rollout: Progres
   return (
     <>
       <Roster project={project} label="Still running the change" items={still_running} />
-      <Roster project={project} label="Failed instances" items={having(FAILED)} />
+      <Roster
+        project={project}
+        label={hasStopped ? 'Instances that had failed' : 'Failed instances'}
+        items={having(FAILED)}
+      />
       {all + groups.length > 0 && (
         <div className="part">
+          {hasStopped && <small>This is how the instances stood when it stopped.</small>}
           {groups.map((group, at) => (
-            <Group key={at} group={group} scale={scale} />
+            <Group key={at} group={group} scale={scale} hasStopped={hasStopped} />
           ))}
           {groups.length === 0 && (
             <div className="cohort">
-              <Squares counts={counts} scale={scale} />
+              <Squares counts={counts} scale={scale} hasStopped={hasStopped} />
             </div>
           )}
           {scale > 1 && <small>A square stands for up to {scale} instances.</small>}

@@ -73,6 +73,7 @@ function headline(change: ChangeRequest, plan: Plan): Headline {
 export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan }): ReactElement {
   const { rollout, project, state, impact, guard } = change;
   const { tone, icon, title, text } = headline(change, plan);
+  const hasStopped = isTakenBack(change) || guard?.state === 'failed';
   // The button that starts a rollout is further down the page.
   const isStarter = useActor() === rollout?.started_by;
   useEffect(() => {
@@ -97,7 +98,7 @@ export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan })
       </header>
       {isTakenBack(change) && <NextSteps change={change} />}
       <Stages plan={plan} rollout={rollout} guard={guard} cohorts={impact.readers?.stages} />
-      {rollout && <Cohort project={project} rollout={rollout} />}
+      {rollout && <Cohort project={project} rollout={rollout} hasStopped={hasStopped} />}
       <Metrics plan={plan} results={rollout?.checks} />
       <Untested plan={plan} readers={impact.readers} rollout={rollout} />
       {(state === 'open' || state === 'rolling') && <small className="part">{limitsText(plan)}</small>}

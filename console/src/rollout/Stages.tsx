@@ -3,6 +3,7 @@ import { useEffect, useState, type ReactElement, type ReactNode } from 'react';
 import type { Schemas } from '../api/request';
 import { counted } from '../ui/format';
 import { Icon } from '../ui/Icon';
+import { secondsUntil, stopCountdown } from './countdown';
 import { cohortText, duration, type Plan, type Stage } from './plan';
 
 type Progress = Schemas['Rollout'];
@@ -19,15 +20,13 @@ function useNow(isTicking: boolean): number {
 
 /** What the running stage does, and the share of its bake that has passed. */
 function activity({ bake_seconds }: Stage, rollout: Progress, now: number): [text: string, baked: number] {
-  const { phase, bake_ends_at, deadline_at } = rollout;
-  const until = (time: string): number => Math.max(0, Math.ceil((Date.parse(time) - now) / 1000));
-  const left = bake_ends_at ? Math.min(bake_seconds, until(bake_ends_at)) : undefined;
+  const { phase, bake_ends_at } = rollout;
+  const left = bake_ends_at ? Math.min(bake_seconds, secondsUntil(bake_ends_at, now)) : undefined;
   const baked = left === undefined ? 0 : 1 - left / Math.max(bake_seconds, 1);
-  if (phase === 'baking') return [left ? `Baking: ${duration(left)} left` : 'Baking', baked];
-  if (phase === 'manual') return ['Waits for Advance', 1];
-  if (phase === 'waiting')
-    return [deadline_at ? `Waiting: aborts in ${duration(until(deadline_at))}` : 'Waiting', baked];
-  return [phase.charAt(0).toUpperCase() + phase.slice(1), baked];
+
+  const name = phase === 'manual' ? 'Waits for Advance' : phase.charAt(0).toUpperCase() + phase.slice(1);
+  const countdown = stopCountdown(rollout, 'abort', now) ?? (phase === 'baking' && left && `${duration(left)} left`);
+  return [countdown ? `${name}: ${countdown}` : name, phase === 'manual' ? 1 : baked];
 }
 
 interface LegProps {
@@ -58,12 +57,19 @@ function Leg({ state, mark, share, title, text, children }: LegProps): ReactElem
   );
 }
 
-function guarding(guard: Schemas['Guard'], seconds: number, now: number): Pick<LegProps, 'state' | 'share' | 'text'> {
+function guarding(
+  guard: Schemas['Guard'],
+  rollout: Props['rollout'],
+  seconds: number,
+  now: number,
+): Pick<LegProps, 'state' | 'share' | 'text'> {
   if (guard.state === 'passed') return { state: 'passed', share: 1, text: guard.reason ? 'Ended early' : 'Passed' };
   if (guard.state !== 'watching')
     return { state: 'stopped', share: 1, text: guard.state === 'undone' ? 'Undone here' : 'Failed' };
-  const left = Math.min(seconds, Math.max(0, Math.ceil((Date.parse(guard.ends_at) - now) / 1000)));
-  return { state: 'running', share: 1 - left / seconds, text: left ? `Watching: ${duration(left)} left` : 'Watching' };
+
+  const left = Math.min(seconds, secondsUntil(guard.ends_at, now));
+  const countdown = (rollout && stopCountdown(rollout, 'undo the change', now)) ?? (left && `${duration(left)} left`);
+  return { state: 'running', share: 1 - left / seconds, text: countdown ? `Watching: ${countdown}` : 'Watching' };
 }
 
 interface Props {
@@ -98,7 +104,9 @@ export function Stages({ plan, rollout, guard, cohorts }: Props): ReactElement {
         <Leg
           title="Guard"
           mark={<Icon name="shield" />}
-          {...(guard ? guarding(guard, plan.guard_seconds, now) : { state: 'pending', share: 0, text: notBegun })}
+          {...(guard
+            ? guarding(guard, rollout, plan.guard_seconds, now)
+            : { state: 'pending', share: 0, text: notBegun })}
         >
           a failure within {duration(plan.guard_seconds)} undoes the change
         </Leg>

@@ -40,7 +40,7 @@ function Step({
             <Checkbox
               name="now"
               value="true"
-              label="Restart all instances that run it at once, even if the service goes down"
+              label="If instances need a restart, restart them all at once, even if the service goes down"
             />
           )}
         </>
@@ -73,7 +73,12 @@ export function ReturnNow({ change }: { change: ChangeRequest }): ReactElement {
       submit: 'Return all now',
       tone: 'danger',
       done: 'The instances no longer wait for their turn.',
-      content: <p>Healthy instances restart a few at a time. If all restart at once, the service may go down.</p>,
+      content: (
+        <p>
+          This only affects instances that need a restart to change their configs. Those return a few at a time; if they
+          all restart at once, the service may go down.
+        </p>
+      ),
       action: () => send(request('post', `${CHANGE}/abort`, { path: pathOf(change), query: { now: true } })),
     });
   return (
