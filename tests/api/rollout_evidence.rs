@@ -1,15 +1,31 @@
 //! What a rollout accepts as evidence, what it does without any, and who may see it.
 
 use crate::change_fixture::{READ, each};
+use crate::fixture::cluster;
 use crate::fleet_fixture::{Farm, FarmHost, INSTANCES, assert_mentions, with, zone_first, zone_held};
 use crate::protection_paths::put;
 use serde_json::{Value, json};
+use testkit::{EVENTUALLY, until};
 
 /// Starts a rollout that may end at once.
 async fn launch(farm: &Farm, operations: &[Value], terms: Value) -> Value {
     let request = farm.submit(operations, json!({ "plan": with(zone_first(), terms) })).await.is(201).json();
     farm.desk.apply(&request).await.is(200);
     request
+}
+
+/// The line that the leader has logged about the failure of this request.
+async fn logged_failure(request: &Value) -> Value {
+    let cluster = cluster().await;
+    until("the leader logs the failure", EVENTUALLY, async || {
+        let logs: Vec<_> = (0..cluster.size()).map(|node| cluster.node(node).log_text()).collect();
+        logs.iter()
+            .flat_map(|log| log.lines())
+            .filter(|line| line.contains("a rollout has failed"))
+            .filter_map(|line| serde_json::from_str::<Value>(line).ok())
+            .find(|line| line["project"] == request["project"] && line["change"] == request["id"])
+    })
+    .await
 }
 
 #[tokio::test]
@@ -120,7 +136,17 @@ async fn groups_and_health_reasons_are_only_for_those_who_may_read_the_configs()
     assert_eq!(groups(outsider.change(&request).await), json!(["default"]));
 
     canary.follows_with(json!({ "health": { "state": "failing", "reason": "only-for-readers" } })).await;
-    assert!(farm.ends(&request, "aborted").await.to_string().contains("only-for-readers"));
+    let aborted = farm.ends(&request, "aborted").await;
+    assert!(aborted.to_string().contains("only-for-readers"));
+    assert_eq!(aborted["rollout"]["reason_code"], "rejected");
+
+    let line = logged_failure(&aborted).await;
+    assert_eq!(line["reason_code"], "rejected", "{line}");
+    assert_eq!(line["detail"], "1 instance rejected the change: canary");
+    let evidence: Value = serde_json::from_str(line["evidence"].as_str().expect("text")).expect("JSON");
+    assert_eq!(evidence["instances"]["rejected"], 1, "{line}");
+    assert!(!line.to_string().contains("only-for-readers"), "{line}");
+
     let found = outsider.change(&request).await;
     assert!(!found.to_string().contains("only-for-readers"), "{found}");
     assert_eq!(groups(found), json!(["default"]));

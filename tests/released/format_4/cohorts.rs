@@ -20,6 +20,15 @@ pub async fn end_forgotten_pause(area: &ArchivedArea<'_>) {
     assert_eq!(contents(area, "paused").await, [1, 1, 1]);
 }
 
+/// A signal aborted this rollout before the code of a stop was stored.
+pub async fn check_abort_without_code(area: &ArchivedArea<'_>) {
+    let request = area.get("/changes/1").await;
+    let rollout = &request["rollout"];
+
+    assert!(rollout["detail"].to_string().contains("stopped itself (the error rate"), "{request}");
+    assert_eq!(rollout.get("reason_code"), None);
+}
+
 pub async fn use_guards(area: &ArchivedArea<'_>) {
     assert_eq!(area.step("watching", "undo").await.is(200).json()["guard"]["state"], "undone");
     assert_eq!(contents(area, "watching").await, [1, 1, 1]);

@@ -16,6 +16,7 @@ pub async fn use_capabilities(node: &UpgradedNode) {
     projects::use_warnings(&single("warnings")).await;
     projects::resume_deliveries(&single("sealed-later")).await;
     cohorts::end_forgotten_pause(&single("forgotten")).await;
+    cohorts::check_abort_without_code(&single("findings")).await;
     for place in ["saved", "logged"] {
         let area = |name: &str| ArchivedArea::new(node, format!("{place}-{name}"));
         projects::check_networks_and_grant(&area("access")).await;

@@ -45,7 +45,7 @@ impl Campus {
         campus
     }
 
-    fn report(&self, name: &str) -> InstanceReport {
+    pub fn report(&self, name: &str) -> InstanceReport {
         let (labels, name) = (zone(&name[..1]), InstanceName::parse(name).expect("a name"));
         InstanceReport {
             identity: InstanceIdentity { name, labels, is_enrolled: false },
@@ -123,7 +123,7 @@ impl Campus {
         }
     }
 
-    fn request(&self) -> ChangeRequest {
+    pub fn request(&self) -> ChangeRequest {
         self.world.test.node.state().change(&first()).expect("it exists").clone()
     }
 
@@ -162,7 +162,7 @@ pub fn plan(bake_seconds: u32) -> RolloutPlan {
     RolloutPlan { max_unavailable_percent: Some(100), ..RolloutPlan::new(vec![first]) }
 }
 
-fn first() -> ChangeRequestId {
+pub fn first() -> ChangeRequestId {
     ChangeRequestId { project: project("p"), number: 1 }
 }
 

@@ -30,6 +30,7 @@ mod references;
 mod replays;
 mod restored;
 mod retention;
+mod rollout_reasons;
 mod schemas;
 mod transfer;
 mod unchanged;

@@ -15,6 +15,7 @@ mod recreated;
 mod references;
 mod restored;
 mod steps;
+mod stop_codes;
 mod time;
 mod transactions;
 mod unchanged;
