@@ -158,7 +158,7 @@ test('a policy demands a rollout, which a user steers and a metric aborts', asyn
   instances.isStuck = true;
   await choose(page, 'Abort', 'Not today');
   await expect(list(page, 'Still running the change').getByRole('link')).toHaveText([/web-\d/]);
-  await expect(rollout(page).locator('header')).toContainText(/1 instance still runs the change.*rollout show 2 -p/);
+  await expect(rollout(page).locator('header')).toContainText('1 instance still runs the change. Instances return');
   await expect(rollout(page).locator('header')).not.toContainText('restart');
   const hurried = page.waitForResponse(/abort\?now=true$/);
   await choose(page, 'Return all now');

@@ -20,7 +20,7 @@ pub enum StageVerdict {
 pub enum AbortReason {
     /// As many instances have failed as the plan's `abort_after_failures`. See the rules `failed_instances` and
     /// `unexplained_crashes`.
-    FailedInstances(FailedInstances),
+    FailedInstances(Box<FailedInstances>),
     /// See the rule `failed_signal`.
     ErrorRate { group: String, signal: Box<SignalResult> },
     /// See the rule `restart_loop`.
@@ -245,7 +245,7 @@ impl Obstacle {
 }
 
 impl<T: Clone + Ord> NameSample<T> {
-    pub(crate) fn of(names: BTreeSet<&T>) -> Self {
+    pub fn of(names: BTreeSet<&T>) -> Self {
         Self { count: names.len(), first: names.into_iter().take(NAMES_MAX).cloned().collect() }
     }
 }

@@ -71,8 +71,8 @@ async fn an_abort_mentions_no_restart_if_none_is_needed_and_confirms_the_return(
     let mut campus = aborted().await;
     assert_eq!(
         shown(&campus).await.detail,
-        "The rollout was stopped. 2 instances still run the change, and should be back in a moment; check that \
-         with `guardian rollout show 1`."
+        "The rollout was stopped. 2 instances still run the change. Instances return by themselves; if that \
+         takes more than a minute, look at their logs."
     );
 
     run_stable_configs(&mut campus, COHORT).await;
@@ -91,8 +91,8 @@ async fn paced_restarts_are_explained_until_somebody_skips_the_pace() {
     campus.pass(1, 1).await;
     assert_eq!(
         shown(&campus).await.detail,
-        "The rollout was stopped. 2 instances still run the change. They restart a few at a time to keep their \
-         service available; `guardian rollout abort --now 1` restarts them all at once."
+        "The rollout was stopped. 2 instances still run the change. To keep the service available, 1 instance \
+         waits to restart; `guardian rollout abort --now 1` restarts all at once."
     );
 
     let test = &campus.world.test;
@@ -110,8 +110,7 @@ async fn an_instance_that_fell_silent_with_the_change_does_not_count_as_back() {
 
     assert_eq!(
         shown(&campus).await.detail,
-        "The rollout was stopped. 1 instance has not reported since running the change, and may need a restart. \
-         See `guardian instance list`."
+        "The rollout was stopped. 1 instance has not reported since running the change; check on a1."
     );
 }
 
@@ -127,8 +126,8 @@ async fn an_unhealthy_instance_is_mentioned_only_if_it_had_the_change() {
 
     assert_eq!(
         shown(&campus).await.detail,
-        "The rollout was stopped. 1 instance no longer runs the change, but is still unhealthy. See \
-         `guardian instance list`."
+        "The rollout was stopped. 1 instance no longer runs the change, but is starting or unhealthy; if \
+         this lasts, check on a1."
     );
 }
 

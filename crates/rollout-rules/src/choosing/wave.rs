@@ -53,8 +53,9 @@ pub(super) fn next_wave(
         add_earlier_rates(&mut baseline.signals, group);
         for instance in admitted {
             let signals = own_earlier_rates(instance, &baseline.signals);
-            let place = CohortSeat { at: moment.wall_time, sickness: instance.membership.unhealthy, signals };
-            wave.admitted.insert(instance.tag(), place);
+            let admission =
+                CohortSeat { at: moment.wall_time, sickness: instance.membership.unhealthy, signals };
+            wave.admitted.insert(instance.tag(), admission);
         }
         wave.groups.insert(group.tag, baseline);
     }

@@ -60,12 +60,12 @@ impl<'a> GroupFailures<'a> {
 
     pub(super) fn abort_at(&self, limit: usize) -> Option<AbortReason> {
         (self.count >= limit).then(|| {
-            AbortReason::FailedInstances(FailedInstances {
+            AbortReason::FailedInstances(Box::new(FailedInstances {
                 rejected: names_of(&self.rejected),
                 crashed: names_of(&self.crashed),
                 lost: names_of(&self.lost),
                 duplicate: names_of(&self.duplicate),
-            })
+            }))
         })
     }
 

@@ -1,8 +1,9 @@
 //! How a rollout or its guard has ended, whether the instances are back, and what to do next.
 
-use super::words::{command, counted};
+use super::words::{command, counted, listed};
 use crate::cohorts::returning::ReturnProgress;
-use domain::{Actor, ChangeRequest, Ending, GuardState, Message};
+use domain::{Actor, ChangeRequest, Ending, GuardState, Message, UntestedRule};
+use rollout_rules::NameSample;
 
 pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> String {
     if let Some(end) = request.end.as_ref().filter(|end| end.ending != Ending::Applied) {
@@ -27,7 +28,8 @@ pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> Str
         }
         GuardState::Failed => {
             format!(
-                "The guard could not undo the change{reason}. It is still in force, so write good documents yourself."
+                "The guard could not undo the change{reason}. It is still in force, so write good documents yourself, with \
+                 `guardian set KEY DOCUMENT`. A protected environment also needs --emergency."
             )
         }
         GuardState::Passed | GuardState::Watching if reason.is_empty() => {
@@ -51,15 +53,10 @@ fn after_stop(request: &ChangeRequest, returning: &ReturnProgress) -> String {
     }
 
     let retry = command(request, "change retry");
-    let is_by_guardian = request.end.as_ref().is_some_and(|end| end.by == Actor::System);
-    let reached_nobody = request
-        .rollout
-        .as_ref()
-        .is_some_and(|rollout| rollout.stages.iter().all(|stage| stage.expected == 0));
-    if is_by_guardian && reached_nobody && !request.is_undone() {
+    if lacked_instances(request) {
         return format!(
-            "No instance runs the change. Start an instance that reads it and use {retry}, or propose it with \
-             --allow-untested."
+            "No instance runs the change. Start one that the plan selects and that reads the change, and use {retry}. \
+             If nothing is meant to read it, propose it with --allow-untested."
         );
     }
 
@@ -73,37 +70,44 @@ fn after_stop(request: &ChangeRequest, returning: &ReturnProgress) -> String {
     format!("{state} Correct the change, or try it again with {retry}.")
 }
 
+/// Whether Guardian aborted the rollout because it found no instance for it.
+fn lacked_instances(request: &ChangeRequest) -> bool {
+    let Some(rollout) = &request.rollout else { return false };
+    let is_by_guardian = request.end.as_ref().is_some_and(|end| end.by == Actor::System);
+    let needs_instances =
+        request.plan.as_ref().is_some_and(|plan| plan.untested != Some(UntestedRule::Allow));
+
+    is_by_guardian && needs_instances && rollout.stages.iter().all(|stage| stage.expected == 0)
+}
+
 fn remaining_trouble(request: &ChangeRequest, returning: &ReturnProgress) -> Vec<String> {
     let mut sentences = Vec::new();
 
     let running = counted(returning.still_running.len(), "still runs", "still run");
-    if returning.paced > 1 {
+    if returning.waiting > 0 {
+        let waiting = counted(returning.waiting, "waits", "wait");
         sentences.push(format!(
-            "{running} the change. They restart a few at a time to keep their service available; {} restarts them \
-             all at once.",
+            "{running} the change. To keep the service available, {waiting} to restart; {} restarts all at once.",
             command(request, "rollout abort --now")
         ));
     } else if !returning.still_running.is_empty() {
         sentences.push(format!(
-            "{running} the change, and should be back in a moment; check that with {}.",
-            command(request, "rollout show")
+            "{running} the change. Instances return by themselves; if that takes more than a minute, look at their logs."
         ));
     }
 
-    if returning.silent > 0 {
-        let silent = counted(returning.silent, "has", "have");
-        sentences.push(format!("{silent} not reported since running the change, and may need a restart."));
+    if !returning.silent.is_empty() {
+        let names = NameSample::of(returning.silent.iter().collect());
+        let silent = counted(names.count, "has", "have");
+        sentences
+            .push(format!("{silent} not reported since running the change; check on {}.", listed(&names)));
     }
-    if returning.failing > 0 {
-        let failing = counted(
-            returning.failing,
-            "no longer runs the change, but is",
-            "no longer run the change, but are",
-        );
-        sentences.push(format!("{failing} still unhealthy."));
-    }
-    if returning.silent + returning.failing > 0 {
-        sentences.push("See `guardian instance list`.".to_owned());
+    if !returning.unready.is_empty() {
+        let names = NameSample::of(returning.unready.iter().collect());
+        let unready =
+            counted(names.count, "no longer runs the change, but is", "no longer run the change, but are");
+        sentences
+            .push(format!("{unready} starting or unhealthy; if this lasts, check on {}.", listed(&names)));
     }
     sentences
 }
