@@ -71,7 +71,7 @@ fn due_queries(
     bake_end: Option<SteadyTime>,
     checks: &mut [CheckMemory],
 ) -> Vec<CheckQuery> {
-    let runs_change = |instance: &Participant| instance.is_in_cohort() && instance.has_applied();
+    let runs_change = |instance: &Participant| instance.is_in_cohort() && instance.is_ready_with_change();
     if bake_end.is_none() && !evidence.survey.instances().any(runs_change) {
         return Vec::new();
     }

@@ -49,7 +49,9 @@ fn check_wave(wave: &CohortWave, evidence: &StageEvidence<'_>) -> Result<(), Inv
         require(!(grows && judgement.verdict.is_suspicious()), Invariant::SuspiciousGroupDoesNotGrow)?;
         require(stage.percent == 100 || newcomers.len() <= group.share(stage), Invariant::WaveWithinShare)?;
 
-        for instance in newcomers.into_iter().filter(|instance| instance.is_healthy() && !wave.opens) {
+        for instance in
+            newcomers.into_iter().filter(|instance| instance.is_healthy_by_itself() && !wave.opens)
+        {
             let room = &mut pace[instance.pace.service];
             room.free = room.free.checked_sub(1).ok_or(Invariant::WaveWithinPace)?;
         }

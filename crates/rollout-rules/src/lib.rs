@@ -16,6 +16,20 @@
 //! → RolloutDecision: a verdict with its reason, the actions, and the new RolloutMemory
 //! ```
 //!
+//! # Terms
+//!
+//! | Term | Meaning | In stored names |
+//! |---|---|---|
+//! | service group | the instances of one service that read the same changed keys | group |
+//! | place | what an instance has in the cohort, and a replacement can take | seat, member |
+//! | wave | one step that admits instances to the cohort | |
+//! | pace | how many instances of a service may switch at one time | `max_unavailable_percent` |
+//! | already unhealthy | unhealthy before it got the candidate | sick |
+//! | tester | an instance of the cohort that the stage must hear from | |
+//! | shutdown, crash | the end of a process that has reported it, and of one that has not | goodbye, death |
+//! | overdue, lost | silent for [`OVERDUE`], and for [`LOST_AFTER`] | |
+//! | gone | shut down, or silent for so long that nobody counts on it | |
+//!
 //! # Why did a rollout abort?
 //!
 //! Look up its `reason_code` in [`AbortReason::code`]. Each reason names its rule. Search for ``Rule `name` `` to find the
@@ -27,10 +41,13 @@
 //! `judging/signals` is the model.
 //!
 //! 1. Add what instances report to [`InstanceVitals`]. A fact about a single instance becomes a field of [`Participant`].
-//! 2. Add a module to `judging`. What it remembers is a type with private fields, and a field of `GroupMemory`. What a
-//!    new leader must know too belongs in [`domain::GroupBaseline`], which is replicated.
-//! 3. Call it in `judging/group.rs`: in `judge` to abort, in `suspicion` to hold the stage and admit nobody. A mere
-//!    condition for passing belongs in `judging/passing.rs`.
+//! 2. Add a module to `judging`. What it remembers, such as since when the cohort has been worse, is a type with private
+//!    fields. It is a field of `GroupMemory`, whose `begin_stage` resets it.
+//!    The value from before the change belongs in [`domain::GroupBaseline`], which a new leader gets too. Measure it in
+//!    `GroupMemory::new`; `choosing/wave.rs` can refine it with each wave.
+//! 3. Call it in `judging/group.rs`: in `judge` to abort and to give the earliest time for that, and in `suspicion` to
+//!    hold the stage and admit nobody. Both also run during a guard. A mere condition for passing belongs in
+//!    `judging/passing.rs`, where a guard has its own. Every hold for an [`Obstacle`] aborts at the plan's timeout.
 //! 4. Give it an [`AbortReason`] with a [`domain::StopCode`], and an [`Obstacle`]. The compiler then asks for their
 //!    sentences in `application`.
 //! 5. Add its name to the manual, a table of cases, and a [planted fault](RolloutFault) for the fleet simulation.

@@ -111,7 +111,7 @@ impl RolloutMemory {
 
         let removed = survey
             .instances()
-            .filter(|instance| instance.is_healthy() && wave.removed.contains(&instance.tag()));
+            .filter(|instance| instance.is_healthy_by_itself() && wave.removed.contains(&instance.tag()));
         let admissions = removed.filter_map(|instance| Some((instance.tag(), instance.membership.admitted?)));
         self.instances.record_removals(admissions, now);
     }

@@ -18,8 +18,8 @@ pub enum StageVerdict {
 
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum AbortReason {
-    /// As many instances have failed as the plan's `abort_after_failures`. See the rules `failed_instances` and
-    /// `unexplained_crashes`.
+    /// As many instances have failed as the plan's `abort_after_failures`. See the rules `failed_instances`,
+    /// `unexplained_crashes` and `tolerated_instances`.
     FailedInstances(Box<FailedInstances>),
     /// See the rule `failed_signal`.
     ErrorRate { group: String, signal: Box<SignalResult> },
@@ -47,12 +47,16 @@ pub struct FailedInstances {
     pub lost: NameSample<InstanceName>,
     /// Two processes report with their id.
     pub duplicate: NameSample<InstanceName>,
+    /// The number of those that missed a timeout earlier in the rollout, which went on without them.
+    pub tolerated: usize,
 }
 
-/// Why a stage or a guard has not passed yet. Only `Waiting` ends in an abort at the timeout.
+/// Why a stage or a guard has not passed yet.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum HoldReason {
+    /// It may also be waiting, and that wait can still time out.
     Paused,
+    /// It aborts if this lasts until the timeout.
     Waiting(StageWait),
     /// Instances may not have reported to this leader yet.
     NewLeader,
@@ -91,11 +95,11 @@ pub enum Obstacle {
     OverdueReports(NameSample<InstanceName>),
     /// See the rule `suspicious_signal`.
     SuspiciousSignal { group: String, signal: LabelName },
-    /// The stable instances have more errors too. See the rule `suspicious_signal`.
+    /// The stable instances have more errors too. See the rule `suspicious_signal`, which has an example.
     SharedErrors { group: String, signal: LabelName },
     /// See the rule `most_must_run`.
     MostFailed { failed: usize, cohort_size: usize },
-    /// See the rules `bake_begins` and `health_after_bake`.
+    /// They do not run the change yet, or are not ready with it. See the rules `bake_begins` and `health_after_bake`.
     NotApplied(AwaitedInstances),
     /// See the rule `health_after_bake`.
     NoHealthReport(AwaitedInstances),

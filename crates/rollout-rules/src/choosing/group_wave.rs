@@ -77,7 +77,7 @@ impl<'a> GroupWave<'a> {
 
             // An instance that does not serve anyway needs no room.
             let room = &mut pace[instance.pace.service];
-            let is_serving = instance.is_healthy() || serves_earlier_configs(&instance.history);
+            let is_serving = instance.is_healthy_by_itself() || serves_earlier_configs(&instance.history);
             if is_serving && !RolloutFault::NoPace.is_planted() {
                 let Some(left) = room.free.checked_sub(1) else { continue };
                 room.free = left;
@@ -117,7 +117,7 @@ fn next_baseline(
 /// process replaces an instance, because a deploy will not stop it again, but a failing liveness probe will.
 fn admission_order(instance: &Participant, is_replacing: bool, rollout: &Rollout) -> impl Ord + use<> {
     let has_other_candidate = !instance.report().changes.is_empty();
-    let recency = if instance.is_healthy() {
+    let recency = if instance.is_healthy_by_itself() {
         is_replacing.then_some(instance.process().began)
     } else {
         // Of unhealthy instances, the one that was heard last is the likeliest to take the change.
@@ -133,7 +133,7 @@ fn admission_order(instance: &Participant, is_replacing: bool, rollout: &Rollout
 fn unusual_replacements(places: &CohortPlaces<'_>, has_unusual_ends: bool) -> u32 {
     let unusual = places.freed.iter().filter(|instance| {
         let has_vanished = !instance.has_shut_down() && instance.trial.is_none();
-        instance.is_healthy() && (has_unusual_ends || has_vanished)
+        instance.is_healthy_by_itself() && (has_unusual_ends || has_vanished)
     });
     count(unusual.count().min(places.vacant))
 }

@@ -30,9 +30,11 @@ pub(super) fn placement(evidence: &StageEvidence<'_>, stage_index: usize) -> Coh
             .then(|| Rollout::rank(rollout.revision, instance.name()))
     };
 
-    let has_healthy = present().any(Participant::is_healthy);
-    let ranks =
-        present().filter(|instance| instance.is_healthy() || !has_healthy).filter_map(rank_of).collect();
+    let has_healthy = present().any(Participant::is_healthy_by_itself);
+    let ranks = present()
+        .filter(|instance| instance.is_healthy_by_itself() || !has_healthy)
+        .filter_map(rank_of)
+        .collect();
     let threshold_so_far = rollout.stages.get(stage_index).map_or(0, |begun| begun.threshold);
     let threshold = threshold(ranks, stage.percent, evidence.leader.may_lack_instances).max(threshold_so_far);
 

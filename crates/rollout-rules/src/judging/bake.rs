@@ -83,7 +83,7 @@ impl BakeMemory {
         }
 
         let (applied, mut pending): (Vec<_>, Vec<_>) =
-            testers.iter().copied().partition(|tester| tester.has_applied());
+            testers.iter().copied().partition(|tester| tester.is_ready_with_change());
         if let BakeState::Switching(switching) = &mut self.state {
             pending.retain(|tester| switching.contains(&tester.tag()));
             for tester in applied.iter().filter(|tester| switching.remove(&tester.tag())) {

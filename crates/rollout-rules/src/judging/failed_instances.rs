@@ -58,13 +58,15 @@ impl<'a> GroupFailures<'a> {
         self
     }
 
-    pub(super) fn abort_at(&self, limit: usize) -> Option<AbortReason> {
-        (self.count >= limit).then(|| {
+    /// The instances that the rollout has `tolerated` count towards the limit too.
+    pub(super) fn abort_at(&self, limit: u32, tolerated: usize) -> Option<AbortReason> {
+        (self.count + tolerated >= limit as usize).then(|| {
             AbortReason::FailedInstances(Box::new(FailedInstances {
                 rejected: names_of(&self.rejected),
                 crashed: names_of(&self.crashed),
                 lost: names_of(&self.lost),
                 duplicate: names_of(&self.duplicate),
+                tolerated,
             }))
         })
     }

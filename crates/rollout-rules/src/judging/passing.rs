@@ -67,7 +67,7 @@ fn health_after_bake(facts: &GroupFacts<'_>, bake_end: SteadyTime) -> Option<Gro
     };
     if missing.is_empty() {
         None
-    } else if !missing.iter().all(|tester| tester.has_applied()) {
+    } else if !missing.iter().all(|tester| tester.is_ready_with_change()) {
         Some(GroupVerdict::Waiting(Obstacle::NotApplied(awaited(&missing))))
     } else if missing.iter().all(is_on_time) {
         Some(GroupVerdict::Baking)

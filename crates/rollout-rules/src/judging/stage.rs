@@ -48,7 +48,7 @@ pub(crate) fn judge_stage(
     let failures =
         evidence.groups.iter().fold(GroupFailures::default(), |sum, group| sum.plus(&group.failures));
     let failure = failures
-        .abort_at(waits.failure_limit(moment))
+        .abort_at(moment.plan.abort_after_failures, waits.tolerated())
         .or_else(|| failed_group(evidence))
         .or_else(|| checks.iter().find_map(CheckMemory::failure));
     if let Some(reason) = failure {

@@ -25,13 +25,13 @@ impl WaitMemory {
         self.deadline
     }
 
-    /// How many further failed instances abort the rollout.
-    pub(super) fn failure_limit(&self, moment: &RolloutMoment<'_>) -> usize {
-        (moment.plan.abort_after_failures as usize).saturating_sub(self.tolerated)
+    pub(super) fn tolerated(&self) -> usize {
+        self.tolerated
     }
 
     /// Rule `timeout`: a stage may wait for `timeout_seconds` without a break, even if the obstacle changes meanwhile.
-    /// The time starts again with each wave that enlarges the cohort.
+    /// The time starts again with each wave that enlarges the cohort. It also runs during a pause, unless the pause itself
+    /// prolongs the wait.
     pub(super) fn update_deadline(
         &mut self,
         obstacle: Option<&Obstacle>,
@@ -59,7 +59,10 @@ impl WaitMemory {
     }
 
     /// Rule `tolerated_instances`: at the timeout, each healthy instance that has not answered is one failed instance. If
-    /// the plan tolerates so many, the stage goes on without them. Returns them, or `None` if the rollout must abort.
+    /// the plan tolerates so many, the stage goes on without them. They count as stuck from then on, and as failed in all
+    /// later stages under this leader.
+    ///
+    /// Returns them, or `None` if the rollout must abort.
     pub(super) fn tolerate(
         &mut self,
         obstacle: &Obstacle,
@@ -69,8 +72,8 @@ impl WaitMemory {
         let (Obstacle::NotApplied(awaited) | Obstacle::NoHealthReport(awaited)) = obstacle else {
             return None;
         };
-        if awaited.healthy.is_empty() || other_failures + awaited.healthy.len() >= self.failure_limit(moment)
-        {
+        let failures = other_failures + self.tolerated + awaited.healthy.len();
+        if awaited.healthy.is_empty() || failures >= moment.plan.abort_after_failures as usize {
             return None;
         }
 

@@ -104,9 +104,9 @@ impl Participant {
             CohortRole::Rejecting
         } else if self.is_gone || self.is_lost || self.report().vitals.is_stopping {
             CohortRole::Leaving
-        } else if self.is_healthy() && self.history.latest.is_duplicate {
+        } else if self.is_healthy_by_itself() && self.history.latest.is_duplicate {
             CohortRole::Duplicate
-        } else if self.is_healthy() || self.trial.is_some() {
+        } else if self.is_healthy_by_itself() || self.trial.is_some() {
             CohortRole::Tester
         } else {
             CohortRole::Excused
@@ -144,7 +144,7 @@ impl Participant {
     }
 
     /// Whether it is healthy apart from the change. What the candidate does to it does not alter this.
-    pub(crate) fn is_healthy(&self) -> bool {
+    pub(crate) fn is_healthy_by_itself(&self) -> bool {
         self.membership.unhealthy.is_none()
     }
 
@@ -153,7 +153,7 @@ impl Participant {
     }
 
     /// Whether its latest report says that it runs the change, and is ready.
-    pub(crate) fn has_applied(&self) -> bool {
+    pub(crate) fn is_ready_with_change(&self) -> bool {
         self.healthy_until.is_some()
     }
 
@@ -173,7 +173,7 @@ pub(crate) fn names_of(instances: &[&Participant]) -> NameSample<InstanceName> {
 }
 
 pub(crate) fn awaited(instances: &[&Participant]) -> AwaitedInstances {
-    let healthy = instances.iter().filter(|instance| instance.is_healthy());
+    let healthy = instances.iter().filter(|instance| instance.is_healthy_by_itself());
     AwaitedInstances { names: names_of(instances), healthy: healthy.map(|instance| instance.tag()).collect() }
 }
 

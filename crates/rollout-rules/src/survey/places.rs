@@ -88,7 +88,7 @@ impl<'a> CohortPlaces<'a> {
         for instance in
             group.selected_by(stage).filter(|instance| !instance.is_in_cohort() && !instance.is_gone)
         {
-            let is_healthy = instance.is_healthy() && instance.history.is_present();
+            let is_healthy = instance.is_healthy_by_itself() && instance.history.is_present();
             let is_busy = instance.membership.is_catching_up || instance.pace.is_unavailable;
             if group.is_all_unhealthy || (is_healthy && !is_busy && instance.report().is_ready()) {
                 self.eligible.push(instance);
@@ -148,11 +148,11 @@ fn keeps_place(
             Duration::ZERO
         };
         instance.may_turn_up && silence < PLACE_KEPT_FOR.min(moment.timeout() / 4) + unobserved
-    } else if instance.is_healthy() {
+    } else if instance.is_healthy_by_itself() {
         !instance.is_lost
     } else if group.is_all_unhealthy {
         silence < CRASH_LOOP_PAUSE_MAX || shortest_silence.is_none_or(|other| other >= silence)
     } else {
-        instance.has_applied() && !instance.is_lost
+        instance.is_ready_with_change() && !instance.is_lost
     }
 }

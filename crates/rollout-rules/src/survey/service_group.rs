@@ -37,7 +37,7 @@ impl ServiceGroup {
     ) -> Self {
         let has_healthy = instances.iter().any(|instance| {
             let is_being_replaced = instance.is_in_cohort() && instance.silent_for() < OVERDUE;
-            instance.is_healthy() && (!instance.is_gone || is_being_replaced)
+            instance.is_healthy_by_itself() && (!instance.is_gone || is_being_replaced)
         });
         let is_all_unhealthy = !has_healthy && instances.iter().any(|instance| !instance.is_gone);
         for instance in &mut instances {
@@ -67,7 +67,7 @@ impl ServiceGroup {
             if self.is_all_unhealthy {
                 !instance.is_gone
             } else {
-                instance.is_healthy() && instance.history.is_present()
+                instance.is_healthy_by_itself() && instance.history.is_present()
             }
         });
 
@@ -99,7 +99,7 @@ impl ServiceGroup {
 
     /// The instances that show how the service behaves: the healthy ones, or all if none is healthy.
     pub(crate) fn representatives(&self) -> impl Iterator<Item = &Participant> {
-        self.instances.iter().filter(|instance| instance.is_healthy() || self.is_all_unhealthy)
+        self.instances.iter().filter(|instance| instance.is_healthy_by_itself() || self.is_all_unhealthy)
     }
 
     /// The number of its instances that are not gone.

@@ -17,7 +17,7 @@ impl Participant {
         &self,
         moment: &RolloutMoment<'_>,
     ) -> Option<(CohortStanding, Option<StandingCause<'_>>)> {
-        let is_running = self.is_in_cohort() && self.silent_for() < OVERDUE && self.has_applied();
+        let is_running = self.is_in_cohort() && self.silent_for() < OVERDUE && self.is_ready_with_change();
         let lasting_symptom = self.membership.unhealthy.filter(|_| !(self.is_judged && is_running));
 
         Some(if self.role() == CohortRole::Rejecting {

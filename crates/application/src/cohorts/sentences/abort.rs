@@ -45,7 +45,11 @@ fn failed_instances(failed: &FailedInstances) -> String {
     ];
 
     let found = kinds.into_iter().filter(|(names, _)| names.count > 0);
-    found.map(|(names, predicate)| instances(names, predicate)).collect::<Vec<_>>().join("; ")
+    let mut clauses: Vec<_> = found.map(|(names, predicate)| instances(names, predicate)).collect();
+    if failed.tolerated > 0 {
+        clauses.push(format!("{} more had not answered within the timeout", failed.tolerated));
+    }
+    clauses.join("; ")
 }
 
 fn error_rates(group: &str, signal: &SignalResult) -> String {

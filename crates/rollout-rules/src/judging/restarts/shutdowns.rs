@@ -1,5 +1,11 @@
 //! Judges the shutdowns in the cohort of one service group. Their pattern tells the three causes apart: a scale-in starts
 //! no successors, a deploy replaces each process once, and a failing liveness probe also replaces the successors.
+//!
+//! | What happens to a cohort of the processes A and B | Shutdowns | Replaced | Repeated |
+//! |---|---|---|---|
+//! | a scale-in stops A | 1 | 0 | 0 |
+//! | a deploy replaces A with C, and B with D | 2 | 2 | 0 |
+//! | a probe does the same, and then replaces C with E, and D with F | 4 | 4 | 2 |
 
 use super::cohort_ends::CohortEnd;
 use super::usual_rate::PoissonMean;
@@ -28,8 +34,8 @@ pub(crate) struct UnusualShutdowns<'a> {
 }
 
 impl<'a> UnusualShutdowns<'a> {
-    /// Rule `restart_loop`: at least three shutdowns, two of which stopped successors that were replaced again. Their
-    /// number must be unexplained, or have gone on for five generations.
+    /// Rule `restart_loop`: at least three shutdowns, two of which stopped young successors that were replaced again.
+    /// Their number must be unexplained, or have gone on for five generations.
     pub(super) fn find(
         group: &ServiceGroup,
         shutdowns: Vec<CohortEnd<'a>>,
@@ -51,7 +57,9 @@ impl<'a> UnusualShutdowns<'a> {
             shutdown.process_began >= first_shutdown
                 && shutdown.at.since(shutdown.run.began) < 2 * bake + PROBE_DELAY
         });
-        let repeated = stopped_successors.count().saturating_sub(total - replaced);
+        // Each shutdown without a successor may be a scale-in that has hit one of these.
+        let unreplaced = total - replaced;
+        let repeated = stopped_successors.count().saturating_sub(unreplaced);
 
         let has_pattern = total >= LOOP_SHUTDOWNS_MIN && repeated >= LOOP_REPETITIONS_MIN;
         let is_lasting = repeated >= LOOP_GENERATIONS * group.size().max(1);

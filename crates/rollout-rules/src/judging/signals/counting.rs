@@ -88,9 +88,12 @@ impl SignalMemory {
 
     /// Adds the new events of one instance to the open windows. Returns whether it had a new report that counts.
     fn count(&mut self, instance: &Participant, moment: &RolloutMoment<'_>) -> bool {
-        let runs_change = instance.is_in_cohort() && instance.has_applied();
-        let is_counted =
-            if instance.is_in_cohort() { runs_change && instance.is_judged } else { instance.is_healthy() };
+        let runs_change = instance.is_in_cohort() && instance.is_ready_with_change();
+        let is_counted = if instance.is_in_cohort() {
+            runs_change && instance.is_judged
+        } else {
+            instance.is_healthy_by_itself()
+        };
         let Some(events) = self.take_new_events(instance, runs_change).filter(|_| is_counted) else {
             return false;
         };

@@ -11,9 +11,9 @@ const ASSUMED_REFERENCE: EventSum = EventSum { total: 1.0, bad: 0.02, bad_at_own
 /// The limit is the reference rate times this, plus [`LIMIT_MARGIN`].
 const LIMIT_FACTOR: f64 = 2.0;
 const LIMIT_MARGIN: f64 = 0.01;
-/// An earlier rate was an outage if it exceeds that of the stable instances times this, plus [`OUTAGE_MARGIN`].
-const OUTAGE_FACTOR: f64 = 2.0;
-const OUTAGE_MARGIN: f64 = 0.04;
+/// An earlier rate was an incident if it exceeds that of the stable instances times this, plus [`INCIDENT_MARGIN`].
+const INCIDENT_FACTOR: f64 = 2.0;
+const INCIDENT_MARGIN: f64 = 0.04;
 /// The true rate of a reference may be so many standard deviations above its measured one.
 const REFERENCE_DEVIATIONS: f64 = 2.0;
 /// An instance weighs at most so many times the events of the median one, or [`WEIGHT_CAP_MIN`] if that is more.
@@ -47,7 +47,7 @@ pub(super) struct ReferenceRates {
     pub(super) earlier: Option<EventSum>,
     /// Its stable instances now; `None` with too few events.
     pub(super) stable: Option<EventSum>,
-    /// The rate without any present outage.
+    /// `earlier`; if that is unknown or was an incident, `stable`; without either, an assumed rate.
     pub(super) usual: EventSum,
     /// The higher of `usual` and `stable`.
     pub(super) highest: EventSum,
@@ -55,15 +55,16 @@ pub(super) struct ReferenceRates {
 
 impl ReferenceRates {
     /// Rule `reference_rate`: it is the higher of the service group's earlier rate and that of its stable instances.
-    /// But an outage before the rollout excuses nothing once the stable instances have recovered.
+    /// But an incident before the rollout excuses nothing once the stable instances have recovered.
     pub(super) fn new(earlier: EventCounts, stable: EventSum) -> Self {
         let earlier =
             EventSum { total: earlier.total as f64, bad: earlier.bad as f64, bad_at_own_rates: 0.0 }
                 .as_reference();
-        let was_outage = stable.total >= RELIABLE_EVENTS
-            && earlier.is_some_and(|earlier| earlier.rate() > OUTAGE_FACTOR * stable.rate() + OUTAGE_MARGIN);
+        let was_incident = stable.total >= RELIABLE_EVENTS
+            && earlier
+                .is_some_and(|earlier| earlier.rate() > INCIDENT_FACTOR * stable.rate() + INCIDENT_MARGIN);
 
-        let usual = earlier.filter(|_| !was_outage).or(stable.as_reference()).unwrap_or(ASSUMED_REFERENCE);
+        let usual = earlier.filter(|_| !was_incident).or(stable.as_reference()).unwrap_or(ASSUMED_REFERENCE);
         Self { earlier, stable: stable.as_reference(), usual, highest: usual.raised_to(stable) }
     }
 }
@@ -123,7 +124,8 @@ impl EventSum {
     }
 
     /// Rule `signal_evidence`: the rate is above the limit, and explains the events at least `likelihood_ratio` times as
-    /// well as a harmless rate does, by the binomial distribution.
+    /// well as a harmless rate does, by the binomial distribution. The harmless rate is halfway between the reference and
+    /// the limit, so that a slight real rise does not add up to evidence.
     pub(super) fn exceeds(self, reference: Self, likelihood_ratio: f64) -> bool {
         let limit = self.limit(reference);
         let harmless = self.expected_rate(reference).midpoint(limit).max(reference.highest_plausible_rate());

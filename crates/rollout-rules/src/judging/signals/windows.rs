@@ -191,7 +191,11 @@ impl WindowSums {
 }
 
 /// Rule `suspicious_signal`: the stage waits if the recent windows, or the newest two, exceed the limit with a likelihood
-/// ratio of 20. It also waits if only the errors of the stable instances excuse that.
+/// ratio of 20.
+///
+/// It also waits if the cohort is that much worse than before, but the stable instances are too. With 0.5 % before, 11 %
+/// on stable instances and 12 % in the cohort, the limit is 23 %, but the past gives 2 %. Such shared errors could hide
+/// harm, or come from what the cohort does to a shared database. If they last, even a harmless change times out.
 ///
 /// The stored verdict `Failing` means suspicious. Only the rule `failed_signal` aborts before the timeout.
 fn suspicious_signal(
