@@ -1,0 +1,253 @@
+//! An instance that does what a case says, and the history that a node would have of it.
+
+use super::values::{CANDIDATE, OTHER_CANDIDATE, Second, name, steady};
+use crate::{
+    CandidateTrial, CandidateVerdict, EndKind, InstanceHealth, InstanceHistory, InstanceIdentity,
+    InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan, SteadyTime,
+};
+use domain::{Actor, ChangeRequest, CohortTag, KeyFilter, Revision};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum InstanceEvent {
+    // What it is.
+    RunsIn(&'static str),
+    HasZone(&'static str),
+    ReadsOnly(&'static str),
+    IsEnrolled,
+    ReloadsByRestart,
+    RunsOtherCandidate,
+
+    // Its past. Without these, it has run well for an hour.
+    StartedAt(Second),
+    CrashedAt(&'static [Second]),
+    RestartedAt(&'static [Second]),
+    LastReportedAt(Second),
+
+    // What it does with the candidate from now on.
+    Applies,
+    Rejects,
+    Ignores,
+
+    // Its health.
+    FailsHealthCheck,
+    HangsInHealthCheck,
+    IsStillStarting,
+    RejectsStableConfig,
+    LacksEarlierChange,
+    SharesId,
+    FallsSilent,
+    LosesNode,
+    /// It reports again, and is healthy.
+    Recovers,
+
+    // The end of its process. After a crash or a clean restart, a new one takes its id at once.
+    Crashes,
+    Restarts,
+    ShutsDown,
+
+    /// So many bad events of so many, once.
+    Counts(u64, u64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Contact {
+    Reporting,
+    Silent,
+    NodeUnheard,
+    ShutDown,
+}
+
+pub(super) struct FakeInstance {
+    pub(super) tag: CohortTag,
+    pub(super) environment: &'static str,
+    pub(super) lacks_earlier_change: bool,
+    report: Arc<InstanceReport>,
+    process: ProcessSpan,
+    ended: Vec<ProcessSpan>,
+    answer: Option<CandidateVerdict>,
+    contact: Contact,
+    is_check_hanging: bool,
+    is_duplicate: bool,
+}
+
+impl FakeInstance {
+    pub(super) fn new(service: &str, number: usize, began: Second) -> Self {
+        let id = format!("{service}-{number}");
+        let labels = [(name("service"), name(service))].into();
+        let report = InstanceReport {
+            identity: InstanceIdentity { name: name(&id), labels, is_enrolled: false },
+            boot_id: String::new(),
+            applied: Revision(1),
+            reads: KeyFilter::default(),
+            rejected: Vec::new(),
+            changes: BTreeMap::new(),
+            consumers: BTreeSet::new(),
+            vitals: InstanceVitals { sdk: Some("test".to_owned()), ..InstanceVitals::default() },
+        };
+
+        Self {
+            tag: CohortTag::of(&[&id]),
+            environment: "prod",
+            lacks_earlier_change: false,
+            report: Arc::new(report),
+            process: new_process(began),
+            ended: Vec::new(),
+            answer: Some(CandidateVerdict::Applied),
+            contact: Contact::Reporting,
+            is_check_hanging: false,
+            is_duplicate: false,
+        }
+    }
+
+    pub(super) fn id(&self) -> &str {
+        self.report.identity.name.as_str()
+    }
+
+    /// Whether this is its id or its service.
+    pub(super) fn is_named(&self, name: &str) -> bool {
+        self.id().strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+    }
+
+    pub(super) fn is_in_cohort(&self, request: &ChangeRequest) -> bool {
+        let identity = &self.report.identity;
+        request.covers(self.tag, &identity.name, &identity.labels, identity.is_enrolled)
+    }
+
+    pub(super) fn undergo(&mut self, event: InstanceEvent, now: Second) {
+        use InstanceEvent::*;
+
+        let report = Arc::make_mut(&mut self.report);
+        match event {
+            RunsIn(environment) => self.environment = environment,
+            HasZone(zone) => report.identity.labels.extend([(name("zone"), name(zone))]),
+            ReadsOnly(key) => report.reads = KeyFilter::prefix(key),
+            IsEnrolled => report.identity.is_enrolled = true,
+            ReloadsByRestart => report.vitals.reloads_by_restart = true,
+            RunsOtherCandidate => report.changes.extend([(OTHER_CANDIDATE, CandidateVerdict::Applied)]),
+            StartedAt(second) => self.process = new_process(second),
+            CrashedAt(seconds) => self.replace_process(EndKind::Restart, seconds),
+            RestartedAt(seconds) => self.replace_process(EndKind::Shutdown, seconds),
+            LastReportedAt(second) => {
+                self.record_contact(steady(second));
+                self.contact = Contact::Silent;
+            }
+            Applies => self.answer = Some(CandidateVerdict::Applied),
+            Rejects => self.answer = Some(CandidateVerdict::Rejected(String::new())),
+            Ignores => self.answer = None,
+            FailsHealthCheck => report.vitals.health = Some(InstanceHealth::Failing(String::new())),
+            HangsInHealthCheck => self.is_check_hanging = true,
+            IsStillStarting => {
+                report.vitals.health = Some(InstanceHealth::Starting);
+                self.process.starting_since = Some(self.process.began);
+                self.process.was_never_ready = true;
+            }
+            RejectsStableConfig => report.rejected.push((name("db"), String::new())),
+            LacksEarlierChange => self.lacks_earlier_change = true,
+            SharesId => self.is_duplicate = true,
+            FallsSilent => self.contact = Contact::Silent,
+            LosesNode => self.contact = Contact::NodeUnheard,
+            Recovers => {
+                report.vitals.health = Some(InstanceHealth::Ok);
+                self.contact = Contact::Reporting;
+            }
+            Crashes => self.replace_process(EndKind::Restart, &[now]),
+            Restarts => self.replace_process(EndKind::Shutdown, &[now]),
+            ShutsDown => {
+                self.record_contact(steady(now));
+                self.contact = Contact::ShutDown;
+            }
+            Counts(bad, total) => {
+                let counters = report.vitals.signals.entry(name("requests")).or_default();
+                counters.bad += bad;
+                counters.total += total;
+            }
+        }
+    }
+
+    pub(super) fn send_report(&mut self, request: &ChangeRequest, now: SteadyTime) {
+        if self.contact != Contact::Reporting {
+            return;
+        }
+        self.record_contact(now);
+
+        let Some(answer) = self.answer.clone().filter(|_| self.is_in_cohort(request)) else { return };
+        let report = Arc::make_mut(&mut self.report);
+        let new_trial = CandidateTrial { took: now, is_held: true, ..CandidateTrial::default() };
+        let trial = Arc::make_mut(&mut self.process.trials).entry(CANDIDATE).or_insert(new_trial);
+        trial.has_rejected |= answer != CandidateVerdict::Applied;
+        trial.was_failing |= report.is_failing();
+
+        if trial.has_rejected || report.is_ready() {
+            report.changes.insert(CANDIDATE, answer);
+        }
+        if !trial.has_rejected && report.is_ready() && !self.is_check_hanging {
+            let proven_ms = now.since(trial.took).as_secs() * 1000;
+            trial.applied.get_or_insert(now);
+            trial.proven_ms = Some(proven_ms);
+            report.vitals.proven_ms.insert(CANDIDATE, proven_ms);
+        }
+    }
+
+    pub(super) fn history(&self, now: SteadyTime) -> InstanceHistory {
+        let last_report = self.process.last_report;
+        let silent = now.since(last_report);
+        let has_left = self.contact == Contact::ShutDown;
+        let end = if has_left {
+            Some(ProcessEnd { kind: EndKind::Shutdown, at: last_report })
+        } else {
+            let kind = if silent >= LOST_AFTER { EndKind::Silence } else { EndKind::Suspected };
+            (silent >= OVERDUE).then(|| ProcessEnd { kind, at: last_report + OVERDUE })
+        };
+
+        let mut processes = self.ended.clone();
+        processes.push(ProcessSpan { end, ..self.process.clone() });
+        InstanceHistory {
+            latest: KnownInstance {
+                credential: Actor::System,
+                report: self.report.clone(),
+                silent,
+                has_left,
+                restarted: None,
+                restarts: 0,
+                is_duplicate: self.is_duplicate,
+            },
+            tag: self.tag,
+            processes,
+            earlier_counters: None,
+            is_node_unheard: self.contact == Contact::NodeUnheard && silent >= OVERDUE,
+            known_until: now,
+        }
+    }
+
+    fn record_contact(&mut self, at: SteadyTime) {
+        self.process.last_report = at;
+        self.process.alive_until = at;
+    }
+
+    fn replace_process(&mut self, kind: EndKind, seconds: &[Second]) {
+        for &second in seconds {
+            self.record_contact(steady(second));
+            self.process.end = Some(ProcessEnd { kind, at: steady(second) });
+            self.ended.push(std::mem::replace(&mut self.process, new_process(second)));
+        }
+
+        let report = Arc::make_mut(&mut self.report);
+        report.boot_id = self.ended.len().to_string();
+        report.changes.clear();
+        report.vitals.signals.clear();
+    }
+}
+
+fn new_process(began: Second) -> ProcessSpan {
+    ProcessSpan {
+        began: steady(began),
+        last_report: steady(began),
+        alive_until: steady(began),
+        starting_since: None,
+        was_never_ready: false,
+        end: None,
+        trials: Arc::default(),
+    }
+}

@@ -1,0 +1,12 @@
+//! One test for each rule, with the rule's name. The expected values come from `docs/rollout-rules.md`.
+
+mod cohort;
+mod failures;
+mod metric_checks;
+mod pace;
+mod passing;
+mod restarts;
+mod signals;
+mod unhealthy;
+mod untested;
+mod waiting;

@@ -1,0 +1,133 @@
+//! Signals: the error rates that instances count themselves.
+
+use crate::tests::harness::*;
+use domain::MetricValue;
+
+/// A service that had 1 % of errors. So the limit is 3 %, and 2 % are harmless.
+fn serving() -> Scenario {
+    web(2).all(Counts(100, 10_000)).at(0)
+}
+
+/// The cohort has so many bad events of `total` in each window of 5 seconds.
+fn windows(mut scenario: Scenario, bad_events: &[u64], total: u64) -> Scenario {
+    for (bad, window) in bad_events.iter().zip(1..) {
+        scenario = scenario.cohort(1, Counts(*bad, total)).at(5 * window);
+    }
+    scenario
+}
+
+fn rate(scenario: Scenario) -> f64 {
+    scenario.signal().rate.map(MetricValue::get).expect("a rate")
+}
+
+fn limit(scenario: Scenario) -> f64 {
+    scenario.at(0).cohort(1, Counts(0, 100)).signal().limit.map(MetricValue::get).expect("a limit")
+}
+
+#[test]
+fn counted_events() {
+    let switching = || web(2).all(Counts(0, 1000)).all(Ignores).at(1);
+    cases! {
+        "before the switch": switching().all(Counts(0, 50)).signal().events => 0;
+        "between the reports around it": switching().all(Counts(0, 50)).all(Applies).signal().events => 0;
+        "after it": switching().all(Applies).at(2).all(Counts(0, 50)).signal().events => 50;
+        "from the start of a new process": serving().at(1).all(Restarts).all(Counts(0, 50)).signal().events => 50;
+    }
+}
+
+#[test]
+fn signal_windows() {
+    let closed = |events, second| serving().all(Counts(0, events)).at(second).signal().history.len();
+    cases! {
+        "ten events in 5 seconds": closed(10, 5) => 1;
+        "ten events in 4 seconds": closed(10, 4) => 0;
+        "nine events in 30 seconds": closed(9, 30) => 0;
+    }
+}
+
+#[test]
+fn signal_weights() {
+    let cohort = |scenario: Scenario| scenario.percent(100).at(0);
+    let beside = |good| cohort(web(2)).named("web-1", Counts(900, 900)).named("web-2", Counts(0, good));
+    let outlier = |scenario| cohort(scenario).all(Counts(10, 100)).named("web-1", Counts(60, 0));
+    cases! {
+        "at most four times the median": rate(beside(100)) => 400.0 / 500.0;
+        "below that, in full": rate(beside(300)) => 900.0 / 1200.0;
+        "or 100, if that is more": rate(beside(10)) => 0.90909;
+        "70 % beside 10 %, among two": rate(outlier(web(2))) => 0.4;
+        "among three": rate(outlier(web(3))) => 0.1;
+        "in a pool of three": rate(outlier(web(1).with(1, "api").with(1, "cron"))) => 0.3;
+    }
+}
+
+#[test]
+fn reference_rate() {
+    let earlier = |bad, total| web(2).stable(1, Counts(bad, total)).at(0);
+    cases! {
+        "19 earlier events are no reference": limit(earlier(2, 19)) => 0.05;
+        "20 are": limit(earlier(2, 20)) => 0.21;
+        "19 stable events are none": limit(serving().stable(1, Counts(4, 19))) => 0.03;
+        "20 are, with a higher rate": limit(serving().stable(1, Counts(4, 20))) => 0.41;
+        "an earlier outage, and 499 good stable events": limit(earlier(41, 1000).stable(1, Counts(0, 499))) => 0.092;
+        "and 500": limit(earlier(41, 1000).stable(1, Counts(0, 500))) => 0.01;
+        "four percentage points are no outage": limit(earlier(40, 1000).stable(1, Counts(0, 500))) => 0.09;
+    }
+}
+
+#[test]
+fn noisy_instance() {
+    let chosen = || web(4).zone("a").named("web-1", HasZone("a"));
+    let earlier = |usual, more| chosen().all(Counts(usual, 100)).named("web-1", Counts(more, 0));
+    cases! {
+        "it had 26 %, and the rest 20 %": limit(earlier(20, 6)) => 0.53;
+        "it had 25 %": limit(earlier(20, 5)) => 0.41;
+        "it had five bad events, and the rest none": limit(earlier(0, 5)) => 0.11;
+        "it had four": limit(earlier(0, 4)) => 0.01;
+    }
+}
+
+#[test]
+fn signal_evidence() {
+    // At a rate of 10 %, each event multiplies the likelihood ratio by 1.088.
+    let counting = |bad, total| windows(serving(), bad, total).by(20);
+    // With no bad event of 20, a rate of 10 % is still harmless.
+    let after_few = |bad| web(2).all(Counts(0, 10)).cohort_at(&[0], Counts(bad, 1000)).by(1);
+    cases! {
+        "a ratio of 13": counting(&[3], 30) => Held("baking");
+        "a ratio of 29": counting(&[4], 40) => Held("suspicious_signal");
+        "a ratio of 850": counting(&[2, 2, 2, 2], 20) => Held("suspicious_signal");
+        "a ratio of 1,200": counting(&[2, 2, 2, 2], 19) => Aborted("error_rate", 20);
+        "10 % after few events": after_few(100) => Held("baking");
+        "13 % after few events": after_few(130) => Held("suspicious_signal");
+    }
+}
+
+#[test]
+fn failed_signal() {
+    let per_mille = |bad| windows(serving(), bad, 1000).by(40);
+    let unjudged = serving().plan(|plan| plan.signals = Some(false));
+    cases! {
+        "four windows above the limit": per_mille(&[31, 31, 31, 31]) => Aborted("error_rate", 20);
+        "four below it": per_mille(&[29, 29, 29, 29]) => Held("baking");
+        "three above it": per_mille(&[90, 90, 90, 29]) => Held("suspicious_signal");
+        "four of six": per_mille(&[90, 0, 0, 90, 90, 90]) => Aborted("error_rate", 30);
+        "four of seven": per_mille(&[90, 0, 0, 0, 90, 90, 90]) => Held("suspicious_signal");
+        "the fourth has a quarter of the worst": per_mille(&[199, 50, 50, 50]) => Aborted("error_rate", 20);
+        "it has less": per_mille(&[201, 50, 50, 50]) => Held("suspicious_signal");
+        "together they are below the limit": per_mille(&[35, 35, 35, 0, 35, 0]) => Held("baking");
+        "the plan judges no signals": windows(unjudged, &[90; 4], 1000).end() => Passed(60);
+    }
+}
+
+#[test]
+fn suspicious_signal() {
+    let per_mille = |bad| windows(serving(), bad, 1000);
+    cases! {
+        "the recent windows are above the limit": per_mille(&[200, 0, 0]).by(60) => Held("suspicious_signal");
+        "only the newest two are": per_mille(&[0, 0, 0, 50, 50]).by(60) => Held("suspicious_signal");
+        "a burst has passed": per_mille(&[900, 900, 0, 0, 0, 0, 0, 0]).end() => Passed(60);
+        "the stable instances are worse too": serving().all(Counts(200, 1000)).by(60) => Held("shared_errors");
+        "a scale-out during a suspicion": per_mille(&[200]).with(6, "web").at(15).size() => 1;
+        "and without one": per_mille(&[10]).with(6, "web").at(15).size() => 2;
+    }
+}

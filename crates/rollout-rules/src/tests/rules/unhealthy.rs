@@ -1,0 +1,40 @@
+//! Instances that were already unhealthy.
+
+use crate::tests::harness::*;
+use domain::Sickness::{Duplicate, Failing, Restarting, Silent, Stuck};
+
+#[test]
+fn already_unhealthy() {
+    let before = |event| web(4).named("web-1", event);
+    let starting = |since| before(StartedAt(since)).named("web-1", IsStillStarting);
+    cases! {
+        "failing": before(FailsHealthCheck).symptom() => Some(Failing);
+        "failing only with the candidate": web(1).at(1).all(FailsHealthCheck).symptom() => None;
+        "rejecting a config": before(RejectsStableConfig).symptom() => Some(Failing);
+        "sharing its id": before(SharesId).symptom() => Some(Duplicate);
+        "silent for 24 seconds": before(LastReportedAt(-24)).symptom() => None;
+        "silent for 25 seconds": before(LastReportedAt(-25)).symptom() => Some(Silent);
+        "a crash 59 seconds after the start": before(CrashedAt(&[-69, -10])).symptom() => Some(Restarting);
+        "a crash after a minute": before(CrashedAt(&[-70, -10])).symptom() => None;
+        "two, each within five minutes": before(CrashedAt(&[-608, -309, -10])).symptom() => Some(Restarting);
+        "since then twice as long and 24 seconds": before(CrashedAt(&[-54, -44])).symptom() => Some(Restarting);
+        "since then twice as long and 25 seconds": before(CrashedAt(&[-55, -45])).symptom() => None;
+        "behind after 9 seconds": before(LacksEarlierChange).at(9).symptom() => None;
+        "behind after 10 seconds": before(LacksEarlierChange).at(10).symptom() => Some(Stuck);
+        "starting for 299 seconds": starting(-299).symptom() => None;
+        "starting for five minutes": starting(-300).symptom() => Some(Stuck);
+        "starting when it got the candidate": starting(-10).percent(100).symptom() => Some(Failing);
+    }
+}
+
+#[test]
+fn unhealthy_testers() {
+    let failing = |count| web(4).percent(100).stable(count, FailsHealthCheck);
+    let outage = || web(4).all(FailsHealthCheck);
+    cases! {
+        "beside a healthy one, a rejection does not count": failing(3).stable(1, Rejects).end() => Passed(60);
+        "without one, it does": failing(4).stable(1, Rejects).end() => Aborted("rejected", 0);
+        "one takes the change and recovers": outage().cohort_at(&[10], Recovers).end() => Passed(70);
+        "they take it and stay unhealthy": outage().end() => Aborted("timeout", 100);
+    }
+}
