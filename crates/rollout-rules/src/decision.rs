@@ -4,7 +4,7 @@ use crate::choosing::{NextStep, uses_thresholds};
 use crate::invariant_checks::{check_observations, check_step};
 use crate::judging::{CheckMemory, StageEvidence, StageTimes, judge_stage, refused_untested_keys};
 use crate::memory::RolloutMemory;
-use crate::observations::{CheckQuery, Observations, RolloutMoment};
+use crate::observations::{CheckQuery, Observations};
 use crate::planted::RolloutFault;
 use crate::survey::{FleetSurvey, Participant};
 use crate::time::SteadyTime;
@@ -36,7 +36,7 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     }
 
     // Classify the instances.
-    let moment = &RolloutMoment { stage_began: memory.stage.began, ..moment };
+    let moment = &memory.with_known_start(moment);
     let survey = FleetSurvey::new(environments, moment, &memory.instances, leader.has_led_for);
     let uses_thresholds = uses_thresholds(moment, format_version);
     if uses_thresholds {

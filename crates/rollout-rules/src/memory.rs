@@ -29,8 +29,7 @@ pub struct RolloutMemory {
 pub(crate) struct StageMemory {
     /// `None` before the first decision.
     number: Option<usize>,
-    /// Its start on the steady clock. It is kept, so that a jump of the wall clock does not move it.
-    pub(crate) began: SteadyTime,
+    began: SteadyTime,
     /// When this leader first saw it.
     pub(crate) watched_since: SteadyTime,
     pub(crate) checks: Vec<CheckMemory>,
@@ -38,6 +37,11 @@ pub(crate) struct StageMemory {
 }
 
 impl RolloutMemory {
+    /// The moment with the start of its stage as this leader first saw it, which a jump of the wall clock does not move.
+    pub fn with_known_start<'a>(&self, moment: RolloutMoment<'a>) -> RolloutMoment<'a> {
+        RolloutMoment { stage_began: self.stage.began, ..moment }
+    }
+
     /// The last result of each metric check.
     pub fn check_results(&self) -> Vec<MetricResult> {
         self.stage.checks.iter().map(|check| check.result().clone()).collect()

@@ -212,6 +212,6 @@ fn restarts_without_candidate(instance: &InstanceHistory, since: SteadyTime) -> 
     let stable = instance.processes.iter().filter(|process| !process.holds_a_candidate());
     stable
         .filter_map(|process| process.end)
-        .filter(|end| end.kind == EndKind::Restart && end.at > since)
+        .filter(|end| end.kind == EndKind::CrashAndRestart && end.at > since)
         .count()
 }

@@ -284,7 +284,7 @@ impl InstanceRecord {
                 (None, Some(at)) if heard.get(&boot.last.origin).is_some_and(|heard| *heard < at) => {
                     Some((EndKind::Shutdown, at))
                 }
-                (None, Some(at)) => Some((EndKind::Restart, at.min(overdue))),
+                (None, Some(at)) => Some((EndKind::CrashAndRestart, at.min(overdue))),
                 // Its credential was revoked, or it was one of two processes with this id.
                 (None, None) if seen.has_left || (now >= overdue && boot.id != seen.report.boot_id) => {
                     Some((EndKind::Shutdown, boot.last.at))

@@ -60,6 +60,7 @@ impl WatchedRollout {
     ) -> Option<ControllerAction> {
         let moment = observations.moment;
         let decision = decide(observations, std::mem::take(&mut self.memory));
+        let moment = decision.memory.with_known_start(moment);
 
         self.reporter.log(&decision, state, &moment);
         #[cfg(feature = "testing")]

@@ -39,7 +39,7 @@ impl<'a> GroupFailures<'a> {
         }
 
         for crash in crashes.ends.iter().filter(|crash| listed.insert(crash.instance.tag())) {
-            if crash.kind == EndKind::Restart {
+            if crash.kind == EndKind::CrashAndRestart {
                 failures.crashed.push(crash.instance);
             } else {
                 failures.lost.push(crash.instance);

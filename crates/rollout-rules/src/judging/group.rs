@@ -89,7 +89,7 @@ impl GroupMemory {
 
     fn update_baseline(&mut self, group: &ServiceGroup, moment: &RolloutMoment<'_>) {
         if let Some(replicated) = moment.cohort().and_then(|cohort| cohort.groups.get(&group.tag)) {
-            // The first instance of a late service group has baked. Now its whole share must.
+            // The first instance of a late service group has baked. If the stage goes on, its whole share must too.
             if replicated.has_baked && !self.baseline.has_baked {
                 self.bake = BakeMemory::new(moment.now);
             }

@@ -52,7 +52,7 @@ impl WaitMemory {
             Some(_) if evidence.leader.may_lack_instances => None,
             Some(obstacle) if is_paused && obstacle.needs_admission() => None,
             Some(_) => self.deadline.or(Some(moment.now + moment.timeout())),
-            // A replacement is no break, or instances that keep leaving would hold the stage for ever.
+            // After the bake, a replacement is no break, or instances that keep leaving would hold the stage for ever.
             None if is_replacing => self.deadline,
             None => None,
         };

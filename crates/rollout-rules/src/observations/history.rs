@@ -47,7 +47,7 @@ pub enum EndKind {
     /// It has reported that it stops.
     Shutdown,
     /// A crash: another process took its id, although it had reported no shutdown.
-    Restart,
+    CrashAndRestart,
     /// A crash: it has been silent for [`LOST_AFTER`](crate::LOST_AFTER).
     Silence,
     /// Perhaps a crash: it has missed a report, or the news of its shutdown may still be on the way.

@@ -23,7 +23,7 @@ impl Participant {
         Some(if self.role() == CohortRole::Rejecting {
             let words = self.rejection.as_deref().filter(|words| !words.is_empty());
             (CohortStanding::Rejected, words.map(StandingCause::OwnWords))
-        } else if self.has_crashed(EndKind::Restart, moment) {
+        } else if self.has_crashed(EndKind::CrashAndRestart, moment) {
             (CohortStanding::Restarted, None)
         } else if self.is_gone {
             return None;

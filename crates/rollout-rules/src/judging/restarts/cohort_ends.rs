@@ -79,7 +79,7 @@ impl<'a> CohortEnds<'a> {
 
         match end.kind {
             EndKind::Shutdown => self.shutdowns.push(end),
-            EndKind::Restart => self.crashes.push(end),
+            EndKind::CrashAndRestart => self.crashes.push(end),
             EndKind::Silence if end.instance.is_lost => self.crashes.push(end),
             EndKind::Silence | EndKind::Suspected => self.overdue.push(end.instance),
         }

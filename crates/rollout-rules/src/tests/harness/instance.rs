@@ -127,7 +127,7 @@ impl FakeInstance {
             ReloadsByRestart => report.vitals.reloads_by_restart = true,
             RunsOtherCandidate => report.changes.extend([(OTHER_CANDIDATE, CandidateVerdict::Applied)]),
             StartedAt(second) => self.process = new_process(second),
-            CrashedAt(seconds) => self.replace_process(EndKind::Restart, seconds),
+            CrashedAt(seconds) => self.replace_process(EndKind::CrashAndRestart, seconds),
             RestartedAt(seconds) => self.replace_process(EndKind::Shutdown, seconds),
             LastReportedAt(second) => {
                 self.record_contact(steady(second));
@@ -152,7 +152,7 @@ impl FakeInstance {
                 report.vitals.health = Some(InstanceHealth::Ok);
                 self.contact = Contact::Reporting;
             }
-            Crashes => self.replace_process(EndKind::Restart, &[now]),
+            Crashes => self.replace_process(EndKind::CrashAndRestart, &[now]),
             Restarts => self.replace_process(EndKind::Shutdown, &[now]),
             ShutsDown => {
                 self.record_contact(steady(now));
