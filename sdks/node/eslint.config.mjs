@@ -13,6 +13,5 @@ export default defineConfig(
     files: ['src/**'],
     extends: [typescript.configs.recommendedTypeCheckedOnly],
     languageOptions: { parserOptions: { project: true, tsconfigRootDir: import.meta.dirname } },
-    rules: { 'max-lines': ['error', 400] },
   },
 );

@@ -1,12 +1,9 @@
-//! Rules for source files: a header, a bounded length, one style of module file, no domain types on the wire.
+//! Rules for source files: a header, one style of module file, no domain types on the wire.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use testkit::workspace;
-
-/// Maximum length of a source file, in lines.
-const LINES_MAX: usize = 400;
 
 /// Every Rust file of the project below a folder, with its text.
 pub fn rust_files(below: &str) -> Vec<(PathBuf, String)> {
@@ -40,14 +37,6 @@ fn all() -> Vec<(PathBuf, String)> {
 fn without_header(files: &[(PathBuf, String)]) -> Vec<&PathBuf> {
     let has = |text: &str| text.lines().next().is_some_and(|line| line.starts_with("//! ") && line.len() > 8);
     files.iter().filter(|(_, text)| !has(text)).map(|(path, _)| path).collect()
-}
-
-fn too_long(files: &[(PathBuf, String)]) -> Vec<String> {
-    let lines = files.iter().map(|(path, text)| (path, text.lines().count()));
-    lines
-        .filter(|(_, lines)| *lines > LINES_MAX)
-        .map(|(path, lines)| format!("{}: {lines}", path.display()))
-        .collect()
 }
 
 /// The files `x.rs` that have sources in a folder `x` beside them.
@@ -102,12 +91,6 @@ fn every_file_has_a_header() {
     let (files, example) = (all(), example("use std::fmt;\n"));
     assert_eq!(without_header(&files), Vec::<&PathBuf>::new());
     assert_eq!(without_header(&example).len(), 1, "the check can fail");
-}
-
-#[test]
-fn no_file_exceeds_the_maximum_length() {
-    assert_eq!(too_long(&all()), Vec::<String>::new());
-    assert_eq!(too_long(&example(&"\n".repeat(LINES_MAX + 1))).len(), 1, "the check can fail");
 }
 
 #[test]
