@@ -285,7 +285,8 @@ pub fn errors_markdown() -> String {
     );
     for code in Code::ALL {
         let retry = if code.retry_after().is_some() { " Has `Retry-After`." } else { "" };
-        let (name, status) = (code.as_str(), code.status());
+        let name = code.as_str();
+        let status = code.status();
         let paragraph =
             format!("\n## {name}\n\n**{status} {}.**{retry} {}\n", code.title(), code.explanation());
         text.push_str(&paragraph);

@@ -137,7 +137,8 @@ impl Access {
         let is_readable = ctx.actor == Actor::ApiKey(key.clone())
             || self.replica.permits(ctx, Permission::KeyRead, resource).await?;
         let minted = self.mint.mint();
-        let (hash, prefix) = (minted.hash, minted.prefix);
+        let hash = minted.hash;
+        let prefix = minted.prefix;
         let command = Command::RotateApiKey(KeyRotation { key, hash, prefix, overlap_ms });
         with_secret(self.commit(ctx, command).await?, minted.secret)?
             .map(|rotated| Ok(CreatedApiKey { is_readable, ..rotated }))
@@ -243,8 +244,8 @@ pub(crate) fn check_scope(request: &CreateApiKey) -> Result<(), Error> {
 /// Adds the secret to the result. Fails for a retry with the same idempotency key, because the secret is not stored. In
 /// a dry run, the secret is empty.
 fn with_secret(changed: ChangeResult<Receipt>, secret: String) -> Result<ChangeResult<CreatedApiKey>, Error> {
-    let (replayed, tried) =
-        (matches!(changed.mode, CommitMode::Replayed), matches!(changed.mode, CommitMode::DryRun(_)));
+    let replayed = matches!(changed.mode, CommitMode::Replayed);
+    let tried = matches!(changed.mode, CommitMode::DryRun(_));
     changed.map(|receipt| match receipt {
         Receipt::ApiKey(key) if replayed => Err(Error::SecretShownOnce(key.key.id)),
         Receipt::ApiKey(key) if tried => Ok(CreatedApiKey { key, secret: String::new(), is_readable: true }),

@@ -164,7 +164,8 @@ pub fn program() -> clap::Command {
 
 /// Parses the arguments of the process, or exits with the error.
 pub fn matches() -> ArgMatches {
-    let (mut program, words) = (program(), arguments());
+    let mut program = program();
+    let words = arguments();
     program.try_get_matches_from_mut(&words).unwrap_or_else(|mut error| {
         let mut command = &program;
         for word in words.iter().skip(1) {

@@ -137,7 +137,8 @@ impl IdentityRuntime {
 
 impl IdentityGaugeSource for IdentityRuntime {
     fn report(&self, metrics: &Metrics, revision: u64) {
-        let (connections, hashing) = (self.database.connections(), self.hasher.load());
+        let connections = self.database.connections();
+        let hashing = self.hasher.load();
         metrics.identity(IdentityGauges {
             available: self.watch.reachable.load(Ordering::Relaxed),
             hashes_running: hashing.running as u64,

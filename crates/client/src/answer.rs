@@ -19,7 +19,8 @@ pub struct ApiResponse {
 
 impl ApiResponse {
     pub(crate) async fn read(response: Response) -> Result<Self, reqwest::Error> {
-        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let status = response.status().as_u16();
+        let headers = response.headers().clone();
         Ok(Self { status, headers, body: response.bytes().await?.into() })
     }
 
@@ -93,7 +94,8 @@ impl Download {
 
     /// As [`Self::chunk`], but fails if nothing arrives within the timeout of the call.
     pub async fn chunk_in_time(&mut self) -> Result<Option<Vec<u8>>, Error> {
-        let (status, limit) = (self.response.status().as_u16(), self.timeout);
+        let status = self.response.status().as_u16();
+        let limit = self.timeout;
         tokio::time::timeout(limit, self.chunk()).await.unwrap_or_else(|_elapsed| {
             let detail = format!("the response was cut off: nothing has arrived for {limit:?}");
             Err(Error::InvalidAnswer { status, detail })

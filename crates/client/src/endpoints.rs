@@ -20,7 +20,8 @@ pub(crate) struct Endpoints {
 impl Endpoints {
     /// Each client has its own order, so that clients spread over the nodes, also after the loss of one.
     pub(crate) fn new(mut urls: Vec<String>) -> Self {
-        let (list, random) = (urls.join(", "), RandomState::new());
+        let list = urls.join(", ");
+        let random = RandomState::new();
         urls.sort_by_key(|url| random.hash_one(url));
         Self {
             current: AtomicUsize::new(0),

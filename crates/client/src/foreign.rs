@@ -27,7 +27,8 @@ pub(crate) fn sender(what: &str, answer: &ApiResponse) -> String {
 
 /// Describes the response to a request for `url`: the sender, the likely cause, and the sender's own words.
 pub(crate) fn describe(url: &Url, answer: &ApiResponse) -> String {
-    let (proxy, server) = (sender("a proxy", answer), sender("the server", answer));
+    let proxy = sender("a proxy", answer);
+    let server = sender("the server", answer);
     let cause = match answer.status {
         300..400 => return format!("{server} {}", redirection(url, answer.header("location"))),
         200..300 => {

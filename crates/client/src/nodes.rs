@@ -40,7 +40,9 @@ impl Nodes {
         extra: Extra<'_>,
         read: &impl AsyncFn(Response) -> Result<T, reqwest::Error>,
     ) -> Result<T, AttemptFailure> {
-        let ((_, endpoint), started, status) = (self.endpoints.current(), Instant::now(), AtomicU16::new(0));
+        let (_, endpoint) = self.endpoints.current();
+        let started = Instant::now();
+        let status = AtomicU16::new(0);
         let mut message = request
             .to(&self.http, endpoint)
             .header("X-Request-ID", extra.request_id)

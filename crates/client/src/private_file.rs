@@ -60,7 +60,8 @@ mod tests {
     fn a_secret_is_not_written_through_a_link() {
         let folder = std::env::temp_dir().join(format!("guardian-client-{}", std::process::id()));
         fs::create_dir_all(&folder).expect("a folder");
-        let (path, other) = (folder.join("session.json"), folder.join("other"));
+        let path = folder.join("session.json");
+        let other = folder.join("other");
         fs::write(&other, "mine").expect("a file");
         symlink(&other, path.with_extension(format!("tmp{}", std::process::id()))).expect("a link");
         replace(&path, b"secret").expect("it can be written");

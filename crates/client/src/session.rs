@@ -151,7 +151,8 @@ async fn refresh(nodes: &Nodes, token: Secret) -> Result<SignInBody, Error> {
     request.set_header("Content-Type", "application/json".to_owned());
     let body = serde_json::to_vec(&RefreshBody { refresh_token: Some(token) });
     request.body = Some(body.map_err(|error| Error::Invalid(error.to_string()))?);
-    let (request_id, deadline) = (Uuid::now_v7().to_string(), Instant::now() + REFRESH_TIMEOUT);
+    let request_id = Uuid::now_v7().to_string();
+    let deadline = Instant::now() + REFRESH_TIMEOUT;
     loop {
         let limit = deadline.saturating_duration_since(Instant::now());
         let extra = Extra { request_id: &request_id, limit, ..Extra::default() };

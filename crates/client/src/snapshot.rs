@@ -168,7 +168,8 @@ impl Snapshot {
         first.unreadable = watch.unreadable();
         let (sender, view) = watch::channel(Arc::new(first));
         let task = tokio::spawn(async move {
-            let (mut watch, mut is_new) = (Ok(watch), false);
+            let mut watch = Ok(watch);
+            let mut is_new = false;
             let mut pause = REFUSED_PAUSE_MIN;
             loop {
                 let error = match watch {
@@ -180,10 +181,12 @@ impl Snapshot {
                 sender.send_modify(|view| {
                     let view = Arc::make_mut(view);
                     // A watch that is refused would never learn of an abort, so its candidates end.
-                    (view.error, view.candidates) = (Some(Arc::new(error)), Arc::default());
+                    view.error = Some(Arc::new(error));
+                    view.candidates = Arc::default();
                 });
                 sleep(calls.pause(pause)).await;
-                (watch, is_new) = (Watch::start(calls.clone()).await, true);
+                watch = Watch::start(calls.clone()).await;
+                is_new = true;
             }
         });
         Ok(Self { view, task })
@@ -232,7 +235,8 @@ async fn follow(
                 events.push(WatchUpdate::Synced { revision, origin });
                 sender.send_modify(|view| {
                     let view = Arc::make_mut(view);
-                    (view.error, view.candidates) = (None, watch.candidates());
+                    view.error = None;
+                    view.candidates = watch.candidates();
                     view.unreadable = watch.unreadable();
                     events.iter().cloned().for_each(|event| view.apply(event));
                 });

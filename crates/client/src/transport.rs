@@ -65,7 +65,8 @@ impl Transport {
         loop {
             let token = self.credential.token(&self.nodes).await?;
             let (at, _) = self.nodes.endpoints.current();
-            let (request_id, limit) = (attempts.request_id.as_str(), attempts.limit());
+            let request_id = attempts.request_id.as_str();
+            let limit = attempts.limit();
             let extra = || Extra { request_id, token: token.as_ref(), body: None, limit };
             let failure = if let Err(failure) = self.slashes.before(&self.nodes, request, extra()).await {
                 failure
@@ -182,7 +183,8 @@ impl<'a> RetryState<'a> {
                 Some(AttemptFailure::Foreign { status: *status, detail: detail.clone() })
             }
             AttemptFailure::Refused { problem, retry_after, advice, proxy } => {
-                let (problem, proxy) = (problem.clone(), proxy.clone());
+                let problem = problem.clone();
+                let proxy = proxy.clone();
                 Some(AttemptFailure::Refused { problem, retry_after: *retry_after, advice: *advice, proxy })
             }
             AttemptFailure::Transport { .. } | AttemptFailure::DecodedSlash { .. } => None,

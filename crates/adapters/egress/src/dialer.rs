@@ -66,7 +66,8 @@ pub(crate) async fn connect_any(
     dialer: &dyn Dialer,
     addresses: &[SocketAddr],
 ) -> io::Result<Box<dyn DialedStream>> {
-    let (mut pending, mut last_error) = (FuturesUnordered::new(), io::ErrorKind::NotFound.into());
+    let mut pending = FuturesUnordered::new();
+    let mut last_error = io::ErrorKind::NotFound.into();
     for address in addresses {
         pending.push(dialer.connect(*address));
         match timeout(NEXT_ADDRESS_DELAY, pending.next()).await {

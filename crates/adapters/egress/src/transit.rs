@@ -81,7 +81,8 @@ impl TransitEngine {
     }
 
     async fn send(&self, operation: &str, body: Value) -> Result<EndpointReply, RootKeyFault> {
-        let (key, own) = (&self.key, self.key.clone());
+        let key = &self.key;
+        let own = self.key.clone();
         let files = timeout(key.timeout, tokio::task::spawn_blocking(move || own.read_files())).await;
         let Ok(Ok(files)) = files else { return Err(outage("the token was not read in time")) };
         let (token, tls) = files.map_err(outage)?;

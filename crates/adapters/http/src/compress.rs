@@ -64,7 +64,8 @@ impl Coding {
 
     fn best(headers: &HeaderMap, only: Option<Self>) -> Option<Self> {
         let lines = headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
-        let (mut best, mut most) = (None, 0.0);
+        let mut best = None;
+        let mut most = 0.0;
         for part in lines.flat_map(|line| line.split(',')) {
             let mut words = part.split(';').map(str::trim);
             let coding = match words.next().unwrap_or_default().to_ascii_lowercase().as_str() {
@@ -78,7 +79,8 @@ impl Coding {
             let weight = words.find_map(|word| word.strip_prefix("q=")).map_or(Ok(1.0), str::parse::<f32>);
             let weight = weight.unwrap_or(0.0);
             if weight > most || (weight >= most && weight > 0.0 && coding == Self::Zstd) {
-                (best, most) = (Some(coding), weight);
+                best = Some(coding);
+                most = weight;
             }
         }
         best
@@ -109,7 +111,8 @@ pub(crate) struct PrecompressedText {
 impl PrecompressedText {
     pub(crate) fn new(plain: Bytes) -> Self {
         let compressed = |coding: Coding| coding.compress(&plain).ok();
-        let (gzip, zstd) = (compressed(Coding::Gzip), compressed(Coding::Zstd));
+        let gzip = compressed(Coding::Gzip);
+        let zstd = compressed(Coding::Zstd);
         Self { plain, gzip, zstd }
     }
 

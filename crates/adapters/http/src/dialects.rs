@@ -44,7 +44,8 @@ async fn serve(State(api): State<Api>, request: Request) -> Result<Response, Pro
     };
     let host = RequestHost { api: &api, info, actor: &ctx.actor, reserved: Mutex::default() };
     let head = DropInHead { method: &parts.method, uri: &parts.uri, headers: &parts.headers };
-    let (reads, prefix) = (&*api.app.drop_in, api.ports.edge.site.prefix.as_str());
+    let reads = &*api.app.drop_in;
+    let prefix = api.ports.edge.site.prefix.as_str();
     let call = DropInCall { head, body, ctx: &ctx, reads, prefix, host: &host };
     let mut response = match route.dialect.respond(call).await.map_err(problem) {
         Ok(response) => response,

@@ -111,7 +111,8 @@ async fn metrics(State(api): State<Api>, headers: HeaderMap) -> Response {
 
 /// Whether the client accepts `OpenMetrics` explicitly, and does not prefer the text format.
 fn prefers_openmetrics(headers: &HeaderMap) -> bool {
-    let (mut open, mut text) = (0.0_f32, 0.0_f32);
+    let mut open = 0.0_f32;
+    let mut text = 0.0_f32;
     let lines = headers.get_all(ACCEPT).iter().filter_map(|value| value.to_str().ok());
     for range in lines.flat_map(|line| line.split(',')) {
         let mut parts = range.split(';').map(str::trim);

@@ -160,7 +160,10 @@ pub(crate) fn printable(text: &str) -> String {
 /// The trace id of a valid `traceparent`: version, trace id, parent id and flags, in hexadecimal digits.
 fn trace_id(traceparent: &str) -> Option<&str> {
     let mut parts = traceparent.split('-');
-    let (version, id, parent, flags) = (parts.next()?, parts.next()?, parts.next()?, parts.next()?);
+    let version = parts.next()?;
+    let id = parts.next()?;
+    let parent = parts.next()?;
+    let flags = parts.next()?;
     let is_hex = |text: &str, digits: usize| {
         text.len() == digits
             && text.bytes().all(|byte| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte))

@@ -117,7 +117,8 @@ impl Watchers {
                 )
             })?;
         self.observer.watch_opened();
-        let (observer, stopping) = (self.observer.clone(), self.stopping.clone());
+        let observer = self.observer.clone();
+        let stopping = self.stopping.clone();
         Ok(WatchSlot { _project: of_project, _actor: of_actor, observer, stopping })
     }
 

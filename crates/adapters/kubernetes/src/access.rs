@@ -26,8 +26,8 @@ pub struct ApiServerAccess {
 impl ApiServerAccess {
     /// The API and the service account of the pod in which this process runs.
     pub fn of_pod(timeout: Duration) -> Result<Self> {
-        let (token_file, ca_file) =
-            (Some(ServiceAccount::pod_file("token")), Some(ServiceAccount::pod_file("ca.crt")));
+        let token_file = Some(ServiceAccount::pod_file("token"));
+        let ca_file = Some(ServiceAccount::pod_file("ca.crt"));
         Ok(Self { token_file, ca_file, ..Self::at(&ServiceAccount::pod_server()?, timeout)? })
     }
 

@@ -47,7 +47,8 @@ impl ServiceAccount {
             .timeout(REQUEST_TIMEOUT)
             .tls_certs_only(Certificate::from_pem_bundle(read("ca.crt")?.as_bytes())?)
             .build()?;
-        let (namespace, token) = (read("namespace")?.trim().to_owned(), read("token")?.trim().to_owned());
+        let namespace = read("namespace")?.trim().to_owned();
+        let token = read("token")?.trim().to_owned();
         Ok(Self::new(http, server, namespace, token))
     }
 
@@ -55,7 +56,8 @@ impl ServiceAccount {
     pub(crate) fn pod_server() -> Result<String> {
         let variable =
             |name: &str| std::env::var(name).map_err(|_| Error::Failed(format!("{name} is not set")));
-        let (host, port) = (variable("KUBERNETES_SERVICE_HOST")?, variable("KUBERNETES_SERVICE_PORT")?);
+        let host = variable("KUBERNETES_SERVICE_HOST")?;
+        let port = variable("KUBERNETES_SERVICE_PORT")?;
         let host = if host.contains(':') { format!("[{host}]") } else { host };
         Ok(format!("https://{host}:{port}"))
     }

@@ -155,7 +155,8 @@ mod tests {
         check(one("a", "http://localhost"), true, "");
         check(one("a", "http://127.0.0.1.evil.test"), true, "issuer must be");
         check(vec![provider("a", "https://idp.test", "javascript:alert(1)")], true, "redirect_uri must be");
-        let (a, b) = (provider("a", "https://a.test", BACK), provider("b", "https://b.test", BACK));
+        let a = provider("a", "https://a.test", BACK);
+        let b = provider("b", "https://b.test", BACK);
         check(vec![a.clone(), b], false, "must differ from that of \"a\"");
         check(vec![a.clone(), a], false, "name must be unique");
         let many = (0..17).map(|n| provider(&n.to_string(), "https://a.test", &format!("{BACK}{n}")));

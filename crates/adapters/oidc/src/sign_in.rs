@@ -98,7 +98,8 @@ impl Provider {
             verdict => verdict,
         };
         let IdTokenClaims { sub: subject, profile, .. } = claims.map_err(|fault| fault.error)?;
-        let (mut found, provider) = (CollectedClaims::new(&self.settings), &self.settings.name);
+        let mut found = CollectedClaims::new(&self.settings);
+        let provider = &self.settings.name;
         found.add(&profile);
         if found.lacks_something() {
             match userinfo(&discovered, &self.settings, &tokens.access_token, &subject).await {

@@ -67,7 +67,8 @@ pub(crate) fn verify(token: &str, keys: &KeySet) -> Result<VerifiedPayload, Sign
     let (message, signature) = token.rsplit_once('.').ok_or(SignedFault::Malformed)?;
     let (header, payload) = message.split_once('.').ok_or(SignedFault::Malformed)?;
     let decode = |part: &str| URL_SAFE_NO_PAD.decode(part).map_err(|_| SignedFault::Malformed);
-    let (header, payload) = (decode(header)?, decode(payload)?);
+    let header = decode(header)?;
+    let payload = decode(payload)?;
     // Require a JSON object: serde would also accept an array.
     if !header.starts_with(b"{") {
         return Err(SignedFault::Malformed);

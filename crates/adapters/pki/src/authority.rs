@@ -144,7 +144,8 @@ mod tests {
     const NOW: Timestamp = Timestamp(1_795_000_000_000);
 
     fn accepted(ca: &ClusterCa, cluster: &str, member: &str, credentials: &Credentials) -> bool {
-        let (cert, key) = (credentials.cert_pem.as_bytes(), credentials.key_pem.as_bytes());
+        let cert = credentials.cert_pem.as_bytes();
+        let key = credentials.key_pem.as_bytes();
         let own = PeerIdentity { cluster_id: cluster.to_owned(), name: member.to_owned(), node_id: 1 };
         PeerTls::from_pem(own, ca.credentials().cert_pem.as_bytes(), cert, key).is_ok()
     }

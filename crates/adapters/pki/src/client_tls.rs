@@ -84,7 +84,8 @@ impl ClientTlsRules {
         let read = |file: &PathBuf| {
             user_files::fs::read_pem(file).map_err(|cause| ClientTlsError::Read { file: file.clone(), cause })
         };
-        let (chain, key) = (read(&self.cert_file)?, read(&self.key_file)?);
+        let chain = read(&self.cert_file)?;
+        let key = read(&self.key_file)?;
         let authority = self.client_ca_file.as_ref().map(read).transpose()?;
         let digest = Digest::of(&[&chain, &key, authority.as_deref().unwrap_or_default()]);
         let certificates = certificate::chain(&self.cert_file, &chain)?;
@@ -158,7 +159,8 @@ impl ClientTls {
 
     /// Reloads the certificate if the files changed. Keeps the current certificate if the new files are unusable.
     pub async fn reload(&self) -> Result<(), ClientTlsError> {
-        let (rules, instances) = (self.rules.clone(), self.loaded().instances);
+        let rules = self.rules.clone();
+        let instances = self.loaded().instances;
         let read = tokio::task::spawn_blocking(move || rules.load(instances)).await;
         let new = read.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))?;
         if new.digest != self.loaded().digest {

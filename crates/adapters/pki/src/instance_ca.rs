@@ -49,7 +49,8 @@ impl PublicKeyData for HolderKey {
 impl InstanceCa {
     /// The authorities whose Ed25519 keys have these seeds.
     pub fn new(seeds: impl IntoIterator<Item = [u8; 32]>) -> Result<Self, PkiError> {
-        let (mut issuers, mut roots) = (Vec::new(), Vec::new());
+        let mut issuers = Vec::new();
+        let mut roots = Vec::new();
         for seed in seeds {
             let key = KeyPair::try_from([ED25519_HEAD, &seed].concat())?;
             let mut mark = domain::Digest::of(&[key.der_bytes()]).to_string();

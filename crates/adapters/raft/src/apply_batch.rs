@@ -16,7 +16,8 @@ const BYTES_DUE: usize = 8 * 1024 * 1024;
 pub(crate) async fn next_batch(
     entries: &mut (impl Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin),
 ) -> io::Result<Vec<EntryResponder<TypeConfig>>> {
-    let (mut batch, mut bytes) = (Vec::new(), 0);
+    let mut batch = Vec::new();
+    let mut bytes = 0;
     let mut next = entries.next().await;
     while let Some(found) = next {
         let (entry, responder) = found?;

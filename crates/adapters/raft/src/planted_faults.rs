@@ -78,7 +78,8 @@ fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
         Command::Transact { operations, .. } => operations.iter().map(Operation::id).collect(),
         _ => return false,
     };
-    let (mut newer, mut is_relinked) = (Vec::new(), false);
+    let mut newer = Vec::new();
+    let mut is_relinked = false;
     for id in changed {
         let own = id.environment_id();
         for environment in state.near(&own) {

@@ -36,7 +36,8 @@ pub(crate) enum CompileStep {
 /// Compiles the first document. The other documents are the schemas that it references. Fails with the schema's
 /// violations.
 pub(crate) fn compile(documents: &[ClosureSchema]) -> Result<CompileStep, Vec<Violation>> {
-    let (mut values, mut left) = (Vec::with_capacity(documents.len()), SCHEMA_NODES_MAX);
+    let mut values = Vec::with_capacity(documents.len());
+    let mut left = SCHEMA_NODES_MAX;
     for document in documents {
         let value = limits::parse(document, &mut left);
         values.push(value.map_err(|message| vec![document.fault("", "", message)])?);

@@ -163,7 +163,10 @@ fn worst(inner: &ChildSchemas, level: &[u64]) -> u64 {
             .iter()
             .fold(0_u64, |sum, (schema, times)| sum.saturating_add(times.saturating_mul(level[*schema])))
     };
-    let (mut member, mut element, mut any_member, mut any_element) = (0, 0, 0, 0);
+    let mut member = 0;
+    let mut element = 0;
+    let mut any_member = 0;
+    let mut any_element = 0;
     for (slot, applied) in inner {
         match slot {
             ValuePart::Member(_) => member = member.max(sum(applied)),

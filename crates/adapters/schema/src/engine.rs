@@ -81,7 +81,8 @@ impl JsonSchemaEngine {
         let source =
             SchemaSource { project: &id.project, archive: &*view.archive, offered: Some((id, &view.state)) };
         let validator = self.compile_closure(schema, &source).await?;
-        let (dialect, uses) = (validator.compiled.dialect, validator.compiled.uses.clone());
+        let dialect = validator.compiled.dialect;
+        let uses = validator.compiled.uses.clone();
         #[cfg(feature = "simulation")]
         if planted::is(planted::Fault::SchemaWithoutCheck) {
             let lax = Content::from_compact("true").map_err(|_| SchemaFault::Invalid(Vec::new()))?;
@@ -135,7 +136,8 @@ impl JsonSchemaEngine {
                     }
                 }
                 CompileStep::Done(compiled) => {
-                    let (pool, project) = (self.pool.clone(), source.project.clone());
+                    let pool = self.pool.clone();
+                    let project = source.project.clone();
                     return Ok(CachedValidator { compiled: Arc::from(compiled), pool, project });
                 }
             }
@@ -173,7 +175,8 @@ impl SchemaEngine for JsonSchemaEngine {
     ) -> Result<Arc<dyn Validator>, SchemaFault> {
         let validator = self.cached(id, version, archive).await?;
         if version == BUILT_IN_VERSION {
-            let (pool, project) = (self.pool.clone(), id.project.clone());
+            let pool = self.pool.clone();
+            let project = id.project.clone();
             return Ok(Arc::new(FlagValidator { shape: validator, pool, project }));
         }
         Ok(validator)
@@ -215,7 +218,8 @@ impl Validator for CachedValidator {
     }
 
     async fn secret_pointers(&self, document: &Content) -> Result<Vec<String>, CheckFault> {
-        let (compiled, document) = (self.compiled.clone(), document.clone());
+        let compiled = self.compiled.clone();
+        let document = document.clone();
         let search = move |_: &AtomicBool| {
             let value = exact_json::parse(document.as_str()).ok_or(CheckFault::Failed)?;
             crate::secrets::pointers(&compiled.program, &value)
@@ -260,9 +264,12 @@ impl CachedValidator {
         archive: &Arc<dyn Archive>,
         documents: Vec<(ConfigId, Version)>,
     ) -> Result<Vec<Option<Vec<Violation>>>, CheckFault> {
-        let (documents, mut found) = (Arc::new(documents), Vec::new());
+        let documents = Arc::new(documents);
+        let mut found = Vec::new();
         while found.len() < documents.len() {
-            let (compiled, archive, from) = (self.compiled.clone(), archive.clone(), found.len());
+            let compiled = self.compiled.clone();
+            let archive = archive.clone();
+            let from = found.len();
             let documents = documents.clone();
             let work = move |cancelled: &AtomicBool| {
                 survey_turn(&compiled, &*archive, &documents[from..], cancelled)
@@ -280,7 +287,9 @@ fn survey_turn(
     documents: &[(ConfigId, Version)],
     cancelled: &AtomicBool,
 ) -> Result<Vec<Option<Vec<Violation>>>, CheckFault> {
-    let (mut found, mut steps, mut bytes) = (Vec::new(), 0, 0);
+    let mut found = Vec::new();
+    let mut steps = 0;
+    let mut bytes = 0;
     for (id, version) in documents.iter().take(TURN_DOCUMENTS) {
         let content = archive.config_revision(id, *version)?.and_then(|revision| revision.content);
         bytes += content.as_ref().map_or(0, |content| content.as_str().len());

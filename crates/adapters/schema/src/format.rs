@@ -48,8 +48,8 @@ pub(crate) fn content(members: &[(Box<str>, Json)], dialect: Dialect) -> Option<
         return None;
     }
     let known = |keyword: &str, value: &str| member(members, keyword).and_then(Json::as_str) == Some(value);
-    let (encoding, media) =
-        (known("contentEncoding", "base64"), known("contentMediaType", "application/json"));
+    let encoding = known("contentEncoding", "base64");
+    let media = known("contentMediaType", "application/json");
     let (schema, keyword) = match (encoding, media) {
         (false, false) => return None,
         (true, false) => (json!({ "contentEncoding": "base64" }), "contentEncoding"),

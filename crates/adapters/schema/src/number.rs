@@ -89,12 +89,14 @@ impl Number {
     /// Whether the value is a multiple of `divisor`, which must not be zero.
     pub(crate) fn is_multiple_of(&self, divisor: &Self) -> bool {
         let common = self.exponent.min(divisor.exponent);
-        let (value, divisor) = (self.scaled(common), divisor.scaled(common));
+        let value = self.scaled(common);
+        let divisor = divisor.scaled(common);
         if let (Ok(value), Ok(divisor)) = (value.parse::<u128>(), divisor.parse::<u128>()) {
             return divisor != 0 && value % divisor == 0;
         }
         let big = |text: &str| BigUint::parse_bytes(text.as_bytes(), 10).unwrap_or_default();
-        let (value, divisor) = (big(&value), big(&divisor));
+        let value = big(&value);
+        let divisor = big(&divisor);
         divisor != BigUint::default() && value % divisor == BigUint::default()
     }
 
@@ -104,7 +106,8 @@ impl Number {
         let length = |number: &Self| {
             number.digits.len() as u64 + u64::try_from(number.exponent - common).unwrap_or_default()
         };
-        let (value, divisor) = (length(self), length(divisor));
+        let value = length(self);
+        let divisor = length(divisor);
         1 + (value * value.max(divisor)) / 1000
     }
 

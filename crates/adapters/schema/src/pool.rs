@@ -132,7 +132,8 @@ impl Pool {
             queues.turns.push_back(project.clone());
         }
         while queues.threads < self.threads {
-            let (shared, most) = (self.shared.clone(), self.threads - 1);
+            let shared = self.shared.clone();
+            let most = self.threads - 1;
             let thread = std::thread::Builder::new().name("schema".to_owned()).stack_size(STACK_BYTES);
             if thread.spawn(move || shared.work(most)).is_err() {
                 break;
@@ -248,7 +249,8 @@ mod tests {
             let pool = Arc::new(Pool::new());
             let mut held = Vec::new();
             for _ in 0..PROJECT_WAITING_MAX {
-                let (shared, (keep, until)) = (pool.clone(), mpsc::sync_channel(1));
+                let shared = pool.clone();
+                let (keep, until) = mpsc::sync_channel(1);
                 let task = tokio::spawn(async move { shared.run(&project("a"), blocked(until)).await });
                 held.push((keep, task));
             }
@@ -266,7 +268,8 @@ mod tests {
             let full = async {
                 // Threads take some jobs out of the queue, so keep adding jobs until it is full.
                 while pool.shared.lock().total < PROJECT_WAITING_MAX {
-                    let (shared, (keep, until)) = (pool.clone(), mpsc::sync_channel(1));
+                    let shared = pool.clone();
+                    let (keep, until) = mpsc::sync_channel(1);
                     let task = tokio::spawn(async move { shared.run(&project("a"), blocked(until)).await });
                     held.push((keep, task));
                     tokio::time::sleep(Duration::from_millis(1)).await;

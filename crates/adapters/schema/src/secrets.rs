@@ -62,7 +62,8 @@ impl<'a> SecretSearch<'a> {
 
     /// The checks of these schemas and of all that they apply to the same value, and whether one of them has the mark.
     fn checks(&mut self, mut open: Vec<usize>) -> Option<(Vec<&'a KeywordCheck>, bool)> {
-        let (mut checks, mut seen) = (Vec::new(), BTreeSet::new());
+        let mut checks = Vec::new();
+        let mut seen = BTreeSet::new();
         while let Some(at) = open.pop() {
             self.spend(1)?;
             let schema = &self.program.nodes[at];
@@ -86,12 +87,14 @@ impl<'a> SecretSearch<'a> {
     }
 
     fn of_member(&mut self, checks: &[&KeywordCheck], name: &str) -> Option<Vec<usize>> {
-        let (mut schemas, mut unevaluated) = (Vec::new(), Vec::new());
+        let mut schemas = Vec::new();
+        let mut unevaluated = Vec::new();
         for check in checks {
             if let KeywordCheck::UnevaluatedMembers(schema) = check {
                 unevaluated.push(*schema);
             }
-            let (KeywordCheck::Members(rules), before) = (check, schemas.len()) else { continue };
+            let KeywordCheck::Members(rules) = check else { continue };
+            let before = schemas.len();
             schemas.extend(rules.named.get(name));
             for (pattern, schema) in &rules.matching {
                 let mut charge = |steps| self.spend(usize::try_from(steps).unwrap_or(usize::MAX)).is_some();

@@ -292,7 +292,8 @@ impl JsonReader<'_> {
 
     fn string(&mut self) -> Result<Box<str>, JsonFault> {
         self.peek();
-        let (from, bytes) = (self.at, self.text.as_bytes());
+        let from = self.at;
+        let bytes = self.text.as_bytes();
         let mut at = from + 1;
         while let Some(byte) = bytes.get(at).filter(|byte| **byte != b'"') {
             at += if *byte == b'\\' { 2 } else { 1 };

@@ -122,7 +122,8 @@ fn contains_schema(schemas: &SubSchemas<'_>, pointer: &str) -> bool {
 }
 
 fn warning(pointer: String, name: &str, cause: NoEffect, dialect: Dialect) -> SchemaWarning {
-    let (keyword, draft) = (cut(&name), draft_name(dialect));
+    let keyword = cut(&name);
+    let draft = draft_name(dialect);
     let own = || keywords::all(dialect).filter(|(_, has)| *has).map(|(keyword, _)| keyword);
     let (text, suggestion) = match cause {
         NoEffect::Unknown => {

@@ -100,7 +100,9 @@ mod tests {
     fn malformed_secrets_are_refused() {
         let secret = ApiKeyMint.mint().secret;
         let swapped = secret.replacen("gdn_sk_", "gdn_pat_", 1);
-        let (longer, shorter, padded) = (format!("{secret}0"), &secret[..42], format!(" {secret}"));
+        let longer = format!("{secret}0");
+        let shorter = &secret[..42];
+        let padded = format!(" {secret}");
         for text in ["", "gdn_sk_", "gdn_xx_", &swapped, &longer, shorter, &padded, "é", "gdn_sk_é"] {
             assert_eq!(ApiKeyMint.digest(text), None, "{text:?}");
         }

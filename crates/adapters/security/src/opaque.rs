@@ -125,7 +125,8 @@ mod tests {
 
     #[test]
     fn the_successor_is_deterministic_and_needs_the_key() {
-        let (mint, other) = (mint(), mint());
+        let other = mint();
+        let mint = mint();
         let first = mint.mint(Refresh);
         let next = mint.successor(first.secret.expose_secret()).expect("a successor");
         let again = mint.successor(first.secret.expose_secret()).expect("a successor");

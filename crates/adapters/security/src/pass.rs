@@ -111,7 +111,8 @@ impl PassMint for ClusterPassMint {
 
     fn open(&self, token: &str) -> Option<Pass> {
         let (content, tag) = token.strip_prefix(PASS_PREFIX)?.split_once('.')?;
-        let (content, tag) = (URL_SAFE_NO_PAD.decode(content).ok()?, URL_SAFE_NO_PAD.decode(tag).ok()?);
+        let content = URL_SAFE_NO_PAD.decode(content).ok()?;
+        let tag = URL_SAFE_NO_PAD.decode(tag).ok()?;
         self.keys.newest_first().find(|key| hmac::verify(&key.passes, &content, &tag).is_ok())?;
         let (expiry, subject) = std::str::from_utf8(&content).ok()?.split_once(' ')?;
         Pass::parse(subject, Timestamp(expiry.parse().ok()?))

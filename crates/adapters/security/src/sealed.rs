@@ -87,7 +87,8 @@ mod tests {
 
     #[test]
     fn sealed_texts_open_only_for_their_purpose_and_cluster() {
-        let (own, other) = (SealedTexts::new(secrets().cluster), SealedTexts::new(secrets().cluster));
+        let own = SealedTexts::new(secrets().cluster);
+        let other = SealedTexts::new(secrets().cluster);
         let sealed = own.seal(SealedFor::Challenge, "ann 7 é");
         let text = sealed.expose_secret();
         assert_eq!(own.open(SealedFor::Challenge, text).as_deref(), Some("ann 7 é"));

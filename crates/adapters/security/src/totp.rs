@@ -165,7 +165,8 @@ mod tests {
 
     #[test]
     fn older_keys_still_open_secrets() {
-        let (old, both) = (secrets_of(&["1"]), secrets_of(&["1", "2"]));
+        let old = secrets_of(&["1"]);
+        let both = secrets_of(&["1", "2"]);
         let sealed = SealedTotp::new(old.cluster, "Guardian").seal(&user("ann"), b"12345678901234567890");
         let totp = SealedTotp::new(both.cluster, "Guardian");
         assert!(totp.check(&user("ann"), &sealed, "287082", at(59)).is_some());

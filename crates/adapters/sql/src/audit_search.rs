@@ -96,7 +96,8 @@ pub(crate) async fn chain(database: &Database, from: u64, limit: u32) -> Result<
     let place = |number: &str, head: &str| {
         Ok::<_, SqlError>(ChainPosition { number: first.count(number)?, head: first.digest(head)? })
     };
-    let (pruned, end) = (place("pruned_number", "pruned_head")?, place("end_number", "end_head")?);
+    let pruned = place("pruned_number", "pruned_head")?;
+    let end = place("end_number", "end_head")?;
     let empty = first.get::<Option<i64>>("number")?.is_none();
     let records = if empty { Vec::new() } else { rows.iter().map(record).collect::<Result<_, _>>()? };
     Ok(ChainPage { pruned, end, records })

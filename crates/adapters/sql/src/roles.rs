@@ -163,7 +163,8 @@ impl RoleStore for Database {
         let guard = AdministratorCheck::before(&mut transaction).await?;
         let remove = "DELETE FROM bindings
                       WHERE subject_kind = $1 AND subject = $2 AND scope_kind = $3 AND scope = $4";
-        let ((subject_kind, name), (scope_kind, at)) = (subject_columns(subject), scope_columns(scope));
+        let (subject_kind, name) = subject_columns(subject);
+        let (scope_kind, at) = scope_columns(scope);
         if transaction.execute(remove, &values![subject_kind, name, scope_kind, at]).await? == 0 {
             return Ok(false);
         }

@@ -66,7 +66,8 @@ async fn still_holds(
 
 /// Stores the networks from which the user signed in, and evicts the least recently used networks.
 async fn remember_networks(transaction: &mut PooledConnection, new: &NewSession) -> Result<(), SqlError> {
-    let (user, at) = (new.session.user.as_str(), new.session.created_at);
+    let user = new.session.user.as_str();
+    let at = new.session.created_at;
     for network in &new.networks {
         let upsert = "INSERT INTO sign_in_networks (user_id, network, seen_at) VALUES ($1, $2, $3)
                       ON CONFLICT (user_id, network) DO UPDATE SET seen_at = excluded.seen_at";

@@ -104,7 +104,8 @@ const PENDING: &str =
 impl Database {
     async fn try_begin(&self, attempt: &ThrottledAttempt) -> Result<AttemptStart, IdentityError> {
         let mut transaction = Database::begin(self).await?;
-        let (mut refused, mut blocked) = (0, None::<(&str, i64)>);
+        let mut refused = 0;
+        let mut blocked = None::<(&str, i64)>;
         let keys = in_order(attempt);
         for (key, rule) in &keys {
             hold(&mut transaction, key, attempt.at).await?;

@@ -39,9 +39,12 @@ impl JobRunner {
         leadership: &Arc<dyn Leadership>,
         clock: &Arc<dyn Clock>,
     ) -> Self {
-        let (mut tasks, began) = (JoinSet::new(), Instant::now());
+        let mut tasks = JoinSet::new();
+        let began = Instant::now();
         for job in jobs {
-            let (plan, leadership, clock) = (job.plan(), leadership.clone(), clock.clone());
+            let plan = job.plan();
+            let leadership = leadership.clone();
+            let clock = clock.clone();
             let task = JobTask {
                 handle: board.add(plan.name),
                 job,
@@ -117,8 +120,12 @@ impl JobTask {
     }
 
     async fn run(&mut self) {
-        let (time, began) = (self.time(), Instant::now());
-        self.handle.update(|status| (status.phase, status.next_run_at) = (JobPhase::Running, None));
+        let time = self.time();
+        let began = Instant::now();
+        self.handle.update(|status| {
+            status.phase = JobPhase::Running;
+            status.next_run_at = None;
+        });
         let ended = AssertUnwindSafe(self.job.run(time, &self.handle)).catch_unwind().await;
         let result =
             ended.unwrap_or_else(|_| Err("the job panicked".into())).map_err(|error| with_causes(&*error));
@@ -134,7 +141,8 @@ impl JobTask {
                 self.warned = Some((error.clone(), Instant::now()));
             }
         }
-        let (has_failed, mut message) = (result.is_err(), result.unwrap_or_else(Some));
+        let has_failed = result.is_err();
+        let mut message = result.unwrap_or_else(Some);
         if let Some(text) = message.as_mut().filter(|text| text.len() > MESSAGE_BYTES_MAX) {
             text.replace_range(text.floor_char_boundary(MESSAGE_BYTES_MAX).., "…");
         }
@@ -208,7 +216,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_job_runs_on_the_leader_when_it_is_woken_or_due_and_survives_failures() {
-        let (board, term) = (JobBoard::default(), Arc::new(Term(AtomicU64::new(0))));
+        let board = JobBoard::default();
+        let term = Arc::new(Term(AtomicU64::new(0)));
         let _runner = JobRunner::start(
             vec![Box::new(Scripted(0))],
             &board,

@@ -73,9 +73,12 @@ mod tests {
 
     #[test]
     fn lines_stay_whole_and_in_order_and_few_wait() {
-        let (mut lines, mut output, mut all) = (CollectedLines(Vec::new()), Vec::new(), Vec::new());
+        let mut lines = CollectedLines(Vec::new());
+        let mut output = Vec::new();
+        let mut all = Vec::new();
         for number in 0..=200 {
-            let (line, may_wait) = (format!("{number:300}\n"), number % 50 != 0);
+            let line = format!("{number:300}\n");
+            let may_wait = number % 50 != 0;
             lines.add(line.as_bytes(), may_wait, &mut output).expect("a vector accepts all bytes");
             all.extend(line.bytes());
             assert!(all.starts_with(&output) && output.ends_with(b"\n"));

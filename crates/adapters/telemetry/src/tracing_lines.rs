@@ -195,7 +195,8 @@ mod tests {
     #[test]
     fn access_lines_are_those_of_the_general_formatter() {
         for format in [LogFormat::Json, LogFormat::Text] {
-            let (own, general) = (Lines::default(), Lines::default());
+            let own = Lines::default();
+            let general = Lines::default();
             let reference = fmt::layer().with_ansi(false).with_writer(Mutex::new(general.clone()));
             let reference = match format {
                 LogFormat::Json => reference.json().flatten_event(true).boxed(),

@@ -85,7 +85,8 @@ impl BackupCheck {
         schemas: &Arc<BackupSchemas>,
         documents: Vec<ConfigRevision>,
     ) -> Result<(), Error> {
-        let (mut alone, mut complete) = (Vec::new(), LayersByRoot::new());
+        let mut alone = Vec::new();
+        let mut complete = LayersByRoot::new();
         for document in documents {
             if state.is_layered(&document.id.environment_id()) {
                 complete.extend(self.complete(state, document));

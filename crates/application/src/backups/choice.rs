@@ -126,7 +126,8 @@ mod tests {
     fn head(id: Option<&str>, upgraded_at: Option<u64>) -> BackupHead {
         let id = id.map(|id| IncarnationId::parse(id).expect("an id"));
         let incarnation = id.map(|id| Incarnation { id, upgraded_at: upgraded_at.map(Revision) });
-        let (at, audit_head) = (Timestamp(0), Digest::default());
+        let at = Timestamp(0);
+        let audit_head = Digest::default();
         let end = LogPosition { index: 0, revision: Revision(0), time: at, audit_head, incarnation };
         BackupHead::Readable { at, end: Some(end) }
     }
@@ -141,7 +142,8 @@ mod tests {
 
     #[test]
     fn files_without_an_id_belong_only_to_a_cluster_that_was_upgraded_after_them() {
-        let (old, upgraded) = (head(None, None), head(Some(A), Some(9)));
+        let old = head(None, None);
+        let upgraded = head(Some(A), Some(9));
         check(&[("c-4.backup", &old), ("c-4-12.increment", &upgraded)], &[A]);
         check(&[("c-10.backup", &old), ("c-12.backup", &upgraded)], &[A, UNNAMED]);
         check(&[("c-4.backup", &old), ("c-12.backup", &head(Some(B), None))], &[B, UNNAMED]);
@@ -149,7 +151,8 @@ mod tests {
 
     #[test]
     fn another_key_does_not_hide_another_incarnation() {
-        let (locked, a) = (BackupHead::Encrypted(String::new()), head(Some(A), None));
+        let locked = BackupHead::Encrypted(String::new());
+        let a = head(Some(A), None);
         let named = format!("c.{B}-2.backup");
         check(&[("c-4.backup", &a), (&named, &locked)], &[A, B]);
         check(&[("c-4.backup", &locked), (&named, &head(Some(B), None))], &[B, UNKNOWN]);

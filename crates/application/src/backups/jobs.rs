@@ -27,7 +27,8 @@ impl ScheduledBackups {
 
     /// `None` also if the files are not read in this term.
     fn backup_due(&self, time: JobTime) -> Option<Duration> {
-        let (times, has_increments) = (&*self.schedule.times, !self.schedule.increment_every.is_zero());
+        let times = &*self.schedule.times;
+        let has_increments = !self.schedule.increment_every.is_zero();
         self.with(time, |progress| progress.backup_due(times, has_increments, time.now))?
     }
 }

@@ -30,7 +30,8 @@ impl OwnBackups {
     ) -> Result<Self, JobError> {
         let mut candidates = files.list().await?;
         candidates.retain(|name| name.ids().0 == cluster_id.as_str());
-        let (mut others, mut colliding) = (Vec::new(), None);
+        let mut others = Vec::new();
+        let mut colliding = None;
         for (name, head) in files.heads(&samples(&candidates)).await? {
             if !is_own(log, &name, &head)? {
                 let is_readable = matches!(head, BackupHead::Readable { .. });
@@ -40,7 +41,8 @@ impl OwnBackups {
                 others.push(name);
             }
         }
-        let (position, plain) = (log.position(), cluster_id.to_string());
+        let position = log.position();
+        let plain = cluster_id.to_string();
         let is_taken = others.iter().any(|name| name.cluster == plain);
         let stem = match position.incarnation.map(|own| format!("{plain}.{}", own.id)) {
             Some(stem) if is_taken || candidates.iter().any(|name| name.cluster == stem) => stem,

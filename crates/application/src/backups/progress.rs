@@ -56,14 +56,19 @@ impl BackupProgress {
     /// A backup begins at this position or later. Without a base, increments start here, so that there is no gap.
     pub(super) fn begin_backup(&mut self, position: LogPosition) {
         if !self.is_complete() {
-            (self.end, self.is_based, self.last) = (Some(position), false, None);
+            self.end = Some(position);
+            self.is_based = false;
+            self.last = None;
         }
     }
 
     /// A backup of the time `at` is written; `None` if it failed.
     pub(super) fn end_backup(&mut self, at: Option<Timestamp>) {
         match at {
-            Some(at) => (self.newest, self.is_based) = (at, true),
+            Some(at) => {
+                self.newest = at;
+                self.is_based = true;
+            }
             None if self.is_based => {}
             None => self.end = None,
         }
@@ -77,7 +82,8 @@ impl BackupProgress {
         last: Option<LastIncrement>,
     ) {
         if self.end.as_ref() == Some(from) {
-            (self.end, self.last) = (to, last);
+            self.end = to;
+            self.last = last;
         }
     }
 }
@@ -101,7 +107,8 @@ mod tests {
     }
 
     fn position(index: u64) -> LogPosition {
-        let (revision, audit_head) = (domain::Revision(index), domain::Digest::default());
+        let revision = domain::Revision(index);
+        let audit_head = domain::Digest::default();
         LogPosition { index, revision, time: Timestamp(0), audit_head, incarnation: None }
     }
 

@@ -108,7 +108,8 @@ impl ScheduledBackups {
                 None => position,
             };
             read.end = end.filter(|end| self.log.has_position(end).unwrap_or(false));
-            (read.newest, read.is_based) = (at, read.end.is_some());
+            read.newest = at;
+            read.is_based = read.end.is_some();
         }
         let progress = &mut self.known().0;
         // The other job may have read the files meanwhile.
@@ -207,7 +208,8 @@ impl ScheduledBackups {
                 }
             }
         };
-        let (files, revision) = (&self.schedule.files, increment.end.revision.0);
+        let files = &self.schedule.files;
+        let revision = increment.end.revision.0;
         let name = BackupName { cluster: stem, revision, after: Some(after.revision.0) };
         let bytes = files.write(&name, increment.content).await?;
         self.with(time, |progress| {
@@ -224,7 +226,8 @@ impl ScheduledBackups {
 
     /// Deletes all backups except the newest that are kept, and the increments that only the deleted backups need.
     async fn delete_oldest(&self) -> Result<(), JobError> {
-        let (own, files) = (self.list().await?, &self.schedule.files);
+        let own = self.list().await?;
+        let files = &self.schedule.files;
         self.log_others(&own);
         for name in superseded(&own.candidates, self.schedule.keep) {
             if let Some(head) = files.head(name).await?

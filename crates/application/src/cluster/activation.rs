@@ -37,7 +37,8 @@ impl UpgradeTime {
         self.since.take_if(|since| since.term != time.term || is_upgraded == Some(false));
         is_upgraded.filter(|is_upgraded| *is_upgraded)?;
         let since = self.since.get_or_insert_with(|| {
-            let (version, minutes) = (FORMAT_VERSION_MAX, self.soak.as_secs() / 60);
+            let version = FORMAT_VERSION_MAX;
+            let minutes = self.soak.as_secs() / 60;
             tracing::info!(version, minutes, "all members are upgraded: activation is scheduled");
             time
         });

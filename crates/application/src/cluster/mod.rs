@@ -154,7 +154,8 @@ impl Cluster {
 
     /// The state with the retention and the anchor of the audit chain.
     pub async fn audit_retention(&self, ctx: &RequestContext) -> Result<View, Error> {
-        let (permission, resource) = (Permission::ClusterRead, Resource::Platform);
+        let permission = Permission::ClusterRead;
+        let resource = Resource::Platform;
         self.replica.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await
     }
 
@@ -171,9 +172,11 @@ impl Cluster {
     /// Activates the newest format version that this release supports, and returns it. All members must respond and
     /// support that version. Changes nothing if that version is already active.
     pub async fn activate_version(&self, ctx: &RequestContext) -> Result<AtRevision<u32>, Error> {
-        let (permission, resource) = (Permission::ClusterWrite, Resource::Platform);
+        let permission = Permission::ClusterWrite;
+        let resource = Resource::Platform;
         let view = self.replica.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
-        let (version, mut revision) = (FORMAT_VERSION_MAX, view.state.revision());
+        let version = FORMAT_VERSION_MAX;
+        let mut revision = view.state.revision();
         if view.state.header().active_version < version {
             let members = self.members.status().await.members;
             members.iter().try_for_each(|member| supports(member, version)).map_err(Error::Member)?;
@@ -214,7 +217,8 @@ impl Cluster {
     /// Checks that the caller may operate this node. Works without a leader. Returns the view in which the permission
     /// was checked.
     pub async fn may_operate(&self, ctx: &RequestContext) -> Result<View, Error> {
-        let (permission, resource) = (Permission::ClusterWrite, Resource::Platform);
+        let permission = Permission::ClusterWrite;
+        let resource = Resource::Platform;
         self.replica.authorized_view(ctx, Freshness::STALE, permission, resource).await
     }
 
@@ -243,7 +247,8 @@ impl Cluster {
     }
 
     async fn may_write(&self, ctx: &RequestContext) -> Result<Revision, Error> {
-        let (permission, resource) = (Permission::ClusterWrite, Resource::Platform);
+        let permission = Permission::ClusterWrite;
+        let resource = Resource::Platform;
         let view = self.replica.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         Ok(view.state.revision())
     }

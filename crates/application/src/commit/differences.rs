@@ -17,9 +17,12 @@ pub(crate) async fn add_differences(ctx: &RequestContext, effects: &mut [Effect]
     let mut waiting: Vec<&mut Effect> = effects.iter_mut().filter(|one| is_comparable(one)).collect();
     // A few large documents must not use up the budget of many small ones.
     waiting.sort_by_key(|one| one.bytes());
-    let (mut compared, mut text, mut rest) = (0, 0, waiting.as_mut_slice());
+    let mut compared = 0;
+    let mut text = 0;
+    let mut rest = waiting.as_mut_slice();
     while !rest.is_empty() {
-        let (mut count, mut bytes) = (0, 0);
+        let mut count = 0;
+        let mut bytes = 0;
         while count < rest.len() && bytes < BATCH_BYTES {
             bytes += rest[count].bytes();
             count += 1;

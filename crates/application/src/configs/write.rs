@@ -176,7 +176,8 @@ impl Configs {
         {
             return self.answer_stored(ctx, request, changed).await;
         }
-        let (revision, Receipt::Config(config)) = (changed.revision, &changed.item) else {
+        let revision = changed.revision;
+        let Receipt::Config(config) = &changed.item else {
             return Err(Error::unexpected_receipt());
         };
         let created = match request.expected {

@@ -54,7 +54,8 @@ pub fn difference_between(
     first: ComparedDocument<'_>,
     second: ComparedDocument<'_>,
 ) -> Result<Difference, Error> {
-    let (from, to) = (read(first.content)?, read(second.content)?);
+    let from = read(first.content)?;
+    let to = read(second.content)?;
     let patch = match (&from, &to) {
         (Some(from), Some(to)) => changes(from, to, DOCUMENT_BYTES_MAX),
         (None, None) => Vec::new(),
@@ -72,7 +73,8 @@ fn masked<'a>(
     [(mut from, first), (mut to, second)]: [(Option<JsonNode<'a>>, Option<&Content>); 2],
 ) -> (Option<JsonNode<'a>>, Option<JsonNode<'a>>) {
     let [secret, changed, hidden] = MASKS;
-    let (before, after) = (first.map_or(&[][..], Content::secrets), second.map_or(&[][..], Content::secrets));
+    let before = first.map_or(&[][..], Content::secrets);
+    let after = second.map_or(&[][..], Content::secrets);
     if let Some(to) = &mut to {
         for place in after {
             let text = |document: &JsonNode<'_>| document.place(&place.pointer).ok().map(JsonNode::text);

@@ -168,7 +168,11 @@ pub(crate) async fn list_at(
 ) -> Result<Page<ConfigRevision, ConfigKey>, Error> {
     require_unpurged(view, environment, instant)?;
     let matching = candidates(view, environment, list, page.after.as_ref(), instant, cost.reads_max);
-    let (mut items, mut size, mut bytes, mut reads, mut cut) = (Vec::new(), page.size, 0, 0, None);
+    let mut items = Vec::new();
+    let mut size = page.size;
+    let mut bytes = 0;
+    let mut reads = 0;
+    let mut cut = None;
     let count = matching.len();
     for (n, (id, version, revision)) in matching.into_iter().enumerate() {
         if items.len() > size {
@@ -213,7 +217,8 @@ pub(crate) fn candidates(
     max: usize,
 ) -> Vec<(ConfigId, Version, Revision)> {
     let later = |changed: Revision| instant.time.is_some() || changed > instant.revision;
-    let (live, gone) = (|changed| !list.deleted || later(changed), |changed| list.deleted || later(changed));
+    let live = |changed| !list.deleted || later(changed);
+    let gone = |changed| list.deleted || later(changed);
     // Skip live configs when listing the deleted configs at the newest revision.
     let live_wanted = !list.deleted || later(view.state.revision());
     let mut found = Vec::new();
@@ -312,12 +317,15 @@ async fn version_at(
     }
     // `low` is at or before the instant (0 is before the first version), `high` is after it.
     let oldest = view.state.oldest_retained(id).max(Version(1));
-    let (mut low, mut high, mut current) = (gaps.rank(oldest.0 - 1), newest, None);
+    let mut low = gaps.rank(oldest.0 - 1);
+    let mut high = newest;
+    let mut current = None;
     while high - low > 1 {
         let middle = low + (high - low) / 2;
         let found = read(middle).await?;
         if found.as_ref().is_none_or(|found| instant.covers(found)) {
-            (low, current) = (middle, found);
+            low = middle;
+            current = found;
         } else {
             high = middle;
         }
@@ -366,7 +374,8 @@ fn merge<'a>(
     left: impl Iterator<Item = ConfigEntry<'a>>,
     right: impl Iterator<Item = ConfigEntry<'a>>,
 ) -> impl Iterator<Item = ConfigEntry<'a>> {
-    let (mut left, mut right) = (left.peekable(), right.peekable());
+    let mut left = left.peekable();
+    let mut right = right.peekable();
     std::iter::from_fn(move || match (left.peek(), right.peek()) {
         (Some(l), Some(r)) if l.0 > r.0 => right.next(),
         (None, _) => right.next(),

@@ -68,7 +68,8 @@ impl ProjectReading<'_> {
         let prefixes = self.narrowed(Permission::DocumentRead, &environment, prefix)?;
         self.enter(&environment)?;
         let chain = self.view.state.chain(&environment);
-        let (mut keys, mut deleted) = (BTreeSet::new(), Revision::default());
+        let mut keys = BTreeSet::new();
+        let mut deleted = Revision::default();
         for prefix in &prefixes {
             keys.extend(self.live_keys(&chain, prefix)?);
             deleted = deleted.max(self.last_deletion(&chain, prefix));
@@ -86,7 +87,8 @@ impl ProjectReading<'_> {
             found => found.unwrap_or_default(),
         };
         self.enter(&environment)?;
-        let (state, mut keys) = (&self.view.state, BTreeSet::new());
+        let state = &self.view.state;
+        let mut keys = BTreeSet::new();
         let chain = state.chain(&environment);
         for prefix in &readable {
             keys.extend(self.live_keys(&chain, prefix)?);

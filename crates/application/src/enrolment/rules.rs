@@ -124,7 +124,9 @@ impl Enrolments {
         let minted = self.ports.mint.join_token();
         let CreateApiKey { project, name, permissions, environments, key_prefixes, expires_at, networks } =
             key;
-        let (id, hash, prefix) = (self.replica.env.ids.api_key_id(), minted.hash, String::new());
+        let id = self.replica.env.ids.api_key_id();
+        let hash = minted.hash;
+        let prefix = String::new();
         let key = Box::new(NewApiKey {
             id,
             name,

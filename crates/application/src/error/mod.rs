@@ -29,7 +29,8 @@ fn counted(count: u64, one: &str, several: &str) -> String {
 
 /// A remark on the limit of a transaction, if a newer format version has a higher one.
 fn until_activation(max: usize) -> String {
-    let (most, version) = (domain::limits::TRANSACTION_OPERATIONS_MAX, domain::LARGE_TRANSACTIONS_VERSION);
+    let most = domain::limits::TRANSACTION_OPERATIONS_MAX;
+    let version = domain::LARGE_TRANSACTIONS_VERSION;
     if max < most { format!(" ({most} once format version {version} is active)") } else { String::new() }
 }
 

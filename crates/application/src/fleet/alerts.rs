@@ -71,7 +71,8 @@ impl FleetAlertJob {
         now: Duration,
     ) -> [Vec<InstanceName>; 4] {
         let [mut rejecting, mut lost, mut lagging] = [const { Vec::new() }; 3];
-        let (mut judge, mut behind) = (InstanceJudge::new(state, environment), MissedChanges::new());
+        let mut judge = InstanceJudge::new(state, environment);
+        let mut behind = MissedChanges::new();
         let before = self.memory.behind.remove(environment).unwrap_or_default();
         let mut has_restarts = false;
         for one in self.fleet.table().instances(state, environment).into_iter().filter(|one| !one.has_left) {
@@ -117,9 +118,11 @@ impl FleetAlertJob {
         let certain =
             [heard_all, self.memory.began + LOST_AFTER, self.memory.began + LAGGING_AFTER, saw_restarts];
         let mut seen = self.memory.seen.remove(environment).unwrap_or_default();
-        let (mut commands, mut is_alerted) = (Vec::new(), false);
+        let mut commands = Vec::new();
+        let mut is_alerted = false;
         for (at, names) in self.causes(state, environment, now).iter().enumerate() {
-            let (kind, is_open) = (KINDS[at], state.unresolved_alert(environment, KINDS[at]).is_some());
+            let kind = KINDS[at];
+            let is_open = state.unresolved_alert(environment, KINDS[at]).is_some();
             let observe = |message| AlertCommand::Observe { environment: environment.clone(), kind, message };
             is_alerted |= is_open || !names.is_empty();
             if !names.is_empty() {
@@ -194,7 +197,8 @@ impl Job for FleetAlertJob {
             let mut commands: Vec<_> =
                 environments.iter().flat_map(|id| self.observe(&state, id, time.uptime)).collect();
             commands.retain(|_| !state.header().read_only);
-            let (count, mut failure) = (commands.len(), None);
+            let count = commands.len();
+            let mut failure = None;
             for command in commands {
                 let system = replica.system_context();
                 // One project that fails must not hold up the others.

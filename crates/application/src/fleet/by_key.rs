@@ -32,7 +32,8 @@ pub struct KeyRejection {
 
 impl InstancesByKey {
     pub(super) fn count(reports: &[Arc<InstanceReport>]) -> Self {
-        let (mut keys, mut prefixes) = (BTreeMap::<&ConfigKey, u64>::new(), BTreeMap::<String, u64>::new());
+        let mut keys = BTreeMap::<&ConfigKey, u64>::new();
+        let mut prefixes = BTreeMap::<String, u64>::new();
         let mut rejections = BTreeMap::new();
         for report in reports {
             let mut ranges = report.reads.ranges();

@@ -175,7 +175,8 @@ impl Fleet {
         config: Option<&ConfigId>,
         freshness: Freshness,
     ) -> Result<View, Error> {
-        let (view, now) = (self.replica.view(freshness).await?, self.replica.now());
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
         let configs = config.map_or(Resource::Configs(environment, ""), Resource::Config);
         match ctx.require(&view, Permission::DocumentRead, configs, now) {
             Err(Error::Forbidden(_)) if config.is_none() => {
@@ -202,7 +203,8 @@ impl Fleet {
         all.sort_by(|a, b| {
             a.report.identity.name.cmp(&b.report.identity.name).then_with(|| position(a).cmp(&position(b)))
         });
-        let (mut judge, mut counts) = (InstanceJudge::new(state, environment), InstanceCounts::default());
+        let mut judge = InstanceJudge::new(state, environment);
+        let mut counts = InstanceCounts::default();
         let found = all.into_iter().filter_map(|instance| {
             let state = judge.state_of(&instance);
             counts.add(state);

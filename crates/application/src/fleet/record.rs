@@ -319,11 +319,13 @@ impl InstanceRecord {
 
     /// `None` without a report.
     pub(super) fn instance(&self, credential: &Actor, now: SteadyTime) -> Option<KnownInstance> {
-        let (mut restarted, mut restarts) = (None, self.earlier_restarts);
+        let mut restarted = None;
+        let mut restarts = self.earlier_restarts;
         for pair in self.boots.windows(2) {
             let since = now.since(pair[1].first.at);
             if since >= RESTART_CONFIRMED_AFTER && self.is_restart(&pair[0], &pair[1]) {
-                (restarted, restarts) = (Some(since), restarts.saturating_add(1));
+                restarted = Some(since);
+                restarts = restarts.saturating_add(1);
             }
         }
         let report = self.last.as_ref()?.report.clone();

@@ -127,7 +127,8 @@ impl FleetRows {
     }
 
     fn check(&self, key: &InstanceKey, record: &InstanceRecord, is_of_peer: bool) -> Result<(), FleetQuota> {
-        let (row, bytes) = (self.row(key), record.bytes());
+        let row = self.row(key);
+        let bytes = record.bytes();
         let more = row.map_or([1, bytes], |row| [0, bytes.saturating_sub(row.bytes)]);
         self.loads.exceeded(&key.0.project, &key.1.1, more, is_of_peer || row.is_some()).map_or(Ok(()), Err)
     }

@@ -118,7 +118,8 @@ impl<'a> InstanceJudge<'a> {
             return *known;
         }
         let Some(first) = ConfigKey::least_with(prefix) else { return Revision::default() };
-        let (from, mut changed) = (Bound::Included(&first), self.linked);
+        let from = Bound::Included(&first);
+        let mut changed = self.linked;
         let has_prefix = |(key, _): &(&ConfigKey, Revision)| key.as_str().starts_with(prefix);
         for id in &self.chain {
             let live = self.state.configs_from(id, from).map(|layer| (&layer.id.key, layer.revision));

@@ -59,7 +59,8 @@ impl Housekeeping {
             return Ok(0);
         }
         let now = self.replica.now();
-        let (mut plan, mut gone) = (PrunePlan::default(), 0);
+        let mut plan = PrunePlan::default();
+        let mut gone = 0;
         let projects: Vec<Project> = view.state.projects_after(None).cloned().collect();
         let total = projects.len() as u64;
         for (project, done) in projects.into_iter().zip(0..) {
@@ -180,7 +181,8 @@ impl PruneRule {
 
 /// The total document size of the versions from `from` (inclusive) to `to` (exclusive), in bytes.
 async fn documents(view: &View, id: &ConfigId, from: Version, to: Version) -> Result<u64, Error> {
-    let (mut before, mut bytes) = (to, 0);
+    let mut before = to;
+    let mut bytes = 0;
     while before > from {
         let wanted = usize::try_from(before.0 - from.0).unwrap_or(AGE_BATCH).min(AGE_BATCH);
         let batch = view.archive.config_history(id, Some(before), wanted)?;

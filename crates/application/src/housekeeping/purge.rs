@@ -52,7 +52,8 @@ impl Purges {
         ctx: &RequestContext,
         selection: &PurgeSelection,
     ) -> Result<WriteOutcome<PurgeReport>, Error> {
-        let (project, freshness) = (&selection.project, Freshness::LINEARIZABLE);
+        let project = &selection.project;
+        let freshness = Freshness::LINEARIZABLE;
         let resource = Resource::Project(project);
         let view = self.replica.authorized_view(ctx, freshness, Permission::ProjectWrite, resource).await?;
         for name in &selection.environments {
@@ -60,7 +61,8 @@ impl Purges {
         }
         let mut search = PurgeSearch::new(&view, selection);
         let configs = search.batch().await?;
-        let (more, kept) = (search.next_target().await?.is_some(), search.kept);
+        let more = search.next_target().await?.is_some();
+        let kept = search.kept;
         let changed = self.commit(ctx, project, configs).await?;
         changed.map(|purged| Ok(PurgeReport { purged, kept, more }))
     }
@@ -99,7 +101,8 @@ impl Purges {
             .filter(|one| one.suspension.is_none())
             .filter_map(|one| Some((one.name.clone(), one.purge_after_ms?)));
         let deleted = state.deleted_projects().map(|name| (name.clone(), DELETED_PROJECT_MS));
-        let (policies, now): (Vec<_>, _) = (chosen.chain(deleted).collect(), self.replica.now());
+        let policies: Vec<_> = chosen.chain(deleted).collect();
+        let now = self.replica.now();
         let mut purged = 0;
         for (project, after_ms) in policies {
             let command =
@@ -157,7 +160,8 @@ impl<'a> PurgeSearch<'a> {
 
     /// The next configs, as many as one command takes; empty at the end.
     async fn batch(&mut self) -> Result<Vec<PurgeTarget>, Error> {
-        let (mut configs, mut versions) = (Vec::new(), 0);
+        let mut configs = Vec::new();
+        let mut versions = 0;
         while configs.len() < PURGED_CONFIGS_MAX && versions < PRUNED_VERSIONS_MAX {
             let Some((target, history)) = self.next_target().await? else { break };
             configs.push(target);
@@ -185,7 +189,8 @@ impl<'a> PurgeSearch<'a> {
             } else if self.view.state.needs_tombstone(id) {
                 self.kept += 1;
             } else {
-                let (environment, key) = (id.environment.clone(), id.key.clone());
+                let environment = id.environment.clone();
+                let key = id.key.clone();
                 let target =
                     PurgeTarget { environment, key, version: tombstone.version, deleted_at: deletion.at };
                 return Ok(Some((target, tombstone.history().versions)));

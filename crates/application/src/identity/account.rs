@@ -111,7 +111,8 @@ impl Account {
     /// Changes the caller's password and ends all other sessions. The current session must then refresh its tokens.
     pub async fn change_password(&self, ctx: &RequestContext, request: ChangePassword) -> Result<(), Error> {
         let user = self.callers.require_enrolled_user(ctx).await?;
-        let (action, field) = (AuditAction::UserPassword, "current_password");
+        let action = AuditAction::UserPassword;
+        let field = "current_password";
         let current =
             self.reauthentication.verify_password(ctx, &user, action, field, &request.current).await?;
         let set = SetPassword {

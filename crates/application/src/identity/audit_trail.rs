@@ -26,7 +26,8 @@ pub(super) struct AuditedAction {
 impl AuditedAction {
     #[expect(clippy::needless_pass_by_value, reason = "accepts both owned and borrowed names")]
     pub(super) fn done(action: AuditAction, resource: impl ToString) -> Self {
-        let (resource, outcome) = (resource.to_string(), AuditOutcome::Success);
+        let resource = resource.to_string();
+        let outcome = AuditOutcome::Success;
         Self { action, resource, project: None, outcome, detail: Vec::new() }
     }
 

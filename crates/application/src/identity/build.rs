@@ -275,7 +275,8 @@ impl Identity {
     pub fn new(node: &Ports, ports: IdentityPorts, rules: IdentityRules) -> Box<Self> {
         let build = Parts::new(node, ports, rules);
         let steps = build.steps();
-        let (callers, changes) = (&build.callers, &build.changes);
+        let callers = &build.callers;
+        let changes = &build.changes;
         Box::new(Self {
             sign_in: build.sign_in(steps.clone()),
             external: build.external(steps),

@@ -113,7 +113,8 @@ fn missing(anchor: &AuditAnchor, pruned: ChainPosition) -> Option<u64> {
 
 /// Whether the start and the end of the log agree with the anchor.
 pub(super) fn holds(anchor: &AuditAnchor, page: &ChainPage) -> bool {
-    let (cut, end) = (missing(anchor, page.pruned), page.end);
+    let cut = missing(anchor, page.pruned);
+    let end = page.end;
     cut.is_none() && (end == anchor.end || end.number > anchor.end.number)
 }
 

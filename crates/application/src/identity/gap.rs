@@ -32,7 +32,8 @@ debug_by_name!(AuditGaps);
 impl AuditGaps {
     /// The record of the revisions after `from`, up to the anchor.
     pub(super) fn record(&self, from: Revision, anchor: ChainAnchor) -> NewAuditRecord {
-        let (first, last) = (from.next(), anchor.revision);
+        let first = from.next();
+        let last = anchor.revision;
         let detail =
             serde_json::json!({ "digest": anchor.head, "from_revision": first, "to_revision": last });
         NewAuditRecord {
@@ -72,7 +73,9 @@ impl AuditGaps {
 
     /// The environments to which roles in a project are limited.
     async fn named_environments(&self, project: &ProjectName) -> Result<BTreeSet<EnvironmentName>, Error> {
-        let (scope, mut names, mut after) = (RoleScope::Project(project.clone()), BTreeSet::new(), None);
+        let scope = RoleScope::Project(project.clone());
+        let mut names = BTreeSet::new();
+        let mut after = None;
         loop {
             let page = self.roles.members(&scope, after.as_ref(), BINDINGS_BATCH).await?;
             let Some(last) = page.last() else { return Ok(names) };

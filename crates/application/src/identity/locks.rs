@@ -145,7 +145,8 @@ impl UserLocks {
     /// Notices a database that has lost audit records, even if it has all changes of rights.
     async fn compare_anchor(&self, view: &View) -> Result<(), Error> {
         let Some(anchor) = view.state.header().audit_anchor else { return Ok(()) };
-        let (record, now) = (anchor.end.number, self.replica.now());
+        let record = anchor.end.number;
+        let now = self.replica.now();
         if has_record(&*self.audit.log, anchor.end).await?
             || !self.store.note_lost_record(record, now).await?
         {

@@ -61,7 +61,8 @@ impl Members {
     pub async fn put(&self, ctx: &RequestContext, request: PutMember) -> Result<RoleBinding, Error> {
         let PutMember { scope, subject, role, environments, key_prefixes } = request;
         let caller = self.checks.require_grant_rights(ctx, &scope).await?;
-        let (environments_limit, prefixes_limit) = (environments.as_ref(), key_prefixes.as_ref());
+        let environments_limit = environments.as_ref();
+        let prefixes_limit = key_prefixes.as_ref();
         self.checks.check_may_grant(&caller, &role, &scope, environments_limit, prefixes_limit).await?;
         if let Some(present) = self.checks.member(&scope, &subject).await? {
             self.checks.check_holds_binding(&caller, &present.binding).await?;
@@ -69,7 +70,8 @@ impl Members {
         if let RoleScope::Project(project) = &scope {
             self.projector.wait_for_projection(&caller, project, environments.as_ref()).await?;
         }
-        let (granted_by, granted_at) = (ctx.actor.clone(), self.checks.callers.now());
+        let granted_by = ctx.actor.clone();
+        let granted_at = self.checks.callers.now();
         let binding =
             RoleBinding { subject, role, scope, environments, key_prefixes, granted_by, granted_at };
         self.checks.roles.bind(&binding).await?;

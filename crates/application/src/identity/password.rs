@@ -66,7 +66,8 @@ impl Passwords {
         let owner = PasswordOwner { email: &email, name: &name, has_factor: false };
         self.check_new_password(password, "password", &owner)?;
         let password = Some(self.hasher.hash(password).await?);
-        let (id, at) = (self.env.ids.user_id(), self.env.clock.now());
+        let id = self.env.ids.user_id();
+        let at = self.env.clock.now();
         Ok(NewUser { id, email, name, password, identity: None, second_factor_required: false, at })
     }
 

@@ -83,7 +83,8 @@ impl Projector {
         }
         let entries = view.archive.audit_entries(from, PROJECTION_BATCH_MAX)?;
         let Some(through) = entries.last().map(|entry| entry.revision) else { return Ok(false) };
-        let (mut records, mut before) = (Vec::new(), from);
+        let mut records = Vec::new();
+        let mut before = from;
         let gaps = &view.state.header().gaps;
         for entry in &entries {
             if entry.revision.0 != gaps.after(before.0 + 1, 0) {
@@ -198,7 +199,8 @@ fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
             Some(Value::String(text)) => text,
             _ => String::new(),
         };
-        let (action, resource) = (text("action"), text("resource"));
+        let action = text("action");
+        let resource = text("resource");
         if let Some(message) = record.message.clone().filter(|_| !change.contains_key("message")) {
             change.insert("message".to_owned(), Value::String(message));
         }

@@ -81,7 +81,8 @@ fn effective_grants(grants: Vec<Grant>) -> Vec<Grant> {
 /// the same project, because no other grant can cover it. Grants beyond the limit are not examined.
 fn effective_grants_by(mut grants: Vec<Grant>, mut covers: impl FnMut(&Grant, &Grant) -> bool) -> Vec<Grant> {
     grants.sort_by(|a, b| (&a.project, &a.role).cmp(&(&b.project, &b.role)));
-    let (mut result, mut of_platform): (Vec<Grant>, usize) = (Vec::new(), 0);
+    let mut result: Vec<Grant> = Vec::new();
+    let mut of_platform: usize = 0;
     let mut seen = 0;
     for of_project in grants.chunk_by(|a, b| a.project == b.project) {
         if result.len() >= GRANTS_MAX {

@@ -94,7 +94,8 @@ impl RoleChecks {
     ) -> Result<(), Error> {
         let permissions = self.permissions(&binding.role).await?;
         let project = project_of(&binding.scope);
-        let (environments, key_prefixes) = (binding.environments.as_ref(), binding.key_prefixes.as_ref());
+        let environments = binding.environments.as_ref();
+        let key_prefixes = binding.key_prefixes.as_ref();
         self.callers.check_holds(caller, &permissions, Scope { project, environments, key_prefixes })
     }
 
@@ -130,7 +131,8 @@ impl RoleChecks {
 
     /// All role bindings in exactly this scope.
     pub(super) async fn bindings(&self, scope: &RoleScope) -> Result<Vec<RoleBinding>, Error> {
-        let (mut all, mut after) = (Vec::new(), None);
+        let mut all = Vec::new();
+        let mut after = None;
         loop {
             let page = self.roles.members(scope, after.as_ref(), PAGE).await?;
             let more = page.len() == PAGE as usize;

@@ -60,7 +60,8 @@ impl Factors {
     ) -> Result<String, Error> {
         refuse_dry_run(ctx)?;
         let (id, _) = self.callers.require_user(ctx).await?;
-        let (user, party) = (self.callers.user(&id).await?, self.relying_party()?);
+        let user = self.callers.user(&id).await?;
+        let party = self.relying_party()?;
         self.prove(ctx, &user, AuditAction::FactorKeyAdd, password).await?;
         let keys = self.checks.keys.list(&id).await?;
         if keys.len() >= KEYS_MAX {

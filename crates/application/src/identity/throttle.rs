@@ -79,7 +79,8 @@ const WINDOWS_MS: [i64; 8] = [
 pub(super) const WINDOW_LONGEST_MS: i64 = longest(&WINDOWS_MS);
 
 const fn longest(spans: &[i64]) -> i64 {
-    let (mut longest, mut at) = (0, 0);
+    let mut longest = 0;
+    let mut at = 0;
     while at < spans.len() {
         if spans[at] > longest {
             longest = spans[at];

@@ -64,7 +64,8 @@ impl Users {
         let new = if let Some(password) = &password {
             self.passwords.new_user(email, name, password).await?
         } else {
-            let (id, at) = (self.callers.replica.env.ids.user_id(), self.callers.now());
+            let id = self.callers.replica.env.ids.user_id();
+            let at = self.callers.now();
             NewUser { id, email, name, password: None, identity: None, second_factor_required, at }
         };
         let user = self.store.create(&NewUser { second_factor_required, ..new }).await?;

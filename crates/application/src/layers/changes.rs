@@ -48,7 +48,8 @@ pub(crate) async fn layered_changes(
     merger: Merger<'_>,
 ) -> Result<Changes, Error> {
     let Some((layers, end)) = changed_layers(view, wanted)? else { return Ok(Changes::Gone) };
-    let (mut changes, mut bytes) = (Vec::<ConfigChange>::new(), 0);
+    let mut changes = Vec::<ConfigChange>::new();
+    let mut bytes = 0;
     for (key, layer) in layers {
         yield_now().await;
         let config = match change(view, &key, &layer, merger).await {
@@ -80,7 +81,8 @@ pub(crate) async fn layered_changes(
 
 /// The changes to all layers in the chain, and the last revision that was read; `None` if some changes were pruned.
 fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(ChangedLayers, Revision)>, Error> {
-    let (mut found, mut end) = (ChangedLayers::new(), wanted.through);
+    let mut found = ChangedLayers::new();
+    let mut end = wanted.through;
     for environment in &view.state.chain(wanted.environment) {
         let mut after = wanted.after;
         while after < ChangePosition::end_of(end) {

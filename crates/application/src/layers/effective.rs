@@ -18,7 +18,8 @@ pub(super) struct LayerRevisions {
 /// The metadata of the effective document, without its content and its digest; `None` if there is no layer.
 pub(super) fn effective(id: &ConfigId, found: &LayerRevisions) -> Option<ResolvedConfig> {
     let LayerRevisions { layers, bound, revision } = found;
-    let (newest, first) = (layers.iter().max_by_key(|layer| layer.revision)?, layers.first()?);
+    let newest = layers.iter().max_by_key(|layer| layer.revision)?;
+    let first = layers.first()?;
     let own = (first.id.environment == id.environment).then_some(first.version);
     let bound = layers.iter().find(|layer| !layer.inherits_binding).or(bound.as_ref());
     let config = ConfigRevision {

@@ -60,7 +60,10 @@ pub(crate) async fn effective_history(
     page: &PageRequest<Revision>,
     merger: Merger<'_>,
 ) -> Result<Page<EffectiveChange, Revision>, Error> {
-    let (mut changes, mut reads, mut bytes, mut cut) = (Vec::new(), 0, 0, None);
+    let mut changes = Vec::new();
+    let mut reads = 0;
+    let mut bytes = 0;
+    let mut cut = None;
     let newest = page.after.map_or(view.state.revision(), before);
     let mut now = state_at(view, id, newest, merger, &mut reads).await?;
     while let Some((PastLayers { found, cause: Some(cause) }, config)) = now {

@@ -46,12 +46,17 @@ async fn list_layered(
 ) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
     let found = candidate_keys(view, environment, list, page.after.as_ref(), instant, cost.reads_max)?;
     let end = found.keys.last().cloned();
-    let (mut items, mut size, mut bytes, mut reads, mut cut) = (Vec::new(), page.size, 0, 0, None);
+    let mut items = Vec::new();
+    let mut size = page.size;
+    let mut bytes = 0;
+    let mut reads = 0;
+    let mut cut = None;
     for key in found.keys {
         if items.len() > size {
             break;
         }
-        let (project, name) = (environment.project.clone(), environment.name.clone());
+        let project = environment.project.clone();
+        let name = environment.name.clone();
         let id = ConfigId { project, environment: name, key: key.clone() };
         let config = past(view, &id, instant, list.with_content.then_some(merger), &mut reads).await?;
         if let Some(config) = config {
@@ -83,7 +88,8 @@ pub(crate) fn candidate_keys(
     instant: Instant,
     max: usize,
 ) -> Result<CandidateKeys, Error> {
-    let (mut keys, mut next) = (BTreeSet::new(), Some(environment.clone()));
+    let mut keys = BTreeSet::new();
+    let mut next = Some(environment.clone());
     let mut end: Option<ConfigKey> = None;
     while let Some(below) = next {
         history::require_unpurged(view, &below, instant)?;
@@ -108,7 +114,9 @@ pub(crate) fn fingerprint_layered(
     list: &ConfigList,
     size: usize,
 ) -> Digest {
-    let (chain, mut text, mut count) = (view.state.chain(environment), Vec::new(), 0);
+    let chain = view.state.chain(environment);
+    let mut text = Vec::new();
+    let mut count = 0;
     for range in list.filter.ranges() {
         let Some(from) = range.start(None) else { continue };
         for key in view.state.layer_keys(&chain, from.as_ref()).take_while(|key| range.covers(key)) {

@@ -50,7 +50,8 @@ impl Merger<'_> {
         if let Some(content) = self.cache.ready(layers) {
             return Ok(content);
         }
-        let (cache, own) = (self.cache.clone(), layers.to_vec());
+        let cache = self.cache.clone();
+        let own = layers.to_vec();
         // Another request may have merged the same layers while this one waited.
         let work =
             move || cache.ready(&own).map_or_else(|| (cache.merge(&own), true), |ready| (Ok(ready), false));

@@ -89,7 +89,9 @@ pub(super) async fn layers_at(
     instant: Instant,
     reads: &mut usize,
 ) -> Result<PastLayers, Error> {
-    let (mut past, mut at, mut decided) = (PastLayers::default(), id.clone(), false);
+    let mut past = PastLayers::default();
+    let mut at = id.clone();
+    let mut decided = false;
     for _ in 0..ENVIRONMENTS_PER_CHAIN_MAX {
         let layer = history::layer_at(view, &at, instant, reads).await?;
         if let Some(layer) = layer.as_ref().filter(|_| !decided) {

@@ -110,7 +110,8 @@ impl Overview {
         target: &ActionTarget,
         freshness: Freshness,
     ) -> Result<AtRevision<Vec<AllowedAction>>, Error> {
-        let (view, now) = (self.replica.view(freshness).await?, self.replica.now());
+        let view = self.replica.view(freshness).await?;
+        let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let (project, environment, config) = match target {
             ActionTarget::Platform => (None, None, None),
@@ -132,7 +133,8 @@ impl Overview {
                 (Extent::Platform, ..) | (_, None, ..) => (Resource::Platform, "the platform".to_owned()),
                 (_, Some(name), ..) => (Resource::Project(name), format!("the whole project {name}")),
             };
-            let (name, role) = (permission.as_str(), permission.least_role().as_str());
+            let name = permission.as_str();
+            let role = permission.least_role().as_str();
             let refusal = match ctx.require(&view, permission, resource, now) {
                 Ok(()) if is_change && view.state.header().read_only => {
                     Some("The cluster is read-only for maintenance.".to_owned())

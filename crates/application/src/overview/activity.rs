@@ -89,11 +89,13 @@ impl NewestChanges {
     async fn gather(&mut self, view: &View, source: &EnvironmentId, reach: &Reach) -> Result<(), Error> {
         let Some(filter) = reach.keys.clone() else { return Ok(()) };
         for link in view.state.environment(source).into_iter().flat_map(|one| &one.links) {
-            let (revision, environment) = (Reverse(link.revision), source.name.clone());
+            let revision = Reverse(link.revision);
+            let environment = source.name.clone();
             self.offer(ActivityPosition { revision, environment, key: None }, Version(0));
         }
         // At revision 0, every live and every deleted config is a candidate.
-        let (configs, start) = (ConfigList { filter, ..ConfigList::default() }, at(Revision(0)));
+        let configs = ConfigList { filter, ..ConfigList::default() };
+        let start = at(Revision(0));
         let mut last = None;
         loop {
             let batch = history::candidates(view, source, &configs, last.as_ref(), start, BATCH_CONFIGS);
@@ -155,7 +157,8 @@ impl Overview {
                 candidates.gather(&view, source, reach).await?;
             }
         }
-        let (mut items, mut last) = (Vec::new(), None);
+        let mut items = Vec::new();
+        let mut last = None;
         let mut is_over = false;
         for _ in 0..size {
             if is_over || items.len() == page.size {

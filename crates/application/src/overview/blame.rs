@@ -135,7 +135,8 @@ impl Overview {
         selection: &BlamedPart,
         blame: &mut Blame,
     ) -> Result<(), Error> {
-        let (mut after, mut bytes) = (None, 0);
+        let mut after = None;
+        let mut bytes = 0;
         for _ in 0..CHANGES_MAX / BATCH_CHANGES {
             let request = PageRequest { size: BATCH_CHANGES, after, at: None };
             let page = effective_history(view, id, &request, self.replica.merger(ctx)).await?;
@@ -153,12 +154,14 @@ impl Overview {
                     selection.document.as_str().len() + earlier.as_ref().map_or(0, |one| one.as_str().len());
                 let is_new =
                     |place: JsonPlace<'_>| place.other.is_none_or(|other| other.text() != place.value.text());
-                let (new, index) = (selection.map(ctx, earlier, is_new).await?, blame.changes.len());
+                let new = selection.map(ctx, earlier, is_new).await?;
+                let index = blame.changes.len();
                 let mut is_used = false;
                 for (value, _) in
                     blame.values.iter_mut().zip(new).filter(|(value, new)| *new && value.change.is_none())
                 {
-                    (value.change, is_used) = (Some(index), true);
+                    value.change = Some(index);
+                    is_used = true;
                 }
                 blame.changes.extend(is_used.then_some(change));
                 if bytes > COMPARED_BYTES_MAX || blame.values.iter().all(|value| value.change.is_some()) {

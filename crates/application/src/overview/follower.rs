@@ -97,7 +97,8 @@ impl ProjectFollower {
 
     /// The changes since the last call that the caller may see. Fails if the caller may no longer read the project.
     pub async fn poll(&mut self) -> Result<Option<ProjectChanges>, Error> {
-        let (view, now) = (self.replica.view(Freshness::STALE).await?, self.replica.now());
+        let view = self.replica.view(Freshness::STALE).await?;
+        let now = self.replica.now();
         require_reader(&self.ctx, &view, &self.project, now)?;
         let revision = view.state.revision();
         if revision <= self.revision {
@@ -114,7 +115,8 @@ impl ProjectFollower {
         }
         let mut configs = Vec::new();
         if view.state.environments(&self.project).any(|one| self.has_changed(&view, &one.id)) {
-            let (project, environments) = (self.project.clone(), BTreeSet::new());
+            let project = self.project.clone();
+            let environments = BTreeSet::new();
             let whole = ProjectPart { project, environments, prefix: String::new() };
             for Reach { id, keys } in whole.reaches(&self.ctx, &view, now)? {
                 let Some(filter) = keys else { continue };
@@ -124,7 +126,8 @@ impl ProjectFollower {
                 }
             }
         }
-        (self.revision, self.marks) = (revision, Some(present));
+        self.revision = revision;
+        self.marks = Some(present);
         Ok((!configs.is_empty() || !topics.is_empty()).then_some(ProjectChanges {
             revision,
             configs,
@@ -146,8 +149,9 @@ impl ProjectFollower {
         if is_relinked(view, id, self.revision) {
             return Ok(None);
         }
-        let (mut keys, after, through) =
-            (BTreeSet::new(), ChangePosition::end_of(self.revision), view.state.revision());
+        let mut keys = BTreeSet::new();
+        let after = ChangePosition::end_of(self.revision);
+        let through = view.state.revision();
         for environment in view.state.chain(id).iter().filter(|one| self.has_changed(view, one)) {
             match view.archive.config_changes(&ChangeQuery { environment, filter, after, through })? {
                 Changes::Retained { changes, up_to } if up_to == ChangePosition::end_of(through) => {

@@ -102,7 +102,8 @@ impl KeyWalk<'_> {
         for reach in &self.reaches {
             self.reads += 1;
             let config = if reach.covers(key) {
-                let (id, merger) = (reach.id.config(key), self.replica.merger(self.ctx));
+                let id = reach.id.config(key);
+                let merger = self.replica.merger(self.ctx);
                 past(&self.view, &id, self.instant, Some(merger), &mut self.reads).await?
             } else {
                 None

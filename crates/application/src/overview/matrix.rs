@@ -141,7 +141,8 @@ async fn cells(
     key: &ConfigKey,
     configs: &[Option<ResolvedConfig>],
 ) -> Result<Vec<MatrixCell>, Error> {
-    let (mut cells, mut variants) = (Vec::new(), Vec::<&Option<Content>>::new());
+    let mut cells = Vec::new();
+    let mut variants = Vec::<&Option<Content>>::new();
     for (reach, config) in walk.reaches.iter().zip(configs) {
         if !reach.covers(key) {
             cells.push(MatrixCell::empty(CellState::NoAccess));
@@ -161,7 +162,8 @@ async fn cells(
         if variant == variants.len() {
             variants.push(&config.content);
         }
-        let (layers, is_inherited) = (config.layers.as_deref().unwrap_or_default(), config.is_inherited());
+        let layers = config.layers.as_deref().unwrap_or_default();
+        let is_inherited = config.is_inherited();
         let shown = if !is_inherited && layers.len() > 1 {
             history::as_of(&walk.view, &id, walk.instant).await?.and_then(|layer| layer.content)
         } else {

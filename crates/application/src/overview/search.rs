@@ -45,7 +45,8 @@ impl Overview {
         page: PageRequest<ConfigKey>,
         freshness: Freshness,
     ) -> Result<Page<FoundConfig, ConfigKey>, Error> {
-        let (mut walk, text) = (self.walk(ctx, part, page, freshness).await?, text.to_lowercase());
+        let mut walk = self.walk(ctx, part, page, freshness).await?;
+        let text = text.to_lowercase();
         let mut items = Vec::new();
         while let Some(key) = walk.next(items.len())? {
             let key_matches = key.as_str().to_lowercase().contains(&text);
@@ -64,7 +65,8 @@ impl Overview {
                 let known = searched.iter().position(|(known, _)| *known == content);
                 let at = known.unwrap_or(searched.len());
                 if known.is_none() {
-                    let (document, wanted) = (content.clone(), text.clone());
+                    let document = content.clone();
+                    let wanted = text.clone();
                     let values =
                         compute(ctx, content.as_str().len(), move || matches(document.as_str(), &wanted));
                     searched.push((content, values.await?));
@@ -106,7 +108,8 @@ fn matches(document: &str, text: &str) -> Option<Vec<FoundValue>> {
             if found.len() <= MATCHES_MAX
                 && (contains(place.name) || place.scalars().any(|one| contains(&one)))
             {
-                let (pointer, preview) = (preview(place.pointer), preview(&place.value.text()));
+                let pointer = preview(place.pointer);
+                let preview = preview(&place.value.text());
                 found.push(FoundValue { environments: Vec::new(), pointer, preview });
             }
         });

@@ -154,7 +154,8 @@ impl Projects {
         let permission = Permission::EnvironmentWrite;
         let resource = Resource::Environment(id);
         let mut attempts = Attempts::linearizable(&self.writer, ctx);
-        let (mut checked, mut unbound): (Option<Revision>, Vec<ConfigId>) = (None, Vec::new());
+        let mut checked: Option<Revision> = None;
+        let mut unbound: Vec<ConfigId> = Vec::new();
         loop {
             let view = self.replica.authorized_view(ctx, attempts.start()?, permission, resource).await?;
             let since = checked.filter(|since| !is_reshaped(&view, &id.project, *since));

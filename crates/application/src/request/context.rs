@@ -172,7 +172,8 @@ impl RequestContext {
     ) -> Result<(), Error> {
         self.check_credential(view, now)?;
         let permission = if self.route.is_proposal() { permission.for_proposer() } else { permission };
-        let (needed, active) = (permission.format_version(), view.state.header().active_version);
+        let needed = permission.format_version();
+        let active = view.state.header().active_version;
         if needed > active {
             return Err(Error::VersionNotActive { needed, active });
         }
@@ -196,7 +197,8 @@ impl RequestContext {
             self.require(view, permission, Resource::Configs(environment, prefix), now)?;
         }
         for key in keys.keys() {
-            let (project, environment) = (environment.project.clone(), environment.name.clone());
+            let project = environment.project.clone();
+            let environment = environment.name.clone();
             let id = ConfigId { project, environment, key: key.clone() };
             self.require(view, permission, Resource::Config(&id), now)?;
         }

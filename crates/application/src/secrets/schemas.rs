@@ -27,7 +27,8 @@ pub(super) async fn marking(
     id: &ConfigId,
     bindings: &[Binding],
 ) -> Result<Vec<Arc<dyn Validator>>, Error> {
-    let (Some(seed), mut found) = (view.state.seed(&id.project), Vec::new()) else { return Ok(Vec::new()) };
+    let Some(seed) = view.state.seed(&id.project) else { return Ok(Vec::new()) };
+    let mut found = Vec::new();
     for binding in bindings {
         // The check of the write refuses an unknown schema.
         let Ok(Some(bound)) = view.state.effective_schema(id, Some(binding)) else { continue };

@@ -253,7 +253,8 @@ async fn check_changes(both: &Both<'_>) {
     let environment = id.environment_id();
     for skipped in [0, 1, made.len() - 1, made.len()] {
         let after = if skipped == 0 { begin } else { made[skipped - 1] };
-        let (mut after, mut found) = (ChangePosition::end_of(after), Vec::new());
+        let mut after = ChangePosition::end_of(after);
+        let mut found = Vec::new();
         while after < ChangePosition::end_of(through) {
             let filter = &KeyFilter::prefix("key");
             let wanted = ChangeQuery { environment: &environment, filter, after, through };

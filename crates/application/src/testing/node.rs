@@ -194,7 +194,8 @@ impl StateReader for SingleNode {
             Consistency::LinearizableOrStale => !led,
         };
         let state = inner.stale.as_ref().filter(|_| may_lag).unwrap_or(&inner.state);
-        let (at, wanted) = (state.revision(), freshness.min_revision.unwrap_or_default());
+        let at = state.revision();
+        let wanted = freshness.min_revision.unwrap_or_default();
         if at < wanted {
             return Err(ConsensusError::Behind { at, wanted });
         }

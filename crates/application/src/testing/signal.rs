@@ -64,7 +64,8 @@ impl ChangeSignal for Follower {
     }
 
     async fn changed(&mut self) -> bool {
-        let (bell, heard) = (&self.bell, &mut self.heard);
+        let bell = &self.bell;
+        let heard = &mut self.heard;
         std::future::poll_fn(|context| {
             let mut rings = bell.rings();
             if rings.silent {

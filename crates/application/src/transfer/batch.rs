@@ -27,7 +27,8 @@ struct Write {
 impl Import {
     /// Executes the changes in order, until one fails.
     pub(super) async fn execute(&mut self, planned: Vec<PlannedRecord>) {
-        let (mut batch, mut bytes) = (Vec::new(), 0);
+        let mut batch = Vec::new();
+        let mut bytes = 0;
         for PlannedRecord { line, action } in planned {
             if self.report.has_failures() {
                 return;
@@ -158,7 +159,8 @@ impl Import {
                 None => None,
                 Some((_, ResolvedBinding::Registered(binding))) => Some(binding),
                 Some((binding, ResolvedBinding::Planned(_) | ResolvedBinding::Unknown)) => {
-                    let (id, version) = (id.schema_id(&binding.schema), binding.pinned);
+                    let id = id.schema_id(&binding.schema);
+                    let version = binding.pinned;
                     return Err(Error::Rejected(Rejection::BindingUnknown { id, version }));
                 }
             };

@@ -64,7 +64,8 @@ pub(super) struct ExportReader {
 
 impl Export {
     pub(super) fn new(reader: ExportReader, view: View, header: ExportHeader) -> Self {
-        let (project, only) = (header.project.clone(), header.environment.clone());
+        let project = header.project.clone();
+        let only = header.environment.clone();
         let (environments, trees) = if let Some(only) = &only {
             let id = EnvironmentId { project: project.clone(), name: only.clone() };
             (VecDeque::from([only.clone().into()]), VecDeque::from([vec![id]]))
@@ -111,7 +112,8 @@ impl Export {
         let ExportReader { replica, ctx, .. } = &self.reader;
         let ctx = RequestContext { expires_at: None, ..ctx.clone() };
         let view = replica.view(Freshness::STALE).await?;
-        let (project, now) = (&self.project, replica.now());
+        let project = &self.project;
+        let now = replica.now();
         let environment = self.only.clone().map(|name| EnvironmentId { project: project.clone(), name });
         let resource = environment.as_ref().map_or(Resource::Project(project), Resource::Environment);
         if ctx.reveal == Some(true) {
@@ -157,7 +159,8 @@ impl Export {
         }
         let Some((name, version)) = self.schemas.pop_front() else { return Ok(None) };
         let schema = self.live(&name)?;
-        let (mode, newest) = (schema.mode, version == schema.latest);
+        let mode = schema.mode;
+        let newest = version == schema.latest;
         let looks_newest = self.schemas.front().is_none_or(|(next, _)| *next != name);
         let body = self.body(&name, version)?;
         let newest = (newest != looks_newest).then_some(newest);
@@ -196,7 +199,8 @@ impl Export {
         }
         self.still_allowed().await?;
         for environment in self.trees.iter().flatten() {
-            let (all, stable) = (KeyFilter::default(), StagedConfigs::default());
+            let all = KeyFilter::default();
+            let stable = StagedConfigs::default();
             match secrets.require_servable(ctx, replica, &self.view, environment, &all, &stable).await {
                 // A layer has no secrets of a base.
                 Err(Error::Secret(SecretError::NotInherited { .. })) if !self.is_effective => {}
@@ -268,8 +272,10 @@ impl Export {
 
     /// The next config of the environment, with its effective document.
     async fn effective(&self, environment: &EnvironmentId) -> Result<Option<ConfigRecord>, Error> {
-        let (view, from) = (&self.view, self.after.as_ref().map_or(Bound::Unbounded, Bound::Excluded));
-        let (chain, merger) = (view.state.chain(environment), self.reader.replica.merger(&self.reader.ctx));
+        let view = &self.view;
+        let from = self.after.as_ref().map_or(Bound::Unbounded, Bound::Excluded);
+        let chain = view.state.chain(environment);
+        let merger = self.reader.replica.merger(&self.reader.ctx);
         for key in view.state.layer_keys(&chain, from) {
             let id = environment.config(key);
             if let Some(content) = present(view, &id, merger).await?.and_then(|found| found.config.content) {

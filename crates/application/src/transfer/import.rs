@@ -150,7 +150,8 @@ impl Transfer {
     }
 
     async fn import_view(&self, ctx: &RequestContext, project: &ProjectName) -> Result<View, Error> {
-        let (permission, resource) = (Permission::EnvironmentRead, Resource::Project(project));
+        let permission = Permission::EnvironmentRead;
+        let resource = Resource::Project(project);
         let view = self.replica.authorized_view(ctx, Freshness::LINEARIZABLE, permission, resource).await?;
         // A read-only caller must not occupy one of the limited import slots.
         let writes = [Permission::DocumentWrite, Permission::SchemaWrite, Permission::EnvironmentWrite];
@@ -245,7 +246,9 @@ impl Import {
             if self.ctx.dry_run || self.report.has_failures() {
                 return;
             }
-            let (expected, base, description) = (None, BaseChange::Keep, None);
+            let expected = None;
+            let base = BaseChange::Keep;
+            let description = None;
             let complete = UpdateEnvironment { id, expected, base, is_abstract: Some(false), description };
             match self
                 .tools

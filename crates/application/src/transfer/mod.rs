@@ -189,7 +189,8 @@ impl Transfer {
         let resource = Resource::Project(project);
         let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await?;
         self.require_frame(ctx, &view, project)?;
-        let (project, revision) = (project.clone(), view.state.revision());
+        let project = project.clone();
+        let revision = view.state.revision();
         let header = ExportHeader { project, environment: None, revision, own: true };
         Export::new(self.reader(ctx), view, header).admitted().await
     }
@@ -207,7 +208,8 @@ impl Transfer {
         let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await?;
         self.require_frame(ctx, &view, &environment.project)?;
         view.state.environment(environment).ok_or_else(|| Error::no_environment(environment))?;
-        let (project, name) = (environment.project.clone(), environment.name.clone());
+        let project = environment.project.clone();
+        let name = environment.name.clone();
         let header = ExportHeader { project, environment: Some(name), revision: view.state.revision(), own };
         Export::new(self.reader(ctx), view, header).admitted().await
     }
@@ -218,7 +220,8 @@ impl Transfer {
 
     /// Checks that the project exists and that the caller may read its environments and schemas.
     fn require_frame(&self, ctx: &RequestContext, view: &View, project: &ProjectName) -> Result<(), Error> {
-        let (now, resource) = (self.replica.now(), Resource::Project(project));
+        let now = self.replica.now();
+        let resource = Resource::Project(project);
         ctx.require(view, Permission::EnvironmentRead, resource, now)?;
         ctx.require(view, Permission::SchemaRead, resource, now)?;
         view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;

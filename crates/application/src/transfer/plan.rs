@@ -93,7 +93,9 @@ impl Import {
         }
         if is_moved {
             self.require(view, Permission::EnvironmentWrite, resource)?;
-            let (expected, base, is_abstract) = (None, BaseChange::Set(base.clone()), Some(*is_abstract));
+            let expected = None;
+            let base = BaseChange::Set(base.clone());
+            let is_abstract = Some(*is_abstract);
             let moved = UpdateEnvironment { id, expected, base, is_abstract, description: None };
             return Ok(Some(ImportAction::Rebase(moved)));
         }
@@ -104,7 +106,8 @@ impl Import {
             self.require(view, Permission::EnvironmentWrite, resource)?;
             self.unfinished.push((line, id.clone()));
         }
-        let (base, description) = (base.clone(), description.clone());
+        let base = base.clone();
+        let description = description.clone();
         let is_abstract = *is_abstract || is_new;
         let new = CreateEnvironment { id, base, is_abstract, description };
         Ok((!there).then_some(ImportAction::Environment(new)))
@@ -198,8 +201,8 @@ impl Import {
         let trial =
             self.trial.get_or_insert_with(|| Trial::new(&writer.replica, view.clone(), route)).clone();
         let engine = std::sync::Arc::new(ImportEngine::for_trial(self.tools.engine.clone()));
-        let (schemas, view) =
-            (Schemas::new(writer.on_trial(trial.clone(), engine.clone()), engine), trial.now());
+        let schemas = Schemas::new(writer.on_trial(trial.clone(), engine.clone()), engine);
+        let view = trial.now();
         let ctx = RequestContext { dry_run: false, ..self.ctx.clone() };
         let CompiledSchema { validator, uses, .. } =
             match self.tools.engine.compile(id, &record.schema, &view).await {
@@ -221,7 +224,8 @@ impl Import {
                 Ok(VersionSlot::Skipped)
             };
         }
-        let (id, schema) = (id.clone(), record.schema.clone());
+        let id = id.clone();
+        let schema = record.schema.clone();
         let made = if new {
             schemas.create(&ctx, CreateSchema { id, schema, mode: record.mode }).await?.changed()?.item
         } else {
@@ -334,14 +338,16 @@ impl Import {
         record: &ConfigRecord,
         resolve_binding: Option<ResolvedBinding>,
     ) -> Result<PlannedBinding, Error> {
-        let (ctx, id) = (&self.ctx, &write.id);
+        let ctx = &self.ctx;
+        let id = &write.id;
         let Some(binding) = &record.binding else { return Ok(PlannedBinding::Registered(None)) };
         // In a layered environment, the effective documents are checked when they are written.
         let is_layered =
             self.known.layered.contains(&id.environment) || view.state.is_layered(&id.environment_id());
         match resolve_binding {
             None | Some(ResolvedBinding::Unknown) => {
-                let (id, version) = (id.schema_id(&binding.schema), binding.pinned);
+                let id = id.schema_id(&binding.schema);
+                let version = binding.pinned;
                 Err(Error::Rejected(Rejection::BindingUnknown { id, version }))
             }
             Some(ResolvedBinding::Registered(binding)) if is_layered => {

@@ -163,7 +163,8 @@ impl Import {
         let configs = tree
             .iter()
             .map(|id| view.state.configs_from(id, from).filter(|one| self.is_gone(one)).peekable());
-        let (mut configs, mut steps): (Vec<_>, Vec<Step>) = (configs.collect(), Vec::new());
+        let mut configs: Vec<_> = configs.collect();
+        let mut steps: Vec<Step> = Vec::new();
         while steps.len() < SMALL_TRANSACTION_OPERATIONS_MAX {
             let first = configs.iter_mut().filter_map(|own| own.peek().copied());
             let Some(key) = first.map(|config| &config.id.key).min() else { break };

@@ -202,7 +202,8 @@ async fn failed_proofs_of_the_password_are_audited() {
     let ann = world.new_user("ann").await;
     let signed = world.signed("ann").await;
     let ctx = world.with_token(&signed).await.expect("valid");
-    let (account, factors) = (&world.identity().account, &world.identity().factors);
+    let account = &world.identity().account;
+    let factors = &world.identity().factors;
     let wrong = || "wrong".into();
     let change = ChangePassword { current: wrong(), new: PASSWORD.into() };
     assert_eq!(refused(account.change_password(&ctx, change).await), "Invalid");
@@ -233,7 +234,8 @@ async fn records_of_user_changes_name_the_changed_fields() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;
     let signed = world.signed("ann").await;
-    let (users, key) = (&world.identity().users, &world.test.admin);
+    let users = &world.identity().users;
+    let key = &world.test.admin;
     users.revoke_sessions(key, &ann.id, Some(&signed.session.id)).await.expect("permitted");
     users.revoke_sessions(key, &ann.id, None).await.expect("permitted");
     let change = UserChange {
@@ -267,7 +269,8 @@ async fn records_of_user_changes_name_the_changed_fields() {
 #[tokio::test]
 async fn one_call_prunes_all_expired_records() {
     let world = World::new().await;
-    let (audit, throttle) = (&world.id.ports.audit, &world.id.ports.throttle);
+    let audit = &world.id.ports.audit;
+    let throttle = &world.id.ports.throttle;
     let one = world.id.store.audited()[0].record.clone();
     audit.append(&vec![one; 12_000]).await.expect("written");
     let rule = ThrottleRule { free: 1, delay_ms: 1, delay_max_ms: 1, window_ms: 1 };
@@ -284,7 +287,8 @@ async fn one_call_prunes_all_expired_records() {
 async fn the_last_use_of_an_api_key_is_pruned_after_400_days() {
     let world = World::new().await;
     let id = ApiKeyId::parse("ak-1").expect("an id");
-    let (uses, key) = (&world.id.ports.key_uses, KeyRef { project: Some(project("a")), id: id.clone() });
+    let uses = &world.id.ports.key_uses;
+    let key = KeyRef { project: Some(project("a")), id: id.clone() };
     uses.save(&[(key, world.now())]).await.expect("stored");
     world.test.clock.advance(KEY_USE_RETENTION_DAYS * 24 * 60 * 60 * 1000);
     assert_eq!(world.identity().pruner.prune().await.expect("pruned").key_uses, 0);
@@ -309,7 +313,8 @@ async fn verification_detects_records_removed_at_the_start() {
     for n in 0..10 {
         world.new_user(&format!("p{n}")).await;
     }
-    let (audit, log) = (&world.identity().audit, &world.id.ports.audit);
+    let audit = &world.identity().audit;
+    let log = &world.id.ports.audit;
     assert_eq!(audit.anchor().await.expect("known"), None);
     world.identity().pruner.prune().await.expect("prunes");
     let anchor = audit.anchor().await.expect("known").expect("the first pruning sets the anchor");

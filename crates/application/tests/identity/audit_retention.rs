@@ -82,7 +82,8 @@ async fn a_long_chain_is_pruned_in_several_commands() {
 async fn entries_wait_for_the_audit_log() {
     let world = World::new().await;
     world.project_all().await;
-    let (copied, last) = (world.identity().projector.reached(), world.add_entry());
+    let copied = world.identity().projector.reached();
+    let last = world.add_entry();
     world.test.clock.advance(91 * DAY_MS);
     world.id.store.set_unavailable(true);
     assert_eq!(refused(world.housekeeping().prune_audit().await), "IdentityUnavailable");
@@ -116,7 +117,8 @@ async fn an_altered_chain_is_not_pruned() {
 #[tokio::test]
 async fn an_older_database_continues_after_a_gap_without_the_roles_in_deleted_resources() {
     let world = World::new().await;
-    let (admin, projects) = (&world.test.admin, &world.test.application.projects);
+    let admin = &world.test.admin;
+    let projects = &world.test.application.projects;
     let name = |text: &str| EnvironmentName::parse(text).expect("a name");
     let environment = |text: &str| EnvironmentId { project: project("b"), name: name(text) };
     projects.create(admin, project("c"), DisplayName::default()).await.expect("created");

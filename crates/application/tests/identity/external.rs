@@ -116,7 +116,8 @@ async fn only_a_registration_needs_the_address_and_its_refusal_names_the_reason(
 #[tokio::test]
 async fn a_group_overage_keeps_the_memberships_and_is_audited() {
     let world = World::with(open()).await;
-    let (key, groups) = (&world.test.admin, &world.identity().groups);
+    let key = &world.test.admin;
+    let groups = &world.identity().groups;
     let request = PutGroup { name: group("engineers"), label: label("engineers"), parent: None };
     groups.put(key, request).await.expect("permitted");
     world.id.provider.map("eng", group("engineers"));

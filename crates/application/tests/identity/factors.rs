@@ -74,7 +74,8 @@ async fn a_challenge_ends_by_expiry_attempts_or_a_new_password() {
     assert_eq!(refused(answer(&world, &late, now()).await), "SecondFactorFailed");
 
     let changed = challenged(&world, "ann").await;
-    let (current, new) = (PASSWORD.into(), "another password, just as long".into());
+    let current = PASSWORD.into();
+    let new = "another password, just as long".into();
     world
         .identity()
         .account
@@ -207,7 +208,8 @@ async fn administrators_cannot_reset_their_own_credentials() {
 async fn confirming_a_second_factor_ends_other_sessions() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;
-    let (other, mine) = (world.signed("ann").await, world.signed("ann").await);
+    let other = world.signed("ann").await;
+    let mine = world.signed("ann").await;
     let ctx = world.with_token(&mine).await.expect("valid");
     let factors = &world.identity().factors;
     factors.begin(&ctx, Some(&PASSWORD.into())).await.expect("begun");

@@ -111,7 +111,8 @@ async fn concurrent_guesses_are_throttled_like_sequential_ones() {
     let world = World::new().await;
     world.new_user("ann").await;
     world.signed("ann").await;
-    let (caller, before) = (caller(), world.id.passwords.checks());
+    let caller = caller();
+    let before = world.id.passwords.checks();
     let guesses = (0..50).map(|_| world.identity().sign_in.login(&caller, login("ann", "wrong")));
     let all = futures::future::join_all(guesses).await;
     let looked_at = all.into_iter().filter(|one| matches!(one, Err(Error::SignInFailed))).count();
@@ -203,7 +204,8 @@ async fn guesses_of_codes_elsewhere_do_not_delay_a_known_network() {
 async fn failures_in_a_stolen_session_do_not_delay_other_sessions() {
     let world = World::new().await;
     world.new_user("ann").await;
-    let (stolen, own) = (world.ctx("ann").await, world.ctx("ann").await);
+    let stolen = world.ctx("ann").await;
+    let own = world.ctx("ann").await;
     let change = |current: &str| ChangePassword {
         current: current.into(),
         new: "another password, just as long".into(),

@@ -210,7 +210,8 @@ async fn changed_meanwhile(kept: &str) {
     let ann = world.new_user("ann").await;
     let users = &world.id.ports.users;
     let set = async |before: &str, new: &str, sessions| {
-        let (before, new) = (PasswordHash(before.to_owned()), PasswordHash(new.to_owned()));
+        let before = PasswordHash(before.to_owned());
+        let new = PasswordHash(new.to_owned());
         users.set_password(&ann.id, Some(&before), &new, sessions, world.now()).await.expect("a result")
     };
     assert!(set(&format!("new:{PASSWORD}"), kept, SessionsOnPassword::Stay).await);
@@ -246,7 +247,8 @@ async fn concurrent_sign_ins_that_update_the_hash_both_succeed() {
         .set_password(&ann.id, Some(&new), &old, SessionsOnPassword::Stay, world.now())
         .await
         .expect("stored");
-    let (gate, caller) = (world.id.passwords.hold().await, caller());
+    let gate = world.id.passwords.hold().await;
+    let caller = caller();
     let sign_in = || world.identity().sign_in.login(&caller, login("ann", PASSWORD));
     let (one, two, ()) = futures::join!(sign_in(), sign_in(), async { drop(gate) });
     one.expect("signed in");

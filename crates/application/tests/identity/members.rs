@@ -18,7 +18,8 @@ async fn a_project_administrator_cannot_manage_another_project() {
         .await
         .expect("all of the administrator's own rights");
     for scope in [in_project("b"), RoleScope::Platform, RoleScope::Organisation(organisation("o"))] {
-        let (bobs, anns) = (Subject::User(bob.id.clone()), Subject::User(ann.id.clone()));
+        let bobs = Subject::User(bob.id.clone());
+        let anns = Subject::User(ann.id.clone());
         assert_eq!(refused(members.list(&of_a, &scope, None, 10).await), "Forbidden", "{scope:?}");
         assert_eq!(refused(members.get(&of_a, &scope, &bobs).await), "Forbidden", "{scope:?}");
         assert_eq!(refused(world.give(&of_a, &ann.id, "viewer", scope.clone()).await), "Forbidden");
@@ -129,7 +130,8 @@ async fn the_last_administrator_cannot_be_removed() {
     let world = World::new().await;
     let root = world.ctx("root").await;
     let me = world.identity().account.me(&root).await.expect("known").user;
-    let (users, members) = (&world.identity().users, &world.identity().members);
+    let users = &world.identity().users;
+    let members = &world.identity().members;
     let mine = Subject::User(me.id.clone());
     assert_eq!(refused(members.delete(&root, &RoleScope::Platform, &mine).await), "LastAdministrator");
     assert_eq!(refused(users.deactivate(&world.test.admin, &me.id, false).await), "LastAdministrator");

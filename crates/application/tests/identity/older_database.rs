@@ -20,7 +20,8 @@ async fn locked(world: &World) -> Vec<String> {
 #[tokio::test]
 async fn the_first_sign_in_after_a_restore_is_refused_until_the_user_is_confirmed() {
     let world = World::new().await;
-    let (admin, users) = (&world.test.admin, &world.identity().users);
+    let admin = &world.test.admin;
+    let users = &world.identity().users;
     let (ann, _) = world.member("ann", "admin", in_project("a")).await;
     let (_, helper) = world.member("cy", "viewer", in_project("a")).await;
     let dump = world.id.store.dump();
@@ -48,7 +49,8 @@ async fn the_first_sign_in_after_a_restore_is_refused_until_the_user_is_confirme
 #[tokio::test]
 async fn changes_after_a_restore_do_not_hide_it() {
     let world = World::new().await;
-    let (ann, bob) = (world.new_user("ann").await, world.new_user("bob").await);
+    let ann = world.new_user("ann").await;
+    let bob = world.new_user("bob").await;
     let dump = world.id.store.dump();
     world.identity().users.deactivate(&world.test.admin, &ann.id, false).await.expect("permitted");
     world.id.store.restore(&dump);
@@ -92,7 +94,8 @@ async fn neither_a_session_nor_a_valid_token_brings_rights_back() {
 #[tokio::test]
 async fn a_revoked_invitation_stays_revoked() {
     let world = World::new().await;
-    let (admin, invitations) = (&world.test.admin, &world.identity().invitations);
+    let admin = &world.test.admin;
+    let invitations = &world.identity().invitations;
     let invited = invitations.create(admin, CreateInvitation { email: email("eve"), role: None }).await;
     let invited = invited.expect("permitted");
     let dump = world.id.store.dump();
@@ -188,7 +191,8 @@ async fn failed_proposals_and_a_restore_of_the_cluster_lock_nobody() {
         expires_at: None,
         networks: None,
     };
-    let (cluster_id, at) = (ClusterId::parse("restored").expect("an id"), world.now());
+    let cluster_id = ClusterId::parse("restored").expect("an id");
+    let at = world.now();
     world.test.node.restore(
         backup,
         &Restore {

@@ -127,7 +127,8 @@ async fn members_of_a_lost_project_have_no_rights_in_a_later_one() {
         expires_at: None,
         networks: None,
     };
-    let (cluster_id, at) = (ClusterId::parse("restored").expect("an id"), world.now());
+    let cluster_id = ClusterId::parse("restored").expect("an id");
+    let at = world.now();
     world.test.node.restore(
         backup,
         &Restore {

@@ -210,7 +210,8 @@ async fn a_custom_role_needs_an_author_with_its_permissions() {
     for bad in [make("admin", &[Permission::DocumentRead]), make("none", &[])] {
         assert_eq!(refused(roles.put(key, bad).await), "Invalid");
     }
-    let (maker, more) = ([Permission::RoleRead, Permission::RoleWrite], [Permission::DocumentWrite]);
+    let maker = [Permission::RoleRead, Permission::RoleWrite];
+    let more = [Permission::DocumentWrite];
     roles.put(key, make("maker", &maker)).await.expect("permitted");
     roles.put(key, make("writer", &more)).await.expect("permitted");
     let (_, ctx) = world.member("ann", "maker", RoleScope::Platform).await;

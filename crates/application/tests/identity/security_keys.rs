@@ -16,7 +16,8 @@ impl Browser {
     }
 
     async fn add_key(&mut self, world: &World, name: &str) -> AddedKey {
-        let (ctx, factors) = (self.ctx(world).await, &world.identity().factors);
+        let ctx = self.ctx(world).await;
+        let factors = &world.identity().factors;
         let options = factors.begin_key(&ctx, Some(&PASSWORD.into())).await.expect("begun");
         factors.add_key(&ctx, label(name), &format!("{options} {name}")).await.expect("added")
     }
@@ -73,7 +74,8 @@ async fn a_key_is_a_second_factor_and_each_response_works_once() {
         "SecondFactorFailed",
         "used up"
     );
-    let ((first, _), (second, ways)) = (challenged(&world).await, challenged(&world).await);
+    let (first, _) = challenged(&world).await;
+    let (second, ways) = challenged(&world).await;
     assert_eq!(
         refused(answer(&world, &first, touch(&ways, "phone")).await),
         "SecondFactorFailed",
@@ -92,7 +94,8 @@ async fn a_key_is_a_second_factor_and_each_response_works_once() {
 #[tokio::test]
 async fn a_registration_needs_the_password_its_session_and_ten_minutes() {
     let world = World::new().await;
-    let (ctx, factors) = (ann(&world).await.ctx(&world).await, &world.identity().factors);
+    let ctx = ann(&world).await.ctx(&world).await;
+    let factors = &world.identity().factors;
     assert!(factors.begin_key(&ctx, None).await.is_err());
     assert!(factors.begin_key(&ctx, Some(&"another password".into())).await.is_err());
     let response = factors.begin_key(&ctx, Some(&PASSWORD.into())).await.expect("begun") + " laptop";
@@ -103,8 +106,10 @@ async fn a_registration_needs_the_password_its_session_and_ten_minutes() {
 
 #[tokio::test]
 async fn the_last_key_goes_only_after_one_time_passwords_are_added() {
-    let (world, password) = (World::new().await, SecretString::from(PASSWORD));
-    let (mut browser, factors) = (ann(&world).await, &world.identity().factors);
+    let world = World::new().await;
+    let password = SecretString::from(PASSWORD);
+    let mut browser = ann(&world).await;
+    let factors = &world.identity().factors;
     let id = browser.add_key(&world, "laptop").await.key.id;
     let ctx = browser.ctx(&world).await;
     assert_eq!(refused(factors.remove_key(&ctx, &id, Some(&password)).await), "Invalid");
@@ -119,12 +124,14 @@ async fn the_last_key_goes_only_after_one_time_passwords_are_added() {
 #[tokio::test]
 async fn a_sign_in_code_works_once_and_cannot_extend_a_session() {
     let world = World::new().await;
-    let (mut browser, sign_in) = (ann(&world).await, &world.identity().sign_in);
+    let mut browser = ann(&world).await;
+    let sign_in = &world.identity().sign_in;
     browser.add_key(&world, "laptop").await;
     let ctx = browser.ctx(&world).await;
     let make = async |ctx: &RequestContext| sign_in.create_code(ctx).await.map(|made| made.code);
     let redeem = async |code: &SecretString| sign_in.redeem_code(&caller(), code, "terminal").await;
-    let (replaced, code) = (make(&ctx).await.expect("a code"), make(&ctx).await.expect("a code"));
+    let replaced = make(&ctx).await.expect("a code");
+    let code = make(&ctx).await.expect("a code");
     assert_eq!(refused(redeem(&replaced).await), "Invalid");
     let second = redeem(&code).await.expect("a session");
     assert_eq!((second.session.method.as_str(), refused(redeem(&code).await).as_str()), ("code", "Invalid"));
@@ -139,7 +146,8 @@ async fn a_sign_in_code_works_once_and_cannot_extend_a_session() {
 #[tokio::test]
 async fn a_sign_in_code_ends_with_its_session() {
     let world = World::new().await;
-    let (ctx, sign_in) = (ann(&world).await.ctx(&world).await, &world.identity().sign_in);
+    let ctx = ann(&world).await.ctx(&world).await;
+    let sign_in = &world.identity().sign_in;
     let made = sign_in.create_code(&ctx).await.expect("a code");
     sign_in.logout(&ctx).await.expect("signed out");
     assert_eq!(refused(sign_in.redeem_code(&caller(), &made.code, "").await), "Invalid");

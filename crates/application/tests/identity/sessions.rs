@@ -91,7 +91,8 @@ async fn concurrent_refreshes_of_one_client_return_the_same_token() {
     let first = world.signed("ann").await;
     let mut tasks = tokio::task::JoinSet::new();
     for _ in 0..50 {
-        let (world, token) = (world.clone(), first.refresh.clone());
+        let world = world.clone();
+        let token = first.refresh.clone();
         tasks.spawn(async move { world.identity().sign_in.refresh(&caller(), refresh(&token)).await });
     }
     let mut given: Vec<String> = tasks
@@ -109,7 +110,8 @@ async fn concurrent_refreshes_of_one_client_return_the_same_token() {
     let stolen = world.signed("ann").await;
     let mut tasks = tokio::task::JoinSet::new();
     for n in 0..50 {
-        let (world, token) = (world.clone(), stolen.refresh.clone());
+        let world = world.clone();
+        let token = stolen.refresh.clone();
         tasks.spawn(async move {
             let from = from(&format!("10.0.{n}.1"));
             world.identity().sign_in.refresh(&from, refresh(&token)).await.is_ok()
@@ -167,7 +169,9 @@ async fn users_can_end_only_their_own_sessions() {
     let world = World::new().await;
     world.new_user("ann").await;
     world.new_user("bob").await;
-    let (one, two, bobs) = (world.signed("ann").await, world.signed("ann").await, world.signed("bob").await);
+    let one = world.signed("ann").await;
+    let two = world.signed("ann").await;
+    let bobs = world.signed("bob").await;
     let ctx = world.with_token(&two).await.expect("valid");
     let account = &world.identity().account;
     assert_eq!(account.sessions(&ctx).await.expect("the right password").len(), 2);
@@ -200,7 +204,8 @@ async fn users_can_end_only_their_own_sessions() {
 async fn a_password_change_needs_the_current_one_and_ends_other_sessions() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;
-    let (other, mine) = (world.signed("ann").await, world.signed("ann").await);
+    let other = world.signed("ann").await;
+    let mine = world.signed("ann").await;
     let ctx = world.with_token(&mine).await.expect("valid");
     let new = "another password, just as long";
     let request = |current: &str, new: &str| ChangePassword { current: current.into(), new: new.into() };

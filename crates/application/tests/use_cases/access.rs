@@ -47,8 +47,11 @@ const USE_CASES: [(u8, Permission); 24] = [
 async fn call(world: &World, ctx: &RequestContext, use_case: u8) -> Result<(), Error> {
     let app = &world.test.application;
     let fresh = Freshness::LINEARIZABLE;
-    let (p, id, missing) = (project("p"), config("missing"), schema("missing"));
-    let (message, expected) = (Message::default(), at(77));
+    let p = project("p");
+    let id = config("missing");
+    let missing = schema("missing");
+    let message = Message::default();
+    let expected = at(77);
     match use_case {
         0 => app.projects.get(ctx, &p, fresh).await.map(drop),
         1 => app.projects.list(ctx, page(9, None, None), fresh).await.map(drop),
@@ -75,7 +78,8 @@ async fn call(world: &World, ctx: &RequestContext, use_case: u8) -> Result<(), E
         12 => app.schemas.list(ctx, &p, page(9, None, None), fresh).await.map(drop),
         13 => app.configs.get(ctx, &id, Moment::Now, fresh).await.map(drop),
         14 => {
-            let (environment, all) = (environment("default"), ConfigList::default());
+            let environment = environment("default");
+            let all = ConfigList::default();
             app.configs.list(ctx, &environment, &all, page(9, None, None), fresh).await.map(drop)
         }
         15 => app.configs.history(ctx, &id, page(9, None, None), fresh).await.map(drop),
@@ -220,7 +224,8 @@ async fn an_api_key_cannot_create_a_stronger_one() {
     let weak = world.key(&[Permission::KeyWrite, Permission::DocumentRead]).await;
     let create = |permissions: &[Permission]| {
         let request = key_request(permissions.iter().copied().collect());
-        let (access, weak) = (&world.test.application.access, &weak);
+        let access = &world.test.application.access;
+        let weak = &weak;
         async move { access.create(weak, request).await.map(drop) }
     };
     assert!(create(&[Permission::DocumentRead]).await.is_ok());

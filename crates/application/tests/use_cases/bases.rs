@@ -38,7 +38,8 @@ async fn a_change_of_a_base_is_checked_in_every_environment_above() {
 
 /// Waits for the result, and counts the polls.
 async fn counted<T>(future: impl Future<Output = T>) -> (T, usize) {
-    let (mut future, mut polls) = (Box::pin(future), 0);
+    let mut future = Box::pin(future);
+    let mut polls = 0;
     let done = std::future::poll_fn(|context| {
         polls += 1;
         future.as_mut().poll(context)
@@ -70,8 +71,11 @@ async fn a_new_description_compares_no_documents() {
     for key in 0..100 {
         world.put(&format!("k{key}"), "1").await;
     }
-    let (id, description) = (environment("prod"), Description::parse("for customers").expect("text"));
-    let (expected, base, is_abstract) = (None, BaseChange::Keep, None);
+    let id = environment("prod");
+    let description = Description::parse("for customers").expect("text");
+    let expected = None;
+    let base = BaseChange::Keep;
+    let is_abstract = None;
     let request = UpdateEnvironment { id, expected, base, is_abstract, description: Some(description) };
     let change = world.test.application.projects.update_environment(&world.test.admin, request);
     let (done, polls) = counted(change).await;
@@ -129,7 +133,8 @@ async fn a_base_does_not_bypass_read_permissions() {
     world.put("a", r#"{"secret":1}"#).await;
     let creator = world.key(&[Permission::EnvironmentWrite, Permission::EnvironmentRead]).await;
     let create = async |ctx: &RequestContext, name: &str| {
-        let (base, description) = (Some(environment("default").name), Description::default());
+        let base = Some(environment("default").name);
+        let description = Description::default();
         let new = CreateEnvironment { id: environment(name), base, is_abstract: false, description };
         world.test.application.projects.create_environment(ctx, new).await
     };
@@ -155,7 +160,8 @@ impl World {
         world.environment("alone", None, false).await.expect("created");
         world.create_schema("s", r#"{"required":["x"]}"#).await.expect("created");
         world.put("a", r#"{"x":1}"#).await;
-        let (mode, expected) = (Some(LayerMode::Merge), Precondition::Any);
+        let mode = Some(LayerMode::Merge);
+        let expected = Precondition::Any;
         world.layer_with("prod", "a", mode, "{}", follow("s"), expected).await.expect("valid");
         world.layer("alone", "a", LayerMode::Replace, r#"{"x":2}"#).await.expect("accepted");
         world
@@ -175,7 +181,8 @@ async fn a_new_base_is_checked_again_when_it_changes_meanwhile() {
 async fn concurrent_changes_of_an_environment_are_combined() {
     for expected in [None, Some(Version(1))] {
         let world = World::layered().await;
-        let (id, description) = (environment("prod"), Description::parse("a rival").expect("text"));
+        let id = environment("prod");
+        let description = Description::parse("a rival").expect("text");
         let base = Some(environment("default").name);
         let rival = EnvironmentDefinition {
             id: id.clone(),
@@ -216,9 +223,11 @@ async fn a_new_base_must_not_break_a_document_that_was_repaired_meanwhile() {
     world.environment("alone", None, false).await.expect("created");
     world.create_schema("s", "{}").await.expect("created");
     world.put_with("a", "{}", follow("s"), Precondition::Absent).await.expect("valid");
-    let (mode, expected) = (Some(LayerMode::Replace), Precondition::Any);
+    let mode = Some(LayerMode::Replace);
+    let expected = Precondition::Any;
     world.layer_with("alone", "a", mode, "{}", follow("s"), expected).await.expect("valid");
-    let (text, mode) = (content(r#"{"required":["x"]}"#), Some(SchemaMode::Ratchet));
+    let text = content(r#"{"required":["x"]}"#);
+    let mode = Some(SchemaMode::Ratchet);
     let request = UpdateSchema { id: schema("s"), schema: text, mode, expected: None };
     let ratchet = world.test.application.schemas.update(&world.test.admin, request).await;
     ratchet.expect("invalid documents may stay");
@@ -261,7 +270,8 @@ async fn configs_that_lose_an_inherited_schema_are_named() {
     world.create_schema("s", r#"{"required":["x"]}"#).await.expect("created");
     world.put_with("a", r#"{"x":1}"#, follow("s"), Precondition::Absent).await.expect("valid");
     world.layer("eu", "a", LayerMode::Merge, r#"{"y":1}"#).await.expect("valid");
-    let (configs, admin) = (&world.test.application.configs, &world.test.admin);
+    let configs = &world.test.application.configs;
+    let admin = &world.test.admin;
     let request = put_request("a", r#"{"x":2}"#, BindingChange::Set(None), at(1));
     let trial = RequestContext { dry_run: true, ..admin.clone() };
     let planned = configs.put(&trial, request.clone()).await.and_then(WriteOutcome::changed).expect("valid");
@@ -286,7 +296,8 @@ async fn a_dry_run_lists_the_configs_that_disappear_with_a_base() {
     let world = World::layered().await;
     world.put("a", "1").await;
     let trial = RequestContext { dry_run: true, ..world.test.admin.clone() };
-    let (id, base) = (environment("eu"), BaseChange::Set(None));
+    let id = environment("eu");
+    let base = BaseChange::Set(None);
     let request = UpdateEnvironment { id, expected: None, base, is_abstract: None, description: None };
     let planned = world
         .test
@@ -340,7 +351,9 @@ impl World {
         }
         let application = self.overtaken_by(self.rival_layer(name, r#"{"x":1,"y":1}"#));
         let patch = Patch::merge(r#"{"x":2}"#).expect("a patch");
-        let (id, expected, message) = (of(name, "a"), Precondition::Present, Message::default());
+        let id = of(name, "a");
+        let expected = Precondition::Present;
+        let message = Message::default();
         let request = PatchConfig { id, patch, expected, message };
         application.configs.patch(&self.test.admin, request).await.expect("applied again");
         self.show(name, "a").await
@@ -353,7 +366,9 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
     world.put("a", "{}").await;
     assert_eq!(world.patch_overtaken("prod", None).await.as_deref(), Some(r#"{"x":2,"y":1}"#));
     // The patch must also notice the concurrent write if the environment's base is removed before the patch commits.
-    let (id, expected, description) = (environment("eu"), Version(1), Description::default());
+    let id = environment("eu");
+    let expected = Version(1);
+    let description = Description::default();
     let alone = EnvironmentDefinition {
         id,
         expected,

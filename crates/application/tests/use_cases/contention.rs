@@ -77,11 +77,14 @@ fn put_in(name: &str, key: &str, text: &str) -> PutConfig {
 
 impl Writing {
     async fn run(self, node: &Application, ctx: &RequestContext) -> Result<(), Error> {
-        let (text, message) = (format!(r#"{{"{}":1}}"#, ctx.request_id), Message::default());
+        let text = format!(r#"{{"{}":1}}"#, ctx.request_id);
+        let message = Message::default();
         match self {
             Self::Put(name) => node.configs.put(ctx, put_in(name, "hot", &text)).await.map(drop),
             Self::Patch(name) => {
-                let (id, patch, expected) = (of(name, "hot"), Patch::merge(&text)?, Precondition::Present);
+                let id = of(name, "hot");
+                let patch = Patch::merge(&text)?;
+                let expected = Precondition::Present;
                 node.configs.patch(ctx, PatchConfig { id, patch, expected, message }).await.map(drop)
             }
             Self::Transaction(name) => {
@@ -119,7 +122,8 @@ impl World {
             request_id: RequestId::parse(&format!("w{writer}-{write}")).expect("an id"),
             ..self.test.admin.clone()
         };
-        let (nodes, began) = (&nodes, Instant::now());
+        let nodes = &nodes;
+        let began = Instant::now();
         let writers = (0..WRITERS).map(|writer| async move {
             for write in 0..WRITES {
                 let way = ways[writer % ways.len()];
@@ -131,7 +135,8 @@ impl World {
         let other = async {
             let mut longest = Duration::ZERO;
             for write in 0..5 * WRITES {
-                let (began, put) = (Instant::now(), put_in("prod", "other", &format!(r#"{{"n":{write}}}"#)));
+                let began = Instant::now();
+                let put = put_in("prod", "other", &format!(r#"{{"n":{write}}}"#));
                 nodes[0].configs.put(&request(WRITERS, write), put).await.expect("another key");
                 longest = longest.max(began.elapsed());
             }
@@ -229,7 +234,8 @@ async fn a_put_must_not_break_a_document_that_was_repaired_meanwhile() {
     world.put("a", "{}").await;
     let bound = world.layer_with("prod", "a", Some(LayerMode::Merge), "{}", follow("s"), Precondition::Any);
     bound.await.expect("valid");
-    let (text, mode) = (content(r#"{"required":["x"]}"#), Some(SchemaMode::Ratchet));
+    let text = content(r#"{"required":["x"]}"#);
+    let mode = Some(SchemaMode::Ratchet);
     let request = UpdateSchema { id: schema("s"), schema: text, mode, expected: None };
     world
         .test

@@ -28,7 +28,8 @@ async fn each_failure_of_a_write_has_its_own_error() {
 async fn each_failure_of_a_read_has_its_own_error() {
     let world = World::new().await;
     let revision = world.put("a", "1").await;
-    let (configs, admin) = (&world.test.application.configs, &world.test.admin);
+    let configs = &world.test.application.configs;
+    let admin = &world.test.admin;
     let get = |consistency, min: Option<u64>| {
         let freshness = Freshness { consistency, min_revision: min.map(Revision) };
         async move { configs.get(admin, &config("a"), Moment::Now, freshness).await }

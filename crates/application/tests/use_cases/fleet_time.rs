@@ -46,7 +46,8 @@ impl Campus {
     }
 
     pub fn report(&self, name: &str) -> InstanceReport {
-        let (labels, name) = (zone(&name[..1]), InstanceName::parse(name).expect("a name"));
+        let labels = zone(&name[..1]);
+        let name = InstanceName::parse(name).expect("a name");
         InstanceReport {
             identity: InstanceIdentity { name, labels, is_enrolled: false },
             boot_id: "first".to_owned(),
@@ -138,7 +139,8 @@ impl Campus {
     }
 
     fn alerts(&self) -> Vec<AlertKind> {
-        let (state, id) = (self.world.test.node.state(), environment("default"));
+        let state = self.world.test.node.state();
+        let id = environment("default");
         AlertKind::ALL.into_iter().filter(|kind| state.unresolved_alert(&id, *kind).is_some()).collect()
     }
 
@@ -151,7 +153,8 @@ impl Campus {
     }
 
     fn consumers(&self) -> Vec<String> {
-        let (state, id) = (self.world.test.node.state(), config("k"));
+        let state = self.world.test.node.state();
+        let id = config("k");
         state.contracts_of(&id).map(|contract| contract.id.consumer.to_string()).collect()
     }
 }

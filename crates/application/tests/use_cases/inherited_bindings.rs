@@ -59,7 +59,8 @@ fn is_denied<T: std::fmt::Debug>(result: &Result<T, Error>) {
 async fn a_writer_of_a_base_cannot_remove_or_replace_an_inherited_binding() {
     for version in [2, 3] {
         let world = World::bound_below(version).await;
-        let (app, message) = (&world.test.application, Message::default);
+        let app = &world.test.application;
+        let message = Message::default;
         // The second key lacks only `eu`.
         for key in [world.writer_of(&["default"]).await, world.writer_of(&["default", "prod"]).await] {
             for binding in [BindingChange::Set(None), BindingChange::Inherit, follow("loose"), pin("s", 1)] {
@@ -68,7 +69,8 @@ async fn a_writer_of_a_base_cannot_remove_or_replace_an_inherited_binding() {
             let deletion =
                 DeleteConfig { id: config("a"), expected: Precondition::Present, message: message() };
             is_denied(&app.configs.delete(&key, deletion).await);
-            let (environment, filter) = (environment("default"), KeyFilter::prefix(""));
+            let environment = environment("default");
+            let filter = KeyFilter::prefix("");
             let unbind = BindConfigs {
                 environment,
                 filter,
@@ -85,14 +87,18 @@ async fn a_writer_of_a_base_cannot_remove_or_replace_an_inherited_binding() {
 #[tokio::test]
 async fn a_writer_in_the_middle_cannot_cut_off_a_binding() {
     let world = World::bound_below(3).await;
-    let (key, app) = (world.writer_of(&["prod"]).await, &world.test.application);
+    let key = world.writer_of(&["prod"]).await;
+    let app = &world.test.application;
     is_denied(&world.rebind(&key, "prod", BindingChange::Set(None)).await);
     world.layer("prod", "a", LayerMode::Hide, "").await.expect("the administrator may");
     world.rebind(&key, "prod", BindingChange::Inherit).await.expect("`eu` gains a binding");
-    let (id, expected, message) = (of("prod", "a"), Precondition::Any, Message::default());
+    let id = of("prod", "a");
+    let expected = Precondition::Any;
+    let message = Message::default();
     is_denied(&app.configs.rollback(&key, Rollback { id, to_version: Version(1), expected, message }).await);
 
-    let (id, base) = (environment("prod"), BaseChange::Set(None));
+    let id = environment("prod");
+    let base = BaseChange::Set(None);
     let detach = UpdateEnvironment { id, expected: None, base, is_abstract: None, description: None };
     let refused = app.projects.update_environment(&key, detach.clone()).await;
     assert!(

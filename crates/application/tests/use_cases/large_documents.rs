@@ -54,7 +54,8 @@ fn large(fill: &str) -> String {
 #[tokio::test]
 async fn the_documents_of_a_large_command_are_hashed_in_one_turn() {
     let world = World::new().await;
-    let ((threads, ctx), app) = (FakeThreads::for_admin(&world), &world.test.application);
+    let (threads, ctx) = FakeThreads::for_admin(&world);
+    let app = &world.test.application;
     let put = |key, text: &str| put_request(key, text, BindingChange::Keep, Precondition::Any);
     app.configs.put(&ctx, put("small", "1")).await.expect("written");
     assert!(threads.take().is_empty());
@@ -108,7 +109,8 @@ async fn large_base() -> (World, Revision) {
 
 /// Opens a watch of `prod`, and reads it until it is idle.
 async fn watch_prod(app: &Application, ctx: &RequestContext, after: Option<Revision>) {
-    let (environment, filter) = (environment("prod"), KeyFilter::prefix(""));
+    let environment = environment("prod");
+    let filter = KeyFilter::prefix("");
     let open = OpenWatch { environment, filter, after, consistency: Consistency::Linearizable };
     let mut watch = app.watches.open(ctx, open).await.expect("permitted");
     while !matches!(watch.idle().await.expect("the watch continues"), WatchPart::Bookmark(_)) {}
@@ -117,15 +119,16 @@ async fn watch_prod(app: &Application, ctx: &RequestContext, after: Option<Revis
 /// Three concurrent reads on a node with an empty cache must merge the layers once, and in a turn.
 async fn merges_once(what: &str, read: impl AsyncFn(&Application, &RequestContext, Revision)) {
     let (world, before) = large_base().await;
-    let ((threads, ctx), app) =
-        (FakeThreads::for_admin(&world), Application::new(&world.test.ports, OptionalPorts::default()));
+    let (threads, ctx) = FakeThreads::for_admin(&world);
+    let app = Application::new(&world.test.ports, OptionalPorts::default());
     join_all((0..3).map(|_| read(&app, &ctx, before))).await;
     assert_eq!((threads.take(), app.configs.merge_lookups().1), (vec![1], 1), "{what}");
 }
 
 #[tokio::test(start_paused = true)]
 async fn every_read_merges_large_layers_in_a_turn() {
-    let (id, prod) = (&of("prod", "a"), &environment("prod"));
+    let id = &of("prod", "a");
+    let prod = &environment("prod");
     merges_once("get", async |app, ctx, _| {
         app.configs.get(ctx, id, Moment::Now, FRESH).await.expect("exists");
     })
@@ -144,7 +147,9 @@ async fn every_read_merges_large_layers_in_a_turn() {
     })
     .await;
     merges_once("compare", async |app, ctx, _| {
-        let (from, to, filter) = (environment("default"), prod.clone(), KeyFilter::prefix(""));
+        let from = environment("default");
+        let to = prod.clone();
+        let filter = KeyFilter::prefix("");
         let both = CompareEnvironments { from, to, filter, own: false, moment: Moment::Now };
         app.configs.compare(ctx, &both, page(10, None, None), FRESH).await.expect("readable");
     })
@@ -161,7 +166,8 @@ async fn every_read_merges_large_layers_in_a_turn() {
 #[tokio::test(start_paused = true)]
 async fn small_changes_merge_large_layers_in_turns() {
     let (world, _) = large_base().await;
-    let ((threads, ctx), app) = (FakeThreads::for_admin(&world), &world.test.application);
+    let (threads, ctx) = FakeThreads::for_admin(&world);
+    let app = &world.test.application;
     let put = put_request("a", r#"{"n":2}"#, BindingChange::Keep, Precondition::Any);
     let put = PutConfig { id: of("prod", "a"), mode: Some(LayerMode::Merge), ..put };
     app.configs.put(&ctx, put).await.expect("accepted");
@@ -192,7 +198,9 @@ async fn a_page_of_the_effective_history_has_a_bounded_cost() {
     for number in 0..24 {
         world.layer("eu", "a", LayerMode::Merge, &format!(r#"{{"n":{number}}}"#)).await.expect("accepted");
     }
-    let (configs, admin, id) = (&world.test.application.configs, &world.test.admin, of("eu", "a"));
+    let configs = &world.test.application.configs;
+    let admin = &world.test.admin;
+    let id = of("eu", "a");
     let first = configs.effective_history(admin, &id, page(100, None, None), FRESH).await.expect("readable");
     let rest =
         configs.effective_history(admin, &id, page(100, first.next, None), FRESH).await.expect("readable");

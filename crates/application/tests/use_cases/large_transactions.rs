@@ -52,8 +52,10 @@ impl World {
         start: Revision,
         portion: Portion,
     ) -> Result<TransactionResult, Error> {
-        let (transactions, admin) = (&self.test.application.transactions, &self.test.admin);
-        let (filter, message) = (KeyFilter::prefix("k"), Message::default());
+        let transactions = &self.test.application.transactions;
+        let admin = &self.test.admin;
+        let filter = KeyFilter::prefix("k");
+        let message = Message::default();
         let changed = match kind {
             "bind" => {
                 let binding = Some(Binding { schema: schema("s").name, pinned: None });
@@ -100,7 +102,8 @@ impl World {
                 "{refused:?}"
             );
             assert_eq!(refused.to_string().contains("format version 3"), max == 128, "{refused}");
-            let (mut after, before) = (None, self.test.node.state().revision());
+            let mut after = None;
+            let before = self.test.node.state().revision();
             for size in [max, 1, 0] {
                 let batch =
                     self.change_many(kind, start.revision, Portion::Batch { after }).await.expect(kind);

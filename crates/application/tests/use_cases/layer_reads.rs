@@ -52,7 +52,8 @@ async fn an_abstract_environment_is_read_only_by_keys_that_name_it() {
     world.environment("common", None, true).await.expect("created");
     world.environment("prod", Some("common"), false).await.expect("created");
     world.layer("common", "a", LayerMode::Replace, "1").await.expect("accepted");
-    let (all, named) = (world.reader(&[]).await, world.reader(&["common"]).await);
+    let all = world.reader(&[]).await;
+    let named = world.reader(&["common"]).await;
     assert_eq!(world.seen_by(&all, "prod", Moment::Now).await.as_deref(), Some("1"));
     assert_eq!(world.seen_by(&all, "common", Moment::Now).await, None);
     assert_eq!(world.seen_by(&named, "common", Moment::Now).await.as_deref(), Some("1"));
@@ -80,7 +81,8 @@ async fn a_difference_of_versions_compares_the_own_layer() {
     for layer in [r#"{"x":2}"#, r#"{"x":3}"#] {
         world.layer("prod", "a", LayerMode::Merge, layer).await.expect("accepted");
     }
-    let (configs, admin) = (&world.test.application.configs, &world.test.admin);
+    let configs = &world.test.application.configs;
+    let admin = &world.test.admin;
     let found = configs.versions(admin, &of("prod", "a"), None, None, FRESH).await.expect("two versions");
     let text = |content: &Option<Content>| content.as_ref().map(|text| text.as_str().to_owned());
     assert_eq!(text(&found.item.from_content).as_deref(), Some(r#"{"x":2}"#));

@@ -15,7 +15,8 @@ use domain::{
 #[tokio::test]
 async fn an_environment_of_another_project_is_no_base() {
     let world = World::new().await;
-    let (projects, admin) = (&world.test.application.projects, &world.test.admin);
+    let projects = &world.test.application.projects;
+    let admin = &world.test.admin;
     projects.create(admin, project("q"), DisplayName::default()).await.expect("created");
     let id = EnvironmentId { project: project("q"), ..environment("shared") };
     let new = CreateEnvironment { id, base: None, is_abstract: false, description: Description::default() };
@@ -32,7 +33,8 @@ async fn an_environment_with_inherited_configs_is_not_deleted_by_accident() {
     world.put("a", "1").await;
     world.test.node.freeze_stale_views();
     world.environment("prod", Some("default"), false).await.expect("created");
-    let (projects, admin) = (&world.test.application.projects, &world.test.admin);
+    let projects = &world.test.application.projects;
+    let admin = &world.test.admin;
     let refused = projects.delete_environment(admin, environment("prod"), false).await;
     assert!(matches!(refused, Err(Error::EnvironmentInherits(_))), "{refused:?}");
     projects.delete_environment(admin, environment("prod"), true).await.expect("intended");
@@ -85,7 +87,8 @@ async fn a_schema_counts_the_configs_with_an_own_binding() {
     world.create_schema("s", "{}").await.expect("created");
     world.put_with("a", "{}", follow("s"), Precondition::Absent).await.expect("valid");
     world.layer("prod", "a", LayerMode::Merge, "{}").await.expect("valid");
-    let (schemas, admin) = (&world.test.application.schemas, &world.test.admin);
+    let schemas = &world.test.application.schemas;
+    let admin = &world.test.admin;
     assert_eq!(schemas.get(admin, &schema("s"), None, FRESH).await.expect("exists").bound_documents, 1);
     let refused = schemas.delete(admin, schema("s"), None).await;
     assert!(
@@ -135,7 +138,8 @@ async fn a_watch_restarts_after_a_change_of_the_base() {
     let base = BaseChange::Set(Some(environment("other").name));
     world.update_environment("prod", base, None).await.expect("accepted");
     let first = async |after: Revision| {
-        let (filter, consistency) = (KeyFilter::prefix(""), Consistency::Linearizable);
+        let filter = KeyFilter::prefix("");
+        let consistency = Consistency::Linearizable;
         let open = OpenWatch { environment: environment("eu"), filter, after: Some(after), consistency };
         let watch = world.test.application.watches.open(&world.test.admin, open).await;
         watch.expect("permitted").idle().await.expect("the watch continues")

@@ -10,19 +10,23 @@ use domain::{Description, DisplayName, EnvironmentId, LayerMode, Message, Precon
 
 /// Exports the project `p` and imports it into `q`.
 async fn copy_project(world: &World, change_bases: bool) -> ImportReport {
-    let (transfer, admin) = (&world.test.application.transfer, &world.test.admin);
+    let transfer = &world.test.application.transfer;
+    let admin = &world.test.admin;
     let export = transfer.export_project(admin, &project("p"), FRESH).await.expect("permitted");
     import_into(world, "q", change_bases, export).await
 }
 
 /// Imports the export into a project, and deletes everything in the project that is not in the export.
 async fn import_into(world: &World, name: &str, change_bases: bool, mut export: Export) -> ImportReport {
-    let (transfer, admin) = (&world.test.application.transfer, &world.test.admin);
+    let transfer = &world.test.application.transfer;
+    let admin = &world.test.admin;
     let Ok(Some(ExportLine::Header(source))) = export.next().await else { panic!("the header is first") };
-    let (mode, message) = (ImportMode::Replace, Message::default());
+    let mode = ImportMode::Replace;
+    let message = Message::default();
     let request = ImportRequest { project: project(name), mode, change_bases, source, message };
     let mut import = transfer.import(admin, request).await.expect("permitted");
-    let (mut line, mut end) = (0, None);
+    let mut line = 0;
+    let mut end = None;
     while let Some(item) = export.next().await.expect("readable") {
         line += 1;
         match item {
@@ -51,7 +55,8 @@ async fn a_project_with_layers_is_exported_and_imported() {
     world.put("c", "1").await;
     world.layer("prod", "c", LayerMode::Hide, "").await.expect("accepted");
     world.delete_layer("default", "c").await.expect("accepted");
-    let (projects, admin) = (&world.test.application.projects, &world.test.admin);
+    let projects = &world.test.application.projects;
+    let admin = &world.test.admin;
     projects.create(admin, project("q"), DisplayName::default()).await.expect("created");
     for changed in [true, false] {
         let report = copy_project(&world, false).await;
@@ -75,11 +80,13 @@ async fn an_import_replaces_a_base_only_on_request() {
     let world = World::layered().await;
     world.put("a", r#"{"x":1}"#).await;
     world.layer("prod", "a", LayerMode::Merge, r#"{"y":2}"#).await.expect("accepted");
-    let (projects, admin) = (&world.test.application.projects, &world.test.admin);
+    let projects = &world.test.application.projects;
+    let admin = &world.test.admin;
     projects.create(admin, project("q"), DisplayName::default()).await.expect("created");
     let of_q = |name: &str| EnvironmentId { project: project("q"), ..environment(name) };
     for (name, base) in [("shared", None), ("prod", Some(environment("shared").name))] {
-        let (id, description) = (of_q(name), Description::default());
+        let id = of_q(name);
+        let description = Description::default();
         let new = CreateEnvironment { id, base, is_abstract: false, description };
         projects.create_environment(admin, new).await.expect("created");
     }
@@ -100,7 +107,8 @@ async fn an_import_deletes_all_layers_of_a_config_together() {
     world.create_schema("s", r#"{"required":["x"]}"#).await.expect("created");
     world.environment("common", None, true).await.expect("created");
     world.environment("above", Some("common"), false).await.expect("created");
-    let (transfer, admin) = (&world.test.application.transfer, &world.test.admin);
+    let transfer = &world.test.application.transfer;
+    let admin = &world.test.admin;
     let empty = transfer.export_project(admin, &project("p"), FRESH).await.expect("permitted");
     world.layer("above", "a", LayerMode::Replace, r#"{"x":1}"#).await.expect("accepted");
     let incomplete = world.layer_with("common", "a", None, r#"{"y":1}"#, follow("s"), Precondition::Absent);
@@ -133,9 +141,11 @@ async fn the_export_of_an_environment_has_effective_documents() {
     world.put("b", "1").await;
     world.layer("prod", "a", LayerMode::Merge, r#"{"y":2}"#).await.expect("accepted");
     let exported = async |own: bool| {
-        let (transfer, admin) = (&world.test.application.transfer, &world.test.admin);
+        let transfer = &world.test.application.transfer;
+        let admin = &world.test.admin;
         let export = transfer.export_environment(admin, &environment("prod"), own, FRESH).await;
-        let (mut export, mut found) = (export.expect("permitted"), Vec::new());
+        let mut export = export.expect("permitted");
+        let mut found = Vec::new();
         while let Some(line) = export.next().await.expect("readable") {
             if let ExportLine::Record(ExportRecord::Config(record)) = line {
                 found.push(format!("{}={}", record.key, record.content.as_str()));
@@ -156,7 +166,8 @@ async fn the_export_of_a_project_keeps_the_layers_of_a_key_together() {
         world.layer("eu", key, LayerMode::Merge, "{}").await.expect("accepted");
         world.layer("prod", key, LayerMode::Merge, "{}").await.expect("accepted");
     }
-    let (transfer, admin) = (&world.test.application.transfer, &world.test.admin);
+    let transfer = &world.test.application.transfer;
+    let admin = &world.test.admin;
     let mut export = transfer.export_project(admin, &project("p"), FRESH).await.expect("permitted");
     let mut found = Vec::new();
     while let Some(line) = export.next().await.expect("readable") {
@@ -172,8 +183,9 @@ async fn an_import_of_effective_documents_keeps_a_config_hidden() {
     let world = World::layered().await;
     world.put("debug", "true").await;
     world.layer("prod", "debug", LayerMode::Hide, "").await.expect("accepted");
-    let (transfer, admin, before) =
-        (&world.test.application.transfer, &world.test.admin, layers_of(&world, "p"));
+    let transfer = &world.test.application.transfer;
+    let admin = &world.test.admin;
+    let before = layers_of(&world, "p");
     let export = transfer.export_environment(admin, &environment("prod"), false, FRESH).await;
     world.layer("prod", "later", LayerMode::Replace, "1").await.expect("accepted");
     let report = import_into(&world, "p", false, export.expect("permitted")).await;

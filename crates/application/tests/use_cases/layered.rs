@@ -54,7 +54,9 @@ impl World {
         base: BaseChange,
         is_abstract: Option<bool>,
     ) -> Result<(), Error> {
-        let (id, expected, description) = (environment(name), None, None);
+        let id = environment(name);
+        let expected = None;
+        let description = None;
         let request = UpdateEnvironment { id, expected, base, is_abstract, description };
         self.test.application.projects.update_environment(&self.test.admin, request).await.map(drop)
     }
@@ -101,7 +103,8 @@ impl World {
     }
 
     pub async fn delete_layer(&self, name: &str, key: &str) -> Result<(), Error> {
-        let (id, message) = (of(name, key), Message::default());
+        let id = of(name, key);
+        let message = Message::default();
         let request = DeleteConfig { id, expected: Precondition::Present, message };
         self.test.application.configs.delete(&self.test.admin, request).await.map(drop)
     }
@@ -133,7 +136,9 @@ impl World {
 
     pub async fn patch_layer(&self, name: &str, key: &str, patch: &str) -> Result<WrittenConfig, Error> {
         let patch = if patch.starts_with('[') { Patch::operations(patch) } else { Patch::merge(patch) };
-        let (id, expected, message) = (of(name, key), Precondition::Present, Message::default());
+        let id = of(name, key);
+        let expected = Precondition::Present;
+        let message = Message::default();
         let request = PatchConfig { id, patch: patch.expect("a patch"), expected, message };
         self.test
             .application

@@ -94,12 +94,15 @@ async fn a_rollback_of_a_hidden_config_restores_its_binding() {
         let state = world.test.node.state();
         state.config(&of("prod", "a")).expect("exists").binding.as_ref().map(|found| found.schema.clone())
     };
-    let (mode, expected) = (Some(LayerMode::Replace), Precondition::Any);
+    let mode = Some(LayerMode::Replace);
+    let expected = Precondition::Any;
     world.layer_with("prod", "a", mode, "{}", follow("s"), expected).await.expect("valid");
     let to_revision = world.test.node.state().revision();
     world.layer("prod", "a", LayerMode::Hide, "").await.expect("accepted");
     assert_eq!(bound(), None);
-    let (application, admin, message) = (&world.test.application, &world.test.admin, Message::default());
+    let application = &world.test.application;
+    let admin = &world.test.admin;
+    let message = Message::default();
     let one = Rollback { id: of("prod", "a"), to_version: Version(1), expected, message: message.clone() };
     application.configs.rollback(admin, one).await.expect("valid");
     assert_eq!(bound(), Some(schema("s").name));
@@ -114,7 +117,9 @@ async fn a_rollback_after_a_concurrent_deletion_restores_the_binding() {
     let world = World::layered().await;
     world.create_schema("s", "{}").await.expect("created");
     world.put("a", "{}").await;
-    let (id, expected, message) = (of("prod", "a"), Precondition::Present, Message::default());
+    let id = of("prod", "a");
+    let expected = Precondition::Present;
+    let message = Message::default();
     world
         .layer_with("prod", "a", Some(LayerMode::Replace), "{}", follow("s"), expected)
         .await
@@ -143,7 +148,8 @@ async fn a_config_that_is_deleted_and_restored_at_once_follows_its_earlier_schem
     world.create_schema("s", "{}").await.expect("created");
     world.put_with("a", "{}", follow("s"), Precondition::Absent).await.expect("valid");
     world.put_with("a", "1", BindingChange::Set(None), at(1)).await.expect("accepted");
-    let (id, message) = (config("a"), Message::default());
+    let id = config("a");
+    let message = Message::default();
     let delete =
         Command::DeleteConfig(DeletionRequest { id: id.clone(), expected: at(2), message: message.clone() });
     world.test.node.inject_before_next_proposal(world.rival_checked(delete));
@@ -192,12 +198,16 @@ async fn a_rollback_hides_a_config_that_the_base_has_lost() {
     let to_revision = world.test.node.state().revision();
     world.layer("prod", "a", LayerMode::Replace, "2").await.expect("accepted");
     world.delete_layer("default", "a").await.expect("accepted");
-    let (application, admin, message) = (&world.test.application, &world.test.admin, Message::default());
+    let application = &world.test.application;
+    let admin = &world.test.admin;
+    let message = Message::default();
     let all = RestoreEnvironment::new(environment("prod"), to_revision, message.clone());
     application.transactions.restore(admin, all).await.expect("accepted");
     assert_eq!(world.show("prod", "a").await, None);
     world.layer("prod", "a", LayerMode::Replace, "3").await.expect("accepted");
-    let (id, to_version, expected) = (of("prod", "a"), Version(1), Precondition::Any);
+    let id = of("prod", "a");
+    let to_version = Version(1);
+    let expected = Precondition::Any;
     application
         .configs
         .rollback(admin, Rollback { id, to_version, expected, message })
@@ -237,7 +247,8 @@ async fn a_change_of_a_base_is_an_event_above() {
     world.put("a", r#"{"x":1}"#).await;
     world.layer("eu", "pinned", LayerMode::Replace, "1").await.expect("accepted");
     let start = world.put("pinned", "0").await;
-    let (filter, consistency) = (KeyFilter::prefix(""), Consistency::Linearizable);
+    let filter = KeyFilter::prefix("");
+    let consistency = Consistency::Linearizable;
     let open = OpenWatch { environment: environment("eu"), filter, after: Some(start), consistency };
     let mut watch = world.test.application.watches.open(&world.test.admin, open).await.expect("permitted");
     let changed = world.put("a", r#"{"x":2}"#).await;
@@ -280,7 +291,8 @@ async fn a_list_shows_inherited_configs() {
     }
     world.layer("prod", "b", LayerMode::Hide, "").await.expect("accepted");
     world.layer("prod", "d", LayerMode::Replace, "1").await.expect("accepted");
-    let (configs, admin) = (&world.test.application.configs, &world.test.admin);
+    let configs = &world.test.application.configs;
+    let admin = &world.test.admin;
     let list = async |own: bool, after: Option<&str>| {
         let list = ConfigList { own, ..ConfigList::default() };
         let after = after.map(|key| config(key).key);
@@ -300,7 +312,8 @@ async fn the_fingerprint_of_a_list_covers_the_inherited_configs_of_a_page() {
     for key in ["a", "b", "c"] {
         world.put(key, "1").await;
     }
-    let (configs, list) = (&world.test.application.configs, ConfigList::default());
+    let configs = &world.test.application.configs;
+    let list = ConfigList::default();
     let print = async || {
         configs.fingerprint(&world.test.admin, &environment("eu"), &list, 1).await.expect("permitted")
     };
@@ -322,7 +335,8 @@ async fn the_effective_history_names_the_layer_of_each_change() {
     world.layer("eu", "a", LayerMode::Hide, "").await.expect("accepted");
     world.delete_layer("eu", "a").await.expect("accepted");
     let history = async |size: usize, after: Option<Revision>| {
-        let (configs, admin) = (&world.test.application.configs, &world.test.admin);
+        let configs = &world.test.application.configs;
+        let admin = &world.test.admin;
         let found = configs.effective_history(admin, &of("eu", "a"), page(size, after, None), FRESH).await;
         let found = found.expect("permitted");
         let name = |change: &EffectiveChange| match change {

@@ -60,7 +60,8 @@ async fn a_failed_schema_change_releases_its_hold() {
     // The write that precedes the hold violates the new version.
     let mut bad = world.rival_put(Precondition::Absent);
     if let Command::PutConfig { write: ConfigWrite { id, content: text, .. }, .. } = &mut bad.command {
-        (*id, *text) = (config("bad"), content("{}"));
+        *id = config("bad");
+        *text = content("{}");
     }
     world.test.node.inject_before_next_proposal(bad);
     let refused = world.update_schema("s", "{\"required\":[\"x\"]}").await;

@@ -17,7 +17,9 @@ impl World {
     /// Lists the environment page by page, and returns each config as `key=document`.
     async fn environment_at(&self, moment: Moment) -> Vec<String> {
         let list = ConfigList { with_content: true, moment, ..ConfigList::default() };
-        let (mut shown, mut after, mut at) = (Vec::new(), None, None);
+        let mut shown = Vec::new();
+        let mut after = None;
+        let mut at = None;
         loop {
             let page = page(2, after, at);
             let configs = &self.test.application.configs;
@@ -30,7 +32,8 @@ impl World {
                 shown.push(format!("{}={}", item.id.key, content.as_str()));
             }
             assert_eq!(at.unwrap_or(found.revision), found.revision, "all pages are of one revision");
-            (after, at) = (found.next, Some(found.revision));
+            after = found.next;
+            at = Some(found.revision);
             if after.is_none() {
                 return shown;
             }
@@ -66,7 +69,8 @@ fn gone(result: &Result<(String, u64), Error>) -> bool {
 async fn a_config_can_be_read_at_every_revision() {
     let world = World::new().await;
     let before = world.put("other", "0").await;
-    let (mut expected, mut revisions) = (Vec::new(), Vec::new());
+    let mut expected = Vec::new();
+    let mut revisions = Vec::new();
     for n in 1..=70_u64 {
         if n % 10 == 0 {
             world.delete("a").await;
@@ -170,7 +174,8 @@ async fn an_environment_can_be_listed_at_every_revision() {
     world.put("d", "2").await;
     let later = world.test.node.state().revision();
     world.test.clock.advance(1000);
-    let (old, new) = (["a=1", "b=1", "c=1"], ["a=2", "bb=2", "c=2", "d=2"]);
+    let old = ["a=1", "b=1", "c=1"];
+    let new = ["a=2", "bb=2", "c=2", "d=2"];
     assert_eq!(world.environment_at(Moment::Revision(then)).await, old);
     assert_eq!(world.environment_at(Moment::Revision(later)).await, new);
     assert!(world.environment_at(Moment::Revision(empty)).await.is_empty());
@@ -207,7 +212,8 @@ async fn a_stale_node_reports_that_it_is_behind_the_requested_revision() {
     world.test.node.freeze_stale_views();
     let revision = world.put("a", "2").await;
     let configs = &world.test.application.configs;
-    let (moment, id) = (Moment::Revision(revision), config("a"));
+    let moment = Moment::Revision(revision);
+    let id = config("a");
     let stale = configs.get(&world.test.admin, &id, moment, Freshness::STALE).await;
     assert!(matches!(stale, Err(Error::Behind { .. })), "{stale:?}");
     let list = ConfigList { moment, ..ConfigList::default() };
@@ -232,7 +238,8 @@ async fn a_comparison_defaults_to_the_two_newest_versions() {
         let found = found.item;
         Ok::<_, Error>((found.from.0, text(found.from_content), found.to.0, text(found.to_content)))
     };
-    let (one, two) = (Some("1".to_owned()), Some("2".to_owned()));
+    let one = Some("1".to_owned());
+    let two = Some("2".to_owned());
     assert_eq!(find(None, None).await.expect("retained"), (2, two.clone(), 3, None));
     assert_eq!(find(None, Some(2)).await.expect("retained"), (1, one.clone(), 2, two));
     assert_eq!(find(None, Some(1)).await.expect("retained"), (0, None, 1, one.clone()));
@@ -307,7 +314,9 @@ async fn a_rollback_restores_all_differing_configs() {
         world.test.application.transactions.diverged(admin, &back_to(then), 9).await.expect("few").item;
     assert_eq!(found.len(), 4);
     for one in found {
-        let (id, expected, message) = (one.id.clone(), one.expected(), Message::default());
+        let id = one.id.clone();
+        let expected = one.expected();
+        let message = Message::default();
         let binding = one.binding();
         match one.wanted {
             Some(wanted) => {

@@ -68,7 +68,8 @@ fn environment(number: usize) -> EnvironmentId {
 }
 
 fn config(environment: &EnvironmentId, key: usize) -> ConfigId {
-    let (project, name) = (environment.project.clone(), environment.name.clone());
+    let project = environment.project.clone();
+    let name = environment.name.clone();
     ConfigId { project, environment: name, key: ConfigKey::parse(KEYS[key]).expect("a key") }
 }
 
@@ -108,7 +109,8 @@ impl Attempt {
             _ => BindingChange::Inherit,
         };
         let content = if mode == Some(LayerMode::Hide) { Content::empty() } else { self.document() };
-        let (expected, message) = (Precondition::Any, Message::default());
+        let expected = Precondition::Any;
+        let message = Message::default();
         PutConfig { id: self.id(), content, mode, binding, expected, message }
     }
 
@@ -118,8 +120,10 @@ impl Attempt {
     }
 
     async fn run(&self, application: &Application, test: &TestApplication) -> Result<(), Error> {
-        let (ctx, message) = (&test.admin, Message::default());
-        let (id, expected) = (self.id(), Precondition::Any);
+        let ctx = &test.admin;
+        let message = Message::default();
+        let id = self.id();
+        let expected = Precondition::Any;
         match self.kind {
             0..=6 => application.configs.put(ctx, self.put()).await.map(drop),
             7 | 8 => {
@@ -151,7 +155,8 @@ impl Attempt {
                 application.transactions.transact(ctx, Transact { steps, message }).await.map(drop)
             }
             15 | 16 => {
-                let (id, schema) = (schema("s"), self.schema());
+                let id = schema("s");
+                let schema = self.schema();
                 let request = UpdateSchema { id, schema, mode: None, expected: None };
                 application.schemas.update(ctx, request).await.map(drop)
             }
@@ -209,7 +214,8 @@ fn naive(state: &State, archive: &MemoryArchive, id: &ConfigId) -> Naive {
         LayerMode::Hide => return Naive { document: None, binding: None },
         LayerMode::Replace => own(),
         LayerMode::Merge => {
-            let (mut document, patch) = (below.document.unwrap_or(json!({})), own());
+            let mut document = below.document.unwrap_or(json!({}));
+            let patch = own();
             assert!(document.is_object() && patch.is_object(), "{id}: only objects merge");
             json_patch::merge(&mut document, &patch);
             document
@@ -246,7 +252,8 @@ fn documents(state: &State, archive: &MemoryArchive) -> BTreeMap<ConfigId, Value
 }
 
 async fn read_back(world: &World, at: Revision, expected: &BTreeMap<ConfigId, Value>) {
-    let (configs, ctx) = (&world.test.application.configs, &world.test.admin);
+    let configs = &world.test.application.configs;
+    let ctx = &world.test.admin;
     for number in 0..ENVIRONMENTS.len() {
         let environment = environment(number);
         let own: BTreeMap<&ConfigId, &Value> =
@@ -271,7 +278,8 @@ async fn read_back(world: &World, at: Revision, expected: &BTreeMap<ConfigId, Va
 /// Applies the events of a watch in order. The result must equal the documents at the last revision.
 async fn follow(world: &World, after: Option<Revision>, expected: &BTreeMap<ConfigId, Value>) {
     for number in 0..ENVIRONMENTS.len() {
-        let (environment, filter) = (environment(number), KeyFilter::prefix(""));
+        let environment = environment(number);
+        let filter = KeyFilter::prefix("");
         let open = OpenWatch { environment, filter, after, consistency: Consistency::Linearizable };
         let environment = open.environment.name.clone();
         let mut watch =
@@ -313,7 +321,9 @@ async fn world() -> (World, Application, Arc<Recorder>) {
     for number in 1..ENVIRONMENTS.len() {
         // `e1` has the base `default`. `e2` and `e3` have the base `e1`. `e4` begins without a base.
         let base = (number < 4).then(|| environment(number / 2).name);
-        let (id, is_abstract, description) = (environment(number), false, Description::default());
+        let id = environment(number);
+        let is_abstract = false;
+        let description = Description::default();
         let new = CreateEnvironment { id, base, is_abstract, description };
         application.projects.create_environment(&world.test.admin, new).await.expect("created");
     }
@@ -323,7 +333,8 @@ async fn world() -> (World, Application, Arc<Recorder>) {
 async fn check(attempts: &[Attempt]) {
     let (world, application, recorder) = world().await;
     let worker = |number: usize| {
-        let (application, test) = (&application, &world.test);
+        let application = &application;
+        let test = &world.test;
         async move {
             for attempt in attempts.iter().skip(number).step_by(WORKERS) {
                 if let Err(Error::Internal(error)) = attempt.run(application, test).await {

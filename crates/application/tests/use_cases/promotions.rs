@@ -146,7 +146,8 @@ async fn deletions_are_promoted_on_request() {
 async fn a_config_that_was_hidden_gets_the_binding_of_the_source() {
     let world = World::staged().await;
     world.create_schema("s", "{}").await.expect("created");
-    let (mode, expected) = (Some(LayerMode::Replace), Precondition::Any);
+    let mode = Some(LayerMode::Replace);
+    let expected = Precondition::Any;
     world.layer_with("staging", "db", mode, "{}", follow("s"), expected).await.expect("valid");
     world.layer("prod", "db", LayerMode::Hide, "").await.expect("accepted");
     let copy = Promote { strategy: Some(PromotionStrategy::Copy), ..promote(&["db"]) };
@@ -167,7 +168,8 @@ async fn a_config_without_a_binding_inherits_that_of_the_target() {
         if is_hidden {
             world.layer("prod", "db", LayerMode::Hide, "").await.expect("accepted");
         }
-        let (from, strategy) = (environment("dev"), Some(PromotionStrategy::Copy));
+        let from = environment("dev");
+        let strategy = Some(PromotionStrategy::Copy);
         let refused = world.promoted(Promote { from, strategy, ..promote(&["db"]) }).await;
         assert!(
             matches!(refused, Err(Error::ChangeBreaksDocuments(_) | Error::StepsInvalid(_))),
@@ -314,7 +316,8 @@ async fn environments_are_compared_page_by_page() {
     world.layer("staging", "a", LayerMode::Replace, "2").await.expect("accepted");
     world.layer("staging", "c", LayerMode::Hide, "").await.expect("accepted");
     world.layer("prod", "e", LayerMode::Replace, "1").await.expect("accepted");
-    let (configs, admin) = (&world.test.application.configs, &world.test.admin);
+    let configs = &world.test.application.configs;
+    let admin = &world.test.admin;
     let compared = async |own: bool, after: Option<&str>, at: Option<Revision>| {
         let request = CompareEnvironments {
             from: environment("staging"),

@@ -43,8 +43,8 @@ impl World {
     }
 
     async fn listed_at(&self, name: &str, moment: Moment) -> Result<usize, Error> {
-        let (list, configs) =
-            (ConfigList { moment, ..ConfigList::default() }, &self.test.application.configs);
+        let list = ConfigList { moment, ..ConfigList::default() };
+        let configs = &self.test.application.configs;
         let found =
             configs.list(&self.test.admin, &environment(name), &list, page(10, None, None), FRESH).await;
         found.map(|found| found.items.len())
@@ -76,13 +76,15 @@ async fn a_purge_frees_the_history_and_versions_are_not_reused() {
 async fn the_past_before_a_purged_deletion_is_refused_and_the_later_past_stays() {
     let world = World::layered().await;
     world.put("live", "1").await;
-    let (early, time) = (world.put("a", "1").await, world.test.ports.env.clock.now());
+    let early = world.put("a", "1").await;
+    let time = world.test.ports.env.clock.now();
     world.test.clock.advance(10);
     world.delete("a").await;
     let deleted = world.current_revision();
     world.purge(&everything()).await;
     world.put("a", "2").await;
-    let (configs, admin) = (&world.test.application.configs, &world.test.admin);
+    let configs = &world.test.application.configs;
+    let admin = &world.test.admin;
     let is_refused = |error: Option<Error>| matches!(error, Some(Error::HistoryPurged { revision, .. }) if revision == deleted);
     for moment in [Moment::Revision(early), Moment::Time(time)] {
         for name in ["default", "eu"] {
@@ -127,7 +129,8 @@ async fn a_purge_does_not_hide_a_deletion_from_an_earlier_check() {
         matches!(outcome, Outcome::Rejected { rejection: Rejection::LayersChanged(_), .. }),
         "{outcome:?}"
     );
-    let (state, base) = (world.test.node.state(), environment("default"));
+    let state = world.test.node.state();
+    let base = environment("default");
     assert!(
         state.keys_changed_after(&base, checked).any(|key| key.as_str() == "b"),
         "all keys are checked again"
@@ -155,7 +158,8 @@ async fn a_selection_limits_time_environment_and_number() {
 #[tokio::test]
 async fn deleted_configs_expire_only_by_a_policy_or_with_their_project() {
     let world = World::new().await;
-    let (app, admin) = (&world.test.application, &world.test.admin);
+    let app = &world.test.application;
+    let admin = &world.test.admin;
     world.churn("old").await;
     world.test.clock.advance(100 * DAY_MS);
     world.churn("new").await;

@@ -151,7 +151,9 @@ async fn failing_documents_are_listed_in_pages() {
         world.put_with(&key, text, follow("s"), Precondition::Absent).await.expect("valid");
     }
     world.change(NEEDS_X, Some(SchemaMode::Ratchet), false).await.expect("failing documents are allowed");
-    let (mut after, mut found, mut pages) = (None, Vec::new(), 0);
+    let mut after = None;
+    let mut found = Vec::new();
+    let mut pages = 0;
     loop {
         let page = world.failures(&world.test.admin, 2, after).await;
         assert!(page.page.items.len() <= 2);

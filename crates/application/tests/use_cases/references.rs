@@ -52,7 +52,8 @@ async fn documents_must_satisfy_referenced_schemas() {
     let fixed = world.update_schema("s", "{\"$ref\":\"schema:base@1\"}").await.expect("valid");
     assert_eq!(fixed.version.uses, [used("base", 1, false)]);
     let schemas = &world.test.application.schemas;
-    let (id, version) = (schema("s"), Some(SchemaVersion(1)));
+    let id = schema("s");
+    let version = Some(SchemaVersion(1));
     let first = schemas.get(&world.test.admin, &id, version, Freshness::LINEARIZABLE);
     assert_eq!(first.await.expect("retained").version.uses, [used("base", 1, true)]);
 }

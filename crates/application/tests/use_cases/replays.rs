@@ -154,7 +154,8 @@ async fn a_retried_deletion_of_a_layer_is_a_replay() {
     let world = World::layered().await;
     world.put("a", "{}").await;
     world.layer("prod", "a", LayerMode::Merge, "{}").await.expect("accepted");
-    let (configs, ctx) = (&world.test.application.configs, world.keyed("one"));
+    let configs = &world.test.application.configs;
+    let ctx = world.keyed("one");
     let delete =
         || DeleteConfig { id: of("prod", "a"), expected: Precondition::Present, message: Message::default() };
     let made = configs.delete(&ctx, delete()).await.and_then(WriteOutcome::changed).expect("accepted");
@@ -170,7 +171,8 @@ async fn the_replay_of_a_layer_equals_the_response() {
     for (key, mode, content) in
         [("one", LayerMode::Merge, content("{}")), ("two", LayerMode::Hide, Content::empty())]
     {
-        let (ctx, mut answers) = (world.keyed(key), Vec::new());
+        let ctx = world.keyed(key);
+        let mut answers = Vec::new();
         for _ in 0..2 {
             let request = PutConfig {
                 id: of("prod", "a"),

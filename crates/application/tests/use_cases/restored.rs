@@ -17,7 +17,8 @@ impl World {
     /// Checks a backup of the current state in which the stored documents are `documents`. Returns the documents that
     /// break their schemas.
     async fn broken(&self, documents: Vec<ConfigRevision>) -> Vec<DocumentFailure> {
-        let (state, archive) = (self.test.node.state(), self.test.node.archive());
+        let state = self.test.node.state();
+        let archive = self.test.node.archive();
         let newest = archive.schema_revision(&schema("s"), SchemaVersion(1)).expect("read");
         let schemas =
             Arc::new(BackupSchemas::from([((schema("s"), SchemaVersion(1)), newest.expect("registered"))]));
@@ -47,8 +48,8 @@ impl World {
             expires_at: None,
             networks: None,
         };
-        let (cluster_id, at) =
-            (ClusterId::parse("restored").expect("an id"), self.test.ports.env.clock.now());
+        let cluster_id = ClusterId::parse("restored").expect("an id");
+        let at = self.test.ports.env.clock.now();
         self.test.node.restore(
             backup,
             &Restore {
@@ -114,7 +115,8 @@ async fn a_backup_is_checked_as_its_environments_show_it() {
     world.put_with("a", r#"{"x":1}"#, follow("s"), Precondition::Absent).await.expect("valid");
     // Without its base, the layer would break the schema.
     world.layer("prod", "a", LayerMode::Merge, r#"{"y":2}"#).await.expect("valid");
-    let (base, layer) = (world.stored(&config("a")), world.stored(&of("prod", "a")));
+    let base = world.stored(&config("a"));
+    let layer = world.stored(&of("prod", "a"));
     assert!(world.broken(vec![base.clone(), layer.clone()]).await.is_empty());
     let damaged = ConfigRevision { content: Some(content(r#"{"x":null}"#)), ..layer };
     let failures = world.broken(vec![base, damaged]).await;

@@ -117,7 +117,8 @@ async fn an_import_stops_at_an_outside_failure_and_can_be_repeated() {
 async fn a_dry_run_checks_documents_against_planned_schemas() {
     let world = World::new().await;
     let schema = |version: u64, text: &str| {
-        let (name, mode) = (schema("s").name, SchemaMode::Strict);
+        let name = schema("s").name;
+        let mode = SchemaMode::Strict;
         ExportRecord::Schema(SchemaRecord {
             name,
             version: SchemaVersion(version),

@@ -96,15 +96,19 @@ fn keys(keys: &[&str], prefixes: &[&str]) -> KeyFilter {
 
 impl World {
     async fn keys_of(&self, list: &ConfigList, size: usize) -> Vec<String> {
-        let (configs, environment) = (&self.test.application.configs, environment("default"));
-        let (mut all, mut after, mut at) = (Vec::new(), None, None);
+        let configs = &self.test.application.configs;
+        let environment = environment("default");
+        let mut all = Vec::new();
+        let mut after = None;
+        let mut at = None;
         loop {
             let page = page(size, after, at);
             let found =
                 configs.list(&self.test.admin, &environment, list, page, Freshness::LINEARIZABLE).await;
             let found = found.expect("permitted");
             all.extend(found.items.iter().map(|item| item.id.key.to_string()));
-            (after, at) = (found.next, Some(found.revision));
+            after = found.next;
+            at = Some(found.revision);
             if after.is_none() {
                 return all;
             }
@@ -227,7 +231,8 @@ async fn configs_are_bound_by_prefix() {
         bind(KeyFilter::prefix("app/"), None).await.expect("the documents are valid"),
         ["app/1", "app/2"]
     );
-    let (configs, id) = (&world.test.application.configs, config("app/1"));
+    let configs = &world.test.application.configs;
+    let id = config("app/1");
     let found =
         configs.get(&world.test.admin, &id, Moment::Now, Freshness::LINEARIZABLE).await.expect("exists");
     assert_eq!((found.item.message.as_str(), &found.item.schema), ("bound from now on", &None));

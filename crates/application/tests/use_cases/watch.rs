@@ -83,7 +83,8 @@ async fn a_watch_sends_the_state_and_then_every_change() {
     );
     let changed = world.put("a", "3").await.0;
     world.delete("b").await;
-    let (gone, after) = (changed + 1, changed + 1);
+    let gone = changed + 1;
+    let after = changed + 1;
     assert_eq!(
         all(&mut watch).await,
         [format!("a@{changed}=3"), format!("-b@{gone}"), format!("bookmark {after}")]
@@ -280,7 +281,8 @@ fn change(key: &str, bytes: usize) -> Arc<ConfigRevision> {
 /// size). Returns the batches, with (revision, index, whether it ends its revision) for each change.
 fn read_all(all: &[(u64, &str, usize)], through: u64) -> Vec<Vec<(u64, u32, bool)>> {
     let environment = environment("default");
-    let (mut after, mut pieces) = (ChangePosition::end_of(Revision(0)), Vec::new());
+    let mut after = ChangePosition::end_of(Revision(0));
+    let mut pieces = Vec::new();
     let places = all.iter().enumerate().map(|(n, (revision, ..))| {
         let index = all[..n].iter().filter(|(other, ..)| other == revision).count();
         ChangePosition { revision: Revision(*revision), index: u32::try_from(index).expect("few") }

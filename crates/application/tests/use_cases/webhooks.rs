@@ -34,7 +34,8 @@ struct Office {
 impl Office {
     /// A project with a webhook for each URL.
     async fn new(urls: &[&str]) -> Self {
-        let (world, endpoints) = (Box::new(Box::pin(World::new()).await), Arc::new(FakeEndpoints::default()));
+        let world = Box::new(Box::pin(World::new()).await);
+        let endpoints = Arc::new(FakeEndpoints::default());
         let webhooks = application::Application::new(
             &world.test.ports,
             OptionalPorts { webhooks: Some(endpoints.ports()), ..OptionalPorts::default() },
@@ -42,7 +43,8 @@ impl Office {
         .webhooks
         .expect("added");
         for url in urls {
-            let (events, environments) = (["config.*".to_owned()].into(), BTreeSet::new());
+            let events = ["config.*".to_owned()].into();
+            let environments = BTreeSet::new();
             let settings = WebhookSettings {
                 url: (*url).to_owned(),
                 events,

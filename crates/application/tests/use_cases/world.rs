@@ -106,7 +106,8 @@ impl World {
     }
 
     pub async fn rollback(&self, key: &str, to: u64, expected: Precondition) -> Result<WrittenConfig, Error> {
-        let (id, message) = (config(key), Message::default());
+        let id = config(key);
+        let message = Message::default();
         let request = Rollback { id, to_version: Version(to), expected, message };
         self.test
             .application

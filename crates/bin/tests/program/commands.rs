@@ -77,7 +77,8 @@ fn only_the_owner_can_read_the_file_of_a_new_key() {
 #[test]
 fn a_restore_can_run_before_each_start_of_every_member() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (cluster, missing) = (folder.path().join("cluster"), folder.path().join("prod.backup"));
+    let cluster = folder.path().join("cluster");
+    let missing = folder.path().join("prod.backup");
     let text = |path: &Path| path.to_str().expect("a path in UTF-8").to_owned();
     let member = "a=127.0.0.1:9080=http://127.0.0.1:8080";
     let created = guardian(&["init", "--out", &text(&cluster), "--member", member]);

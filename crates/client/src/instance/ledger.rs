@@ -204,7 +204,8 @@ impl OfferLedger {
             for state in [&self.accepted.0, &self.newest, &configs] {
                 self.mask.learn_all(state.iter().map(|(key, item)| (key, &item.content)));
             }
-            let (number, stable) = (self.offer.number + 1, self.newest.clone());
+            let number = self.offer.number + 1;
+            let stable = self.newest.clone();
             self.offer = ConfigOffer { number, configs, stable, candidates };
         }
     }

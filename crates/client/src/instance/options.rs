@@ -84,7 +84,8 @@ impl InstanceOptions {
 
     /// Fails if the id or a label has a form that the cluster refuses.
     pub fn check(&self) -> Result<(), Error> {
-        let (id, count) = (&self.id, self.labels.len());
+        let id = &self.id;
+        let count = self.labels.len();
         if !is_name(id, ID_BYTES_MAX, |c| c.is_ascii_alphanumeric(), |c| "._:@-".contains(c)) {
             return Err(Error::Invalid(format!(
                 "the instance id {id:?} must have 1 to {ID_BYTES_MAX} letters, digits or `._:@-`, and begin with a \

@@ -63,7 +63,8 @@ impl EnrolmentFolder {
     /// Stores the response to [`Self::request`].
     pub(super) fn store(&self, token: &JoinToken, instance: EnrolledInstanceBody) -> Result<(), Error> {
         let record = EnrolmentRecord { instance, spent: token.mark(), ca: token.pinned_ca() };
-        let (path, text) = (self.path.join(RECORD_FILE), serde_json::to_vec_pretty(&record));
+        let path = self.path.join(RECORD_FILE);
+        let text = serde_json::to_vec_pretty(&record);
         let written = text.map_err(io::Error::from).and_then(|text| private_file::replace(&path, &text));
         written.map_err(|error| private_file::error(&path, error))
     }

@@ -29,8 +29,10 @@ pub(super) async fn post<T: DeserializeOwned>(
     let mut request = Request::new(Method::POST, operation::path(&["auth", name]));
     request.set_header("Content-Type", "application/json".to_owned());
     request.body = Some(serde_json::to_vec(body).map_err(|error| Error::Invalid(error.to_string()))?);
-    let (request_id, deadline) = (Uuid::now_v7().to_string(), Instant::now() + PATIENCE);
-    let (mut tried, mut is_any_up) = (0, false);
+    let request_id = Uuid::now_v7().to_string();
+    let deadline = Instant::now() + PATIENCE;
+    let mut tried = 0;
+    let mut is_any_up = false;
     loop {
         let extra = Extra { request_id: &request_id, limit: patient(ATTEMPT_TIMEOUT), ..Extra::default() };
         let (at, _) = nodes.endpoints.current();

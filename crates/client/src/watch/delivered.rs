@@ -85,7 +85,8 @@ impl DeliveredConfigs {
     }
 
     pub(super) fn put(&mut self, put: WatchPut, out: &mut VecDeque<WatchUpdate>) {
-        let (key, revision) = (&put.meta.key, put.meta.revision);
+        let key = &put.meta.key;
+        let revision = put.meta.revision;
         let known = self.revisions.insert(key.clone(), revision);
         let is_new = match &mut self.snapshot {
             Some(keys) => {
@@ -169,7 +170,8 @@ mod tests {
     }
 
     fn check(received: &str, delivered: &str) {
-        let (mut known, mut out) = (DeliveredConfigs::default(), VecDeque::new());
+        let mut known = DeliveredConfigs::default();
+        let mut out = VecDeque::new();
         for text in received.split(' ') {
             if text == "other" {
                 known.forget_revisions();

@@ -66,7 +66,8 @@ impl NodeRounds {
                         return Err(error);
                     }
                 };
-                let (advice, wait) = (failure.advice(), failure.retry_after().unwrap_or(PAUSE_MAX));
+                let advice = failure.advice();
+                let wait = failure.retry_after().unwrap_or(PAUSE_MAX);
                 codes[at] = failure.code();
                 let error = failure.into_error(node.to_owned(), String::new());
                 self.set_failure(Some(format!("{node}: {}", root(&error))));
@@ -96,7 +97,8 @@ impl NodeRounds {
 /// Asks the node in use, and once more if a refused token can be renewed. The outer error is that of the credential.
 async fn attempt(call: &Call, limit: Duration) -> Result<Result<Response, AttemptFailure>, Error> {
     let Transport { nodes, credential, .. } = &*call.transport;
-    let (request_id, mut may_renew) = (Uuid::now_v7().to_string(), true);
+    let request_id = Uuid::now_v7().to_string();
+    let mut may_renew = true;
     loop {
         let token = credential.token(nodes).await?;
         let extra = Extra { request_id: &request_id, token: token.as_ref(), body: None, limit };

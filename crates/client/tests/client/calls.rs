@@ -86,7 +86,8 @@ async fn client(answers: impl IntoIterator<Item = ScriptedResponse>) -> (Client,
 }
 
 fn refusal(code: Code) -> ScriptedResponse {
-    let (text, status) = (code.as_str(), code.status());
+    let text = code.as_str();
+    let status = code.status();
     let problem = json!({ "type": format!("/problems/{text}"), "title": code.title(), "status": status,
         "detail": "because", "instance": "r", "code": text });
     (status, None, problem.to_string())
@@ -340,7 +341,8 @@ async fn an_evaluation_is_retried_and_refused_like_a_read() {
         evaluation_error(400, None),
     ])
     .await;
-    let (environment, context) = (client.environment("p", "e"), json!({}));
+    let environment = client.environment("p", "e");
+    let context = json!({});
     let value = environment.evaluate_flag("a", &context).await.expect("the third attempt succeeds").value;
     assert_eq!(value.expect("a value").as_str(), "1.10");
     for code in [Code::EnvironmentNotFound, Code::InvalidBody] {

@@ -15,8 +15,10 @@ type RecordedLines = watch::Sender<Vec<String>>;
 
 /// A reporter whose server has no route for the revisions below 3. Also returns the requests and the notices.
 async fn reporter() -> (InstanceReporter, RecordedLines, RecordedLines) {
-    let (requests, notices) = (RecordedLines::default(), RecordedLines::default());
-    let (received, collected) = (requests.clone(), notices.clone());
+    let requests = RecordedLines::default();
+    let notices = RecordedLines::default();
+    let received = requests.clone();
+    let collected = notices.clone();
     let answer = async move |method: Method, body: String| {
         let revision = serde_json::from_str::<Value>(&body).unwrap_or_default()["applied_revision"].clone();
         received.send_modify(|lines| lines.push(format!("{method} {revision}")));

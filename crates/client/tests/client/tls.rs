@@ -76,7 +76,8 @@ async fn call(url: &str, ca: Option<String>, identity: Option<(String, String)>)
 
 #[tokio::test]
 async fn only_the_configured_authority_is_trusted() {
-    let (own, other) = (Authority::new(), Authority::new());
+    let own = Authority::new();
+    let other = Authority::new();
     let url = server(&own).await;
     let identity = own.issue("client");
     call(&url, Some(own.0.pem()), Some(identity.clone())).await.expect("both certificates are trusted");

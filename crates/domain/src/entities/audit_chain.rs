@@ -41,7 +41,8 @@ impl Decision<'_> {
     fn set_audit_retention(&self, age_ms: Option<i64>) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::ClusterWrite, Resource::Platform)?;
         if age_ms.is_some_and(|age| !(1..=RETENTION_AGE_MS_MAX).contains(&age)) {
-            let (limit, max) = (Limit::RetentionAgeMs, RETENTION_AGE_MS_MAX.unsigned_abs());
+            let limit = Limit::RetentionAgeMs;
+            let max = RETENTION_AGE_MS_MAX.unsigned_abs();
             return Err(Rejection::LimitReached { limit, max });
         }
         Ok(vec![Event::AuditRetentionSet { age_ms }])

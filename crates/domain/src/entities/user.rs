@@ -39,7 +39,8 @@ impl Decision<'_> {
         let new = users.iter().filter(|user| !self.state.epochs.contains_key(**user)).count();
         within(Limit::Epochs, self.state.epochs.len() + new, EPOCHS_MAX + 1)?;
         if users.len() > EPOCHS_RAISED_MAX {
-            let (limit, max) = (Limit::EpochsRaised, EPOCHS_RAISED_MAX as u64);
+            let limit = Limit::EpochsRaised;
+            let max = EPOCHS_RAISED_MAX as u64;
             return Err(Rejection::LimitReached { limit, max });
         }
         let raised = users

@@ -145,7 +145,8 @@ impl State {
         &self,
         subjects: impl IntoIterator<Item = &'a ChangeSubject>,
     ) -> BTreeSet<EnvironmentId> {
-        let (mut reached, mut roots) = (BTreeSet::new(), BTreeSet::new());
+        let mut reached = BTreeSet::new();
+        let mut roots = BTreeSet::new();
         for subject in subjects {
             let all = self.environments(subject.project()).map(|environment| &environment.id);
             match subject {
@@ -180,7 +181,8 @@ impl State {
 
 /// Whether the new bounds can prune versions that the old ones keep. Without a chosen retention, the quotas prune too.
 fn shortens(old: &Project, new: &ProjectBounds) -> bool {
-    let (was, is) = (old.retention, new.retention);
+    let was = old.retention;
+    let is = new.retention;
     let has_less_room = new.quotas.history_bytes() < old.quotas.history_bytes()
         || new.quotas.history_versions() < old.quotas.history_versions();
     is_lower(is.versions(), was.versions())

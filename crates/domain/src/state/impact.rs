@@ -68,7 +68,8 @@ impl Impact {
         let unapproved = || {
             let demand =
                 self.demands.iter().filter(|one| one.missing() > 0).max_by_key(|one| one.missing())?;
-            let (environment, missing) = (demand.environment.clone(), demand.missing());
+            let environment = demand.environment.clone();
+            let missing = demand.missing();
             Some(if has_request {
                 ReviewRefusal::ApprovalsMissing { environment, missing }
             } else {

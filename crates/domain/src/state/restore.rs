@@ -47,7 +47,8 @@ impl State {
             Some(id) if *id == restore.cluster_id => return Err(RestoreError::SameCluster(id.clone())),
             Some(_) => {}
         }
-        let (from, at) = (self.revision(), self.time_of(restore.at));
+        let from = self.revision();
+        let at = self.time_of(restore.at);
         let revision = self.revision_after_loss(at);
         let mut events = vec![Event::ClusterRestored { cluster_id: restore.cluster_id.clone(), from }];
         if self.api_key_by_hash(&restore.admin_key.hash).is_none() {
@@ -116,8 +117,10 @@ impl State {
         at: Timestamp,
         message: &Message,
     ) -> Option<Event> {
-        let (created_at, near) = (self.config(&id).map(|config| config.created_at), BTreeSet::new());
-        let (version, message) = (Version(revision.0), message.clone());
+        let created_at = self.config(&id).map(|config| config.created_at);
+        let near = BTreeSet::new();
+        let version = Version(revision.0);
+        let message = message.clone();
         if !hides {
             return Some(Event::ConfigDeleted(ConfigTombstone {
                 id,

@@ -128,7 +128,8 @@ impl Bucket {
 
     /// Copies an object to a folder. Returns the path of the copy.
     pub(crate) async fn copy(&self, name: &BackupName, to: &Path) -> io::Result<PathBuf> {
-        let (object, path) = (self.find(name).await?, to.join(name.to_string()));
+        let object = self.find(name).await?;
+        let path = to.join(name.to_string());
         let found = self.store.head(&object).await?;
         let mut file = File::create(&path).await?;
         for part in parts(found.size) {

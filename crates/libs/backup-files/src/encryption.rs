@@ -50,7 +50,8 @@ impl fmt::Debug for Encryptor {
 impl Encryptor {
     /// Begins a file that any of the keys can decrypt.
     pub fn new(keys: &Keys) -> io::Result<Self> {
-        let (mut file_key, mut salt) = (FileKey::default(), FileKey::default());
+        let mut file_key = FileKey::default();
+        let mut salt = FileKey::default();
         rand::fill(&mut file_key).and_then(|()| rand::fill(&mut salt)).map_err(failed)?;
         let mut header = header(&file_key, &keys.public)?;
         header.extend_from_slice(&salt);
@@ -140,7 +141,8 @@ impl Cipher {
     }
 
     fn open(&mut self, mut piece: Vec<u8>, is_last: bool) -> io::Result<Vec<u8>> {
-        let (number, nonce) = (self.pieces, self.nonce(is_last));
+        let number = self.pieces;
+        let nonce = self.nonce(is_last);
         let opened = self.key.open_in_place(nonce, Aad::empty(), &mut piece).map(|opened| opened.len());
         let length = opened.map_err(|_| {
             let offset = number * PIECE_BYTES as u64;
@@ -297,7 +299,8 @@ mod tests {
 
     #[test]
     fn every_key_decrypts_files_of_any_size() {
-        let (one, two) = (Keys::new_file().expect("a key"), Keys::new_file().expect("a key"));
+        let one = Keys::new_file().expect("a key");
+        let two = Keys::new_file().expect("a key");
         let both = keys(&format!("{one}\n{two}"));
         for size in [0, 1, PIECE_BYTES - 1, PIECE_BYTES, PIECE_BYTES + 1, 3 * PIECE_BYTES, 200_000] {
             let content: Vec<u8> = (0..=u8::MAX).cycle().take(size).collect();

@@ -146,7 +146,8 @@ impl BackupFiles {
 
 /// The path of a file's plaintext. An encrypted file is decrypted into `work`; any other file is used in place.
 pub fn decrypted(path: &Path, keys: Option<&Keys>, work: &Path) -> io::Result<PathBuf> {
-    let (mut beginning, file) = (Vec::new(), File::open(path).map_err(|error| about(path, &error))?);
+    let mut beginning = Vec::new();
+    let file = File::open(path).map_err(|error| about(path, &error))?;
     file.take(BEGINNING_BYTES_MAX).read_to_end(&mut beginning)?;
     if !is_encrypted(&beginning) {
         return Ok(path.to_owned());

@@ -63,7 +63,8 @@ impl Keys {
             let prefix = Hrp::parse(prefix).map_err(io::Error::other)?;
             bech32::encode::<Bech32>(prefix, key).map_err(io::Error::other)
         };
-        let (public, secret) = (text(PUBLIC, &public)?, text(SECRET, &secret)?);
+        let public = text(PUBLIC, &public)?;
+        let secret = text(SECRET, &secret)?;
         Ok(format!("# public key: {public}\n{}\n", secret.to_uppercase()))
     }
 }

@@ -67,7 +67,8 @@ pub fn chain(names: &[BackupName], revision: u64) -> Vec<&BackupName> {
     let mut increments: Vec<(u64, &BackupName)> =
         names.iter().filter_map(|name| Some((name.after?, name))).collect();
     increments.sort_unstable();
-    let (mut chain, mut reached): (Vec<&BackupName>, u64) = (Vec::new(), revision);
+    let mut chain: Vec<&BackupName> = Vec::new();
+    let mut reached: u64 = revision;
     let mut best: Option<&BackupName> = None;
     for (after, name) in increments {
         if after > reached {

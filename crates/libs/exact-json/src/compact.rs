@@ -33,10 +33,13 @@ pub fn compact(text: &str, nesting_max: usize) -> Result<String, CompactError> {
 fn strip(text: &str, nesting_max: usize) -> Option<String> {
     let bytes = text.as_bytes();
     let mut out = String::with_capacity(text.len());
-    let (mut at, mut depth, mut gap) = (0, 0_usize, false);
+    let mut at = 0;
+    let mut depth = 0_usize;
+    let mut gap = false;
     while let Some(&byte) = bytes.get(at) {
         if is_space(byte) {
-            (gap, at) = (true, at + 1);
+            gap = true;
+            at += 1;
             continue;
         }
         if gap && !is_structural(byte) && out.as_bytes().last().is_some_and(|last| !is_structural(*last)) {
@@ -155,7 +158,8 @@ impl<'de> Visitor<'de> for StrictValue {
 /// Whether arrays and objects are nested deeper than `nesting_max`. Only counts brackets outside strings, and does not
 /// check that the text is JSON. Call this before a recursive parser reads the text, to bound the recursion.
 pub fn is_nested_deeper(text: &[u8], nesting_max: usize) -> bool {
-    let (mut at, mut depth) = (0, 0_usize);
+    let mut at = 0;
+    let mut depth = 0_usize;
     while let Some(byte) = text.get(at) {
         at = if *byte == b'"' { string_end(text, at + 1) } else { at + 1 };
         match byte {

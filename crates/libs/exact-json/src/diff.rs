@@ -97,7 +97,8 @@ impl Diff {
         path: &mut String,
     ) -> Result<(), TooLong> {
         let (begin, end) = if from.len() == to.len() { (0, 0) } else { in_common(from, to) };
-        let (from, to) = (&from[begin..from.len() - end], &to[begin..to.len() - end]);
+        let from = &from[begin..from.len() - end];
+        let to = &to[begin..to.len() - end];
         let both = from.len().min(to.len());
         for (n, (from, to)) in from.iter().zip(to).enumerate() {
             below(path, &(begin + n).to_string(), |path| self.values(from, to, path))?;
@@ -116,7 +117,8 @@ impl Diff {
 fn in_common(from: &[JsonNode<'_>], to: &[JsonNode<'_>]) -> (usize, usize) {
     let same = |(a, b): &(&JsonNode<'_>, &JsonNode<'_>)| a.same(b, Compare::Text);
     let begin = from.iter().zip(to).take_while(same).count();
-    let (from, to) = (&from[begin..], &to[begin..]);
+    let from = &from[begin..];
+    let to = &to[begin..];
     (begin, from.iter().rev().zip(to.iter().rev()).take_while(same).count())
 }
 

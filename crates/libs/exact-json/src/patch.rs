@@ -122,7 +122,8 @@ fn one(at: usize, operation: JsonNode<'_>) -> Result<JsonOperation<'_>, PatchErr
     let pointer = |name: &'static str, text: &str| {
         Pointer::parse(text).map_err(|rule| malformed(Some(at), name, format!("{rule} (RFC 6901)")))
     };
-    let (op, written) = (text("op")?, text("path")?);
+    let op = text("op")?;
+    let written = text("path")?;
     let path = pointer("path", &written)?;
     let from = match op.as_str() {
         "move" | "copy" => Some(pointer("from", &text("from")?)?),

@@ -25,7 +25,8 @@ fn patch_text(changes: &[JsonChange]) -> String {
 }
 
 fn operate(document: &str, patch: &str) -> Result<String, PatchError> {
-    let (document, patch) = (compacted(document), compacted(patch));
+    let document = compacted(document);
+    let patch = compacted(patch);
     let mut patched = PatchedDocument::new(parse(&document).expect("compact text"), LIMITS);
     for (at, operation) in
         JsonOperations::parse(parse(&patch).expect("compact text"), 128)?.into_iter().enumerate()
@@ -36,7 +37,8 @@ fn operate(document: &str, patch: &str) -> Result<String, PatchError> {
 }
 
 fn merged(document: &str, patch: &str) -> String {
-    let (document, patch) = (compacted(document), compacted(patch));
+    let document = compacted(document);
+    let patch = compacted(patch);
     merge(parse(&document).expect("compact"), parse(&patch).expect("compact")).text()
 }
 
@@ -275,7 +277,8 @@ fn read_value(text: &str) -> Value {
 proptest! {
     #[test]
     fn applying_a_difference_gives_the_second_document(from in value(), to in value()) {
-        let (from, to) = (from.to_string(), to.to_string());
+        let from = from.to_string();
+        let to = to.to_string();
         let found = changes(&parse(&from).expect("compact"), &parse(&to).expect("compact"), BYTES_MAX);
         let patched = operate(&from, &patch_text(&found)).expect("the patch applies");
         prop_assert_eq!(read_value(&patched), read_value(&to));
@@ -316,7 +319,8 @@ proptest! {
 
     #[test]
     fn a_composed_merge_patch_has_the_effect_of_both(document in value(), first in value(), second in value()) {
-        let (first, second) = (first.to_string(), second.to_string());
+        let first = first.to_string();
+        let second = second.to_string();
         let parts = (parse(&first).expect("compact"), parse(&second).expect("compact"));
         if let Some(both) = compose(parts.0, parts.1) {
             let in_turn = merged(&merged(&document.to_string(), &first), &second);
@@ -326,7 +330,8 @@ proptest! {
 
     #[test]
     fn a_merge_patch_turns_one_value_into_another(from in value(), to in value()) {
-        let (from, to) = (from.to_string(), to.to_string());
+        let from = from.to_string();
+        let to = to.to_string();
         match merge_patch(&parse(&from).expect("compact"), &parse(&to).expect("compact")) {
             Some(patch) => prop_assert_eq!(read_value(&merged(&from, &patch.text())), read_value(&to)),
             None => prop_assert!(to.contains("null"), "{from} {to}"),

@@ -91,7 +91,9 @@ impl ThreeWayMerge {
         }
         let text = |node: Option<&JsonNode<'_>>| node.map(JsonNode::text);
         if self.prefer.is_none() {
-            let (base, theirs, ours) = (text(base), text(theirs), text(ours));
+            let base = text(base);
+            let theirs = text(theirs);
+            let ours = text(ours);
             self.conflicts.push(MergeConflict { pointer: path.clone(), base, theirs, ours });
         }
         if self.prefer == Some(MergeSide::Theirs) { theirs.cloned() } else { ours.cloned() }
@@ -99,11 +101,13 @@ impl ThreeWayMerge {
 
     /// Merges members: first the members of `ours` in their order, then new members of `theirs`.
     fn object<'a>(&mut self, versions: ThreeVersions<'_, 'a>, path: &mut String) -> Vec<JsonMember<'a>> {
-        let (base, mut theirs) = (by_name(versions.base), by_name(versions.theirs));
+        let base = by_name(versions.base);
+        let mut theirs = by_name(versions.theirs);
         let mut merged = Vec::new();
         for own in members(versions.ours).unwrap_or_default() {
             let name = own.name();
-            let (base, theirs) = (base.get(&name).copied(), theirs.remove(&name));
+            let base = base.get(&name).copied();
+            let theirs = theirs.remove(&name);
             let value = self.member(&name, ThreeVersions { base, theirs, ours: Some(&own.value) }, path);
             merged.extend(value.map(|value| JsonMember { written: own.written.clone(), value }));
         }
@@ -178,7 +182,9 @@ mod tests {
         fn merge(&self, base: &str, theirs: &str, ours: &str) -> (String, String) {
             let excluded = self.excluded.iter().map(|text| (*text).to_owned()).collect();
             let mut merge = ThreeWayMerge::new(excluded, self.prefer).expect("pointers");
-            let (base, theirs, ours) = (parse(base), parse(theirs), parse(ours));
+            let base = parse(base);
+            let theirs = parse(theirs);
+            let ours = parse(ours);
             let versions =
                 ThreeVersions { base: base.as_ref(), theirs: theirs.as_ref(), ours: ours.as_ref() };
             let merged = merge.merge(versions).map_or_else(String::new, |node| node.text());

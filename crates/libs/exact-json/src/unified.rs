@@ -31,8 +31,10 @@ pub struct DiffSide<'a> {
 
 /// Returns the unified diff and whether it was truncated. The diff is empty if no line differs.
 pub fn unified(from: &DiffSide<'_>, to: &DiffSide<'_>) -> (String, bool) {
-    let (from_text, to_text) = (pretty(from.document), pretty(to.document));
-    let (old, new): (Vec<_>, Vec<_>) = (from_text.lines().collect(), to_text.lines().collect());
+    let from_text = pretty(from.document);
+    let to_text = pretty(to.document);
+    let old: Vec<_> = from_text.lines().collect();
+    let new: Vec<_> = to_text.lines().collect();
     let operations = compared(&old, &new);
     if operations.iter().all(|operation| operation.tag() == DiffTag::Equal) {
         return (String::new(), false);
@@ -48,11 +50,14 @@ pub fn unified(from: &DiffSide<'_>, to: &DiffSide<'_>) -> (String, bool) {
 
 fn compared(old: &[&str], new: &[&str]) -> Vec<DiffOp> {
     let begin = old.iter().zip(new).take_while(|(a, b)| a == b).count();
-    let (old, new) = (&old[begin..], &new[begin..]);
+    let old = &old[begin..];
+    let new = &new[begin..];
     let end = old.iter().rev().zip(new.iter().rev()).take_while(|(a, b)| a == b).count();
-    let (old, new) = (&old[..old.len() - end], &new[..new.len() - end]);
+    let old = &old[..old.len() - end];
+    let new = &new[..new.len() - end];
     let mut operations = vec![DiffOp::Equal { old_index: 0, new_index: 0, len: begin }];
-    let (old_len, new_len) = (old.len(), new.len());
+    let old_len = old.len();
+    let new_len = new.len();
     if old_len + new_len <= LINES_COMPARED_MAX || is_similar(old, new) {
         let mut numbers = BTreeMap::new();
         let mut number = |line| {
@@ -201,8 +206,10 @@ mod tests {
     #[test]
     fn distant_changes_in_a_long_document_are_separate_hunks() {
         let items = |ends: &str, middle: &str| format!("[{ends},{0}{middle}{0}{ends}]", "0,".repeat(20_000));
-        let (from, to) = (items("1", ""), items("2", "3,"));
-        let (from, to) = (parse(&from), parse(&to));
+        let from = items("1", "");
+        let to = items("2", "3,");
+        let from = parse(&from);
+        let to = parse(&to);
         let side = |document| DiffSide { title: String::new(), document };
         let (text, _) = unified(&side(from.as_ref()), &side(to.as_ref()));
         let changed: Vec<&str> = text.lines().skip(2).filter(|line| line.starts_with(['+', '-'])).collect();

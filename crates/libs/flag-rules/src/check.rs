@@ -113,7 +113,8 @@ fn slip(function: RuleFunction, operands: &[RuleValue]) -> Option<&'static str> 
 
 /// What the operand at `index` should be, if it is something else.
 fn unmet_need(function: RuleFunction, index: usize, operand: &RuleValue) -> Option<&'static str> {
-    let (is_text, is_list) = (operand.as_text().is_some(), operand.as_list().is_some());
+    let is_text = operand.as_text().is_some();
+    let is_list = operand.as_list().is_some();
     let is_number = matches!(operand, RuleValue::Number(_));
     let (is_met, need) = match (function, index) {
         (RuleFunction::Test(RuleTest::SemVer), 1) => {

@@ -181,9 +181,11 @@ fn read_variants(node: Option<&JsonNode<'_>>, faults: &mut FlagFaults) -> FlagVa
         faults.add("/variants", "a flag needs an object with at least one variant");
         return FlagVariants::new();
     };
-    let (first_name, first_kind) = (quoted(&first.name()), kind(&first.value));
+    let first_name = quoted(&first.name());
+    let first_kind = kind(&first.value);
     for member in members {
-        let (pointer, kind) = (below("/variants", &member.name()), kind(&member.value));
+        let pointer = below("/variants", &member.name());
+        let kind = kind(&member.value);
         if member.name().is_empty() {
             faults.add(&pointer, "a variant needs a name");
         } else if !is_variant_value(&member.value) {
@@ -243,7 +245,8 @@ fn read_targeting(
         faults.add(POINTER, format_args!("the rule has {bytes} bytes; the limit is {RULE_BYTES_MAX}"));
         return None;
     }
-    let (source, faults_before) = (RuleValue::from(node), faults.0.len());
+    let source = RuleValue::from(node);
+    let faults_before = faults.0.len();
     check_rule(&source, POINTER, 0, faults);
     if faults.0.len() > faults_before || variants.is_empty() {
         return None;

@@ -16,7 +16,8 @@ pub(crate) fn operand(operands: &[RuleValue], index: usize) -> &RuleValue {
 
 /// `None` if the test does not apply to operands of these types.
 pub(crate) fn test(test: RuleTest, operands: &[RuleValue]) -> Result<Option<bool>, FlagFailure> {
-    let (a, b) = (operand(operands, 0), operand(operands, 1));
+    let a = operand(operands, 0);
+    let b = operand(operands, 1);
     let is_identical = || discriminant(a) == discriminant(b) && is_equal(a, b);
     let is_chain = |direction: Ordering, or_equal: bool| {
         let mut pairs = operands.iter().zip(operands.iter().skip(1));

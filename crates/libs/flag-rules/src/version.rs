@@ -9,8 +9,10 @@ pub(crate) const COMPARISONS: [&str; 8] = ["=", "!=", "<", "<=", ">", ">=", "^",
 
 /// `None` if an operand is no version, or the comparison is unknown.
 pub(crate) fn compare(a: &RuleValue, comparison: &str, b: &RuleValue) -> Option<bool> {
-    let (a, b) = (version_text(a)?, version_text(b)?);
-    let (a, b) = (SemanticVersion::parse(&a)?, SemanticVersion::parse(&b)?);
+    let a = version_text(a)?;
+    let b = version_text(b)?;
+    let a = SemanticVersion::parse(&a)?;
+    let b = SemanticVersion::parse(&b)?;
     Some(match comparison {
         "=" => a.precedence(&b).is_eq(),
         "!=" => a.precedence(&b).is_ne(),

@@ -145,7 +145,8 @@ impl<K: Clone + Ord> Share<K> {
     }
 
     pub fn load(&self) -> ShareLoad {
-        let (counts, ShareRules { name, node_max, .. }) = (self.0.counts(), self.0.rules);
+        let counts = self.0.counts();
+        let ShareRules { name, node_max, .. } = self.0.rules;
         let max = (node_max != ShareRules::UNLIMITED).then_some(node_max);
         ShareLoad { name, used: counts.used, max, waiting: counts.waiting }
     }
@@ -162,7 +163,8 @@ impl<K: Clone + Ord> Share<K> {
         amount: usize,
         key_max: impl FnOnce(usize) -> usize,
     ) -> Result<SharePortion<K>, ShareRefusal> {
-        let (mut counts, node_max) = (self.0.counts(), self.0.rules.node_max);
+        let mut counts = self.0.counts();
+        let node_max = self.0.rules.node_max;
         let key_max = key_max(node_max.saturating_sub(counts.used));
         if !fits(counts.keys.get(key).map_or(0, |load| load.used), amount, key_max) {
             return Err(self.0.refusal(false, key_max));
@@ -249,7 +251,8 @@ impl<K: Ord> SharePortion<K> {
     /// As [`Self::charge`], but first forgives the key's debt beyond `debt_max`. Returns when that debt is covered.
     pub fn charge_within(&self, units: usize, debt_max: Duration) -> Instant {
         let cost = (units as u64).saturating_mul(1_000_000).checked_div(self.limiter.rules.per_second);
-        let (now, mut counts) = (Instant::now(), self.limiter.counts());
+        let now = Instant::now();
+        let mut counts = self.limiter.counts();
         let load = counts.of(&self.key);
         let start = now + load.covered.map_or(Duration::ZERO, |at| at.duration_since(now)).min(debt_max);
         load.covered = cost.map(|cost| start + Duration::from_micros(cost));
@@ -258,7 +261,8 @@ impl<K: Ord> SharePortion<K> {
 
     /// Gives back all but `amount`.
     pub fn shrink(&mut self, amount: usize) {
-        let (limiter, amount) = (self.limiter.clone(), amount.min(self.amount));
+        let limiter = self.limiter.clone();
+        let amount = amount.min(self.amount);
         self.give_back(&mut limiter.counts(), self.amount - amount);
         self.amount = amount;
     }

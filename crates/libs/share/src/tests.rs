@@ -33,9 +33,12 @@ fn the_limit_of_a_key_applies_before_that_of_the_node() {
 
 #[tokio::test(start_paused = true)]
 async fn a_key_waits_behind_only_one_request_of_another() {
-    let (share, order, mut tasks) = (share(3, 1), Arc::new(Mutex::new(Vec::new())), JoinSet::new());
+    let share = share(3, 1);
+    let order = Arc::new(Mutex::new(Vec::new()));
+    let mut tasks = JoinSet::new();
     for (key, number) in [(1, 0), (1, 1), (1, 2), (1, 3), (2, 0)] {
-        let (share, order) = (share.clone(), order.clone());
+        let share = share.clone();
+        let order = order.clone();
         tasks.spawn(async move {
             let _portion = share.take(&key, 1).await.expect("in time");
             order.lock().expect("not poisoned").push((key, number));
@@ -50,7 +53,8 @@ async fn a_key_waits_behind_only_one_request_of_another() {
 
 #[tokio::test(start_paused = true)]
 async fn all_waits_of_a_request_end_at_one_deadline() {
-    let (share, began) = (share(1, 1), Instant::now());
+    let share = share(1, 1);
+    let began = Instant::now();
     let held = share.try_take(&1, 1).expect("free");
     let waits = async { [share.take(&1, 1).await.err(), share.take(&2, 1).await.err()] };
     let refused = with_deadline(Some(began + 2 * SECOND), waits).await;
@@ -80,7 +84,8 @@ async fn each_key_has_its_own_rate() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_waiter_is_forgotten_and_no_limit_is_passed() {
-    let (share, mut tasks) = (share(2, 3), JoinSet::new());
+    let share = share(2, 3);
+    let mut tasks = JoinSet::new();
     for task in 0..32 {
         let share = share.clone();
         tasks.spawn(with_deadline(Some(Instant::now() + 120 * SECOND), async move {

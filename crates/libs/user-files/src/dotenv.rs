@@ -10,7 +10,9 @@ const BLANKS: [char; 2] = [' ', '\t'];
 pub(crate) fn to_json(text: &str, references: EnvReferences) -> Result<String, ReadError> {
     let mut scope = EnvScope::new(references);
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
-    let (mut rest, mut line, mut properties) = (text.as_str(), 1, Vec::new());
+    let mut rest = text.as_str();
+    let mut line = 1;
+    let mut properties = Vec::new();
     while !rest.is_empty() {
         let start = rest.trim_start_matches(BLANKS);
         let after = if start.is_empty() || start.starts_with(['#', '\n']) {
@@ -79,7 +81,8 @@ fn single_quoted(text: &str) -> Result<(String, &str), ReadError> {
 }
 
 fn double_quoted<'a>(text: &'a str, scope: &mut EnvScope) -> Result<(String, &'a str), ReadError> {
-    let (mut value, mut chars) = (String::new(), text.chars());
+    let mut value = String::new();
+    let mut chars = text.chars();
     loop {
         match chars.next().ok_or_else(unclosed)? {
             '"' => return Ok((value, chars.as_str())),

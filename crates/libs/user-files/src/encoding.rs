@@ -50,7 +50,8 @@ pub(crate) fn latin1(bytes: &[u8]) -> Option<String> {
 
 fn utf8(bytes: Vec<u8>) -> Result<String, ReadError> {
     String::from_utf8(bytes).map_err(|error| {
-        let (bytes, at) = (error.as_bytes(), error.utf8_error().valid_up_to());
+        let bytes = error.as_bytes();
+        let at = error.utf8_error().valid_up_to();
         let cause = format!("the byte 0x{:02X} is not UTF-8; save the file as UTF-8", bytes[at]);
         let before = String::from_utf8_lossy(&bytes[..at]);
         ReadError::new(cause).at_byte(&before, before.len())

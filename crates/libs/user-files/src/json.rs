@@ -74,7 +74,8 @@ fn write(text: &str, value: &Value<'_>, json: &mut String) -> Result<(), ReadErr
             let mut places = BTreeMap::new();
             json.push('{');
             for (index, member) in object.properties.iter().enumerate() {
-                let (name, at) = (member.name.as_str(), member.name.start());
+                let name = member.name.as_str();
+                let at = member.name.start();
                 if let Some(first) = places.insert(name, at) {
                     return Err(repeated(name, text[..first].matches('\n').count() + 1).at_byte(text, at));
                 }

@@ -18,7 +18,8 @@ pub(crate) fn string(text: &str) -> String {
 
 /// An object of strings. A repeated name is refused, because one of its values would be lost.
 pub(crate) fn flat_object(properties: &[Property]) -> Result<String, ReadError> {
-    let (mut lines, mut members) = (BTreeMap::new(), Vec::new());
+    let mut lines = BTreeMap::new();
+    let mut members = Vec::new();
     for Property { name, value, line } in properties {
         if let Some(first) = lines.insert(name, *line) {
             return Err(repeated(name, first).on_line(*line));

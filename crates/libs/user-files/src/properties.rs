@@ -13,7 +13,9 @@ const CONDITIONS: [&str; 2] = ["spring.config.activate.", "spring.profiles"];
 pub fn sections(text: &str) -> Result<Vec<Vec<Property>>, ReadError> {
     let text = text.replace("\r\n", "\n");
     let mut lines = text.split(['\n', '\r']).zip(1..);
-    let (mut sections, mut section, mut last_comment) = (Vec::new(), Vec::new(), None);
+    let mut sections = Vec::new();
+    let mut section = Vec::new();
+    let mut last_comment = None;
     while let Some((whole, line)) = lines.next() {
         let mut logical = whole.trim_start_matches(BLANKS).to_owned();
         if let Some(mark @ ('#' | '!')) = logical.chars().next() {
@@ -78,7 +80,8 @@ fn property(text: &str, line: usize) -> Result<Property, ReadError> {
 
 fn unescaped(text: &str) -> Result<String, ReadError> {
     // Each escape is one UTF-16 code unit; some characters need a surrogate pair.
-    let (mut units, mut chars) = (Vec::new(), text.chars());
+    let mut units = Vec::new();
+    let mut chars = text.chars();
     while let Some(c) = chars.next() {
         let escaped = if c == '\\' { chars.next() } else { None };
         let plain = match escaped {

@@ -23,7 +23,8 @@ pub(crate) fn read(data_dir: &Path) -> anyhow::Result<Option<AuditAnchor>> {
 
 /// Replaces the stored anchor.
 pub fn write(data_dir: &Path, anchor: &AuditAnchor) -> anyhow::Result<()> {
-    let (path, new) = (data_dir.join(FILE), data_dir.join(format!("{FILE}.new")));
+    let path = data_dir.join(FILE);
+    let new = data_dir.join(format!("{FILE}.new"));
     std::fs::write(&new, serde_json::to_vec(anchor)?)?;
     std::fs::rename(&new, &path)?;
     Ok(())

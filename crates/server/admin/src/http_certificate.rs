@@ -104,7 +104,8 @@ pub(crate) fn issue(dir: &Path, settings: &Settings) -> anyhow::Result<Credentia
     };
     let cluster_id = ClusterId::parse(AUTHORITY_NAME)?;
     let ca = ClusterCa::load(&cluster_id, &read(CA_FILE)?, &read(CA_KEY_FILE)?, SystemClock.now())?;
-    let (host, shared) = (own_host(settings)?, read(NAMES_FILE)?);
+    let host = own_host(settings)?;
+    let shared = read(NAMES_FILE)?;
     let names: Vec<&str> = [host.as_str()].into_iter().chain(shared.split_whitespace()).collect();
     let own = ca.issue_server(&names)?;
     Ok(Credentials { cert_pem: own.cert_pem + &ca.credentials().cert_pem, ..own })
@@ -112,7 +113,8 @@ pub(crate) fn issue(dir: &Path, settings: &Settings) -> anyhow::Result<Credentia
 
 /// Fails unless the certificate in a file is valid for the host in the URL of the member with these settings.
 pub(crate) fn check_host(file: &Path, settings: &Settings) -> anyhow::Result<()> {
-    let (chain, host) = (chain(file)?, own_host(settings)?);
+    let chain = chain(file)?;
+    let host = own_host(settings)?;
     let first = ParsedCertificate::try_from(chain.first().context("there is no certificate")?)?;
     let is_valid = verify_server_name(&first, &ServerName::try_from(host.as_str())?).is_ok();
     ensure!(is_valid, "the certificate is not valid for {host}, the host of {}", settings.node.name);

@@ -27,7 +27,8 @@ pub fn run(args: &RecoverArgs) -> anyhow::Result<()> {
     let file = &args.settings.config;
     let settings = guardian_settings::load(file, &args.settings.overrides)
         .with_context(|| file.display().to_string())?;
-    let (cluster, name) = (settings.cluster_id.clone(), settings.values.node.name.clone());
+    let cluster = settings.cluster_id.clone();
+    let name = settings.values.node.name.clone();
     let config = SurvivorConfig {
         cluster_id: settings.cluster_id,
         node_id: settings.node_id,

@@ -71,8 +71,8 @@ pub fn run(command: &RootKeyCommand) -> anyhow::Result<()> {
 /// Writes one new key into all folders, with a number that is higher than any in them. Returns the files.
 pub(crate) fn add(folders: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
     let number = newest(folders)?.map_or(Some(1), |(number, _)| number.checked_add(1));
-    let (name, key) =
-        (RootKeyFiles::file_name(number.context("no higher number is left")?), new_symmetric_key()?);
+    let name = RootKeyFiles::file_name(number.context("no higher number is left")?);
+    let key = new_symmetric_key()?;
     folders.iter().map(|folder| write(folder, &name, key.as_bytes())).collect()
 }
 

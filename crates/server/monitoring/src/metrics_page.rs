@@ -67,7 +67,8 @@ impl MetricsPage {
 
     /// Sets the gauges to their present values.
     pub(crate) fn refresh(&self) -> &Metrics {
-        let (metrics, stats) = (&self.of.metrics, self.of.node.stats());
+        let metrics = &self.of.metrics;
+        let stats = self.of.node.stats();
         self.count();
         if let Some(identity) = &self.of.identity {
             identity.report(metrics, stats.revision);
@@ -116,8 +117,10 @@ impl MetricsPage {
     }
 
     fn report_fleet(&self) {
-        let (metrics, state) = (&self.of.metrics, self.of.node.applied_state());
-        let (instances, reports) = (self.of.fleet.counts(&state), self.of.fleet.table().report_counts());
+        let metrics = &self.of.metrics;
+        let state = self.of.node.applied_state();
+        let instances = self.of.fleet.counts(&state);
+        let reports = self.of.fleet.table().report_counts();
         metrics.fleet(FleetGauges {
             instances: InstanceState::ALL.map(|state| instances.of(state)),
             reports: [reports.changed, reports.repeated, reports.refused],
@@ -145,7 +148,8 @@ impl MetricsPage {
     }
 
     fn report_jobs(&self, leads: bool) {
-        let (metrics, jobs) = (&self.of.metrics, self.of.node.jobs().statuses());
+        let metrics = &self.of.metrics;
+        let jobs = self.of.node.jobs().statuses();
         let since_1970 = |at: Option<Timestamp>| at.map_or(0, |at| at.0 / 1000);
         for job in &jobs {
             metrics.job(JobGauges {
@@ -162,8 +166,8 @@ impl MetricsPage {
             });
         }
         if let Some(backups) = &self.of.backups {
-            let (figures, names) =
-                (backups.figures(), [ScheduledBackups::BACKUP_JOB, ScheduledBackups::INCREMENT_JOB]);
+            let figures = backups.figures();
+            let names = [ScheduledBackups::BACKUP_JOB, ScheduledBackups::INCREMENT_JOB];
             metrics.backups(BackupGauges {
                 newest_at: figures.newest.0 / 1000,
                 complete_up_to: figures.complete_up_to.0 / 1000,
@@ -192,8 +196,9 @@ impl MetricsPage {
         }
         *counted = Some(Instant::now());
         drop(counted);
-        let (metrics, node, data_dir) =
-            (self.of.metrics.clone(), Arc::downgrade(&self.of.node), self.of.data_dir.clone());
+        let metrics = self.of.metrics.clone();
+        let node = Arc::downgrade(&self.of.node);
+        let data_dir = self.of.data_dir.clone();
         tokio::task::spawn_blocking(move || {
             let StoredBytes { log, state, snapshots } = StoredBytes::measure(&data_dir);
             metrics.files(FileSizes { log, state, snapshots });

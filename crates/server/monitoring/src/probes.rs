@@ -149,11 +149,14 @@ mod tests {
         match state {
             "in operation" => {}
             "the cluster is not formed yet" => {
-                (health.bootstrapped, health.leader_known) = (false, false);
+                health.bootstrapped = false;
+                health.leader_known = false;
                 health.missing = vec!["node3".to_owned()];
             }
             "waits to be added" => {
-                (health.bootstrapped, health.leader_known, health.joining) = (false, false, true);
+                health.bootstrapped = false;
+                health.leader_known = false;
+                health.joining = true;
             }
             "no leader" => {
                 health.leader_known = false;

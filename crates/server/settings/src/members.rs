@@ -57,7 +57,8 @@ fn check_distinct(faults: &mut Faults, declared: &[MemberEntry]) {
 }
 
 fn by_id(faults: &mut Faults, settings: &Settings) -> Option<DeclaredMembers> {
-    let (node, declared) = (&settings.node, &settings.cluster.members);
+    let node = &settings.node;
+    let declared = &settings.cluster.members;
     if settings.cluster.join && declared.len() == 1 {
         faults.add("cluster.join", "needs at least one other member in cluster.members");
     }

@@ -30,16 +30,19 @@ impl PeerFiles {
     /// logs the error once and keeps the current credentials.
     pub async fn follow(self, tls: PeerTls, metrics: Arc<Metrics>) {
         self.report(&metrics, false);
-        let (mut known, mut last_error) = (None, None);
+        let mut known = None;
+        let mut last_error = None;
         loop {
-            let (files, current) = (self.clone(), tls.clone());
+            let files = self.clone();
+            let current = tls.clone();
             let read = tokio::task::spawn_blocking(move || files.replace(&current, known)).await;
             match read.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic())) {
                 Ok(digest) => {
                     if known.is_some_and(|known| known != digest) {
                         self.report(&metrics, true);
                     }
-                    (known, last_error) = (Some(digest), None);
+                    known = Some(digest);
+                    last_error = None;
                 }
                 Err(error) => {
                     let error = format!("{error:#}");
@@ -58,7 +61,9 @@ impl PeerFiles {
         let read = |file: &PathBuf| {
             user_files::fs::read_pem(file).with_context(|| format!("{} cannot be read", file.display()))
         };
-        let (ca, chain, key) = (read(&self.authorities)?, read(&self.certificate)?, read(&self.key)?);
+        let ca = read(&self.authorities)?;
+        let chain = read(&self.certificate)?;
+        let key = read(&self.key)?;
         let digest = Digest::of(&[&ca, &chain, &key]);
         if known != Some(digest) {
             let own = certificate::chain(&self.certificate, &chain)?;

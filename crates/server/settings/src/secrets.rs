@@ -98,7 +98,8 @@ impl SecretsSection {
 
     /// Reads the files, but calls no server.
     pub(crate) fn warnings(&self, keys: &RootKeySettings) -> Vec<Fault> {
-        let (files, mut warnings) = (RootKeyFiles::read(&keys.folder), Faults::default());
+        let files = RootKeyFiles::read(&keys.folder);
+        let mut warnings = Faults::default();
         if files.names().next().is_none() && (self.prefer_files || !self.key_dir.is_empty()) {
             warnings
                 .add("secrets.key_dir", format!("{} has no usable file root-N.key", keys.folder.display()));

@@ -95,7 +95,8 @@ impl Settings {
         let mut faults = Faults::default();
         let data_dir = folder.join(&self.node.data_dir);
         let members = members(&mut faults, self, &data_dir);
-        let (http, peer) = (self.http.listen, self.peer.listen);
+        let http = self.http.listen;
+        let peer = self.peer.listen;
         if http == peer && http.port() != 0 {
             faults.add("peer.listen", "must differ from http.listen");
         }

@@ -48,7 +48,8 @@ impl AcceptanceFiles {
 
     /// Waits until a running agent has stored the accepted state, and says what has happened.
     pub async fn confirm(&self, cluster_id: &str, patience: Duration) -> Result {
-        let (folder, deadline) = (self.folder.display(), Instant::now() + patience);
+        let folder = self.folder.display();
+        let deadline = Instant::now() + patience;
         if self.files.is_empty() {
             note(&format!("{folder} does not exist, so the agent has stored no configs"));
             return Ok(());

@@ -154,18 +154,23 @@ impl Board {
     /// Stores the outcomes of an update of targets. Readers see all of them at once.
     pub fn set(&self, outcomes: impl Iterator<Item = (usize, (UpdateOutcome, CandidateUse))>) {
         self.change(outcomes, |entry, (outcome, candidates)| {
-            (entry.handled_requests, entry.fallback) = (candidates.handled, candidates.fallback);
+            entry.handled_requests = candidates.handled;
+            entry.fallback = candidates.fallback;
             entry.status.change_requests = candidates.written;
             let UpdateOutcome { mut state, mut reason, applied, handled } = outcome;
             entry.handled = handled;
             if let Some((revision, version, configs)) = applied {
-                (entry.status.revision, entry.status.version) = (revision, version);
-                (entry.applied, entry.is_written) = (Some(configs), true);
+                entry.status.revision = revision;
+                entry.status.version = version;
+                entry.applied = Some(configs);
+                entry.is_written = true;
             }
             if let (TargetState::Applied, Some(failure)) = (state, &entry.reload_failure) {
-                (state, reason) = (TargetState::ReloadFailed, Some(failure.clone()));
+                state = TargetState::ReloadFailed;
+                reason = Some(failure.clone());
             }
-            (entry.status.state, entry.status.reason) = (state, reason);
+            entry.status.state = state;
+            entry.status.reason = reason;
         });
     }
 
@@ -180,9 +185,12 @@ impl Board {
             let entry = &mut entries[target];
             let revisions =
                 configs.iter().flat_map(|configs| configs.values()).map(|config| config.meta.revision);
-            (entry.status.revision, entry.status.version) = (revisions.max().unwrap_or_default(), version);
+            entry.status.revision = revisions.max().unwrap_or_default();
+            entry.status.version = version;
             entry.status.change_requests.clear();
-            (entry.is_written, entry.applied, entry.fallback) = (configs.is_some(), configs, None);
+            entry.is_written = configs.is_some();
+            entry.applied = configs;
+            entry.fallback = None;
             note(&format!("{}: the candidate is taken back", entry.status.path));
         });
     }
@@ -209,10 +217,12 @@ impl Board {
             let status = &mut entry.status;
             match (status.state, failure) {
                 (TargetState::Applied | TargetState::ReloadFailed, Some(failure)) => {
-                    (status.state, status.reason) = (TargetState::ReloadFailed, Some(failure.clone()));
+                    status.state = TargetState::ReloadFailed;
+                    status.reason = Some(failure.clone());
                 }
                 (TargetState::ReloadFailed, None) => {
-                    (status.state, status.reason) = (TargetState::Applied, None);
+                    status.state = TargetState::Applied;
+                    status.reason = None;
                 }
                 _ => {}
             }
@@ -225,7 +235,9 @@ impl Board {
             let mut is_modified = false;
             for (target, value) in targets {
                 let entry = &mut entries[target];
-                let (before, configs, handled) = (entry.status.clone(), entry.applied.clone(), entry.handled);
+                let before = entry.status.clone();
+                let configs = entry.applied.clone();
+                let handled = entry.handled;
                 change(entry, value);
                 let status = &mut entry.status;
                 let same_state = (status.state, &status.reason) == (before.state, &before.reason);

@@ -20,7 +20,8 @@ pub fn refuse_split_group(targets: &[Arc<AgentTarget>], default_environment: &st
                 Some(_) if environment(other) != environment(target) => "the same environment",
                 _ => continue,
             };
-            let (one, other) = (target.path.display(), other.path.display());
+            let one = target.path.display();
+            let other = other.path.display();
             return Err(Failure::usage(format!(
                 "the targets {one} and {other} share a reload with `all_or_nothing`, so they need {difference}"
             )));
@@ -32,7 +33,8 @@ pub fn refuse_split_group(targets: &[Arc<AgentTarget>], default_environment: &st
 /// Fails if two targets would overwrite each other.
 pub fn refuse_overlap(targets: &[Arc<AgentTarget>]) -> Result {
     let refusal = |inner: &Path, outer: &Path| {
-        let (outer, inner) = (outer.display(), inner.display());
+        let outer = outer.display();
+        let inner = inner.display();
         Failure::usage(format!("the target {inner} is the same as the target {outer}, or inside it"))
     };
     let mut paths: Vec<&PathBuf> = targets.iter().map(|target| &target.path).collect();

@@ -36,9 +36,10 @@ impl AgentContract {
     /// Tries until the contract is registered. A refusal is logged once.
     pub async fn register(self, client: watch::Receiver<Client>, project: String) {
         let Self { environment, key, consumer, schema } = self;
-        let (body, name) =
-            (ContractPut::new(schema), format!("the contract {consumer} of {environment}/{key}"));
-        let (mut pause, mut logged) = (RETRY_MIN, None);
+        let body = ContractPut::new(schema);
+        let name = format!("the contract {consumer} of {environment}/{key}");
+        let mut pause = RETRY_MIN;
+        let mut logged = None;
         loop {
             let environment = client.borrow().environment(&project, &environment);
             let call = environment.call(Method::PUT, &["configs", &key, "contracts", &consumer]);

@@ -158,7 +158,8 @@ impl RunningAgent {
             agent.follow(plan, start, folder, processes, &upstream)?;
         }
         for (reloader, targets) in reloaders {
-            let (processes, board) = (processes.clone(), agent.board.clone());
+            let processes = processes.clone();
+            let board = agent.board.clone();
             let with_configs = |target: usize| {
                 let own = agent.followed.values().find(|followed| followed.targets.contains(&target))?;
                 Some((target, own.replica.clone()))
@@ -196,7 +197,8 @@ impl RunningAgent {
         let upstream = upstream(&name, selection(&patterns)?)?;
         self.tasks.spawn(log_outages(name.clone(), receiver.clone()));
         self.tasks.spawn(log_retention(name.clone(), receiver.clone(), plan.accept_step.clone()));
-        let (entries, mut reloaders) = (self.board.subscribe(), Vec::new());
+        let entries = self.board.subscribe();
+        let mut reloaders = Vec::new();
         let reporting = plan.instance.clone().zip(upstream.reporter()?.map(Arc::new));
         let released =
             if reporting.is_some() { watch::Sender::new(receiver.borrow().clone()) } else { replica.clone() };
@@ -259,7 +261,8 @@ impl RunningAgent {
         self.tasks.spawn(Follower { upstream, protected, replica, acceptance: acceptance.clone() }.run());
         let all_or_nothing =
             targets.iter().filter(|(_, target)| target.is_all_or_nothing()).cloned().collect();
-        let (name_of_copy, replica) = (format!("{}.{name}", plan.project), receiver.clone());
+        let name_of_copy = format!("{}.{name}", plan.project);
+        let replica = receiver.clone();
         let saver = Saver {
             name: name_of_copy,
             folder: folder.clone(),

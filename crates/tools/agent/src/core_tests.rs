@@ -84,7 +84,8 @@ impl Cluster {
             WatchUpdate::Synced { revision, origin }
         };
         let deleted = |by: Option<&str>| {
-            let (key, deleted_by) = ("web".to_owned(), by.map(str::to_owned));
+            let key = "web".to_owned();
+            let deleted_by = by.map(str::to_owned);
             WatchUpdate::Deleted(ConfigDeletion {
                 key,
                 revision: self.revision,
@@ -95,7 +96,8 @@ impl Cluster {
         let events = match self.fault {
             Some(Fault::Unreachable) => {
                 let source = io::Error::other("connection refused").into();
-                let (endpoints, request_id) = ("a".to_owned(), "1".to_owned());
+                let endpoints = "a".to_owned();
+                let request_id = "1".to_owned();
                 return Err(Error::Unavailable { endpoints, request_id, source });
             }
             Some(Fault::KeyRevoked) => return Err(Error::SignedOut),
@@ -201,7 +203,8 @@ fn target(folder: &Path, path: &str, check: &[&str]) -> Arc<AgentTarget> {
 }
 
 fn plan(folder: &Path) -> AgentPlan {
-    let (project, environment) = ("p".to_owned(), "e".to_owned());
+    let project = "p".to_owned();
+    let environment = "e".to_owned();
     let targets = vec![target(folder, "web.json", &["check", "{path}"])];
     AgentPlan {
         project,
@@ -222,7 +225,8 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
     let home = tempfile::tempdir().expect("a folder");
     let folder = Arc::new(StateFolder::open(&home.path().join("state")).expect("it is new"));
     let (cluster, seen) = watch::channel(Cluster { revision: 1, fault: None });
-    let (commands, opened) = (Arc::new(Commands::default()), Arc::new(AtomicU64::new(0)));
+    let commands = Arc::new(Commands::default());
+    let opened = Arc::new(AtomicU64::new(0));
     let processes: Arc<dyn Processes> = commands.clone();
     let start = || {
         let upstream = |_: &str, _| Ok(Network { cluster: seen.clone(), opened: opened.clone() });
@@ -234,7 +238,8 @@ async fn a_day_of_faults_ends_with_the_newest_state() {
     let text = || fs::read_to_string(&file).unwrap_or_default();
     let newest = || format!("{}\n", cluster.borrow().revision);
     for hour in 0..24 {
-        let (before, fault) = (text(), Fault::ALL[hour % Fault::ALL.len()]);
+        let before = text();
+        let fault = Fault::ALL[hour % Fault::ALL.len()];
         commands.fail.store(fault == Some(Fault::CommandsFail), Ordering::Relaxed);
         cluster.send_modify(|cluster| *cluster = Cluster { revision: cluster.revision + 1, fault });
         sleep(HOUR / 2).await;

@@ -35,7 +35,8 @@ impl Default for Inspection {
 impl Inspection {
     /// Whether the target differs now. If its content is unknown, only a missing target does.
     pub async fn differs(&self, target: &Arc<AgentTarget>) -> bool {
-        let (target, expected) = (target.clone(), self.expected);
+        let target = target.clone();
+        let expected = self.expected;
         let compare = move || match expected {
             Some(expected) => Fingerprint::of(&target.path) != expected,
             None => !target.exists(),

@@ -223,8 +223,8 @@ impl CandidateJudge {
                 (_, _, Some(failure)) => format!("the reload failed: {failure}"),
                 _ => continue,
             };
-            let (wanted, accepted) =
-                (stable.select(&target.patterns), entry.stable().cloned().unwrap_or_default());
+            let wanted = stable.select(&target.patterns);
+            let accepted = entry.stable().cloned().unwrap_or_default();
             rejected.extend(blamed_keys(&wanted, &accepted, &format!("{}: {reason}", entry.status.path)));
         }
         rejected

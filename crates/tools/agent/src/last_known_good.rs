@@ -87,7 +87,9 @@ pub struct Saver {
 impl Saver {
     /// Writes the copy after changes, until the agent closes. After an error, the previous copy stays.
     pub async fn run(mut self, board: Arc<Board>, mut closing: watch::Receiver<bool>) {
-        let (mut entries, mut written, mut failing) = (board.subscribe(), None, false);
+        let mut entries = board.subscribe();
+        let mut written = None;
+        let mut failing = false;
         loop {
             let last = *closing.borrow_and_update();
             // Read before the replica, which then has the accepted state.
@@ -139,7 +141,8 @@ impl Saver {
             }
             is_partial |= first_withheld(configs).is_some();
         }
-        let (folder, name) = (self.folder.clone(), self.name.clone());
+        let folder = self.folder.clone();
+        let name = self.name.clone();
         spawn_blocking(move || folder.write_configs(&name, &copy, age, is_partial)).await?
     }
 }

@@ -206,12 +206,14 @@ impl Agent {
             Some(api) => api::listeners(api, home).await?,
             None => Vec::new(),
         };
-        let (client, project) = (watch::Sender::new(origin.client()?), plan.project.clone());
+        let client = watch::Sender::new(origin.client()?);
+        let project = plan.project.clone();
         let real = Arc::new(RealProcesses::new(folder.clone()));
         let processes: Arc<dyn Processes> = real.clone();
         let is_sealed = plan.secrets == SecretHandling::Sealed;
         let core = RunningAgent::start(&plan, &folder, &processes, |environment, selection| {
-            let (project, environment) = (project.clone(), environment.to_owned());
+            let project = project.clone();
+            let environment = environment.to_owned();
             let instance = plan.instance.as_ref().map(|instance| instance.options.clone());
             Ok(RenewableUpstream {
                 client: client.subscribe(),
@@ -222,7 +224,8 @@ impl Agent {
                 is_sealed,
             })
         })?;
-        let (followed, board) = (core.followed.clone(), core.board.clone());
+        let followed = core.followed.clone();
+        let board = core.board.clone();
         let source = Arc::new(Source { project, followed, board, max_stale: plan.max_stale, is_sealed });
         let mut servers = JoinSet::new();
         servers.spawn(real.end_withholding(core.board.clone(), core.reloaders.clone()));

@@ -179,8 +179,10 @@ async fn execute(command: CommandLine, filter: Arc<OutputFilter>) -> Result<(), 
     let mut child =
         memory::spawn(|| command.spawn()).map_err(|error| format!("cannot start `{program}`: {error}"))?;
     let mut running = child.id().map(|id| AwaitedCommand::new(id.cast_signed()));
-    let (mut stdout, mut stderr) = (child.stdout.take(), child.stderr.take());
-    let (mut out, mut err) = (Vec::new(), Vec::new());
+    let mut stdout = child.stdout.take();
+    let mut stderr = child.stderr.take();
+    let mut out = Vec::new();
+    let mut err = Vec::new();
     let status = {
         let mut output = pin!(join(end_of(&mut stdout, &mut out), end_of(&mut stderr, &mut err)).fuse());
         let ended = async {

@@ -134,10 +134,12 @@ struct ReloadProgress {
 impl Reloader {
     /// Creates a reloader. Requests a reload if the previous run left one pending.
     pub fn new(reload: Reload, mark: String, folder: Arc<StateFolder>) -> Self {
-        let (changed, mut progress) = (Notify::new(), ReloadProgress::default());
+        let changed = Notify::new();
+        let mut progress = ReloadProgress::default();
         if folder.is_marked(&mark) {
             // The agent was killed between a change and its reload.
-            (progress.announced, progress.made) = (1, 1);
+            progress.announced = 1;
+            progress.made = 1;
             progress.is_torn = reload.all_or_nothing;
             changed.notify_one();
         }

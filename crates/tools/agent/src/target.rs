@@ -143,7 +143,8 @@ impl AgentTarget {
             target.path.canonicalize().is_ok_and(|own| real.starts_with(own))
         };
         let Some(target) = targets.iter().find(replaces) else { return Ok(()) };
-        let (target, input) = (target.path.display(), input.display());
+        let target = target.path.display();
+        let input = input.display();
         Err(Failure::usage(format!("the target {target} would replace {input}, which the agent reads")))
     }
 

@@ -75,7 +75,8 @@ mod tests {
         let configs = |all: &[(&str, u64)]| -> ConfigsByKey {
             all.iter().map(|(key, value)| ((*key).to_owned(), Arc::new(config(key, *value)))).collect()
         };
-        let (old, new) = (configs(&[("a", 1), ("b", 1), ("c", 1)]), configs(&[("a", 1), ("b", 2), ("d", 3)]));
+        let old = configs(&[("a", 1), ("b", 1), ("c", 1)]);
+        let new = configs(&[("a", 1), ("b", 2), ("d", 3)]);
         let rendered: Vec<_> =
             files(&new, Some(&old), "", TargetFormat::Json).expect("files").into_values().collect();
         assert_eq!(rendered, [None, Some(b"2\n".to_vec()), Some(b"3\n".to_vec())]);

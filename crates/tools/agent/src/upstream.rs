@@ -27,7 +27,8 @@ impl RenewableUpstream {
     }
 
     fn current(&self) -> ClusterUpstream {
-        let (selection, instance) = (self.selection.clone(), self.instance.clone());
+        let selection = self.selection.clone();
+        let instance = self.instance.clone();
         ClusterUpstream { environment: self.environment(), selection, instance }
     }
 }

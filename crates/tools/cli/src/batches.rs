@@ -78,7 +78,8 @@ fn add_readers(total: &mut Option<ReadersBody>, mut next: ReadersBody) {
         }
         next.silent_watchers = next.silent_watchers.max(earlier.silent_watchers);
         if earlier.instances > next.instances {
-            (next.instances, next.stages) = (earlier.instances, earlier.stages);
+            next.instances = earlier.instances;
+            next.stages = earlier.stages;
         }
     }
     *total = Some(next);
@@ -99,7 +100,8 @@ impl BatchArgs {
         }
         let dry_run = |after| review.attach(self.batch(call, after)).query("dry_run", true).send();
         let first = dry_run(None).await.map_err(advised)?;
-        let (mut answer, mut impact) = (first.json::<DryRunAnswer<TransactionAnswer>>()?, first.impact()?);
+        let mut answer = first.json::<DryRunAnswer<TransactionAnswer>>()?;
+        let mut impact = first.impact()?;
         let mut secrets_left_out = first.json::<PromotionAnswer>()?.secrets_left_out;
         let mut transactions = usize::from(!answer.body.results.is_empty());
         if self.batches && transactions > 0 {
@@ -140,14 +142,15 @@ impl BatchArgs {
         while self.batches && !all.results.is_empty() && planned != Some(done) {
             let next = review.attach(self.batch(call, last_key(&all)));
             let next: TransactionAnswer = next.json().await.map_err(|error| {
-                let (configs, transactions) =
-                    (counted(&all.results.len(), "config"), counted(&done, "transaction"));
+                let configs = counted(&all.results.len(), "config");
+                let transactions = counted(&done, "transaction");
                 Failure::from(error).detail(format!("already changed: {configs} in {transactions}"))
             })?;
             if next.results.is_empty() {
                 break;
             }
-            (all.revision, done) = (next.revision, done + 1);
+            all.revision = next.revision;
+            done += 1;
             all.results.extend(next.results);
         }
         Ok(Some(all))

@@ -157,7 +157,8 @@ impl<'a> RequestWait<'a> {
     /// Prints how the request has ended. The readers of a rollout have answered by then.
     async fn print_end(&self, awaits_readers: bool) -> Result {
         let Invocation { target, out, hints, .. } = self.invocation;
-        let (request, id) = (&self.request, self.request.id.to_string());
+        let request = &self.request;
+        let id = self.request.id.to_string();
         if let Some(failure) = ending(request, hints) {
             if !out.is_text() {
                 // The exit status must say how the request ended, even if the output is closed.
@@ -187,9 +188,12 @@ impl<'a> RequestWait<'a> {
 
     /// Reads the request until it has ended or is stale. Outlasts outages of the cluster, until the deadline.
     async fn poll(&mut self) -> Result {
-        let (id, started) = (self.request.id, Instant::now());
+        let id = self.request.id;
+        let started = Instant::now();
         let mut status = LiveStatus::new(!self.invocation.target.is_verbose());
-        let (mut pause, mut is_away, mut stage_started) = (PAUSE_MIN, false, started);
+        let mut pause = PAUSE_MIN;
+        let mut is_away = false;
+        let mut stage_started = started;
         while !self.has_ended() {
             let stage = self.request.stage;
             let outage = match self.step(&mut status).await {

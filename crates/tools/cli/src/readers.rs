@@ -127,7 +127,8 @@ pub fn revision_of(answer: &ApiResponse) -> Option<u64> {
 pub async fn list_instances(call: Call, limit: usize) -> std::result::Result<(InstanceListBody, u64), Error> {
     let call = call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into()));
     let first = call.clone().send().await?;
-    let (mut list, mut revision) = (first.json::<InstanceListBody>()?, revision_of(&first));
+    let mut list = first.json::<InstanceListBody>()?;
+    let mut revision = revision_of(&first);
     while !list.next_page_token.is_empty() && list.items.len() < limit {
         let answer = call.clone().query("page_token", &list.next_page_token).send().await?;
         let page: InstanceListBody = answer.json()?;
@@ -179,7 +180,8 @@ struct ReaderWait<'a> {
 
 impl ReaderWait<'_> {
     async fn run(mut self, mut status: LiveStatus, timeout: Duration) -> Result<u64> {
-        let (started, mut pause) = (Instant::now(), PAUSE_MIN);
+        let started = Instant::now();
+        let mut pause = PAUSE_MIN;
         loop {
             let is_last = started.elapsed() >= timeout;
             match self.read(&mut status).await {
@@ -203,7 +205,8 @@ impl ReaderWait<'_> {
     }
 
     async fn read(&mut self, status: &mut LiveStatus) -> std::result::Result<ReaderAnswers, Error> {
-        let (mut answers, mut hidden) = (ReaderAnswers::default(), Vec::new());
+        let mut answers = ReaderAnswers::default();
+        let mut hidden = Vec::new();
         for (environment, keys) in &self.reach {
             let only = keys.as_ref().filter(|keys| keys.len() == 1).and_then(BTreeSet::first);
             let call = self.project.environment(environment).call(Method::GET, &["instances"]);
@@ -287,13 +290,15 @@ impl ReaderAnswers {
         for line in self.sick.iter().take(INSTANCES_SHOWN_MAX) {
             note(&format!("warning: {line}"));
         }
-        let (counts, silent) = (self.counts(), self.lost.len() + self.pending.len());
+        let counts = self.counts();
+        let silent = self.lost.len() + self.pending.len();
         let failure = if !self.rejected.is_empty() {
             let instances = counted(&self.rejected.len(), "instance");
             Failure::new(exit::READER_REJECTED, format!("the change was made, but {instances} rejected it"))
                 .advise("the change stays until you correct it or run `guardian rollback KEY`; with --stages, a rejected change undoes itself")
         } else if silent > 0 {
-            let (instances, time) = (counted(&silent, "instance"), span(timeout.as_secs()));
+            let instances = counted(&silent, "instance");
+            let time = span(timeout.as_secs());
             let message = format!("the change was made, but {instances} did not answer within {time}");
             Failure::new(exit::TIMED_OUT, message)
                 .advise("see who runs what: guardian instance list --key KEY")

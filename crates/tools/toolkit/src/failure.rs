@@ -222,7 +222,8 @@ fn details(problem: &ProblemBody) -> Vec<String> {
     }
     for conflict in problem.conflicts.iter().flatten() {
         let value = |value: &Option<Value>| value.as_ref().map_or("nothing".to_owned(), Value::to_string);
-        let (from, to) = (value(&conflict.from), value(&conflict.to));
+        let from = value(&conflict.from);
+        let to = value(&conflict.to);
         lines.push(format!("{} {}: {from}, but {to} in the target", conflict.key, conflict.pointer));
     }
     for refused in problem.refused.iter().flatten() {

@@ -126,7 +126,9 @@ fn distance(text: &str, sign: i64) -> Result<i64, String> {
 
 /// The seconds of a duration such as `2h30m` or `1 hour 30 minutes`; `None` if the text has another form.
 fn duration(text: &str) -> Result<Option<i64>, String> {
-    let (mut rest, mut total, mut previous) = (text.trim(), None, i64::MAX);
+    let mut rest = text.trim();
+    let mut total = None;
+    let mut previous = i64::MAX;
     while !rest.is_empty() {
         let (number, after) = split(rest, char::is_ascii_digit);
         let (unit, after) = split(after, char::is_ascii_alphabetic);
@@ -148,7 +150,9 @@ fn duration(text: &str) -> Result<Option<i64>, String> {
         }
         let part = number.parse::<i64>().ok().and_then(|number| number.checked_mul(length));
         let sum = part.and_then(|part| part.checked_add(total.unwrap_or(0))).ok_or(OUT_OF_RANGE)?;
-        (rest, total, previous) = (after, Some(sum), length);
+        rest = after;
+        total = Some(sum);
+        previous = length;
     }
     Ok(total)
 }

@@ -99,7 +99,8 @@ mod tests {
     #[test]
     fn a_link_and_the_permissions_of_a_file_stay() {
         let folder = tempfile::tempdir().expect("a folder");
-        let (file, link) = (folder.path().join("file"), folder.path().join("link"));
+        let file = folder.path().join("file");
+        let link = folder.path().join("link");
         fs::write(&file, "old").expect("a file");
         fs::set_permissions(&file, Permissions::from_mode(0o666)).expect("the mode can be changed");
         symlink("file", &link).expect("a link");

@@ -39,7 +39,9 @@ pub(super) async fn found(
     name: &KvName,
     query: &KvQuery,
 ) -> Result<Response, DropInError> {
-    let (name, form, is_pretty) = (name.clone(), query.form.clone(), query.is_pretty);
+    let name = name.clone();
+    let form = query.form.clone();
+    let is_pretty = query.is_pretty;
     let per_key = ENTRY_BYTES + name.spelling.escape_default().count();
     let mut bytes: usize =
         selection.keys().iter().map(|selected| per_key + selected.key.as_str().len()).sum();

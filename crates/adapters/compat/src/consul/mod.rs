@@ -109,7 +109,9 @@ impl DropInDialect for ConsulKv {
             Code::EnvironmentNotFound if is_at_root => "; the first segment of a key names the environment",
             _ => "",
         };
-        let (detail, code, id) = (refusal.detail, refusal.code.as_str(), refusal.request_id);
+        let detail = refusal.detail;
+        let code = refusal.code.as_str();
+        let id = refusal.request_id;
         let mut response =
             response(status, TEXT, format!("{summary}{detail}{advice} ({code}, request {id})"));
         if status == StatusCode::METHOD_NOT_ALLOWED {

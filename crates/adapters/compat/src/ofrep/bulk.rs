@@ -32,10 +32,12 @@ pub(super) async fn evaluate(
     let selection = reading.select_flags(&environment.name).await?;
     let configs = reading.flags(&selection).await?;
     let is_secret = configs.iter().flatten().any(|config| config.is_secret);
-    let (now, is_public) = (reading.now(), reading.is_public_key());
+    let now = reading.now();
+    let is_public = reading.is_public_key();
     drop(reading);
 
-    let (bytes, cache) = (selection.bytes + configs.len() * RESULT_OVERHEAD_BYTES, cache.clone());
+    let bytes = selection.bytes + configs.len() * RESULT_OVERHEAD_BYTES;
+    let cache = cache.clone();
     let prepare = move || (prepared(configs, &cache), events::tag_of(&selection));
     let (flags, tag) = call.work(bytes, prepare).await?;
     let flags = flags.ok_or_else(|| too_large(&format!("take more than {WEIGHT_MAX} bytes of memory")))?;

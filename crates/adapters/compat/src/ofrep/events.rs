@@ -67,7 +67,8 @@ pub(super) fn address(call: &DropInCall<'_>, environment: &EnvironmentId, tag: &
     let headers = call.head.headers;
     let header = headers.get(AUTHORIZATION).or_else(|| headers.get("x-api-key"))?;
     let key = utf8_percent_encode(header.to_str().ok()?.split_whitespace().next_back()?, RESERVED_IN_QUERY);
-    let (prefix, EnvironmentId { project, name }) = (call.prefix, environment);
+    let prefix = call.prefix;
+    let EnvironmentId { project, name } = environment;
     Some(format!("{prefix}/compat/ofrep/{project}/{name}/ofrep/v1/events?key={key}&since={tag}"))
 }
 

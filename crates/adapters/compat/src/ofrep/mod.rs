@@ -111,7 +111,8 @@ impl Ofrep {
         let consistency = request::consistency(call.head.uri)?;
         let context = request::context(&call.body)?;
         let reading = call.reads.open(call.ctx, NAME, &environment.project, consistency).await?;
-        let (found, now) = (reading.flag(&environment.name, key).await?, reading.now());
+        let found = reading.flag(&environment.name, key).await?;
+        let now = reading.now();
         drop(reading);
         let input = found.and_then(FlagInput::of).ok_or_else(|| {
             let detail = format!("environment {} has no flag {key}", environment.name);

@@ -109,7 +109,8 @@ impl MergeWriter<'_> {
             return Err(too_deep());
         }
         let with_value: BTreeSet<&str> = entries.iter().map(|(name, _)| *name).collect();
-        let (mut members, mut positions) = (Vec::new(), BTreeMap::new());
+        let mut members = Vec::new();
+        let mut positions = BTreeMap::new();
         for &(name, value) in entries {
             self.budget.spend(name.len())?;
             let Some((head, rest)) = split(name).filter(|(head, _)| !with_value.contains(head)) else {

@@ -106,7 +106,8 @@ impl SpringLayers {
         name: &EnvironmentName,
         profiles: String,
     ) -> Result<(), DropInError> {
-        let (mut chain, mut by_key) = (reading.chain(name), Vec::new());
+        let mut chain = reading.chain(name);
+        let mut by_key = Vec::new();
         for key in &request.keys {
             let parts = reading.parts(name, key, request.revision).await?.unwrap_or_default();
             self.bytes += parts.iter().map(|part| part.json.len()).sum::<usize>();

@@ -47,7 +47,8 @@ impl DropInDialect for SpringDialect {
     }
 
     fn plan(&self, head: DropInHead<'_>) -> DropInPlan {
-        let (credential, project) = (credential(head.headers), request::project(head.uri).ok());
+        let credential = credential(head.headers);
+        let project = request::project(head.uri).ok();
         DropInPlan { credential, project, consistency: CONSISTENCY, ..DropInPlan::default() }
     }
 

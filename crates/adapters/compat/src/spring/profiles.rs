@@ -36,7 +36,8 @@ pub(super) fn environments(
     let apart = readable.iter().filter_map(|name| Some((name.clone(), positions(name, &parts)?)));
     let mut found: Vec<_> = adjacent.chain(apart.filter(|(_, positions)| positions.len() > 1)).collect();
     found.sort_by_key(|(_, positions)| Reverse(positions.len()));
-    let (mut taken, mut names) = (BTreeSet::new(), BTreeSet::new());
+    let mut taken = BTreeSet::new();
+    let mut names = BTreeSet::new();
     found.retain(|(name, positions)| {
         let is_free = !positions.iter().any(|at| taken.contains(at)) && names.insert(name.clone());
         taken.extend(positions.iter().copied().filter(|_| is_free));
@@ -60,7 +61,8 @@ fn as_name(profile: &str) -> String {
 /// The positions of the parts that make the name, in their order. Other profiles, such as the members of a group, may
 /// be between them.
 fn positions(name: &EnvironmentName, parts: &[String]) -> Option<Vec<usize>> {
-    let (mut rest, mut positions) = (name.as_str(), Vec::new());
+    let mut rest = name.as_str();
+    let mut positions = Vec::new();
     for (at, part) in parts.iter().enumerate() {
         if rest == part {
             positions.push(at);

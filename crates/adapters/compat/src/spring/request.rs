@@ -73,7 +73,8 @@ impl SpringRequest {
             }
         };
         // Spring's clients write a slash like this.
-        let (name, label) = (name.replace("(_)", "/"), label.map(|label| label.replace("(_)", "/")));
+        let name = name.replace("(_)", "/");
+        let label = label.map(|label| label.replace("(_)", "/"));
         let profiles: Vec<String> =
             items(profiles, "profiles", PROFILES_MAX)?.into_iter().map(str::to_owned).collect();
         let accepted = head.headers.get(ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();

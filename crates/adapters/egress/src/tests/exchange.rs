@@ -45,7 +45,8 @@ async fn a_request_has_one_signature_for_each_secret() {
 #[test]
 fn secrets_are_32_random_bytes() {
     let (egress, _) = MemoryDialer::default().egress(&[]);
-    let (one, other) = (egress.secret(), egress.secret());
+    let one = egress.secret();
+    let other = egress.secret();
     let key = base64::engine::general_purpose::STANDARD
         .decode(one.expose().strip_prefix("whsec_").expect("a prefix"));
     assert_eq!(key.expect("Base64").len(), 32);

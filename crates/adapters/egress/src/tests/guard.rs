@@ -6,8 +6,8 @@ use super::*;
 async fn check(host: &str, allowed: &[&str], dialled: Option<&str>) {
     let (egress, dialer) = MemoryDialer::new(&[], NO_CONTENT).egress(allowed);
     let url = format!("http://{host}/s3cret");
-    let (checked, posted) =
-        (egress.check(&url).await, egress.post(&url, &message()).await.map(|reply| reply.status));
+    let checked = egress.check(&url).await;
+    let posted = egress.post(&url, &message()).await.map(|reply| reply.status);
     assert_eq!(dialer.dialled(), Vec::from_iter(dialled), "{host}");
     if dialled.is_some() {
         assert_eq!((checked, posted), (Ok(()), Ok(204)), "{host}");

@@ -49,8 +49,8 @@ impl MemoryDialer {
     }
 
     fn egress(self, allowed: &[&str]) -> (GuardedEgress, Arc<Self>) {
-        let (dialer, allowed) =
-            (Arc::new(self), allowed.iter().map(|text| IpRange::parse(text).expect(text)));
+        let dialer = Arc::new(self);
+        let allowed = allowed.iter().map(|text| IpRange::parse(text).expect(text));
         (GuardedEgress::on(dialer.clone(), allowed.collect(), None), dialer)
     }
 
@@ -78,7 +78,9 @@ impl Dialer for MemoryDialer {
             _ => {}
         }
         let (near, far) = tokio::io::duplex(4096);
-        let (tls, response, closes) = (self.tls.clone(), self.response.clone(), self.closes);
+        let tls = self.tls.clone();
+        let response = self.response.clone();
+        let closes = self.closes;
         let requests = self.requests.clone();
         tokio::spawn(async move {
             let mut far: Box<dyn DialedStream> = match tls {

@@ -18,12 +18,14 @@ use guardian_api::{
 use secrecy::{ExposeSecret, SecretString};
 
 pub(crate) fn bootstrap_request(body: BootstrapBody) -> Result<Bootstrap, Problem> {
-    let (email, name) = (email(&body.email)?, label(&body.name)?);
+    let email = email(&body.email)?;
+    let name = label(&body.name)?;
     Ok(Bootstrap { token: body.token.into(), email, name, password: body.password.into() })
 }
 
 pub(crate) fn register_request(body: RegisterBody) -> Result<Register, Problem> {
-    let (email, name) = (email(&body.email)?, label(&body.name)?);
+    let email = email(&body.email)?;
+    let name = label(&body.name)?;
     Ok(Register { email, name, password: body.password.into(), invitation: body.invitation.map(Into::into) })
 }
 

@@ -19,7 +19,8 @@ pub(crate) fn change_location(summary: &ChangeSummary) -> String {
 }
 
 pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
-    let (request, end) = (&summary.request, summary.request.end.as_ref());
+    let request = &summary.request;
+    let end = summary.request.end.as_ref();
     let targets = || request.targets.iter().filter(|target| !target.is_check());
     let approval = |one: &domain::Approval| ApprovalBody {
         created_by: format!("user:{}", one.user),
@@ -132,7 +133,8 @@ fn checks(
         detail: failure.unwrap_or_else(|| success.to_owned()),
         problem: None,
     };
-    let (impact, request) = (&summary.impact, &summary.request);
+    let impact = &summary.impact;
+    let request = &summary.request;
     let changed = match stale_cause {
         Some(ChangeSubject::Config(id)) => format!("The config {} in {}", id.key, id.environment),
         Some(ChangeSubject::Environment(id)) => format!("The environment {}", id.name),
@@ -161,7 +163,8 @@ fn checks(
         more => Some(format!("{more} more approvals are needed.")),
     };
     let frozen = impact.demands.iter().find_map(|demand| {
-        let (name, freeze) = (&demand.environment.name, demand.freeze.as_ref()?);
+        let name = &demand.environment.name;
+        let freeze = demand.freeze.as_ref()?;
         Some(format!("{name} is frozen until {}: {}", freeze.until, freeze.reason.as_str()))
     });
     let early = request

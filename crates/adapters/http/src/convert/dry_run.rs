@@ -8,7 +8,8 @@ use guardian_api::{ConfigNameBody, DryRunAnswer, DryRunBody, EffectBody};
 
 /// The response of a dry run with these effects.
 pub(crate) fn dry_run_answer<B>(body: B, effects: &[Effect], unbound: &[ConfigId]) -> DryRunAnswer<B> {
-    let (effects, unbound) = (effects.iter().map(effect_body).collect(), config_names(unbound));
+    let effects = effects.iter().map(effect_body).collect();
+    let unbound = config_names(unbound);
     DryRunAnswer { body, dry_run: DryRunBody { dry_run: true, effects, unbound } }
 }
 

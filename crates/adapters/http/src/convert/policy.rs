@@ -22,8 +22,8 @@ pub(crate) fn policy_rules(body: &PolicyPut) -> Result<PolicyRules, Problem> {
             .map_err(|_| invalid(format!("approvers[{at}]"), "must be the id of a user"))
     };
     let freeze = |freeze: &FreezeBody| {
-        let (from, until) =
-            (timestamp("freezes.from", &freeze.from)?, timestamp("freezes.until", &freeze.until)?);
+        let from = timestamp("freezes.from", &freeze.from)?;
+        let until = timestamp("freezes.until", &freeze.until)?;
         Ok::<_, Problem>(Freeze { from, reason: Reason::parse(&freeze.reason)?, until })
     };
     Ok(PolicyRules {
@@ -69,8 +69,8 @@ pub(super) fn readable_plan(plan: &RolloutPlan) -> RolloutPlanBody {
 /// The rules as a client would send them.
 pub(super) fn rules_body(rules: &PolicyRules) -> PolicyPut {
     let mut body = PolicyPut::new(rules.approvals);
-    (body.approvers, body.freezes) =
-        (rules.approvers.as_ref().map(ids), rules.freezes.iter().map(freeze_body).collect());
+    body.approvers = rules.approvers.as_ref().map(ids);
+    body.freezes = rules.freezes.iter().map(freeze_body).collect();
     body.exceptions =
         (!rules.exceptions().is_empty()).then(|| rules.exceptions().iter().map(exception_body).collect());
     body.weekly_freezes =

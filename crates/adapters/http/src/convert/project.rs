@@ -82,7 +82,8 @@ pub(crate) fn change_project_request(
 }
 
 pub(crate) fn project_detail_body(detail: &ProjectDetail, watchers: &Watchers) -> ProjectBody {
-    let (usage, api_keys) = (detail.usage, detail.api_keys);
+    let usage = detail.usage;
+    let api_keys = detail.api_keys;
     let usage = UsageBody {
         documents: usage.documents,
         bytes: usage.bytes,

@@ -27,7 +27,8 @@ pub(crate) fn difference_body(
 ) -> Result<ConfigDifferenceBody, Problem> {
     let title = |name: &EnvironmentName| format!("{name} {}", config.key);
     let content = |side: &Option<ResolvedConfig>| side.as_ref().and_then(|side| side.content.clone());
-    let (from, to) = (content(&config.from), content(&config.to));
+    let from = content(&config.from);
+    let to = content(&config.to);
     let found = difference_between(
         ComparedDocument { title: title(names[0]), content: from.as_ref() },
         ComparedDocument { title: title(names[1]), content: to.as_ref() },

@@ -83,7 +83,8 @@ pub(crate) fn waived<'a>(
 pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
     let stage = |stage: &PlanStage| {
         let mut body = StageBody::new(stage.bake_seconds);
-        (body.percent, body.manual) = (Some(stage.percent), stage.manual.then_some(true));
+        body.percent = Some(stage.percent);
+        body.manual = stage.manual.then_some(true);
         body.environments = stage.environments.iter().map(ToString::to_string).collect();
         body.selector =
             stage.selector.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
@@ -91,15 +92,16 @@ pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
     };
     let check = |check: &MetricCheck| {
         let mut body = MetricCheckBody::new(check.name.as_str(), check.server.as_str(), &check.query);
-        (body.max, body.min) = (check.max.map(MetricValue::get), check.min.map(MetricValue::get));
+        body.max = check.max.map(MetricValue::get);
+        body.min = check.min.map(MetricValue::get);
         body.interval_seconds = Some(check.interval_seconds);
         body
     };
     let mut body = RolloutPlanBody::new(plan.stages.iter().map(stage).collect::<Vec<_>>());
-    (body.checks, body.enrolled_only) =
-        (plan.checks.iter().map(check).collect(), plan.enrolled_only.then_some(true));
-    (body.abort_after_failures, body.timeout_seconds) =
-        (Some(plan.abort_after_failures), Some(plan.timeout_seconds));
+    body.checks = plan.checks.iter().map(check).collect();
+    body.enrolled_only = plan.enrolled_only.then_some(true);
+    body.abort_after_failures = Some(plan.abort_after_failures);
+    body.timeout_seconds = Some(plan.timeout_seconds);
     body.guard_seconds = plan.guard_seconds;
     body.max_unavailable_percent = plan.max_unavailable_percent;
     body.min_events = plan.min_events;
@@ -117,8 +119,9 @@ pub(super) fn stage_number(summary: &ChangeSummary) -> Option<u32> {
 }
 
 pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> {
-    let (rollout, progress, stage) =
-        (summary.request.rollout.as_ref()?, summary.progress.as_ref()?, stage_number(summary)?);
+    let rollout = summary.request.rollout.as_ref()?;
+    let progress = summary.progress.as_ref()?;
+    let stage = stage_number(summary)?;
     let stage_body = |(expected, number): (&u32, u32)| {
         let standing = match summary.ending {
             _ if number > stage => "pending",

@@ -27,8 +27,8 @@ pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Resul
     };
     let content =
         |value: Option<Value>| value.map(|value| Content::from_compact(&value.to_string())).transpose();
-    let (before, after) =
-        (content(before).map_err(Problem::internal)?, content(after).map_err(Problem::internal)?);
+    let before = content(before).map_err(Problem::internal)?;
+    let after = content(after).map_err(Problem::internal)?;
     let side = |title: &str, content| ComparedDocument { title: title.to_owned(), content };
     let difference = difference_between(
         side(if state.is_some() { "present" } else { "not recorded" }, before.as_ref()),
@@ -39,7 +39,8 @@ pub(super) fn settings_effect(command: &Command, state: Option<&State>) -> Resul
         (None, _) if state.is_some() => EffectAction::Create,
         _ => EffectAction::Update,
     };
-    let (from_version, to_version): (Option<Version>, _) = (None, None);
+    let from_version: Option<Version> = None;
+    let to_version = None;
     let difference = Some(difference);
     Ok(Some(Effect {
         action,
@@ -192,12 +193,12 @@ fn forms<'a>(
             one.pinned.map_or_else(|| one.schema.to_string(), |at| format!("{}@{at}", one.schema))
         }))
     };
-    let (mut before, mut after, mut project) = (Map::new(), Map::new(), None);
+    let mut before = Map::new();
+    let mut after = Map::new();
+    let mut project = None;
     for write in writes {
-        let (old, name) = (
-            state.and_then(|state| state.config(&write.id)),
-            format!("{}/{}", write.id.environment, write.id.key),
-        );
+        let old = state.and_then(|state| state.config(&write.id));
+        let name = format!("{}/{}", write.id.environment, write.id.key);
         let was = old.map_or(Value::Null, |old| {
             if old.inherits_binding { Value::from("(inherited)") } else { named(old.binding.as_ref()) }
         });

@@ -18,7 +18,8 @@ pub(crate) fn add_operations(document: &mut Document) {
         let (method, operation) = find(document, new);
         let mut copy = operation.clone();
         copy.operation_id = Some(old.to_owned());
-        (copy.description, copy.deprecated) = (Some(advice(new)), Some(Deprecated::True));
+        copy.description = Some(advice(new));
+        copy.deprecated = Some(Deprecated::True);
         document.paths.add_path_operation(route, vec![method], copy);
     }
     for (id, names) in PARAMETERS {

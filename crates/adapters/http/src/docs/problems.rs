@@ -15,10 +15,13 @@ pub(super) async fn problem_type(Path(name): Path<String>, headers: HeaderMap) -
         return Err(Problem::new(Code::RouteNotFound, "this problem code does not exist"));
     };
     let accepted = headers.get(ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let (status, title, explanation) = (code.status(), code.title(), code.explanation());
+    let status = code.status();
+    let title = code.title();
+    let explanation = code.explanation();
     // Browsers ask for text/html; other clients get JSON unless they request text.
     Ok(if accepted.contains("text/html") {
-        let (title, explanation) = (escaped(title), escaped(explanation));
+        let title = escaped(title);
+        let explanation = escaped(explanation);
         let heading = format!("<h1>{title}</h1>\n<p><code>{name}</code>, status {status}</p>");
         let head =
             format!("<!DOCTYPE html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>{title}</title>");

@@ -84,7 +84,8 @@ impl AccessRecord {
     }
 
     pub(super) fn set_request(&self, request: &Request, info: &Arc<RequestInfo>) {
-        let (method, route) = (request.method().clone(), request.extensions().get().cloned());
+        let method = request.method().clone();
+        let route = request.extensions().get().cloned();
         // Cannot fail: a request passes the middleware only once.
         let _ = self.0.request.set(LoggedRequest { info: info.clone(), method, route });
     }

@@ -49,7 +49,9 @@ pub(super) fn refused(
     request_id: &str,
     native: &Response,
 ) -> Response {
-    let (code, status, detail) = (problem.code(), problem.status(), problem.detail());
+    let code = problem.code();
+    let status = problem.status();
+    let detail = problem.detail();
     let mut response =
         route.dialect.refusal(&DropInRefusal { code, status, detail, request_id, path: &route.path });
     for (name, value) in native.headers() {

@@ -93,7 +93,8 @@ where
         let import = handling == Handling::Import;
         let wait = || info.wait(|| asked_wait(request.uri()));
         let limit = handling.timeout().unwrap_or_else(|| self.api.ports.request_timeout + wait());
-        let (answering, progress) = (self.inner.call(request), InProgress(info.clone()));
+        let answering = self.inner.call(request);
+        let progress = InProgress(info.clone());
         // A change continues after a disconnect or a timeout. Release its slot only when it has really ended.
         let answering = async move {
             let answer = answering.await;

@@ -11,7 +11,8 @@ use std::net::SocketAddr;
 /// request differently.
 pub(super) fn host(request: &Request) -> Result<(), Problem> {
     let mut hosts = request.headers().get_all(HOST).iter();
-    let (first, second) = (hosts.next(), hosts.next());
+    let first = hosts.next();
+    let second = hosts.next();
     let refused = |detail| Err(Problem::new(Code::InvalidHost, detail).with("header", "Host"));
     match (first, second) {
         (_, Some(_)) => refused("there is more than one Host header"),

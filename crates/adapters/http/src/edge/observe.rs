@@ -58,7 +58,8 @@ impl RequestObserver {
     }
 
     pub(super) fn finished(mut self, status: StatusCode, problem: Option<Problem>) {
-        (self.status, self.problem) = (status.as_u16(), problem);
+        self.status = status.as_u16();
+        self.problem = problem;
     }
 }
 

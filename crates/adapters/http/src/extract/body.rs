@@ -87,7 +87,9 @@ impl ReceivedBody {
         &self,
         read: impl FnOnce(&[u8]) -> Result<T, Problem> + Send + 'static,
     ) -> Result<T, Problem> {
-        let (bytes, info, depth_max) = (self.bytes.clone(), self.info.clone(), NESTING_MAX + self.envelope);
+        let bytes = self.bytes.clone();
+        let info = self.info.clone();
+        let depth_max = NESTING_MAX + self.envelope;
         let reading = self.threads.work(bytes.len(), move || {
             if is_nested_deeper(&bytes, depth_max) {
                 let detail = format!("documents may be nested at most {NESTING_MAX} levels deep");

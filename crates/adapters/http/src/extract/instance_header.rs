@@ -60,7 +60,8 @@ fn parse(text: &str) -> Result<(InstanceName, Labels), String> {
 
 /// The string at the start of the text, and what follows it.
 fn string(text: &str) -> Option<(String, &str)> {
-    let (mut rest, mut found) = (text.strip_prefix('"')?.chars(), String::new());
+    let mut rest = text.strip_prefix('"')?.chars();
+    let mut found = String::new();
     loop {
         match rest.next()? {
             '"' => return Some((found, rest.as_str())),

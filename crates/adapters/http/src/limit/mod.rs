@@ -149,9 +149,11 @@ impl Limiter {
         let per_one = Duration::from_secs(limit.window_seconds.into()) / limit.requests;
         let quota = Quota::with_period(per_one)?.allow_burst(limit.requests.try_into().ok()?);
         let clock = TokioClock::new();
-        let (buckets, began) = (Buckets::default(), clock.now());
+        let buckets = Buckets::default();
+        let began = clock.now();
         let keyed = KeyedLimiter::new(quota, buckets.clone(), clock.clone());
-        let (unseen, full) = (AtomicU32::new(0), AtomicBool::new(false));
+        let unseen = AtomicU32::new(0);
+        let full = AtomicBool::new(false);
         Some(Self { class, limit, keyed, buckets, began, clock, unseen, full })
     }
 
@@ -168,8 +170,8 @@ impl Limiter {
     /// Counts requests that another member has admitted, even beyond the limit.
     fn charge(&self, key: u64, requests: u32) {
         let window = Duration::from_secs(self.limit.window_seconds.into());
-        let (now, cost) =
-            (self.clock.now().saturating_sub(self.began), window / self.limit.requests * requests);
+        let now = self.clock.now().saturating_sub(self.began);
+        let cost = window / self.limit.requests * requests;
         self.buckets.charge(self.bucket(key), now, cost, now + window * (1 + DEBT_WINDOWS_MAX));
     }
 
@@ -252,7 +254,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_limit_holds_for_the_cluster_or_for_each_node() {
-        let (together, apart) = (admitted_by_three(true).await, admitted_by_three(false).await);
+        let together = admitted_by_three(true).await;
+        let apart = admitted_by_three(false).await;
         assert!((1_080..=1_120).contains(&together), "one burst and ten seconds: {together}");
         assert!((3_280..=3_300).contains(&apart), "{apart}");
     }

@@ -141,13 +141,15 @@ fn add_review_members(schemas: &mut Mapping) {
     for body in ["ConfigMeta", "WatchMeta"] {
         let Some(body) = schemas.get_mut(body) else { continue };
         let member = &mut body["properties"]["change_request"];
-        (member["type"], member["format"]) = ("integer".into(), "int64".into());
+        member["type"] = "integer".into();
+        member["format"] = "int64".into();
         member["description"] = "For a candidate, which only an instance reads: its change request.".into();
     }
     for body in ["WatchBookmark", "WatchReset"] {
         let Some(body) = schemas.get_mut(body) else { continue };
         let member = &mut body["properties"]["change_requests"];
-        (member["type"], member["items"]["type"]) = ("array".into(), "integer".into());
+        member["type"] = "array".into();
+        member["items"]["type"] = "integer".into();
         member["description"] =
             "In the `reset` of an instance: the change requests whose candidates it has.".into();
     }
@@ -162,7 +164,8 @@ fn add_review_members(schemas: &mut Mapping) {
         ("state", "string", "How the change request has ended (`change_closed`)."),
     ] {
         let member = &mut problem["properties"][member];
-        (member["type"], member["description"]) = (kind.into(), description.into());
+        member["type"] = kind.into();
+        member["description"] = description.into();
     }
 }
 

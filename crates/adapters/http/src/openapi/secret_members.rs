@@ -40,6 +40,7 @@ fn member<'a>(
     description: &str,
 ) -> Option<&'a mut Value> {
     let member = &mut schemas.get_mut(body)?["properties"][name];
-    (member["type"], member["description"]) = (kind.into(), description.into());
+    member["type"] = kind.into();
+    member["description"] = description.into();
     Some(member)
 }

@@ -71,8 +71,10 @@ impl ConnectionServer {
             tracing::debug!(%error, "client connection lost");
             return;
         }
-        let (state, early_close) = (entry.state().clone(), EarlyClose::of(&tcp));
-        let (rules, stop) = (self.rules, self.stop);
+        let state = entry.state().clone();
+        let early_close = EarlyClose::of(&tcp);
+        let rules = self.rules;
+        let stop = self.stop;
         let (stream, tls) = tokio::select! {
             opened = secured(self.tls, tcp) => match opened {
                 Ok(opened) => opened,

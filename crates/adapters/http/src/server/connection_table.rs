@@ -229,7 +229,8 @@ impl TableState {
         let now = Instant::now();
         let (since, count) = self.evictions.entry(key).or_insert((now, 0));
         if now.duration_since(*since) >= Duration::from_secs(1) {
-            (*since, *count) = (now, 0);
+            *since = now;
+            *count = 0;
         }
         *count = count.saturating_add(1);
         *count > EVICTIONS_PER_SECOND_MAX
@@ -307,7 +308,8 @@ mod tests {
     async fn at_its_limit_an_address_loses_its_own_idle_connections() {
         let table = table(100, 2);
         let other = enter(&table, "10.0.0.2");
-        let [silent, busy] = [enter(&table, "10.0.0.1"), enter(&table, "10.0.0.1")];
+        let silent = enter(&table, "10.0.0.1");
+        let busy = enter(&table, "10.0.0.1");
         busy.state().request_began();
         let third = enter(&table, "10.0.0.1");
         assert!(silent.state().evicted.is_cancelled() && !busy.state().evicted.is_cancelled());
@@ -323,7 +325,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn connections_with_fewer_requests_are_evicted_first() {
         let table = table(2, 100);
-        let [good, bad] = [enter(&table, "10.0.0.1"), enter(&table, "10.0.0.1")];
+        let good = enter(&table, "10.0.0.1");
+        let bad = enter(&table, "10.0.0.1");
         for _ in 0..10 {
             good.state().request_began();
             good.state().request_ended();

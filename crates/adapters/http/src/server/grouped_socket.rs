@@ -47,7 +47,8 @@ impl<S> GroupedSocket<S> {
             return Poll::Ready(());
         }
         if self.yielding.is_none() {
-            let (mut yielding, waker) = (Box::pin(tokio::task::yield_now()), Waker::from(self.turn.clone()));
+            let mut yielding = Box::pin(tokio::task::yield_now());
+            let waker = Waker::from(self.turn.clone());
             if yielding.as_mut().poll(&mut Context::from_waker(&waker)).is_ready() {
                 return Poll::Ready(());
             }

@@ -122,7 +122,8 @@ impl HttpServer {
         log: AccessLog,
     ) -> io::Result<Self> {
         let addr = listener.local_addr()?;
-        let (stop, abort) = (CancellationToken::new(), CancellationToken::new());
+        let stop = CancellationToken::new();
+        let abort = CancellationToken::new();
         let tasks = TaskTracker::new();
         let slots = slots(&rules);
         let serve = ConnectionServer {

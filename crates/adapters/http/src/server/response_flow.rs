@@ -202,7 +202,8 @@ impl<B: Body<Data = Bytes> + Unpin> Body for ChunkedBody<B> {
     }
 
     fn size_hint(&self) -> SizeHint {
-        let (inner, rest) = (self.inner.size_hint(), self.rest.len() as u64);
+        let inner = self.inner.size_hint();
+        let rest = self.rest.len() as u64;
         let mut hint = SizeHint::new();
         hint.set_lower(inner.lower() + rest);
         if let Some(upper) = inner.upper() {

@@ -142,7 +142,8 @@ async fn ask(stream: &mut TlsStream<TcpStream>) -> io::Result<String> {
 #[tokio::test]
 async fn a_changed_certificate_is_used_for_new_connections() {
     let dir = TempDir::new().expect("a folder");
-    let (first, second) = (Authority::new(), Authority::new());
+    let first = Authority::new();
+    let second = Authority::new();
     place(dir.path(), "first", &first.issue("localhost"));
     let tls = ClientTls::new(rules_in(dir.path())).expect("a certificate");
     let following = tokio::spawn(tls.clone().follow_files());
@@ -171,7 +172,8 @@ async fn a_changed_certificate_is_used_for_new_connections() {
 #[tokio::test]
 async fn a_client_certificate_stands_for_an_api_key() {
     let dir = TempDir::new().expect("a folder");
-    let (authority, clients) = (Authority::new(), Authority::new());
+    let authority = Authority::new();
+    let clients = Authority::new();
     place(dir.path(), "only", &authority.issue("localhost"));
     std::fs::write(dir.path().join("clients.pem"), clients.0.pem()).expect("written");
     let key = KeyRef {

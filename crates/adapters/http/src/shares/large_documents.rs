@@ -116,14 +116,16 @@ mod tests {
 
     #[tokio::test]
     async fn only_large_work_leaves_the_runtime() {
-        let (own, runtime) = (threads().of(&Tenant::Anonymous), current().id());
+        let own = threads().of(&Tenant::Anonymous);
+        let runtime = current().id();
         assert_eq!(own.work(INLINE_BYTES_MAX, || current().id()).await.expect("done"), runtime);
         assert_ne!(own.work(LARGE, || current().id()).await.expect("done"), runtime);
     }
 
     #[tokio::test(start_paused = true)]
     async fn work_counts_towards_the_rate_of_its_tenant_only_if_it_was_needed() {
-        let (threads, began) = (threads(), Instant::now());
+        let threads = threads();
+        let began = Instant::now();
         for (tenant, is_needed, seconds) in [("a", false, 0), ("a", true, 0), ("b", true, 0), ("a", true, 1)]
         {
             threads
@@ -138,7 +140,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_stream_that_is_not_polled_keeps_no_thread() {
         let threads = threads();
-        let (stalled, busy) = (threads.of(&Tenant::named("a")), threads.0.force(&Tenant::Anonymous, 1));
+        let stalled = threads.of(&Tenant::named("a"));
+        let busy = threads.0.force(&Tenant::Anonymous, 1);
         let mut stream = Box::pin(stalled.work(LARGE, || ()));
         assert!(stream.as_mut().now_or_never().is_none());
         tokio::task::yield_now().await;
@@ -148,7 +151,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_wait_for_a_thread_ends_at_the_deadline_of_the_request() {
-        let (threads, deadline) = (threads(), Instant::now() + Duration::from_secs(1));
+        let threads = threads();
+        let deadline = Instant::now() + Duration::from_secs(1);
         let _busy = threads.0.force(&Tenant::Anonymous, 1);
         let refused =
             share::with_deadline(Some(deadline), threads.of(&Tenant::named("a")).work(LARGE, || ())).await;

@@ -143,7 +143,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_queue_of_a_tenant_delays_no_other_tenant_and_ends_at_the_deadline() {
-        let (slots, busy, deadline) = (slots(8), Tenant::named("a"), Instant::now() + Duration::from_secs(1));
+        let slots = slots(8);
+        let busy = Tenant::named("a");
+        let deadline = Instant::now() + Duration::from_secs(1);
         let _running = slots.take(&busy, SlotPool::Leader).await.expect("a turn");
         let mut queued = Box::pin(share::with_deadline(Some(deadline), slots.take(&busy, SlotPool::Leader)));
         assert!(queued.as_mut().now_or_never().is_none());
@@ -155,7 +157,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_load_of_a_pool_includes_the_queues_of_its_tenants() {
-        let (list, busy) = (ShareList::default(), Tenant::named("a"));
+        let list = ShareList::default();
+        let busy = Tenant::named("a");
         let slots = RequestSlots::new(8, &list);
         let _running = slots.take(&busy, SlotPool::Stale).await.expect("a turn");
         let mut queued = Box::pin(slots.take(&busy, SlotPool::Stale));
@@ -169,7 +172,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn only_frequent_refusals_are_delayed() {
-        let (slots, busy, began) = (slots(10), Tenant::named("a"), Instant::now());
+        let slots = slots(10);
+        let busy = Tenant::named("a");
+        let began = Instant::now();
         let _held = all(&slots, "a");
         let refuse =
             async || slots.take(&busy, SlotPool::Leader).await.err().map(|_| began.elapsed().as_millis());

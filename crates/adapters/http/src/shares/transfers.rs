@@ -23,7 +23,8 @@ pub(crate) type ExportSlot = (SharePortion<Tenant>, SharePortion<Actor>);
 
 impl TransferSlots {
     pub(crate) fn new(list: &ShareList) -> Self {
-        let (imports, exports) = (list.add(Share::new(IMPORTS)), list.add(Share::new(EXPORTS)));
+        let imports = list.add(Share::new(IMPORTS));
+        let exports = list.add(Share::new(EXPORTS));
         Self { imports, exports, exports_of_principal: Share::new(EXPORTS_OF_PRINCIPAL) }
     }
 

@@ -41,7 +41,8 @@ async fn backup_cluster(
     if let Ok(identity) = api.app.identity() {
         identity.audit.record_bulk_read(&ctx, BulkRead::Cluster(backup.revision), None).await;
     }
-    let (revision, content) = (backup.revision, backup.content);
+    let revision = backup.revision;
+    let content = backup.content;
     let chunks = futures::stream::try_unfold((api, ctx, content), async |(api, ctx, mut content)| {
         api.app.cluster.may_still_back_up(&ctx).await.map_err(io::Error::other)?;
         let chunk = content.next().await.map_err(io::Error::other)?;

@@ -169,7 +169,8 @@ async fn get_change(
     Query(form): Query<BriefQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let (freshness, id) = (read.freshness(), path.id());
+    let freshness = read.freshness();
+    let id = path.id();
     let (body, revision, stale_for_ms) = if form.brief {
         let found = api.app.changes.get(&ctx, &id, freshness).await?;
         (change_body(&found.item), found.revision, found.stale_for_ms)
@@ -197,7 +198,8 @@ async fn approve_change(
     let body: NewApprovalBody = bytes.parse().await?;
     let malformed =
         || Problem::new(Code::InvalidBody, "digest must be 64 hexadecimal digits").with("field", "digest");
-    let (digest, ctx) = (Digest::parse(&body.digest).ok_or_else(malformed)?, change.with(&bytes));
+    let digest = Digest::parse(&body.digest).ok_or_else(malformed)?;
+    let ctx = change.with(&bytes);
     let changed = api.app.changes.approve(&ctx, &path.id(), digest).await?;
     Ok(reply(&api, &ctx, StatusCode::OK, changed).await?.done())
 }

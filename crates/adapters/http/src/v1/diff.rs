@@ -42,7 +42,8 @@ async fn diff_config(
     let freshness = read.freshness();
     let seen =
         api.app.configs.versions(&ctx, &path.id(), which.from_version, which.to_version, freshness).await?;
-    let (revision, stale_for_ms) = (seen.revision, seen.stale_for_ms);
+    let revision = seen.revision;
+    let stale_for_ms = seen.stale_for_ms;
     let contents = seen.item.from_content.iter().chain(&seen.item.to_content);
     let bytes = contents.map(|content| content.as_str().len()).sum();
     let comparing = threads.detached(bytes, move || {

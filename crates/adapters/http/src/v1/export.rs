@@ -91,7 +91,8 @@ async fn noted(api: &Api, ctx: &RequestContext, what: BulkRead, project: &Projec
 
 /// The response with the file. The stream is aborted when the caller loses the permission.
 fn sent(export: Export, slot: ExportSlot, read: &ReadQuery, coding: Option<Coding>) -> Response {
-    let (revision, stale_for_ms) = (export.revision(), export.stale_for_ms());
+    let revision = export.revision();
+    let stale_for_ms = export.stale_for_ms();
     let chunks = futures::stream::try_unfold(export, async |mut export| {
         export.still_allowed().await.map_err(io::Error::other)?;
         let mut chunk = Vec::with_capacity(CHUNK_BYTES);

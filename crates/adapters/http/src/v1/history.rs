@@ -43,7 +43,8 @@ async fn list_config_history(
     Query(page): Query<PageQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let (list, id) = (Listing::new(uri.path(), if which.layer { "effective" } else { "" }), path.id());
+    let list = Listing::new(uri.path(), if which.layer { "effective" } else { "" });
+    let id = path.id();
     if which.layer {
         let (request, freshness) =
             list.request(&page, read.freshness(), |text| text.parse().ok().map(Revision))?;
@@ -76,7 +77,9 @@ async fn get_config_version(
     Query(form): Query<RevealQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let (freshness, version, id) = (read.freshness(), path.version, path.id());
+    let freshness = read.freshness();
+    let version = path.version;
+    let id = path.id();
     let ctx = form.of(ctx);
     let document = api.app.configs.version(&ctx, &id, version, freshness).await?;
 

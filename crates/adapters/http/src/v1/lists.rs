@@ -80,7 +80,8 @@ async fn list_configs(
     Query(form): Query<RevealQuery>,
     if_none_match: IfNoneMatch,
 ) -> Result<Response, Problem> {
-    let (ctx, moment) = (form.of(ctx), past.moment()?);
+    let ctx = form.of(ctx);
+    let moment = past.moment()?;
     check(&filter, moment, &page, &wait)?;
     let listing = Listing::new(uri.path(), &listed(&keys.text(), &filter, moment));
     let (page, freshness) = listing.request(&page, read.freshness(), |text| ConfigKey::parse(text).ok())?;
@@ -103,7 +104,8 @@ async fn list_configs(
         .iter()
         .map(|item| Staged { item: config_item(item, with_content), change_request: item.candidate() })
         .collect();
-    let (tag, next) = (tag(&found, &candidates), found.next.as_ref().map(ConfigKey::as_str));
+    let tag = tag(&found, &candidates);
+    let next = found.next.as_ref().map(ConfigKey::as_str);
     let response = listing.tagged_answer(items, next, &tag, found.revision, freshness, found.stale_for_ms)?;
     let mut response = Reply::from(response).staged(&candidates).stored_for(&ctx).done();
     if let Some(reserved) = reserved {
@@ -234,7 +236,8 @@ async fn read(
     let tag = tag(&found, &candidates);
 
     Ok(if if_none_match.has_tag(&tag) {
-        let (revision, stale_for_ms) = (found.revision, found.stale_for_ms);
+        let revision = found.revision;
+        let stale_for_ms = found.stale_for_ms;
         ListOutcome::Unchanged(UnchangedPage { tag, candidates, revision, stale_for_ms })
     } else {
         ListOutcome::Page(ReadPage { found, candidates, reserved })

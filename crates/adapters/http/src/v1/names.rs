@@ -88,7 +88,8 @@ pub(super) async fn add_names(
         optional(api, identity.emails.names_of_authors(ctx, users.clone())),
         optional(api, identity.emails.of_users(ctx, project, users))
     );
-    let (names, emails) = (names.unwrap_or_default(), emails.unwrap_or_default());
+    let names = names.unwrap_or_default();
+    let emails = emails.unwrap_or_default();
     for item in items {
         for user in item.users() {
             let name = names.get(&user).cloned().or_else(|| emails.get(&user).map(ToString::to_string));

@@ -147,7 +147,8 @@ async fn blame_config(
     Query(query): Query<BlameQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let (id, freshness) = (path.id(), read.freshness());
+    let id = path.id();
+    let freshness = read.freshness();
     let blame = api.app.overview.blame(&ctx, &id, &query.pointer, freshness).await?;
     let changes = blame.item.changes.iter().map(effective_item).collect();
     let changes = authored(&api, &ctx, &id.project, freshness, changes).await;

@@ -81,7 +81,8 @@ async fn get_policy(
     path: EnvironmentPath,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let (freshness, id) = (read.freshness(), path.id());
+    let freshness = read.freshness();
+    let id = path.id();
     let found = api.app.policies.get(&ctx, &id, freshness).await?;
     let mut body = [with_warnings(&api, &ctx, &found.item).await];
     add_names(&api, &ctx, Some(&id.project), freshness, &mut body).await;
@@ -107,7 +108,8 @@ async fn put_policy(
     PolicyPrecondition(expected): PolicyPrecondition,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let (rules, ctx) = (policy_rules(&bytes.parse().await?)?, change.with(&bytes));
+    let rules = policy_rules(&bytes.parse().await?)?;
+    let ctx = change.with(&bytes);
     let changed = match api.app.policies.set(&ctx, path.id(), rules, expected).await? {
         WriteOutcome::Changed(changed) => changed,
         WriteOutcome::Proposed(request) => return proposed(&request),
@@ -167,7 +169,8 @@ async fn acknowledge_alert(
     change: ChangeContext,
     path: AlertPath,
 ) -> Result<Response, Problem> {
-    let (ctx, id) = (change.alone(), path.id());
+    let ctx = change.alone();
+    let id = path.id();
     let changed = api.app.alerts.acknowledge(&ctx, &id).await?;
     let mut body = [alert_body(&changed.item)];
     add_names(&api, &ctx, Some(&id.project), Freshness::LINEARIZABLE, &mut body).await;

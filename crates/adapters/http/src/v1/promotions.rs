@@ -61,7 +61,8 @@ async fn compare_environments(
         moment: which.moment(),
     };
     let found = api.app.configs.compare(&ctx, &compared, request, freshness).await?;
-    let (revision, stale_for_ms) = (found.page.revision, found.page.stale_for_ms);
+    let revision = found.page.revision;
+    let stale_for_ms = found.page.stale_for_ms;
     let next = found.page.next.as_ref().map(ConfigKey::as_str);
     let next_page_token = list.token(next, revision)?;
     let bytes = found.page.items.iter().map(ComparedConfig::bytes).sum();

@@ -146,7 +146,8 @@ async fn get_schema_version(
     Query(read): Query<ReadQuery>,
     if_none_match: IfNoneMatch,
 ) -> Result<Response, Problem> {
-    let (freshness, version) = (read.freshness(), path.version);
+    let freshness = read.freshness();
+    let version = path.version;
     let detail = api.app.schemas.get(&ctx, &path.id(), Some(version), freshness).await?;
     version_reply(&detail, &if_none_match, freshness)
 }
@@ -165,7 +166,8 @@ async fn list_schema_versions(
     Query(page): Query<PageQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let (list, id) = (Listing::new(uri.path(), ""), path.id());
+    let list = Listing::new(uri.path(), "");
+    let id = path.id();
     let parse = |text: &str| text.parse().ok().map(SchemaVersion);
     let (request, freshness) = list.request(&page, read.freshness(), parse)?;
     let page = api.app.schemas.versions(&ctx, &id, request, freshness).await?;
@@ -189,7 +191,8 @@ async fn list_bound_configs(
     Query(page): Query<PageQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let (list, id) = (Listing::new(uri.path(), ""), path.id());
+    let list = Listing::new(uri.path(), "");
+    let id = path.id();
     let (request, freshness) = list.request(&page, read.freshness(), |text| place(&id.project, text))?;
     let page = api.app.schemas.bound(&ctx, &id, request, freshness).await?;
     let items: Vec<BoundConfigBody> = page.items.iter().map(bound_item).collect();
@@ -249,7 +252,8 @@ async fn list_schema_failures(
     Query(page): Query<PageQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let (list, id) = (Listing::new(uri.path(), ""), path.id());
+    let list = Listing::new(uri.path(), "");
+    let id = path.id();
     let (request, freshness) = list.request(&page, read.freshness(), |text| place(&id.project, text))?;
     let found = api.app.schemas.failures(&ctx, &id, request, freshness).await?;
     let next = found.page.next.as_ref().map(|last| format!("{}/{}", last.environment, last.key));

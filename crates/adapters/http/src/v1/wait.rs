@@ -19,7 +19,8 @@ pub(super) async fn read(
     wait: &WaitQuery,
     if_none_match: &IfNoneMatch,
 ) -> Result<AtRevision<ResolvedConfig>, Problem> {
-    let (asked, until) = (read.freshness(), Instant::now() + wait.wait);
+    let asked = read.freshness();
+    let until = Instant::now() + wait.wait;
     let slot = first_read(api, ctx, &id.project, asked, wait).await?;
     if wait.wait.is_zero() || !if_none_match.is_any() {
         return Ok(api.app.configs.get(ctx, id, Moment::Now, asked).await?);

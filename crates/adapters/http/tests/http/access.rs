@@ -40,8 +40,10 @@ async fn the_secret_of_an_api_key_is_returned_once_and_has_its_scope() {
     let body = r#"{"name":"reader","permissions":["config:document:read"],"environments":["default"],
         "key_prefixes":["app."],"expires_at":"2026-02-01T00:00:00+01:00"}"#;
     let created = server.post(KEYS, body).await.is(201);
-    let (key, id) = (created.json()["key"].clone(), created.json()["id"].clone());
-    let (secret, id) = (key.as_str().expect("a secret"), id.as_str().expect("an id"));
+    let key = created.json()["key"].clone();
+    let id = created.json()["id"].clone();
+    let secret = key.as_str().expect("a secret");
+    let id = id.as_str().expect("an id");
     assert_eq!(created.header("location"), format!("{KEYS}/{id}"));
     assert_eq!(created.json()["expires_at"], "2026-01-31T23:00:00.000Z");
     let read = server.get(&format!("{KEYS}/{id}")).await.is(200).json();

@@ -104,7 +104,8 @@ async fn a_deactivation_lists_the_keys_of_the_user_and_can_revoke_them() {
     let gone = server.send("PATCH", &format!("/api/v1/users/{id}"), &[], body).await.is(200).json();
     assert_eq!(gone["api_keys"], json!({ "revoked": 2, "active": [], "more": 0 }));
     by(&server, &secret, PROJECT).await.is_problem(401, "unauthenticated");
-    let (user, alone) = (format!("/api/v1/users/{id}"), r#"{"revoke_api_keys":true}"#);
+    let user = format!("/api/v1/users/{id}");
+    let alone = r#"{"revoke_api_keys":true}"#;
     let wrong = server.send("PATCH", &user, &[], alone).await;
     assert_eq!(wrong.is_problem(422, "invalid_body")["field"], "revoke_api_keys");
 }

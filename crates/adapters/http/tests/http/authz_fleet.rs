@@ -43,7 +43,8 @@ pub async fn roll(server: &Server) -> String {
     let mut job = server.test.application.rollouts.job();
     for seconds in [5, 10] {
         server.test.clock.advance(5000);
-        let (now, uptime) = (server.test.clock.now(), Duration::from_secs(seconds));
+        let now = server.test.clock.now();
+        let uptime = Duration::from_secs(seconds);
         let time = JobTime { now, uptime, rested: uptime, term: Some(1) };
         job.run(time, &JobBoard::default().add("rollouts")).await.expect("the job succeeds");
     }

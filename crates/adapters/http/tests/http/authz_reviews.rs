@@ -17,6 +17,7 @@ pub async fn populate(server: &Server, author: &Value) -> [(&'static str, String
         .post("/api/v1/projects/demo/webhooks", r#"{"url":"https://hooks.example.com/canary-hook"}"#)
         .await
         .is(201);
-    let (digest, first) = (request["digest"].as_str().expect("a digest").to_owned(), || "1".to_owned());
+    let digest = request["digest"].as_str().expect("a digest").to_owned();
+    let first = || "1".to_owned();
     [("digest", digest), ("change", first()), ("alert", first()), ("webhook", first())]
 }

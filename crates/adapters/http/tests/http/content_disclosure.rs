@@ -59,17 +59,24 @@ async fn responses_quote_only_values_that_the_caller_may_read() {
                 "expected_version":{version}}}]}}"#
         )
     };
-    let (fits, conflicts, breaks) = (put("plain", 1), put("plain", 9), put("bound", 1));
+    let fits = put("plain", 1);
+    let conflicts = put("plain", 9);
+    let breaks = put("bound", 1);
     let delete =
         r#"{"operations":[{"op":"delete","environment":"default","key":"plain","expected_version":9}]}"#;
-    let (any, old) = (Some(("if-match", "*")), Some(("if-match", "\"9\"")));
+    let any = Some(("if-match", "*"));
+    let old = Some(("if-match", "\"9\""));
     let absent = Some(("if-none-match", "*"));
     let content = r#"{"content":{"v":1}}"#;
-    let (narrower, wider) = (r#"{"schema":{"required":["other"]}}"#, r#"{"schema":{}}"#);
+    let narrower = r#"{"schema":{"required":["other"]}}"#;
+    let wider = r#"{"schema":{}}"#;
     let config = "/environments/default/configs";
-    let (plain, bound) = (format!("{config}/plain"), format!("{config}/bound"));
-    let (plain_dry, bound_dry) = (format!("{plain}?dry_run=true"), format!("{bound}?dry_run=true"));
-    let (rollback, restore) = (format!("{plain}/rollback"), "/environments/default/rollback".to_owned());
+    let plain = format!("{config}/plain");
+    let bound = format!("{config}/bound");
+    let plain_dry = format!("{plain}?dry_run=true");
+    let bound_dry = format!("{bound}?dry_run=true");
+    let rollback = format!("{plain}/rollback");
+    let restore = "/environments/default/rollback".to_owned();
     let tries: Vec<Try<'_>> = vec![
         ("PUT", &plain_dry, any, content),
         ("PUT", &plain, old, content),

@@ -97,7 +97,8 @@ async fn roles_and_invitations_name_their_creator() {
     for (place, role) in
         [("/api/v1", "platform-admin"), ("/api/v1/organisations/acme", "viewer"), (PROJECT, "viewer")]
     {
-        let (list, one) = (format!("{place}/members"), format!("{place}/members/{ann}"));
+        let list = format!("{place}/members");
+        let one = format!("{place}/members/{ann}");
         let put = server.send("PUT", &one, &[], &json!({ "role": role }).to_string()).await.is(200).json();
         for body in [put, server.get(&one).await.json(), first_item(&server, &list).await] {
             check_members(&body, &[("given_by", "created_by"), ("given_at", "created_at")]);

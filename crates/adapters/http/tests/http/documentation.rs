@@ -174,7 +174,8 @@ fn the_compact_document_equals_the_full_one() {
 #[test]
 fn the_committed_document_repeats_no_parameter() {
     let document: Value = yaml_serde::from_str(&adapter_http::openapi_yaml()).expect("YAML");
-    let (mut seen, mut repeated) = (BTreeSet::new(), BTreeSet::new());
+    let mut seen = BTreeSet::new();
+    let mut repeated = BTreeSet::new();
     for (_, _, operation) in operations(&document) {
         let parameters = operation["parameters"].as_array().into_iter().flatten();
         for parameter in

@@ -69,7 +69,8 @@ async fn a_panic_returns_an_internal_error() {
 #[tokio::test]
 async fn metrics_have_the_format_that_the_client_prefers() {
     let server = Server::new().await;
-    let (text, open) = ("text/plain; version=0.0.4", "application/openmetrics-text; version=1.0.0");
+    let text = "text/plain; version=0.0.4";
+    let open = "application/openmetrics-text; version=1.0.0";
     for (accept, expected) in [
         ("*/*", text),
         ("text/plain", text),

@@ -69,7 +69,9 @@ async fn an_export_is_aborted_when_its_client_stops_reading() {
 #[tokio::test(start_paused = true)]
 async fn export_slots_are_limited_for_each_principal_and_project() {
     let server = holding(1).await;
-    let (mut bodies, key_a, key_b) = (Vec::new(), key(&server, "a").await, key(&server, "b").await);
+    let mut bodies = Vec::new();
+    let key_a = key(&server, "a").await;
+    let key_b = key(&server, "b").await;
     for _ in 0..2 {
         let (status, body) = export(&server, &key_a).await;
         assert_eq!(status, 200);
@@ -131,7 +133,8 @@ async fn audit_files_have_the_same_limits() {
     server.identity().ports.audit.append(&vec![record; 600]).await.expect("written");
     let admin = server.test.admin_secret.clone();
     let file = async || open(&server, "/api/v1/audit", &admin, "text/csv").await;
-    let (first, second) = (file().await, file().await);
+    let first = file().await;
+    let second = file().await;
     assert_eq!((first.0, second.0), (StatusCode::OK, StatusCode::OK));
     assert_eq!(file().await.0, 503);
     server.get(EXPORT).await.is_problem(503, "overloaded");

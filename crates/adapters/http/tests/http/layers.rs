@@ -23,7 +23,8 @@ async fn an_inherited_config_names_its_layers() {
     let body = read.json();
     assert_eq!((&body["version"], &body["inherited"]), (&json!(0), &json!(true)));
     assert_eq!(body["layers"], json!([{"environment": "default", "version": 1, "mode": "replace"}]));
-    let (path, tag) = (format!("{PROD}/configs/a"), read.header("etag").to_owned());
+    let path = format!("{PROD}/configs/a");
+    let tag = read.header("etag").to_owned();
     assert_eq!(tag, format!("\"0.{}\"", body["revision"]));
     server.send("GET", &path, &[("if-none-match", &tag)], "").await.is(304);
     server.get(&format!("{path}?layer=own")).await.is_problem(404, "config_not_found");
@@ -71,7 +72,8 @@ async fn refusals_of_layers_name_the_reason() {
     let default = format!("{PROJECT}/environments/default");
     let put =
         async |path: &str, body: &str| server.send("PUT", &format!("{path}?overwrite=true"), &[], body).await;
-    let (merge, hide) = (r#"{"mode":"merge","content":{}}"#, r#"{"mode":"hide","content":null}"#);
+    let merge = r#"{"mode":"merge","content":{}}"#;
+    let hide = r#"{"mode":"hide","content":null}"#;
     put(&format!("{default}/configs/a"), merge).await.is_problem(422, "base_required");
     put(&format!("{PROD}/configs/list"), merge).await.is_problem(422, "merge_needs_object");
     put(&format!("{PROD}/configs/nothing"), hide).await.is_problem(404, "config_not_found");
@@ -98,7 +100,8 @@ async fn a_layer_that_appears_below_changes_the_tag() {
     server.post(&format!("{PROJECT}/environments"), r#"{"name":"eu","base":"prod"}"#).await.is(201);
     let path = format!("{PROJECT}/environments/eu/configs/a");
     let tag = server.get(&path).await.is(200).header("etag").to_owned();
-    let (merge, below) = (r#"{"mode":"merge","content":{}}"#, format!("{PROD}/configs/a?overwrite=true"));
+    let merge = r#"{"mode":"merge","content":{}}"#;
+    let below = format!("{PROD}/configs/a?overwrite=true");
     server.send("PUT", &below, &[], merge).await.is(200);
     server.send("GET", &path, &[("if-none-match", &tag)], "").await.is(200);
     server.send("PUT", &path, &[("if-match", &tag)], merge).await.is_problem(412, "version_conflict");
@@ -109,7 +112,8 @@ async fn a_read_waits_for_a_change_to_the_base() {
     let server = layered().await;
     let path = format!("{PROD}/configs/a");
     let tag = server.get(&path).await.is(200).header("etag").to_owned();
-    let (path, known) = (format!("{path}?wait=60s"), [("if-none-match", tag.as_str())]);
+    let path = format!("{path}?wait=60s");
+    let known = [("if-none-match", tag.as_str())];
     let waiting = server.send("GET", &path, &known, "");
     let changing = async {
         until(|| server.world.watchers.load(Ordering::SeqCst) == 1).await;

@@ -67,7 +67,8 @@ async fn the_retention_of_the_audit_chain_is_read_and_set() {
     );
     server.test.clock.advance(91 * 24 * 60 * 60 * 1000);
     server.test.application.housekeeping.prune_audit().await.expect("pruned");
-    let (revision, head) = (&cluster["revision"], &cluster["audit_head"]);
+    let revision = &cluster["revision"];
+    let head = &cluster["audit_head"];
     let anchor =
         serde_json::json!({ "revision": revision, "head": head, "created_at": "2026-01-01T00:00:00.000Z" });
     assert_eq!(read().await, serde_json::json!({ "age_days": 90, "entries": 1, "anchor": anchor }));

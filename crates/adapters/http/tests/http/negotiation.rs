@@ -14,8 +14,8 @@ async fn a_request_with_an_unacceptable_response_is_refused() {
         (&"Accept".into(), &"application/json".into())
     );
     server.create("a", "{}").await;
-    let (path, body) =
-        (format!("{PROJECT}/environments/default/bindings"), r#"{"keys":["a"],"schema":{"name":"s"}}"#);
+    let path = format!("{PROJECT}/environments/default/bindings");
+    let body = r#"{"keys":["a"],"schema":{"name":"s"}}"#;
     server.send("POST", &path, &[("accept", "image/png")], body).await.is_problem(406, "not_acceptable");
     assert_eq!(server.get(&format!("{CONFIGS}/a")).await.json()["version"], 1, "nothing was changed");
     for good in ["*/*", "application/*;q=0.2, text/html", "application/json; charset=utf-8"] {

@@ -116,7 +116,8 @@ async fn no_change_ignores_a_precondition_header() {
 #[tokio::test]
 async fn a_star_passes_unless_it_would_allow_an_overwrite() {
     let server = Server::new().await;
-    let (all, one) = ("/api/v1/projects", "/api/v1/projects/star");
+    let all = "/api/v1/projects";
+    let one = "/api/v1/projects/star";
     server.send("POST", all, &[("if-none-match", "*")], r#"{"name":"star"}"#).await.is(201);
     server.send("POST", all, &[("if-match", "*")], r#"{"name":"other"}"#).await.is(201);
     server.send("DELETE", one, &[("if-none-match", "*")], "").await.is_problem(400, "invalid_precondition");

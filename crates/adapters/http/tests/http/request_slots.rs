@@ -66,8 +66,8 @@ async fn an_unread_response_occupies_no_slot() {
 #[tokio::test(start_paused = true)]
 async fn work_on_large_documents_counts_towards_a_rate() {
     let server = Server::behind(EdgeRules { large_bytes_per_second: 1, ..EdgeRules::default() }).await;
-    let (path, headers) =
-        (format!("{CONFIGS}/a"), [("if-none-match", "*"), ("content-type", "application/json")]);
+    let path = format!("{CONFIGS}/a");
+    let headers = [("if-none-match", "*"), ("content-type", "application/json")];
     let body = |bytes: usize| format!(r#"{{"content":"{}"}}"#, "x".repeat(bytes));
     // Parsing uses up the rate, so the turn to compute the digest does not come.
     server.send("PUT", &path, &headers, &body(100_000)).await.is_problem(503, "overloaded");

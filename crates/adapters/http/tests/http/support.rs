@@ -226,7 +226,8 @@ impl Server {
         change(&mut ports);
         let identity = Identity::new(&self.test.ports, ports, IdentityRules::default());
         self.test.application = self.test.with_identity(identity);
-        let (watch, edge) = (WatchRules::default(), EdgeRules::default());
+        let watch = WatchRules::default();
+        let edge = EdgeRules::default();
         let ports = http_ports(&self.world, Duration::from_secs(10), watch, edge);
         self.router = router(self.test.application.clone(), ports);
     }

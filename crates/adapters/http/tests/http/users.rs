@@ -92,8 +92,8 @@ async fn a_project_is_removed_only_from_the_organisation_in_the_path() {
         let path = format!("/api/v1/organisations/{name}");
         server.send("PUT", &path, &[], r#"{"display_name":"O"}"#).await.is(200);
     }
-    let (acme, globex) =
-        ("/api/v1/organisations/acme/projects/demo", "/api/v1/organisations/globex/projects/demo");
+    let acme = "/api/v1/organisations/acme/projects/demo";
+    let globex = "/api/v1/organisations/globex/projects/demo";
     server.send("PUT", globex, &[], "").await.is(204);
     server.send("DELETE", acme, &[], "").await.is_problem(404, "project_not_found");
     let owned = server.get("/api/v1/organisations/globex/projects").await.is(200).json();

@@ -29,7 +29,8 @@ impl Events {
     async fn next(&mut self) -> Option<Event> {
         loop {
             if let Some((event, rest)) = self.text.split_once("\n\n") {
-                let (event, rest) = (event.to_owned(), rest.to_owned());
+                let event = event.to_owned();
+                let rest = rest.to_owned();
                 self.text = rest;
                 return Some(parsed(&event));
             }
@@ -101,11 +102,14 @@ async fn events_have_the_documented_form() {
     assert_eq!((id, reset), (Some(at), json!({"revision": at, "items": [item]})));
     server.put("a", ("if-match", "*"), r#"{"content":[2]}"#).await.is(200);
     let mut put = item.clone();
-    (put["version"], put["revision"], put["content"]) = (json!(2), json!(at + 1), json!([2]));
+    put["version"] = json!(2);
+    put["revision"] = json!(at + 1);
+    put["content"] = json!([2]);
     assert_eq!(events.get("put").await, (Some(at + 1), put.clone()));
     server.send("DELETE", &format!("{CONFIGS}/a"), &[("if-match", "*")], "").await.is(204);
     let mut gone = put;
-    (gone["version"], gone["revision"]) = (json!(3), json!(at + 2));
+    gone["version"] = json!(3);
+    gone["revision"] = json!(at + 2);
     gone.as_object_mut().expect("an object").remove("content");
     assert_eq!(events.get("delete").await, (Some(at + 2), gone));
     assert_eq!(events.get("bookmark").await, (Some(at + 2), json!({"revision": at + 2})));
@@ -178,7 +182,8 @@ async fn last_event_id_has_precedence() {
     let server = server().await;
     let at = server.create("a", "1").await.json()["revision"].as_u64().expect("a revision");
     server.create("b", "2").await;
-    let (after, id) = (format!("?after_revision={}", at + 1), at.to_string());
+    let after = format!("?after_revision={}", at + 1);
+    let id = at.to_string();
     let mut resumed = open(&server, &after, &[("last-event-id", id.as_str())]).await;
     assert_eq!(resumed.get("put").await.1["key"], "b");
     let mut resumed = open(&server, &format!("?after_revision={at}"), &[]).await;

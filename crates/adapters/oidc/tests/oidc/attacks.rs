@@ -96,7 +96,8 @@ async fn a_stolen_code_is_refused() {
 /// Mix-up attack: the response of one provider is used for a sign-in at another.
 #[tokio::test]
 async fn a_response_of_another_provider_is_refused() {
-    let (honest, evil) = (Hostile::start().await, Hostile::start().await);
+    let honest = Hostile::start().await;
+    let evil = Hostile::start().await;
     let providers = providers(vec![settings("honest", &honest.issuer), settings("evil", &evil.issuer)]);
     // The hostile provider claims the issuer of the honest one.
     let issuer = honest.issuer.clone();

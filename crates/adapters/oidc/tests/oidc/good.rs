@@ -99,7 +99,8 @@ async fn unused_claims_may_have_any_form() {
         ("locale", json!(null)),
     ] {
         let (hostile, providers) = pair().await;
-        let (shown, of_token) = (format!("{name} is {value}"), value.clone());
+        let shown = format!("{name} is {value}");
+        let of_token = value.clone();
         hostile.set().claims = Box::new(move |claims| claims[name] = of_token.clone());
         let profile = sign_in(&hostile, &providers).await.expect(&shown);
         assert_eq!(profile.email.expect("verified").as_str(), "ann@example.org", "{shown}");
@@ -144,7 +145,8 @@ async fn a_malformed_response_is_invalid_and_not_unavailable() {
 
 #[tokio::test]
 async fn several_providers_are_separate() {
-    let (one, two) = (Hostile::start().await, Hostile::start().await);
+    let one = Hostile::start().await;
+    let two = Hostile::start().await;
     let providers = providers(vec![settings("one", &one.issuer), settings("two", &two.issuer)]);
     assert_eq!(providers.names(), [named("one"), named("two")]);
     let (url, pending) = providers.begin(&named("two"), "s", NOW).await.expect("an address");

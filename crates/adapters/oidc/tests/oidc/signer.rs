@@ -75,7 +75,9 @@ impl Key {
                 json!({ "kty": "RSA", "n": encode(&n), "e": encode(&e) })
             }
         };
-        (jwk["use"], jwk["alg"], jwk["kid"]) = (json!("sig"), json!(self.algorithm), json!(self.kid));
+        jwk["use"] = json!("sig");
+        jwk["alg"] = json!(self.algorithm);
+        jwk["kid"] = json!(self.kid);
         jwk
     }
 

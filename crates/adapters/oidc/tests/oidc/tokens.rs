@@ -25,7 +25,8 @@ impl Case {
         {
             let mut set = hostile.set();
             if !self.keys.is_empty() {
-                (set.published, set.keys) = (self.keys.len(), self.keys);
+                set.published = self.keys.len();
+                set.keys = self.keys;
             }
             set.claims = Box::new(self.claims.unwrap_or(|_| ()));
             set.header = Box::new(self.header.unwrap_or(|_| ()));
@@ -145,7 +146,8 @@ async fn tokens_for_other_clients_are_refused() {
     assert_eq!(claims(|claims| claims["aud"] = json!("Guardian")).await, "audience");
     assert_eq!(claims(|claims| claims["aud"] = json!(["other", CLIENT])).await, "audience");
     let several: fn(&mut Value) = |claims| {
-        (claims["aud"], claims["azp"]) = (json!([CLIENT, "other"]), json!(CLIENT));
+        claims["aud"] = json!([CLIENT, "other"]);
+        claims["azp"] = json!(CLIENT);
     };
     assert_eq!(claims(several).await, "audience", "a second audience is refused even with azp");
     assert_eq!(claims(|claims| claims["azp"] = json!("")).await, "audience");
@@ -228,7 +230,8 @@ async fn the_client_authenticates_by_a_supported_method() {
         (form.get("client_id").cloned(), form.get("client_secret").cloned())
     }
     let hostile = Hostile::start().await;
-    let (id, secret) = (Some(CLIENT.to_owned()), Some(SECRET.to_owned()));
+    let id = Some(CLIENT.to_owned());
+    let secret = Some(SECRET.to_owned());
     assert_eq!(form(&hostile, true).await, (None, None), "Basic is the default");
     assert_eq!(form(&hostile, false).await, (id.clone(), None), "a public client");
     let methods = |methods: Value| {

@@ -14,7 +14,8 @@ async fn signed_pair() -> (Hostile, OidcProviders) {
     {
         let mut set = hostile.set();
         set.claims = Box::new(|claims| drop(claims.as_object_mut().expect("an object").remove("name")));
-        (set.userinfo, set.userinfo_signed) = (userinfo, true);
+        set.userinfo = userinfo;
+        set.userinfo_signed = true;
     }
     (hostile, providers)
 }

@@ -178,7 +178,8 @@ pub(super) struct Gate {
 
 impl Gate {
     pub(super) fn new(on_fatal: OnFatal, observer: Arc<dyn Observer>) -> Self {
-        let (unflushed, failed) = (AtomicUsize::new(0), AtomicBool::new(false));
+        let unflushed = AtomicUsize::new(0);
+        let failed = AtomicBool::new(false);
         Self { unflushed, room: Notify::new(), failed, on_fatal, observer }
     }
 

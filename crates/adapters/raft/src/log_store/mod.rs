@@ -215,7 +215,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         I::IntoIter: OptionalSend,
     {
         // Encodes before taking the lock.
-        let (mut bytes, mut traced) = (0, Vec::new());
+        let mut bytes = 0;
+        let mut traced = Vec::new();
         let records: Vec<_> = entries
             .into_iter()
             .map(|entry| {

@@ -290,7 +290,8 @@ async fn a_failed_write_is_fatal_and_later_writes_are_refused() {
 #[tokio::test]
 async fn the_format_of_the_log_is_unchanged() {
     let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/formats/log-1.wal");
-    let (written, read) = (TempDir::new().expect("a folder"), TempDir::new().expect("a folder"));
+    let written = TempDir::new().expect("a folder");
+    let read = TempDir::new().expect("a folder");
     three_entries(written.path()).await;
     let bytes = std::fs::read(newest_file(written.path())).expect("readable");
     if std::env::var_os("NEW_FIXTURES").is_some() && !golden.exists() {

@@ -62,7 +62,8 @@ where
     };
     own_vote(sender, request.vote.as_ref())?;
     let rpc: AppendEntriesRequest<TypeConfig> = request.try_into().map_err(|cause| nonsense(&cause))?;
-    let (range, heartbeat) = (AppendRange::from(&rpc), rpc.entries.is_empty());
+    let range = AppendRange::from(&rpc);
+    let heartbeat = rpc.entries.is_empty();
     let entries = rpc.entries.iter().map(|entry| entry.log_id);
     let log_ids: Vec<LogId> = entries.chain(rpc.prev_log_id).chain(rpc.leader_commit).collect();
     handler.check_leader(rpc.vote, &log_ids).await.map_err(|cause| stopped(&cause))?;

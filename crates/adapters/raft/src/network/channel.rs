@@ -114,7 +114,9 @@ fn connect_lazily<F: Future<Output = io::Result<PeerStream>> + Send + 'static>(
     dial: fn(Arc<dyn Sockets>, PeerTls, NodeId, Arc<Addresses>) -> F,
 ) -> Result<PeerConnection, TlsError> {
     let dns_name = node_dns_name(tls.cluster_id(), node_id);
-    let (sockets, credentials, addresses) = (sockets.clone(), tls.clone(), addresses.clone());
+    let sockets = sockets.clone();
+    let credentials = tls.clone();
+    let addresses = addresses.clone();
     let dial = tower::service_fn(move |_| {
         let dialled = dial(sockets.clone(), credentials.clone(), node_id, addresses.clone());
         async move { dialled.await.map(TokioIo::new) }

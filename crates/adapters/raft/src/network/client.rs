@@ -74,7 +74,8 @@ struct AppendStream {
 
 impl PeerNetwork {
     fn new(peers: Peers, target: NodeId, name: &str, append: PeerConnection, channels: PeerChannels) -> Self {
-        let (control, snapshot) = (channels.control, channels.snapshot);
+        let control = channels.control;
+        let snapshot = channels.snapshot;
         Self { peers, target, name: name.to_owned(), append, control, snapshot, stream: None }
     }
 
@@ -117,7 +118,9 @@ impl PeerNetwork {
     ) -> Result<(AppendResult<TypeConfig>, bool), RpcError> {
         let limit = APPEND_TIMEOUT.max(self.peers.lease()) + transfer_time(&rpc.entries);
         let late = self.timeout(RPCTypes::AppendEntries, limit);
-        let (heartbeat, range, began) = (rpc.entries.is_empty(), AppendRange::from(&rpc), Instant::now());
+        let heartbeat = rpc.entries.is_empty();
+        let range = AppendRange::from(&rpc);
+        let began = Instant::now();
         let before = self.peers.acknowledged(self.target, rpc.vote);
         // A timeout drops the stream, so that a late response is discarded too.
         let reply = timeout(limit, self.exchange(rpc.into())).await;
@@ -183,7 +186,9 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         rpc: AppendEntriesRequest<TypeConfig>,
         _: RPCOption,
     ) -> Result<AppendResult<TypeConfig>, RpcError> {
-        let (vote, leader_commit, heartbeat) = (rpc.vote, rpc.leader_commit, rpc.entries.is_empty());
+        let vote = rpc.vote;
+        let leader_commit = rpc.leader_commit;
+        let heartbeat = rpc.entries.is_empty();
         let (response, regressed) = self.append(rpc).await?;
         // Tells the member what it has lost: at once, and with every heartbeat in case it restarts.
         if (regressed || heartbeat)

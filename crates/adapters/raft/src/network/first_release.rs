@@ -91,10 +91,11 @@ mod tests {
     #[tokio::test(flavor = "multi_thread")]
     async fn a_call_of_the_first_release_is_refused_with_the_step_to_take() {
         let (ca, node, _) = pair().await;
-        let (tls, info) = (ca.tls_with(2, &ca.issue(&node_label(2))).expect("credentials"), node.info());
+        let tls = ca.tls_with(2, &ca.issue(&node_label(2))).expect("credentials");
+        let info = node.info();
         let name = Addresses::new(&info).server_name(CLUSTER).expect("a name");
-        let (sockets, connector): (Arc<dyn Sockets>, _) =
-            (Arc::new(Tcp), tls.connector(1).expect("a connector"));
+        let sockets: Arc<dyn Sockets> = Arc::new(Tcp);
+        let connector = tls.connector(1).expect("a connector");
         let mut stream = Some(dial_at(&sockets, &connector, &info.peer_addr, name).await.map(TokioIo::new));
         let once = tower::service_fn(move |_| std::future::ready(stream.take().expect("one connection")));
         let channel = Endpoint::from_static("http://peer").connect_with_connector_lazy(once);

@@ -199,7 +199,8 @@ impl Node {
         let machine = Counter::new();
         let raft = raft(id, dir.path(), peers.clone(), machine.clone()).await;
         let shutdown = CancellationToken::new();
-        let (failed_handshakes, unanswered) = (Arc::default(), Arc::default());
+        let failed_handshakes = Arc::default();
+        let unanswered = Arc::default();
         let node = Self { id, failed_handshakes, unanswered, addr, raft, machine, peers, shutdown, dir };
         node.serve(listener);
         node

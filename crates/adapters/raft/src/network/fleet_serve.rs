@@ -31,7 +31,8 @@ impl ServedFleet {
     /// Responds to the pull of a peer, once there is reason to.
     pub(crate) async fn respond(&self, message: &[u8]) -> Result<Bytes, FleetFailure> {
         let pull = ExchangePull::decode(message)?;
-        let (mut urgency, began) = (self.urgency.clone(), Instant::now());
+        let mut urgency = self.urgency.clone();
+        let began = Instant::now();
         let mut next_batch = began + BATCH_INTERVAL;
         loop {
             urgency.mark_unchanged();

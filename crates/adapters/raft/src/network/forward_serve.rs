@@ -21,7 +21,8 @@ pub(super) async fn serve_forwards(
     observer: Arc<dyn Observer>,
     replies: mpsc::Sender<proto::ForwardReply>,
 ) {
-    let (mut pending, mut is_open) = (FuturesUnordered::new(), true);
+    let mut pending = FuturesUnordered::new();
+    let mut is_open = true;
     while is_open || !pending.is_empty() {
         tokio::select! {
             request = requests.message(), if is_open && pending.len() < FORWARD_IN_FLIGHT_MAX => match request {

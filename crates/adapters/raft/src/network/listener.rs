@@ -71,7 +71,8 @@ impl PeerListener {
                     // The credentials may have been replaced since the last connection.
                     let acceptor = TlsAcceptor::from(self.tls.server_config());
                     let made = handshake(acceptor, socket, place);
-                    let (ready, handshakes) = (ready.clone(), handshakes.clone());
+                    let ready = ready.clone();
+                    let handshakes = handshakes.clone();
                     tokio::spawn(async move {
                         match made.await {
                             // The receiver is only gone if the server has stopped.

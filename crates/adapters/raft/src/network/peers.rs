@@ -76,7 +76,8 @@ impl Peers {
         lease: Duration,
     ) -> Self {
         let known = Mutex::new(BTreeMap::new());
-        let (acknowledgements, lost) = (Acknowledgements::default(), LostEntries::default());
+        let acknowledgements = Acknowledgements::default();
+        let lost = LostEntries::default();
         Self {
             shared: Arc::new(PeerTable {
                 sockets,

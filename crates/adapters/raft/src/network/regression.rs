@@ -157,7 +157,8 @@ mod tests {
 
     #[test]
     fn late_responses_reveal_nothing() {
-        let (known, vote) = (Acknowledgements::default(), Vote::new_committed(1, 1));
+        let known = Acknowledgements::default();
+        let vote = Vote::new_committed(1, 1);
         let early = known.before(MEMBER, vote);
         exchange(&known, 1, &Ok(Some(entry(7))));
         assert_eq!(known.after(MEMBER, &early, &conflict(7)), None, "sent before the acknowledgement");

@@ -124,7 +124,8 @@ where
 
     /// Serves until the shutdown token is cancelled.
     pub async fn serve(self, listener: PeerListener) -> Result<(), tonic::transport::Error> {
-        let (shutdown, observer) = (self.shutdown.clone(), self.observer.clone());
+        let shutdown = self.shutdown.clone();
+        let observer = self.observer.clone();
         let authorize = Authorize::new(listener.tls(), self.handler.clone());
         let service = PeerServer::new(self)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
@@ -286,7 +287,8 @@ where
     ) -> Result<Response<Self::ForwardStream>, Status> {
         self.admit_member(Sender::of(&request)?)?;
         let (replies, outgoing) = mpsc::channel(FORWARD_IN_FLIGHT_MAX);
-        let (handler, observer) = (self.handler.clone(), self.observer.clone());
+        let handler = self.handler.clone();
+        let observer = self.observer.clone();
         let serving = serve_forwards(request.into_inner(), handler, observer, replies);
         let shutdown = self.shutdown.clone();
         tokio::spawn(async move {

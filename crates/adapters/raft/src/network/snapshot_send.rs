@@ -55,7 +55,8 @@ pub(super) async fn send(
     let status = status.map_err(|cause| StreamingError::Unreachable(Unreachable::new(&cause)))?;
     let start = delta_start(status.get_ref());
     let head = Head { vote: Some((&vote).into()), meta: Some((&snapshot.meta).into()) };
-    let (began, transfer) = (Instant::now(), snapshot.snapshot.transfer());
+    let began = Instant::now();
+    let transfer = snapshot.snapshot.transfer();
     // Stops writing the snapshot file if openraft drops this transfer.
     let cancelled = CancellationToken::new();
     let _cancels = cancelled.clone().drop_guard();

@@ -149,9 +149,11 @@ async fn a_member_that_is_named_like_a_node_id_is_not_that_node() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_credentials_are_used_for_new_connections() {
-    let (first, second) = (Ca::new(), Ca::new());
+    let first = Ca::new();
+    let second = Ca::new();
     let both = first.pem.clone() + &second.pem;
-    let (server, client) = (first.tls(1), first.tls(2));
+    let server = first.tls(1);
+    let client = first.tls(2);
     let node = Node::start_with(server.clone(), 1).await;
     let replace = |tls: &PeerTls, trusted: &str, ca: &Ca| {
         let (certificate, key) = ca.issue(&name(tls.node_id()));
@@ -173,7 +175,8 @@ async fn new_credentials_are_used_for_new_connections() {
     assert!(connects().await);
     replace(&client, &both, &first);
     assert!(!connects().await, "the first authority is no longer trusted");
-    let (certificate, key) = (first.issue(&name(2)).0, second.issue(&name(2)).1);
+    let certificate = first.issue(&name(2)).0;
+    let key = second.issue(&name(2)).1;
     client.replace(both.as_bytes(), certificate.as_bytes(), key.as_bytes()).expect_err("another key");
 }
 
@@ -327,8 +330,8 @@ async fn slow_link(target: String) -> String {
         while let Ok((source, _)) = listener.accept().await {
             let target = tokio::net::TcpStream::connect(&target).await.expect("a connection");
             source.set_nodelay(true).and(target.set_nodelay(true)).expect("a socket option");
-            let ((mut requests, mut to_source), (mut responses, mut to_target)) =
-                (source.into_split(), target.into_split());
+            let (mut requests, mut to_source) = source.into_split();
+            let (mut responses, mut to_target) = target.into_split();
             tokio::spawn(async move { tokio::io::copy(&mut responses, &mut to_source).await });
             tokio::spawn(async move {
                 let mut buffer = vec![0; 100_000];
@@ -346,7 +349,8 @@ async fn slow_link(target: String) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_entry_that_takes_longer_than_a_heartbeat_is_replicated() {
     let ca = Ca::new();
-    let (leader, follower) = (Node::start(&ca, 1).await, Node::start(&ca, 2).await);
+    let leader = Node::start(&ca, 1).await;
+    let follower = Node::start(&ca, 2).await;
     leader.raft.initialize(BTreeMap::from([(1, leader.info())])).await.expect("a new cluster");
     write(&leader, "small".to_owned()).await;
     let behind_link = PeerInfo { peer_addr: slow_link(follower.info().peer_addr).await, ..follower.info() };
@@ -368,7 +372,8 @@ async fn an_entry_that_takes_longer_than_a_heartbeat_is_replicated() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_whose_round_trip_is_longer_than_a_heartbeat_gets_entries() {
     let ca = Ca::new();
-    let (leader, distant) = (Node::start(&ca, 1).await, Node::start(&ca, DISTANT_NODE).await);
+    let leader = Node::start(&ca, 1).await;
+    let distant = Node::start(&ca, DISTANT_NODE).await;
     leader.raft.initialize(BTreeMap::from([(1, leader.info())])).await.expect("a new cluster");
     write(&leader, "first".to_owned()).await;
     leader.raft.add_learner(DISTANT_NODE, distant.info(), false).await.expect("a learner");

@@ -112,7 +112,8 @@ impl SilentMembers {
         if !shared.raft.is_leader() {
             return Ok(());
         }
-        let (mut replaced, mut result) = (Vec::new(), Ok(()));
+        let mut replaced = Vec::new();
+        let mut result = Ok(());
         for (id, member) in self.0.iter().filter(|(_, member)| member.since.elapsed() >= after) {
             match replace(shared, *id, member).await {
                 Ok(true) => replaced.push(*id),

@@ -20,7 +20,8 @@ type BackupChunk = io::Result<Vec<u8>>;
 #[async_trait]
 impl BackupSource for RaftNode {
     async fn backup(&self, at: Timestamp) -> Result<Backup, ConsensusError> {
-        let (store, space) = (self.shared.store.clone(), self.shared.space.clone());
+        let store = self.shared.store.clone();
+        let space = self.shared.space.clone();
         let begun = disk::blocking(move || {
             // A failed checkpoint stops the node, so attempt a checkpoint only if there is enough disk space.
             if space.has_room(store.checkpoint_bytes()) {
@@ -33,7 +34,8 @@ impl BackupSource for RaftNode {
             ErrorKind::StorageFull => ConsensusError::DiskFull,
             _ => ConsensusError::Failed(error.into()),
         })?;
-        let (revision, (sender, chunks)) = (origin.revision, mpsc::channel(CHUNKS_WAITING_MAX));
+        let revision = origin.revision;
+        let (sender, chunks) = mpsc::channel(CHUNKS_WAITING_MAX);
         // The view keeps the data of its revision on disk until the backup is complete or the reader disconnects.
         tokio::task::spawn_blocking(move || {
             let mut out = ChunkWriter { sender, chunk: Vec::new() };

@@ -19,7 +19,8 @@ pub(super) struct Gathering {
 impl Gathering {
     /// The wait after a round that has just ended; no longer than that round.
     pub(super) fn after(began: Instant, served: usize, queued: usize) -> Option<Self> {
-        let (requests, now) = (served + queued, Instant::now());
+        let requests = served + queued;
+        let now = Instant::now();
         (requests >= CONCURRENT_MIN).then(|| Self { requests, deadline: now + (now - began).min(WAIT_MAX) })
     }
 }

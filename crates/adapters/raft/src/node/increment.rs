@@ -54,7 +54,8 @@ impl BackupLog for RaftNode {
         if !is_in_history(&published, after)? {
             return Ok(None);
         }
-        let (cluster_id, end) = (self.shared.cluster_id.clone(), published.position());
+        let cluster_id = self.shared.cluster_id.clone();
+        let end = published.position();
         #[cfg(feature = "simulation")]
         let after = if planted::is(planted::Fault::IncrementLate) && end.revision.0.is_multiple_of(3) {
             &end

@@ -122,7 +122,8 @@ mod tests {
     async fn a_project_does_not_delay_the_large_commands_of_another() {
         let large = LargeCommands::new(1_000_000);
         tokio::time::advance(BURST).await;
-        let (one, other) = (put("one", 500_000), put("other", 500_000));
+        let one = put("one", 500_000);
+        let other = put("other", 500_000);
         // One second's worth of bytes passes immediately; then the rate limit applies.
         assert_eq!(waits(&large, &one).await, Some(0));
         assert_eq!(waits(&large, &one).await, Some(0));
@@ -152,7 +153,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn the_leader_replicates_a_bounded_size_of_large_commands() {
         const HALF: usize = WINDOW_KIB as usize * 1024 / 2;
-        let (large, began) = (LargeCommands::new(1_000_000), Instant::now());
+        let large = LargeCommands::new(1_000_000);
+        let began = Instant::now();
         let halves = [large.enter_window(HALF).await, large.enter_window(HALF).await];
         large.enter_window(LARGE_BYTES - 1).await;
         assert_eq!(began.elapsed(), Duration::ZERO, "two halves fit, and a small command does not wait");

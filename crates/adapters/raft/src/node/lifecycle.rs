@@ -53,8 +53,11 @@ pub(super) fn spawn(
     let on_fatal = config.on_fatal.clone();
     tasks.spawn(follow_members(shared.clone(), stop.clone(), config.members.clone()));
     tasks.spawn(stop.clone().run_until_cancelled_owned(finish_interrupted_changes(shared.clone())));
-    let (node, named) = (shared.clone(), NamedMembers::of(&config));
-    let (members, join, admin_key) = (config.members, config.join, config.admin_key);
+    let node = shared.clone();
+    let named = NamedMembers::of(&config);
+    let members = config.members;
+    let join = config.join;
+    let admin_key = config.admin_key;
     let forming = async move {
         check_restored(&node, &identity)?;
         let Some(named) = named else {
@@ -260,7 +263,9 @@ async fn wake_followers(shared: Arc<NodeState>, stop: CancellationToken) {
 /// Writes a checkpoint if there is enough disk space. Postponing a checkpoint is safe, because the log contains all
 /// changes.
 async fn checkpoint(shared: &Arc<NodeState>) -> io::Result<()> {
-    let (store, space, observer) = (shared.store.clone(), shared.space.clone(), shared.observer.clone());
+    let store = shared.store.clone();
+    let space = shared.space.clone();
+    let observer = shared.observer.clone();
     disk::blocking(move || {
         if space.has_room(store.checkpoint_bytes()) {
             return store.checkpoint_observed(&*observer);
@@ -272,7 +277,8 @@ async fn checkpoint(shared: &Arc<NodeState>) -> io::Result<()> {
 }
 
 async fn compact(shared: &NodeState) -> io::Result<()> {
-    let (store, space) = (shared.store.clone(), shared.space.clone());
+    let store = shared.store.clone();
+    let space = shared.space.clone();
     disk::blocking(move || store.compact(&|bytes| space.has_room(bytes))).await
 }
 

@@ -70,10 +70,13 @@ impl PeerHandler for Handler {
     }
 
     async fn check_snapshot(&self, vote: Vote, snapshot: &RaftSnapshot) -> io::Result<()> {
-        let (path, expected) = (snapshot.snapshot.path().to_owned(), snapshot.meta.last_log_id);
+        let path = snapshot.snapshot.path().to_owned();
+        let expected = snapshot.meta.last_log_id;
         self.check_leader(vote, expected.as_slice()).await?;
-        let (space, bytes) = (self.0.space.clone(), snapshot.snapshot.bytes);
-        let (store, state_file) = (self.0.store.clone(), self.0.data_dir.join(STATE_FILE));
+        let space = self.0.space.clone();
+        let bytes = snapshot.snapshot.bytes;
+        let store = self.0.store.clone();
+        let state_file = self.0.data_dir.join(STATE_FILE);
         let diverged = disk::blocking(move || {
             // Installing a snapshot needs space for the snapshot's content in addition to the existing data. The
             // installation may also copy every page of the state file.

@@ -107,7 +107,8 @@ impl ProposalBatches {
     /// Proposes the queued commands in batches until the queue is empty.
     async fn serve(self: Arc<Self>) {
         while let Some(batch) = self.next_batch() {
-            let (began, served) = (Instant::now(), batch.len());
+            let began = Instant::now();
+            let served = batch.len();
             let mut proposing = (self.propose)(batch);
             if timeout(DELAY_MAX, &mut proposing).await.is_err() {
                 tokio::spawn(proposing);

@@ -128,7 +128,8 @@ impl NodeState {
                 }
             };
         }
-        let (lost, grace) = (self.leader_lost(leader, deadline), self.hand_over_grace(leader, deadline));
+        let lost = self.leader_lost(leader, deadline);
+        let grace = self.hand_over_grace(leader, deadline);
         match self.peers.forward(leader, payload.clone(), lost, grace).await {
             Ok(reply) => Ok(Some(reply)),
             Err(ForwardError::NotSent { why, .. }) => {
@@ -210,7 +211,8 @@ mod tests {
 
     #[test]
     fn the_largest_transaction_fits_into_a_log_entry() {
-        let (name, most) = ("n".repeat(NAME_BYTES_MAX), u64::MAX);
+        let name = "n".repeat(NAME_BYTES_MAX);
+        let most = u64::MAX;
         let environment = EnvironmentName::parse(&name).expect("a name");
         let schema = SchemaName::parse(&name).expect("a name");
         let document = "1".repeat(COMMAND_CONTENT_BYTES_MAX.div_ceil(TRANSACTION_OPERATIONS_MAX));

@@ -42,7 +42,8 @@ async fn bound_log(shared: Arc<NodeState>, stop: CancellationToken, limit: u64, 
     let applied_bytes = shared.machine.applied_bytes();
     let bounding = async {
         let mut earlier = log_bytes.saturating_sub(FILES_BYTES);
-        let (mut counted, mut purge_to) = (0, snapshot_after_start(&shared).await);
+        let mut counted = 0;
+        let mut purge_to = snapshot_after_start(&shared).await;
         loop {
             tokio::time::sleep(INTERVAL).await;
             let applied = applied_bytes.load(Ordering::Relaxed);
@@ -56,7 +57,9 @@ async fn bound_log(shared: Arc<NodeState>, stop: CancellationToken, limit: u64, 
                 continue;
             }
             ask(&shared, purge_to).await;
-            (counted, purge_to, earlier) = (applied, covered, 0);
+            counted = applied;
+            purge_to = covered;
+            earlier = 0;
         }
     };
     stop.run_until_cancelled(bounding).await;

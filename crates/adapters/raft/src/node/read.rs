@@ -65,7 +65,8 @@ async fn planted(mut freshness: Freshness) -> Freshness {
 impl RaftNode {
     /// Waits up to 3 s until a restarted node has received the changes that it missed. Does not wait for an election.
     pub async fn catch_up(&self) {
-        let (shared, deadline) = (&self.shared, Instant::now() + CATCH_UP_TIMEOUT);
+        let shared = &self.shared;
+        let deadline = Instant::now() + CATCH_UP_TIMEOUT;
         // The second round gets the changes that were committed during the first.
         for _ in 0..2 {
             let contact_by = Instant::now() + FIRST_CONTACT_TIMEOUT;

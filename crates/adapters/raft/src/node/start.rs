@@ -196,7 +196,8 @@ impl RaftNode {
             started: Instant::now(),
             clients,
         });
-        let (tasks, stop) = (TaskTracker::new(), CancellationToken::new());
+        let tasks = TaskTracker::new();
+        let stop = CancellationToken::new();
         serve_peers(&tasks, &stop, &shared, &config, listener)?;
         purge::spawn(&tasks, &stop, &shared, &config);
         lifecycle::spawn(&tasks, &stop, &shared, identity, invited, config);
@@ -243,7 +244,8 @@ async fn start_raft(
     log: impl RaftLogStorage<TypeConfig>,
     machine: StateMachine,
 ) -> Result<RaftHandle, NodeError> {
-    let (began, applied_bytes) = (Instant::now(), machine.applied_bytes());
+    let began = Instant::now();
+    let applied_bytes = machine.applied_bytes();
     let raft = RaftHandle::new(node_id, Arc::new(config), peers, log, machine)
         .await
         .map_err(NodeError::raft("the replicated state cannot be started"))?;

@@ -128,7 +128,8 @@ impl Space {
     /// The numbers of the last measurement.
     pub fn stats(&self) -> SpaceStats {
         let Some(watched) = &self.watched else { return SpaceStats::default() };
-        let (free, limit) = (watched.free.load(Ordering::Relaxed), watched.limit.load(Ordering::Relaxed));
+        let free = watched.free.load(Ordering::Relaxed);
+        let limit = watched.limit.load(Ordering::Relaxed);
         SpaceStats { free, limit, level: watched.level(), cluster: self.cluster_level() }
     }
 

@@ -29,7 +29,8 @@ struct World {
 
 impl World {
     fn new() -> Self {
-        let (dir, disk) = (tempfile::tempdir().expect("a folder"), Arc::new(FakeDisk::default()));
+        let dir = tempfile::tempdir().expect("a folder");
+        let disk = Arc::new(FakeDisk::default());
         let log = dir.path().join("log");
         std::fs::create_dir(&log).expect("a folder");
         let space = Space::watch(dir.path(), &log, SpaceLimits { free_bytes_min: 64 * MIB }, disk.clone());

@@ -43,7 +43,9 @@ impl StateMachine {
             _ => None,
         };
         let mut full = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let (began, building, current) = (Instant::now(), self.dir.join(BUILDING), self.dir.join(CURRENT));
+        let began = Instant::now();
+        let building = self.dir.join(BUILDING);
+        let current = self.dir.join(CURRENT);
         let no_room = || io::Error::from(io::ErrorKind::StorageFull);
         // Shortages are remembered separately for deltas, because a delta may fit even if a full snapshot did not.
         let full = &mut full[usize::from(start.is_some())];
@@ -66,7 +68,8 @@ impl StateMachine {
         let is_full = written.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::StorageFull);
         *full = is_full.then(|| (needed, Instant::now()));
         let written = written?;
-        let (seconds, after_revision) = (began.elapsed().as_secs_f64(), start.map(|start| start.revision.0));
+        let seconds = began.elapsed().as_secs_f64();
+        let after_revision = start.map(|start| start.revision.0);
         tracing::info!(
             bytes = written.bytes,
             seconds,

@@ -85,7 +85,8 @@ impl StateMachine {
         on_fatal: OnFatal,
     ) -> io::Result<Self> {
         std::fs::create_dir_all(&dir)?;
-        let (covered, current) = (store.persisted(), dir.join(CURRENT));
+        let covered = store.persisted();
+        let current = dir.join(CURRENT);
         // The file is newer than the state if it was received just before the process exited, or if it was restored
         // from a backup. Keep such a file, because openraft installs it.
         let is_newer = || snapshot::head(&current).is_ok_and(|(found, _)| found.marker.applied > covered);
@@ -111,7 +112,8 @@ impl StateMachine {
 
     async fn apply_batch(&self, batch: Vec<EntryResponder<TypeConfig>>) -> io::Result<()> {
         while self.store.is_full() {
-            let (space, observer) = (self.space.clone(), self.observer.clone());
+            let space = self.space.clone();
+            let observer = self.observer.clone();
             let room = self.blocking(move |store| {
                 let room = space.has_room(store.checkpoint_bytes());
                 if room { store.checkpoint_observed(&*observer).map(|()| room) } else { Ok(room) }
@@ -294,9 +296,11 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         meta: &SnapshotMeta,
         snapshot: SnapshotFile,
     ) -> Result<(), io::Error> {
-        let (machine, expected) = (self.clone(), meta.last_log_id);
+        let machine = self.clone();
+        let expected = meta.last_log_id;
         let work = move |store: &Store| -> io::Result<()> {
-            let (file, current) = (snapshot.written()?, machine.dir.join(CURRENT));
+            let file = snapshot.written()?;
+            let current = machine.dir.join(CURRENT);
             snapshot::verify_position(file.path(), expected)?;
             let mut covered = machine.covered();
             // Store the file before installing it. After a crash between the two steps, openraft finds a snapshot newer
@@ -349,7 +353,8 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
     type SnapshotData = SnapshotFile;
 
     async fn build_snapshot(&mut self) -> Result<RaftSnapshot, io::Error> {
-        let (machine, began) = (self.clone(), Instant::now());
+        let machine = self.clone();
+        let began = Instant::now();
         let work = move |store: &Store| -> io::Result<RaftSnapshot> {
             machine.newer.iter().for_each(|sum| sum.store(0, Ordering::Relaxed));
             store.checkpoint()?;

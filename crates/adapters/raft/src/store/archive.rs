@@ -60,7 +60,8 @@ impl LiveArchive {
                 found.insert(revision.version, ConfigRevision::clone(revision));
             }
         }
-        let (low, high) = (config_key(id, Version(0)), config_key(id, before));
+        let low = config_key(id, Version(0));
+        let high = config_key(id, before);
         let range = (Bound::Included(low.as_slice()), Bound::Excluded(high.as_slice()));
         let mut read = 0;
         if limit > 0 {
@@ -84,7 +85,8 @@ impl LiveArchive {
             return Ok(Changes::Gone);
         }
         let mut selection = ChangeSelector::new(wanted);
-        let (low, high) = (change_key(wanted.after), change_key(ChangePosition::end_of(wanted.through)));
+        let low = change_key(wanted.after);
+        let high = change_key(ChangePosition::end_of(wanted.through));
         let range = (Bound::Excluded(low.as_slice()), Bound::Included(high.as_slice()));
         let mut go_on = true;
         view.scan(Table::Changes, range, false, &mut |key, value| {
@@ -134,7 +136,8 @@ impl LiveArchive {
     fn read_audit(&self, after: Revision, limit: usize) -> io::Result<Vec<AuditEntry>> {
         // Pruned entries stay on disk and in the backlogs until the next checkpoint.
         let after = after.max(self.0.state.header().audit_pruned());
-        let (mut found, mut bytes) = (Vec::<AuditEntry>::new(), 0);
+        let mut found = Vec::<AuditEntry>::new();
+        let mut bytes = 0;
         // Returns whether there is room for another entry.
         let mut add = |entry: AuditEntry| {
             if found.last().is_none_or(|last| last.revision < entry.revision) {
@@ -143,7 +146,8 @@ impl LiveArchive {
             }
             found.len() < limit && bytes < AUDIT_READ_BYTES_MAX
         };
-        let (low, mut has_room) = (audit_key(after), limit > 0);
+        let low = audit_key(after);
+        let mut has_room = limit > 0;
         if has_room {
             let range = (Bound::Excluded(low.as_slice()), Bound::Unbounded);
             self.0.engine.view()?.scan(Table::Audit, range, false, &mut |_, value| {

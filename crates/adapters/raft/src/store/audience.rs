@@ -202,7 +202,8 @@ mod tests {
 
     #[test]
     fn every_watcher_is_woken_although_changes_and_watchers_arrive_meanwhile() {
-        let (mut audience, all) = (EnvironmentAudience::new(Revision(1)), KeyFilter::default());
+        let mut audience = EnvironmentAudience::new(Revision(1));
+        let all = KeyFilter::default();
         let mut signals: Vec<_> = (0..3 * GROUP_MAX).map(|_| audience.join(&all)).collect();
         audience.changed(Revision(2), None);
         assert_eq!(wake(&mut audience, 1, &mut signals), GROUP_MAX, "one group at a time");

@@ -212,7 +212,8 @@ impl BackupReader {
 
     fn end(&mut self) -> io::Result<()> {
         std::mem::take(&mut self.audit).finish(&self.state)?;
-        let (header, origin) = (self.state.header(), &self.origin);
+        let header = self.state.header();
+        let origin = &self.origin;
         check_supported(header.active_version)?;
         if header.cluster_id.as_ref() != Some(&origin.cluster_id) || header.revision != origin.revision {
             return Err(self.frames.damaged("its state and its head differ in cluster or revision"));
@@ -224,7 +225,8 @@ impl BackupReader {
         if self.requests != requests.count() + self.state.all_contracts().count() {
             return Err(self.frames.damaged("it lacks the body of a change request or of a contract"));
         }
-        let (found, expected) = (self.documents, self.state.config_count());
+        let found = self.documents;
+        let expected = self.state.config_count();
         if found == expected {
             return Ok(());
         }

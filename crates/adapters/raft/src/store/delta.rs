@@ -43,7 +43,8 @@ impl DeltaStart {
     /// Visits the records of the delta, table by table.
     pub(super) fn each_record(&self, view: &dyn EngineView, visit: VisitRecord<'_>) -> io::Result<()> {
         each_record(view, &WHOLE_TABLES, visit)?;
-        let (change, audit) = (change_key(ChangePosition::end_of(self.revision)), audit_key(self.revision));
+        let change = change_key(ChangePosition::end_of(self.revision));
+        let audit = audit_key(self.revision);
         let after = |key| (Bound::Excluded(key), Bound::Unbounded);
         view.scan(Table::Changes, after(&change[..]), false, &mut |_, value| {
             let ChangeRow { id, version } = row::decode(value)?;

@@ -170,7 +170,8 @@ impl FrameReader {
 impl<R: Read> FrameReader<R> {
     /// Reads the head of a file. `path` is used in error messages.
     pub(super) fn new(input: R, path: &Path, format: &'static FrameFormat) -> io::Result<(Self, Vec<u8>)> {
-        let (input, hasher) = (BufReader::new(input), RecordHasher::default());
+        let input = BufReader::new(input);
+        let hasher = RecordHasher::default();
         let mut reader = Self { format, path: path.to_owned(), input, hasher, digest: None, current: 0..8 };
         let mut magic = [0; 8];
         reader.read(&mut magic)?;

@@ -21,7 +21,8 @@ impl Store {
     /// Whether a snapshot file is from a later position in the log, but lacks the last change of this store. False if
     /// the file's audit chain is pruned beyond that change. Blocks on disk I/O.
     pub fn is_contradicted_by(&self, path: &Path) -> io::Result<bool> {
-        let (summary, own) = (snapshot::head(path)?.0, self.published());
+        let summary = snapshot::head(path)?.0;
+        let own = self.published();
         // `prepare_install` checks the start of a delta.
         if summary.start.is_some() || summary.marker.applied <= own.marker.applied {
             return Ok(false);

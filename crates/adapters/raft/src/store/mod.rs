@@ -179,7 +179,8 @@ impl Store {
         let mut state = State::clone(&before.state);
         let mut marker = before.marker.clone();
         let mut added = NewRows::default();
-        let (mut dirty, mut touched) = (Vec::new(), AffectedEnvironments::default());
+        let mut dirty = Vec::new();
+        let mut touched = AffectedEnvironments::default();
         let mut outcomes = Vec::with_capacity(items.len());
         let mut bytes = 0;
         for item in items {
@@ -298,7 +299,8 @@ impl Store {
 
     /// As [`Self::checkpoint`]; reports its duration if there was anything to write.
     pub fn checkpoint_observed(&self, observer: &dyn Observer) -> io::Result<()> {
-        let (began, before) = (Instant::now(), self.persisted());
+        let began = Instant::now();
+        let before = self.persisted();
         self.checkpoint()?;
         if self.persisted() != before {
             observer.checkpoint_written(began.elapsed().as_secs_f64());

@@ -55,7 +55,8 @@ impl Replay {
     /// follow the current state, or does not produce the state declared in its head.
     pub fn add(&mut self, increment: &Path) -> io::Result<bool> {
         let mut reader = IncrementReader::open(increment)?;
-        let (before, origin) = (self.position(), reader.origin().clone());
+        let before = self.position();
+        let origin = reader.origin().clone();
         // There must be no gap: the increment either overlaps the state or starts at its audit head. A gap in the log
         // indexes is harmless if the audit heads match, because the missing entries then changed nothing.
         let follows = origin.after.revision < before.revision || origin.after.audit_head == before.audit_head;

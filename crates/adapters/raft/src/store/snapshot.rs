@@ -67,7 +67,8 @@ pub fn write_while(
         }
         None => begin(path, &marker)?,
     };
-    let (mut written, mut ahead) = (0, 0);
+    let mut written = 0;
+    let mut ahead = 0;
     let visit = &mut |table: Table, key: &[u8], value: &[u8]| {
         #[cfg(feature = "simulation")]
         if table == Table::Schemas && is(Fault::SnapshotWithoutSchemas) {
@@ -135,7 +136,9 @@ pub fn head(path: &Path) -> io::Result<(SnapshotSummary, File)> {
 
 /// Whether the audit chain in the file ends before `revision`, or has another head than `audit_head` there.
 pub(super) fn lacks_change(path: &Path, revision: Revision, audit_head: Digest) -> io::Result<bool> {
-    let (mut reader, wanted, mut ends_before) = (open(path)?.0, tables::audit_key(revision), false);
+    let mut reader = open(path)?.0;
+    let wanted = tables::audit_key(revision);
+    let mut ends_before = false;
     while let Some(records) = reader.next_records()? {
         for (_, key, value) in records.iter().filter(|(table, ..)| *table == Table::Audit) {
             if key[..] >= wanted[..] {
@@ -174,10 +177,13 @@ pub(super) fn load(
     engine: &dyn Engine,
     delta_to: Option<&State>,
 ) -> io::Result<()> {
-    let (mut marker, header, view) = (Some(marker.encode()), RowKey::Header.to_bytes(), engine.view()?);
+    let mut marker = Some(marker.encode());
+    let header = RowKey::Header.to_bytes();
+    let view = engine.view()?;
     let replaced = if delta_to.is_some() { &delta::WHOLE_TABLES[..] } else { &Table::REPLICATED };
     let mut expired: Option<ExpiredRows> = None;
-    let (mut removals, mut is_read) = (delta_to.map(delta::DeltaRemovals::new), false);
+    let mut removals = delta_to.map(delta::DeltaRemovals::new);
+    let mut is_read = false;
     engine.replace(replaced, &mut || {
         if let Some(marker) = marker.take() {
             return Ok(Some(Batch { changes: vec![tables::marker_change(&marker)] }));
@@ -207,7 +213,8 @@ pub(super) fn load(
 }
 
 fn open(path: &Path) -> io::Result<(FrameReader, SnapshotSummary)> {
-    let (file, mut magic) = (File::open(path)?, [0; 8]);
+    let file = File::open(path)?;
+    let mut magic = [0; 8];
     let bytes = file.metadata()?.len();
     let is_delta = file.read_exact_at(&mut magic, 0).is_ok() && &magic == DELTA_FORMAT.magic;
     let (reader, head) = FrameReader::new(file, path, if is_delta { &DELTA_FORMAT } else { &FORMAT })?;

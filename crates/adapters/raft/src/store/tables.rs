@@ -139,7 +139,8 @@ fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<Batch
         let value = published.state.row(&key).map(|row| row::encode_state(&row)).transpose()?;
         batch.changes.push((Table::State, key.to_bytes(), value));
     }
-    let (sealed, view) = (published.sealed.read(), published.engine.view()?);
+    let sealed = published.sealed.read();
+    let view = published.engine.view()?;
     for (id, from, oldest) in &sealed.pruned {
         remove_versions(&mut batch, &*view, id, *from..*oldest)?;
     }

@@ -63,7 +63,8 @@ impl<'a> Evaluation<'a> {
         mut seen: Option<&mut EvaluatedItems>,
     ) -> Result<bool, Stop> {
         let members = value.as_object().unwrap_or_default();
-        let (mut valid, mut unexpected) = (true, Vec::new());
+        let mut valid = true;
+        let mut unexpected = Vec::new();
         for (position, (name, value)) in members.iter().enumerate() {
             self.spend(1)?;
             let mut matched = false;
@@ -152,7 +153,8 @@ impl<'a> Evaluation<'a> {
         seen: Option<&mut EvaluatedItems>,
     ) -> Result<bool, Stop> {
         let KeywordCheck::Contains { schema, least, most, counts } = &rule.check else { return Ok(true) };
-        let (mut found, mut seen) = (0_u64, seen.filter(|_| *counts));
+        let mut found = 0_u64;
+        let mut seen = seen.filter(|_| *counts);
         self.muted += 1;
         for (position, item) in items.iter().enumerate() {
             let valid = self.apply(*schema, item, None)?;
@@ -192,7 +194,8 @@ impl<'a> Evaluation<'a> {
         members: &[(Box<str>, Json)],
     ) -> Result<bool, Stop> {
         let Some(seen) = seen else { return Ok(true) };
-        let (mut valid, mut unexpected) = (true, Vec::new());
+        let mut valid = true;
+        let mut unexpected = Vec::new();
         for (position, value) in values.enumerate() {
             self.spend(1)?;
             if seen[position] {

@@ -147,16 +147,19 @@ impl<'a> Evaluation<'a> {
         if self.is_quiet() {
             return;
         }
-        let (mut pointer, mut at) = (String::new(), self.document);
+        let mut pointer = String::new();
+        let mut at = self.document;
         for step in &self.path {
             match at {
                 Json::Object(members) => {
                     let Some((name, value)) = members.get(*step) else { break };
-                    (pointer, at) = (uri::join(&pointer, name), value);
+                    pointer = uri::join(&pointer, name);
+                    at = value;
                 }
                 Json::Array(items) => {
                     let Some(value) = items.get(*step) else { break };
-                    (pointer, at) = (format!("{pointer}/{step}"), value);
+                    pointer = format!("{pointer}/{step}");
+                    at = value;
                 }
                 _ => break,
             }
@@ -167,7 +170,8 @@ impl<'a> Evaluation<'a> {
         } else {
             uri::join(schema, keyword)
         };
-        let (keyword, message) = (keyword.to_owned(), cut(&message));
+        let keyword = keyword.to_owned();
+        let message = cut(&message);
         self.found.push(Violation { pointer, schema_pointer, keyword, message });
     }
 

@@ -15,7 +15,8 @@ impl<'a> Evaluation<'a> {
                 if !valid {
                     let names: Vec<String> =
                         kinds.iter().map(|kind| format!("\"{}\"", name(*kind))).collect();
-                    let (s, names) = (if names.len() == 1 { "" } else { "s" }, names.join(", "));
+                    let s = if names.len() == 1 { "" } else { "s" };
+                    let names = names.join(", ");
                     self.report(node, keyword, format_args!("{value} is not of type{s} {names}"));
                 }
                 Ok(valid)

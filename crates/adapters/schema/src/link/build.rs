@@ -216,7 +216,8 @@ impl Linker<'_> {
             rules.push(KeywordRule { keyword: "not", check: KeywordCheck::Not(not) });
         }
         if let Some(condition) = self.in_place(at, "/if") {
-            let (then, otherwise) = (self.in_place(at, "/then"), self.in_place(at, "/else"));
+            let then = self.in_place(at, "/then");
+            let otherwise = self.in_place(at, "/else");
             rules.push(KeywordRule { keyword: "if", check: KeywordCheck::If { condition, then, otherwise } });
         }
         for keyword in ["dependentSchemas", "dependencies"] {

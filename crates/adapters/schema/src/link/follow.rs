@@ -137,7 +137,8 @@ impl Linker<'_> {
         let named = reference::parse(text).ok_or_else(|| self.program.fault(from, keyword, form))?;
         let SchemaReference { name, version, fragment } = named;
         let node = &self.program.nodes[from];
-        let (document, place) = (node.document, uri::join(&node.pointer, keyword));
+        let document = node.document;
+        let place = uri::join(&node.pointer, keyword);
         let newest = |name| {
             let schema = self.program.origins[document].schema.as_ref();
             schema.and_then(|schema| schema.newest.get(name).copied())

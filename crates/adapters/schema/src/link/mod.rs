@@ -141,7 +141,8 @@ impl<'v> Linker<'v> {
     }
 
     fn part(&mut self, root: Location, address: String) -> usize {
-        let (anchors, dynamic) = (BTreeMap::new(), BTreeMap::new());
+        let anchors = BTreeMap::new();
+        let dynamic = BTreeMap::new();
         self.parts.push(UnlinkedResource { root, address, anchors, dynamic, recursive: false });
         self.program.resources.push(SchemaResource::default());
         self.parts.len() - 1

@@ -39,7 +39,8 @@ impl<'v> Linker<'v> {
     /// The dialect of a schema whose enclosing schema has the dialect `around`.
     fn dialect_of(&self, schema: &Json, location: &Location, around: Dialect) -> Result<Dialect, Violation> {
         let Some(asked) = schema.get("$schema") else { return Ok(around) };
-        let (document, at) = (location.0, uri::join(&location.1, "$schema"));
+        let document = location.0;
+        let at = uri::join(&location.1, "$schema");
         match dialect::meant(asked, around) {
             None => Err(dialect::unknown(&at)),
             Some(named) if named == around || self.is_lenient(document) => Ok(named),

@@ -75,7 +75,8 @@ impl CompiledPattern {
             .minimum_bytes_per_state(Some(BYTES_PER_STATE_MIN));
         let fast = DFA::builder().configure(config).build_from_nfa(nfa.clone()).map_err(|_| too_large())?;
         let slow = PikeVM::new_from_nfa(nfa).map_err(|_| too_large())?;
-        let (for_fast, for_slow) = (fast.clone(), slow.clone());
+        let for_fast = fast.clone();
+        let for_slow = slow.clone();
         let make: MakeCaches = Box::new(move || (for_fast.create_cache(), for_slow.create_cache()));
         Ok(Self { fast, slow, caches: Pool::new(make) })
     }

@@ -28,7 +28,8 @@ async fn check_bounded(schema: &str, document: &str) {
 fn levels(schema: &str, definitions: &str, id: &str, level: &str, count: usize) -> String {
     let mut all = String::new();
     for n in 0..count {
-        let (id, next) = (id.replace('@', &n.to_string()), (n + 1).to_string());
+        let id = id.replace('@', &n.to_string());
+        let next = (n + 1).to_string();
         let _ = write!(
             all,
             "\"L{n}\":{{{id}{}}},\"x{n}\":{{\"$id\":\"http://x.test/a/L{n}\"}},",

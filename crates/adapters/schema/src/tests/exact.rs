@@ -46,7 +46,8 @@ async fn numbers_are_compared_without_rounding() {
 
 #[tokio::test]
 async fn numbers_beyond_the_limits_are_refused() {
-    let (long, tall) = ("1".repeat(1001), "{\"a\":[0,1e1001]}");
+    let long = "1".repeat(1001);
+    let tall = "{\"a\":[0,1e1001]}";
     for (document, pointer) in [(long.as_str(), ""), (tall, "/a/1"), ("-1E-99999999999", "")] {
         let found = violations("true", document).await;
         assert_eq!((found.len(), found[0].pointer.as_str()), (1, pointer), "{found:?}");

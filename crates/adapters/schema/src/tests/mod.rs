@@ -117,7 +117,8 @@ async fn violations_have_a_place_and_a_message() {
     assert_violation("/a~1b/1", "/properties/a~1b/items/type", "type");
     assert_violation("", "/required", "required");
     assert_eq!(found.len(), 2);
-    let (many, long) = (format!("[{}1]", "1,".repeat(5000)), format!("\"{}\"", "é".repeat(300_000)));
+    let many = format!("[{}1]", "1,".repeat(5000));
+    let long = format!("\"{}\"", "é".repeat(300_000));
     assert_eq!(violations("{\"items\":{\"type\":\"string\"}}", &many).await.len(), 100);
     let found = violations("{\"maxLength\":1}", &long).await;
     assert_eq!(found.len(), 1);

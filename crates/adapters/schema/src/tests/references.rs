@@ -47,10 +47,15 @@ impl Registry {
     async fn register(&self, name: &str, schema: &str) -> Vec<SchemaUse> {
         let offered =
             self.offer(name, schema).await.unwrap_or_else(|fault| panic!("{schema:.200}: {fault:?}"));
-        let (id, schema, uses) = (id(name), content(schema), offered.uses.clone());
-        let (dialect, exists) = (offered.dialect, self.view().await.state.schema(&id).is_some());
+        let id = id(name);
+        let schema = content(schema);
+        let uses = offered.uses.clone();
+        let dialect = offered.dialect;
+        let exists = self.view().await.state.schema(&id).is_some();
         self.apply(if exists {
-            let (mode, expected, checked) = (None, None, Revision(u64::MAX));
+            let mode = None;
+            let expected = None;
+            let checked = Revision(u64::MAX);
             Command::UpdateSchema(SchemaUpdate { id, schema, dialect, mode, expected, checked, uses })
         } else {
             Command::CreateSchema(SchemaCreation { id, schema, dialect, mode: SchemaMode::Strict, uses })
@@ -60,7 +65,8 @@ impl Registry {
 
     async fn check(&self, name: &str, version: u64, document: &str, valid: bool) {
         // A new engine with an empty cache.
-        let (engine, view) = (JsonSchemaEngine::new(), self.view().await);
+        let engine = JsonSchemaEngine::new();
+        let view = self.view().await;
         let validator = engine.committed(&id(name), SchemaVersion(version), &*view.archive).await;
         let found = validator.expect("it was registered").violations(&content(document)).await;
         let found = found.expect("the check ends");

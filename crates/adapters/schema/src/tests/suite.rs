@@ -55,7 +55,8 @@ fn content(text: &str) -> Content {
 
 /// The cases whose result differs from the suite, and the total number of cases.
 fn differences() -> (BTreeSet<String>, usize) {
-    let (mut different, mut asked) = (BTreeSet::new(), 0);
+    let mut different = BTreeSet::new();
+    let mut asked = 0;
     for (draft, dialect) in DRAFTS {
         let mut all = Vec::new();
         files(&folder().join(draft), &mut all);

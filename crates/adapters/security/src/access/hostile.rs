@@ -227,7 +227,9 @@ fn truncated_joined_and_modified_tokens_are_refused() {
     let forge = Forge::new();
     let token = forge.signed();
     let parts: Vec<&str> = token.split('.').collect();
-    let (header, body, signature) = (parts[0], parts[1], parts[2]);
+    let header = parts[0];
+    let body = parts[1];
+    let signature = parts[2];
     for length in 0..token.len() {
         assert!(forge.jwt.verify(&token[..length], NOW).is_err(), "cut at {length}");
     }

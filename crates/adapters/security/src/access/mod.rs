@@ -84,7 +84,8 @@ impl Jwt {
         validation.set_issuer(&[&rules.issuer]);
         validation.set_audience(&[&rules.audience]);
         // The library would use the system clock, but here the caller passes the time.
-        (validation.validate_exp, validation.validate_nbf) = (false, false);
+        validation.validate_exp = false;
+        validation.validate_nbf = false;
         let checked = Cache::builder()
             .max_capacity(REMEMBERED_BYTES_MAX)
             .weigher(|_, (_, weight)| *weight)

@@ -122,7 +122,8 @@ fn tokens_stay_valid_after_a_key_rotation() {
     let old = before.sign(&claims(1)).expect("short enough");
     let other = tempfile::tempdir().expect("a folder");
     create_secrets(other.path()).expect("secrets");
-    let (from, to) = (other.path().join("signing-1.pem"), folder.path().join("signing-2.pem"));
+    let from = other.path().join("signing-1.pem");
+    let to = folder.path().join("signing-2.pem");
     std::fs::copy(from, to).expect("copied");
     let both = load();
     let new = both.sign(&claims(1)).expect("short enough");

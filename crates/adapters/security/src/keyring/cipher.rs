@@ -104,8 +104,8 @@ pub(super) fn random() -> KeyBytes {
 }
 
 fn derive(salt: &[u8], secret: &[u8], info: &[u8]) -> KeyBytes {
-    let (mut key, extracted) =
-        (KeyBytes::default(), hkdf::Salt::new(hkdf::HKDF_SHA256, salt).extract(secret));
+    let mut key = KeyBytes::default();
+    let extracted = hkdf::Salt::new(hkdf::HKDF_SHA256, salt).extract(secret);
     let filled = extracted.expand(&[info], hkdf::HKDF_SHA256).and_then(|output| output.fill(&mut *key));
     filled.expect("HKDF-SHA-256 gives 32 bytes");
     key

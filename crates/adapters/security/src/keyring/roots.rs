@@ -114,7 +114,8 @@ impl RootKeySet {
     }
 
     pub(super) fn names(&self) -> RootKeyNames {
-        let (mut all, mut faults) = (self.configured(), locked(&self.files).faults.clone());
+        let mut all = self.configured();
+        let mut faults = locked(&self.files).faults.clone();
         let service = self.sources.service.as_ref().map(|service| service.name());
         match locked(&self.test).as_ref().map(|test| &test.result) {
             Some(Ok(versioned)) => {
@@ -150,7 +151,8 @@ impl RootKeySet {
     pub(super) async fn test_service(&self) -> bool {
         let Some(key) = self.sources.service.clone().map(RootKey::Service) else { return false };
         let earlier = locked(&self.test).as_ref().and_then(|test| test.sample.clone());
-        let (mut result, mut has_lost) = (key.wrap("", "", &random()).await, false);
+        let mut result = key.wrap("", "", &random()).await;
+        let mut has_lost = false;
         if let Some(earlier) = earlier.as_ref().filter(|_| result.is_ok()) {
             match key.unwrap("", earlier).await {
                 Ok(_) => {}

@@ -70,7 +70,8 @@ impl SeedSlot {
         if !is_needed() {
             return;
         }
-        let (slot, seed) = (self.clone(), seed.clone());
+        let slot = self.clone();
+        let seed = seed.clone();
         let task = tokio::spawn(async move {
             let result = key.unwrap(slot.project.as_str(), &seed).await;
             slot.record(seed, result);

@@ -109,7 +109,8 @@ fn an_unusable_file_is_not_the_same_as_no_key() {
 
 /// Fifty reads at once. Returns how many succeeded, and the decryptions since the last count.
 async fn read(keyring: &Arc<NodeKeyring>, row: &ProjectSeed, service: &CountingService) -> (usize, u64) {
-    let (mut reads, began) = (JoinSet::new(), tokio::time::Instant::now());
+    let mut reads = JoinSet::new();
+    let began = tokio::time::Instant::now();
     for (keyring, row) in std::iter::repeat_n((keyring.clone(), row.clone()), 50) {
         reads.spawn(async move { keyring.cipher(&row.project, &row.seed).await.err() });
     }
@@ -121,9 +122,11 @@ async fn read(keyring: &Arc<NodeKeyring>, row: &ProjectSeed, service: &CountingS
 
 #[tokio::test(start_paused = true)]
 async fn reads_share_one_attempt_and_only_the_job_retries() {
-    let (folder, service) = (TempDir::new().expect("a folder"), Arc::new(CountingService::default()));
+    let folder = TempDir::new().expect("a folder");
+    let service = Arc::new(CountingService::default());
     let first = started(&folder, Some(&service));
-    let (row, other) = (created(&first, "shop", &[]).await, created(&first, "other", &[]).await);
+    let row = created(&first, "shop", &[]).await;
+    let other = created(&first, "other", &[]).await;
     service.decryptions.store(0, SeqCst);
     assert_eq!(read(&started(&folder, Some(&service)), &row, &service).await, (50, 1));
 

@@ -22,7 +22,9 @@ impl<'a> Envelope<'a> {
     /// Parses a hash; `None` for other schemes and for costs outside the supported range.
     pub(super) fn parse(text: &'a str) -> Option<Self> {
         let mut parts = text.splitn(3, ':');
-        let (scheme, pepper, bcrypt) = (parts.next()?, parts.next()?, parts.next()?);
+        let scheme = parts.next()?;
+        let pepper = parts.next()?;
+        let bcrypt = parts.next()?;
         let cost = bcrypt::HashParts::from_str(bcrypt).ok()?.get_cost();
         (scheme == SCHEME && (COST_READ_MIN..=BCRYPT_COST_MAX).contains(&cost)).then_some(Self {
             pepper,

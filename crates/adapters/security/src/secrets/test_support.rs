@@ -23,6 +23,7 @@ pub(crate) fn secrets_of(ids: &[&str]) -> Secrets {
         };
         ids.iter().map(source).collect()
     };
-    (sources.peppers, sources.cluster_keys) = (of("pepper"), of("cluster"));
+    sources.peppers = of("pepper");
+    sources.cluster_keys = of("cluster");
     Secrets::load(&sources).expect("secrets")
 }

@@ -94,7 +94,8 @@ async fn rarest<'a>(
     filters: &'a [ColumnFilter],
     before: Option<AuditCursor>,
 ) -> Result<Option<&'a ColumnFilter>, SqlError> {
-    let (mut found, mut fewest) = (None, RARE_BELOW);
+    let mut found = None;
+    let mut fewest = RARE_BELOW;
     for filter in filters {
         let (source, values) = source(connection, Some(filter), std::slice::from_ref(filter), before);
         let order = if filter.is_ordered() { "number" } else { filter.column };
@@ -103,7 +104,8 @@ async fn rarest<'a>(
         let rows = connection.select(&count, &values).await?;
         let matches = rows.first().map_or(Ok(0), |row| row.count("n"))?;
         if matches < fewest {
-            (found, fewest) = (Some(filter), matches);
+            found = Some(filter);
+            fewest = matches;
         }
     }
     Ok(found)

@@ -22,7 +22,8 @@ fn url(settings: &DatabaseSettings) -> &str {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restored_dump_replaces_the_database() {
     let databases = TestDatabases::new(DatabaseKind::postgres());
-    let (old, new) = (databases.migrated().await, databases.empty());
+    let old = databases.migrated().await;
+    let new = databases.empty();
     let database = Database::open(&old, false).await.expect("opened");
     database.append(&["a", "b", "c"].map(record)).await.expect("written");
     let folder = tempfile::tempdir().expect("a folder");

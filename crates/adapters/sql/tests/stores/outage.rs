@@ -125,7 +125,8 @@ async fn a_server_that_does_not_respond_is_unavailable() {
 #[tokio::test(flavor = "multi_thread")]
 async fn open_connections_end_when_the_server_turns_read_only_or_the_address_moves() {
     let Some(server) = Server::start() else { return };
-    let (first, second) = (settings(server.empty()), settings(server.empty()));
+    let first = settings(server.empty());
+    let second = settings(server.empty());
     let database = Database::open_later(&first, true).expect("the address is valid");
     is_back(&database).await;
     server.run("ALTER SYSTEM SET default_transaction_read_only = on");

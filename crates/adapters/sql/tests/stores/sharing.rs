@@ -120,7 +120,8 @@ async fn a_statement_that_waits_too_long_is_cancelled() {
     assert!(matches!(waited, Err(application::ports::identity::IdentityError::Unavailable(_))), "{waited:?}");
     sqlx::query("ROLLBACK").execute(&mut other).await.expect("rolled back");
     // A pause of the machine can exceed the timeout too, even after the commit.
-    let (next, mut attempts) = ([record("a")], 0_usize);
+    let next = [record("a")];
+    let mut attempts = 0_usize;
     retried(|| {
         attempts += 1;
         database.append(&next)

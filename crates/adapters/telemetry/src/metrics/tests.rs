@@ -74,7 +74,9 @@ fn busy() -> Metrics {
         of_others: 0,
         failures: 1,
     });
-    let (last_run_at, last_success_at, next_run_at) = (1_700_000_000, 1_700_000_001, 0);
+    let last_run_at = 1_700_000_000;
+    let last_success_at = 1_700_000_001;
+    let next_run_at = 0;
     metrics.job(JobGauges {
         name: "backup",
         is_running: true,
@@ -211,7 +213,8 @@ fn the_number_of_route_labels_is_bounded() {
 
 #[test]
 fn two_nodes_in_one_process_have_separate_metrics() {
-    let (first, second) = (busy(), metrics());
+    let first = busy();
+    let second = metrics();
     check(&first, "guardian_raft_term", "3");
     check(&second, "guardian_raft_term", "0");
 }

@@ -73,7 +73,9 @@ impl Comparison<'_> {
         for effect in &mut effects {
             listed += effect.bytes();
             if listed > CHANGED_BYTES_MAX {
-                (effect.from_version, effect.before, effect.after) = (None, None, None);
+                effect.from_version = None;
+                effect.before = None;
+                effect.after = None;
             }
         }
         effects.extend(self.unreadable.map(|(project, unreadable)| Effect {

@@ -24,14 +24,16 @@ impl SignIn {
         caller: &AnonymousCaller,
         challenge: &SecretString,
     ) -> Result<KeyChallenge, Error> {
-        let (challenges, checks) = (&self.steps.challenges, &self.steps.factors);
+        let challenges = &self.steps.challenges;
+        let checks = &self.steps.factors;
         let Some(pending) = challenges.open_challenge(challenge) else {
             self.guard.throttling.count_bad_token(TokenGuess::Challenge, &caller.origin.address).await?;
             return Err(Error::SecondFactorFailed);
         };
         let (user, factor, _) =
             challenges.challenge_subject(&pending).await?.ok_or(Error::SecondFactorFailed)?;
-        let (keys, has_totp) = (checks.keys.list(&user.id).await?, !factor.sealed.is_empty());
+        let keys = checks.keys.list(&user.id).await?;
+        let has_totp = !factor.sealed.is_empty();
         let Some(party) = checks.relying_party.as_ref().filter(|_| !keys.is_empty()) else {
             return Ok(KeyChallenge { options: None, has_totp });
         };

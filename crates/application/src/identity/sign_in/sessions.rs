@@ -112,7 +112,8 @@ impl SessionIssuer {
         caller: &AnonymousCaller,
         token: &SecretString,
     ) -> Result<(Rotation, SecretString), Error> {
-        let (opaque, secret) = (&self.opaque, token.expose_secret());
+        let opaque = &self.opaque;
+        let secret = token.expose_secret();
         let presented = opaque.digest(TokenKind::Refresh, secret).ok_or(Error::SessionOver)?;
         let next = opaque.successor(secret).ok_or(Error::SessionOver)?;
         let at = self.tokens.replica.now();
@@ -131,6 +132,7 @@ impl SessionIssuer {
 
 /// The client of the request.
 fn client(caller: &AnonymousCaller, device: String) -> ClientInfo {
-    let (address, user_agent) = (cut(&caller.origin.address), cut(&caller.origin.user_agent));
+    let address = cut(&caller.origin.address);
+    let user_agent = cut(&caller.origin.user_agent);
     ClientInfo { address: address.to_owned(), user_agent: user_agent.to_owned(), device }
 }

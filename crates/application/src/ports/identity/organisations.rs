@@ -52,7 +52,8 @@ impl DeletedResource {
             }
             ChangeAction::EnvironmentCreate | ChangeAction::EnvironmentDelete => {
                 let (project, name) = resource.split_once('/')?;
-                let (project, name) = (ProjectName::parse(project).ok()?, EnvironmentName::parse(name).ok()?);
+                let project = ProjectName::parse(project).ok()?;
+                let name = EnvironmentName::parse(name).ok()?;
                 Some(Self::Environment(EnvironmentId { project, name }))
             }
             _ => None,

@@ -54,7 +54,8 @@ impl LockStore for MemoryIdentityStore {
             tables.raise(tables.locks.users.clone());
             tables.revoke_sessions(|_| true);
             tables.invitations.clear();
-            (tables.locks.version, tables.locks.older_at) = (lost.to, Some(lost.at));
+            tables.locks.version = lost.to;
+            tables.locks.older_at = Some(lost.at);
             Ok(Some(found))
         })
     }
@@ -63,7 +64,8 @@ impl LockStore for MemoryIdentityStore {
         self.change(|tables| {
             let is_new = tables.locks.lost_record != number;
             if is_new {
-                (tables.locks.lost_record, tables.locks.older_at) = (number, Some(at));
+                tables.locks.lost_record = number;
+                tables.locks.older_at = Some(at);
             }
             Ok(is_new)
         })

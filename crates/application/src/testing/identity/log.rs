@@ -109,7 +109,8 @@ impl ThrottleStore for MemoryIdentityStore {
                     });
                     waits.max().unwrap_or_default()
                 };
-                let (refused, waits) = (longest(false), longest(true));
+                let refused = longest(false);
+                let waits = longest(true);
                 if waits == 0 {
                     for (key, rule) in &attempt.keys {
                         let failures = tables.failures.entry(key.clone()).or_default();

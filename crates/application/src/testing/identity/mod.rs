@@ -41,7 +41,8 @@ pub struct TestIdentity {
 /// Builds the identity services for a test application. They share its replicated state and its clock.
 pub fn identity(test: &TestApplication, rules: IdentityRules) -> TestIdentity {
     let store = Arc::new(MemoryIdentityStore::default());
-    let (passwords, provider) = (Arc::new(PlainPasswords::default()), Arc::new(ScriptedProvider::default()));
+    let passwords = Arc::new(PlainPasswords::default());
+    let provider = Arc::new(ScriptedProvider::default());
     let observed = Arc::new(Notebook::default());
     let ports = IdentityPorts {
         users: store.clone(),

@@ -57,7 +57,8 @@ impl SecurityKeyStore for MemoryIdentityStore {
             let found =
                 tables.security_keys.iter_mut().find(|(owner, key)| owner == user && key.id == verified.id);
             let Some((_, key)) = found else { return Ok(false) };
-            (key.credential, key.last_used_at) = (verified.credential.clone(), Some(at));
+            key.credential.clone_from(&verified.credential);
+            key.last_used_at = Some(at);
             Ok(true)
         })
     }
@@ -86,7 +87,8 @@ impl SecurityKeyStore for MemoryIdentityStore {
         self.change(|tables| {
             let found = tables.factors.get_mut(user).filter(|(factor, _)| factor.sealed.is_empty());
             let Some((factor, codes)) = found else { return Ok(false) };
-            (factor.sealed, factor.last_step) = (sealed.to_vec(), Some(step));
+            factor.sealed = sealed.to_vec();
+            factor.last_step = Some(step);
             *codes = recovery.iter().copied().collect();
             tables.raise([user.clone()]);
             Ok(true)

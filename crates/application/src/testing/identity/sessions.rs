@@ -40,7 +40,8 @@ fn shown(kept: &SessionRow, rotate: &Rotate) -> Option<PresentedCredentials> {
 impl SessionStore for MemoryIdentityStore {
     async fn open(&self, new: &NewSession) -> Result<Vec<SessionId>, IdentityError> {
         self.change(|tables| {
-            let (user, at) = (&new.session.user, new.session.created_at);
+            let user = &new.session.user;
+            let at = new.session.created_at;
             if tables.user(user)?.status != UserStatus::Active {
                 return Err(IdentityError::Missing(ResourceKind::User));
             }
@@ -204,7 +205,8 @@ impl SecondFactorStore for MemoryIdentityStore {
             let Some((factor, codes)) = tables.factors.get_mut(user).filter(|(one, _)| !one.confirmed) else {
                 return Ok(false);
             };
-            (factor.confirmed, factor.last_step) = (true, Some(step));
+            factor.confirmed = true;
+            factor.last_step = Some(step);
             *codes = recovery.iter().copied().collect();
             tables.revoke_sessions(|session| session.user == *user && Some(&session.id) != keep);
             tables.raise([user.clone()]);

@@ -208,7 +208,8 @@ impl Tables {
         &'a self,
         user: &UserId,
     ) -> impl Iterator<Item = &'a RoleBinding> + use<'a> {
-        let (user, groups) = (user.clone(), self.groups_of(user));
+        let groups = self.groups_of(user);
+        let user = user.clone();
         self.bindings.values().filter(move |binding| match &binding.subject {
             Subject::User(one) => *one == user,
             Subject::Group(group) => groups.contains(group),
@@ -234,7 +235,8 @@ impl Tables {
 
     /// The nesting depth of a group; 1 for a top-level group. For a cycle, the result exceeds `GROUP_DEPTH_MAX`.
     pub(super) fn depth(&self, name: &GroupName) -> u32 {
-        let (mut depth, mut at) = (1, self.groups.get(name));
+        let mut depth = 1;
+        let mut at = self.groups.get(name);
         while let Some(parent) = at.and_then(|group| group.parent.as_ref()) {
             depth += 1;
             if depth > GROUP_DEPTH_MAX {

@@ -154,7 +154,9 @@ impl AdmissionStore for MemoryIdentityStore {
             };
             let user = tables.create(new)?;
             let subject = Subject::User(user.id.clone());
-            let (environments, key_prefixes, granted_at) = (None, None, new.at);
+            let environments = None;
+            let key_prefixes = None;
+            let granted_at = new.at;
             tables.bind(&RoleBinding {
                 subject,
                 role,

@@ -69,7 +69,8 @@ async fn check_concurrent_changes_form_no_cycle(stores: &Stores) {
 }
 
 async fn check_members_of_groups(stores: &Stores) {
-    let [bob, ada] = [stores.new_user("bob").await, stores.new_user("ada").await];
+    let bob = stores.new_user("bob").await;
+    let ada = stores.new_user("ada").await;
     let crew = stores.group("crew", None).await;
     stores.groups.add(&crew, &bob).await.expect("added");
     stores.groups.add(&crew, &ada).await.expect("added");
@@ -90,7 +91,8 @@ async fn check_members_of_groups(stores: &Stores) {
 }
 
 async fn check_deleting(stores: &Stores) {
-    let [ada, bob] = [stores.new_user("ada").await, stores.new_user("bob").await];
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
     let outer = stores.group("outer", None).await;
     let inner = stores.group("inner", Some("outer")).await;
     stores.groups.add(&outer, &ada).await.expect("added");
@@ -141,7 +143,8 @@ async fn check_mirror(stores: &Stores) {
     let mapped = ["x", "y", "z", "gone"].map(group_name);
     let present = ["y", "z", "gone"].map(group_name);
     let mirrored = stores.groups.mirror(&ada, &mapped, &present).await.expect("mirrored");
-    let (joined, left) = (vec![group_name("z")], vec![group_name("x")]);
+    let joined = vec![group_name("z")];
+    let left = vec![group_name("x")];
     assert_eq!(mirrored, GroupChanges { joined, left }, "a deleted group is ignored");
     stores.expect_raised("groups that changed", &[&ada]).await;
     for (name, inside) in [("own", true), ("x", false), ("y", true), ("z", true)] {

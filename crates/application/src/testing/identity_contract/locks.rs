@@ -23,7 +23,9 @@ async fn check_an_older_version_does_not_advance(stores: &Stores) {
 }
 
 async fn check_locks(stores: &Stores) {
-    let (ann, bob, cy) = (stores.new_user("a").await, stores.new_user("b").await, stores.new_user("c").await);
+    let ann = stores.new_user("a").await;
+    let bob = stores.new_user("b").await;
+    let cy = stores.new_user("c").await;
     let users = vec![ann.clone(), bob.clone(), UserId::parse("missing").expect("an id")];
     let lost = LostRightsChanges { from: RightsVersion(0), to: RightsVersion(5), users, at: at(3) };
     let locks = &stores.locks;

@@ -68,12 +68,10 @@ async fn check_deleting(stores: &Stores) {
 }
 
 async fn check_second_factor(stores: &Stores) {
-    let [ada, bob, cy, dan] = [
-        stores.new_user("ada").await,
-        stores.new_user("bob").await,
-        stores.new_user("cy").await,
-        stores.new_user("dan").await,
-    ];
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
+    let cy = stores.new_user("cy").await;
+    let dan = stores.new_user("dan").await;
     let strict = organisation("strict", true);
     stores.organisations.put(&strict, &KeptFields::NONE).await.expect("an organisation");
     stores.organisations.own(&project("vault"), None, Some(&strict.name)).await.expect("owned");
@@ -102,12 +100,10 @@ async fn check_second_factor(stores: &Stores) {
 }
 
 async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
-    let [ada, bob, cy, dan] = [
-        stores.new_user("ada").await,
-        stores.new_user("bob").await,
-        stores.new_user("cy").await,
-        stores.new_user("dan").await,
-    ];
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
+    let cy = stores.new_user("cy").await;
+    let dan = stores.new_user("dan").await;
     let acme = stores.organisation("acme", &["mill"]).await;
     let crew = stores.group("crew", None).await;
     let inner = stores.group("inner", Some("crew")).await;
@@ -140,7 +136,8 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
 }
 
 async fn check_forgetting_projects(stores: &Stores) {
-    let [ada, bob] = [stores.new_user("ada").await, stores.new_user("bob").await];
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
     let acme = stores.organisation("acme", &["shop"]).await;
     stores.bind(Subject::User(ada.clone()), "admin", in_project("shop")).await;
     stores.bind(Subject::User(ada.clone()), "viewer", in_project("bank")).await;
@@ -173,8 +170,9 @@ async fn check_forgetting_projects(stores: &Stores) {
 }
 
 async fn check_forgetting_environments(stores: &Stores) {
-    let [ada, bob, cy] =
-        [stores.new_user("ada").await, stores.new_user("bob").await, stores.new_user("cy").await];
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
+    let cy = stores.new_user("cy").await;
     let environments = |names: &[&str]| -> BTreeSet<EnvironmentName> {
         names.iter().map(|name| EnvironmentName::parse(name).expect("a name")).collect()
     };

@@ -118,12 +118,10 @@ async fn check_custom_roles(stores: &Stores) {
 }
 
 async fn check_affected_users(stores: &Stores) {
-    let [ada, bob, cy, _dan] = [
-        stores.new_user("ada").await,
-        stores.new_user("bob").await,
-        stores.new_user("cy").await,
-        stores.new_user("dan").await,
-    ];
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
+    let cy = stores.new_user("cy").await;
+    let _dan = stores.new_user("dan").await;
     let outer = stores.group("outer", None).await;
     let inner = stores.group("inner", Some("outer")).await;
     stores.groups.add(&outer, &bob).await.expect("added");

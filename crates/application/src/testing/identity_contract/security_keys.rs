@@ -13,7 +13,8 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
 }
 
 fn key(name: &str, ms: i64) -> SecurityKey {
-    let (id, credential) = (digest(name), format!("{name} 0"));
+    let id = digest(name);
+    let credential = format!("{name} 0");
     SecurityKey {
         id,
         name: KeyLabel::parse(name).expect("a name"),
@@ -24,8 +25,9 @@ fn key(name: &str, ms: i64) -> SecurityKey {
 }
 
 async fn check_keys_are_a_second_factor(stores: &Stores) {
-    let (ada, bob, keys) =
-        (stores.new_user("ada").await, stores.new_user("bob").await, &stores.security_keys);
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
+    let keys = &stores.security_keys;
     stores.factors.begin(&ada, b"never confirmed", at(0)).await.expect("begun");
     assert!(keys.add(&ada, &key("b", 1), &[digest("r")], None).await.expect("added"), "the first");
     assert!(!keys.add(&ada, &key("a", 2), &[], None).await.expect("added"), "not the first");
@@ -44,8 +46,9 @@ async fn check_keys_are_a_second_factor(stores: &Stores) {
 }
 
 async fn check_the_last_factor_stays(stores: &Stores) {
-    let (ada, bob, keys) =
-        (stores.new_user("ada").await, stores.new_user("bob").await, &stores.security_keys);
+    let ada = stores.new_user("ada").await;
+    let bob = stores.new_user("bob").await;
+    let keys = &stores.security_keys;
     for name in ["a", "b"] {
         keys.add(&ada, &key(name, 1), &[], None).await.expect("added");
     }
@@ -61,7 +64,9 @@ async fn check_the_last_factor_stays(stores: &Stores) {
 }
 
 async fn check_a_step_is_taken_once(stores: &Stores) {
-    let (ada, steps, code) = (stores.new_user("ada").await, &stores.pending_steps, PendingStep::SignInCode);
+    let ada = stores.new_user("ada").await;
+    let steps = &stores.pending_steps;
+    let code = PendingStep::SignInCode;
     for content in ["old", "new"] {
         steps.put(&ada, code, content).await.expect("stored");
     }

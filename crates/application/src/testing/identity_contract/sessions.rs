@@ -158,7 +158,8 @@ async fn check_concurrent_changes_of_credentials(open: &impl AsyncFn() -> Stores
         let stores = &open().await;
         let ada = stores.new_user("ada").await;
         stores.factors.begin(&ada, b"sealed", at(0)).await.expect("begun");
-        let (old, new) = (hash("ada"), hash("new"));
+        let old = hash("ada");
+        let new = hash("new");
         let opened = together((0..3).map(|n| {
             let new = session_with(&format!("s{n}"), "ada", false);
             async move { stores.sessions.open(&new).await }

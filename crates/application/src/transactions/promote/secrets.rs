@@ -13,9 +13,10 @@ pub(super) fn secret_pointers(state: &State, from: &ConfigId, to: &ConfigId) -> 
 
 /// The pointers at which the source has a value.
 pub(super) fn left_out(source: &Content, pointers: BTreeSet<String>) -> Vec<String> {
-    let (Some(document), mut found) = (parse(source.as_str()), Vec::<String>::new()) else {
+    let Some(document) = parse(source.as_str()) else {
         return Vec::new();
     };
+    let mut found = Vec::<String>::new();
     for pointer in pointers {
         if document.place(&pointer).is_ok() && !found.iter().any(|outer| is_within(&pointer, outer)) {
             found.push(pointer);

@@ -48,7 +48,8 @@ impl<'a> AlertingLeader<'a> {
 #[tokio::test]
 async fn a_rejection_that_comes_and_goes_has_one_alert_without_the_reason() {
     let members = FleetMembers::new().await;
-    let (mut leader, healthy) = (AlertingLeader::new(&members), report("web", "1"));
+    let mut leader = AlertingLeader::new(&members);
+    let healthy = report("web", "1");
     let rejecting = InstanceReport { rejected: vec![(key("k"), "private".to_owned())], ..healthy.clone() };
     let before = members.test.node.proposals();
     for _ in 0..3 {
@@ -102,7 +103,8 @@ async fn a_leader_that_was_frozen_or_cut_off_counts_no_losses_at_first() {
 #[tokio::test]
 async fn an_instance_lags_only_if_it_misses_one_change_for_a_minute() {
     let members = FleetMembers::new().await;
-    let (mut leader, mut follower) = (AlertingLeader::new(&members), report("web", "1"));
+    let mut leader = AlertingLeader::new(&members);
+    let mut follower = report("web", "1");
     for _ in 0..8 {
         follower.applied = members.test.node.state().revision();
         members.put("default", "k").await;

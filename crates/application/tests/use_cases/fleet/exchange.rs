@@ -153,7 +153,8 @@ async fn notes_and_watchers_reach_the_peers_and_end() {
 #[tokio::test]
 async fn a_reader_of_a_drop_in_endpoint_is_listed_on_every_member_for_a_day() {
     let mut members = FleetMembers::new().await;
-    let (within, caller) = (environment("default"), members.test.admin.clone());
+    let within = environment("default");
+    let caller = members.test.admin.clone();
     let listed = |members: &FleetMembers, node: usize, now: Timestamp| -> Vec<String> {
         let readers = members.table(node).silent_readers(&members.test.node.state(), &within, now);
         readers.into_iter().map(|reader| reader.dialect).collect()
@@ -179,7 +180,8 @@ async fn a_reader_of_a_drop_in_endpoint_is_listed_on_every_member_for_a_day() {
 #[tokio::test]
 async fn usage_arrives_once_or_not_at_all() {
     let members = FleetMembers::new().await;
-    let (bucket, heard) = (UsageBucket { class: 0, principal: 1 }, Arc::new(AtomicU32::new(0)));
+    let bucket = UsageBucket { class: 0, principal: 1 };
+    let heard = Arc::new(AtomicU32::new(0));
     let counter = heard.clone();
     members.app(B).exchange.on_usage(move |_, requests| _ = counter.fetch_add(requests, Ordering::Relaxed));
     members.app(A).exchange.share_usage(bucket, 2);

@@ -164,13 +164,15 @@ impl FleetMembers {
     }
 
     pub async fn list(&self, ctx: &RequestContext, within: &str, filter: &InstanceFilter) -> InstanceList {
-        let (id, page) = (environment(within), PageRequest { size: 100, after: None, at: None });
+        let id = environment(within);
+        let page = PageRequest { size: 100, after: None, at: None };
         self.app(A).fleet.list(ctx, &id, filter, page, Freshness::STALE).await.expect("permitted")
     }
 
     /// Writes a new version of a config, and returns its revision.
     pub async fn put(&self, within: &str, text: &str) -> Revision {
-        let (state, id) = (self.test.node.state(), environment(within).config(&key(text)));
+        let state = self.test.node.state();
+        let id = environment(within).config(&key(text));
         let request = PutConfig {
             expected: if state.stack(&id).exists() { Precondition::Present } else { Precondition::Absent },
             id,

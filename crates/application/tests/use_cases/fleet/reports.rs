@@ -35,7 +35,8 @@ async fn a_report_needs_no_leader_and_proposes_nothing() {
     members.report(A, report("web", "1")).await;
     members.report(A, report("web", "1")).await;
     members.goodbye(&members.test.admin, A, "web").await;
-    let (left, counts) = (members.instance(A), members.table(A).report_counts());
+    let left = members.instance(A);
+    let counts = members.table(A).report_counts();
     assert_eq!((left.has_left, left.report.boot_id.as_str()), (true, "1"));
     assert_eq!((counts.changed, counts.repeated, members.test.node.proposals()), (1, 1, before));
 }
@@ -43,7 +44,8 @@ async fn a_report_needs_no_leader_and_proposes_nothing() {
 #[tokio::test]
 async fn only_changes_to_its_keys_put_an_instance_behind() {
     let members = FleetMembers::new().await;
-    let (test, child) = (&members.test, environment("child"));
+    let test = &members.test;
+    let child = environment("child");
     let new = CreateEnvironment { base: Some(environment("default").name), ..child.clone().into() };
     test.application.projects.create_environment(&test.admin, new).await.expect("a new environment");
     members.put("default", "hidden").await;
@@ -65,7 +67,8 @@ async fn only_changes_to_its_keys_put_an_instance_behind() {
 #[tokio::test]
 async fn a_list_says_which_version_each_reader_runs() {
     let members = FleetMembers::new().await;
-    let (first, second) = (members.put("default", "k").await, members.put("default", "k").await);
+    let first = members.put("default", "k").await;
+    let second = members.put("default", "k").await;
     let later = members.put("default", "other").await;
     for (id, applied) in [("a", Revision(first.0 - 1)), ("b", first), ("c", later)] {
         members.report(A, InstanceReport { applied, ..report(id, "1") }).await;
@@ -112,7 +115,8 @@ async fn clean_stops_are_no_restarts() {
 #[tokio::test]
 async fn ids_belong_to_their_credential_and_leave_with_it() {
     let members = FleetMembers::new().await;
-    let (one, other) = (members.caller(None).await, members.caller(None).await);
+    let one = members.caller(None).await;
+    let other = members.caller(None).await;
     for (caller, boot) in [(&one, "1"), (&other, "2"), (&one, "1")] {
         members.report_as(caller, A, report("web", boot)).await.expect("stored");
     }
@@ -175,7 +179,8 @@ async fn an_instance_counts_once_for_each_config_that_the_caller_may_read() {
         (&members.test.admin, "other 2, team/a 2, v* 2, * 1, team/a 2 ours, vault 2 theirs"),
         (&team, "team/a 2, * 1, team/a 2 ours"),
     ] {
-        let (within, filter) = (crate::world::environment("default"), InstanceFilter::default());
+        let within = crate::world::environment("default");
+        let filter = InstanceFilter::default();
         let counted =
             members.app(A).fleet.by_key(caller, &within, &filter, application::ports::Freshness::STALE);
         let counted = counted.await.expect("permitted");
@@ -212,8 +217,9 @@ async fn a_flood_is_refused_and_evicts_no_live_instance() {
 #[tokio::test]
 async fn a_new_environment_of_the_same_name_has_no_instances() {
     let members = FleetMembers::new().await;
-    let (projects, admin, id) =
-        (&members.test.application.projects, &members.test.admin, environment("again"));
+    let projects = &members.test.application.projects;
+    let admin = &members.test.admin;
+    let id = environment("again");
     projects.create_environment(admin, id.clone()).await.expect("new");
     members.app(A).fleet.report(admin, &id, report("web", "1")).await.expect("stored");
     projects.delete_environment(admin, id.clone(), false).await.expect("empty");

@@ -113,7 +113,8 @@ fn type_name(rust_type: &str) -> String {
 /// Reads the string literals of each statement that creates a metric: the name, the help and the labels.
 fn metrics() -> String {
     let source = module("api::metrics");
-    let (mut rows, mut help) = (Vec::new(), None);
+    let mut rows = Vec::new();
+    let mut help = None;
     // The metrics follow the closure `gauge`, which adds the prefix to a name.
     let prefix = between(&source, "format!(\"", "{name}");
     for statement in between(&source, "\n    };\n", "\n}").split(";\n") {

@@ -11,7 +11,8 @@ pub fn code_list(words: impl IntoIterator<Item = impl AsRef<str>>) -> String {
 
 /// Escapes these characters, except in code spans.
 pub fn escape(text: &str, special: &[char]) -> String {
-    let (mut escaped, mut in_code) = (String::new(), false);
+    let mut escaped = String::new();
+    let mut in_code = false;
     for character in text.chars() {
         in_code ^= character == '`';
         if !in_code && special.contains(&character) {

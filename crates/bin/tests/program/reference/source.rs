@@ -39,7 +39,8 @@ pub fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
 }
 
 pub fn declarations(text: &str) -> Vec<Declaration> {
-    let (mut found, mut next) = (Vec::new(), Declaration::default());
+    let mut found = Vec::new();
+    let mut next = Declaration::default();
     for line in text.lines().map(str::trim) {
         if let Some(comment) = line.strip_prefix("///") {
             next.comment.push_str(if next.comment.is_empty() { comment.trim_start() } else { comment });

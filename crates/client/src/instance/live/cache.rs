@@ -88,7 +88,9 @@ impl StableCache {
         if locked(&self.unwritten).replace(cached).is_some() {
             return;
         }
-        let (unwritten, warning, options) = (self.unwritten.clone(), self.warning.clone(), options.clone());
+        let unwritten = self.unwritten.clone();
+        let warning = self.warning.clone();
+        let options = options.clone();
         self.last_write = Some(tokio::task::spawn_blocking(move || {
             let _turn = locked(&WRITING);
             let cached = locked(&unwritten).take();

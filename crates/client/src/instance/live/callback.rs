@@ -51,7 +51,8 @@ impl ChangeCallback {
             return Err(STILL_RUNNING.to_owned());
         }
         let (sender, receiver) = oneshot::channel();
-        let (callback, runtime) = (self.clone(), Handle::current());
+        let callback = self.clone();
+        let runtime = Handle::current();
         // A runtime would wait at its end for a call of `spawn_blocking` that hangs.
         let thread = std::thread::Builder::new().name("guardian-change".to_owned()).spawn(move || {
             let _context = runtime.enter();

@@ -68,13 +68,16 @@ mod tests {
     #[tokio::test]
     async fn a_callback_may_use_the_client_and_one_that_it_adds_gets_the_change() -> Result<(), Error> {
         let fake = FakeGuardian::new([("a", 1)])?;
-        let (guardian, seen) = (fake.guardian(), Arc::new(Mutex::new(Vec::new())));
+        let guardian = fake.guardian();
+        let seen = Arc::new(Mutex::new(Vec::new()));
         let config = guardian.bind::<u8>("a").await?;
-        let (inner, list) = (config.clone(), seen.clone());
+        let inner = config.clone();
+        let list = seen.clone();
         config.on_change(move |_| {
             guardian.reject("no");
             tokio::runtime::Handle::current().block_on(guardian.close());
-            let (old, list) = (*inner.get(), list.clone());
+            let old = *inner.get();
+            let list = list.clone();
             inner.on_change(move |new| {
                 list.lock().map(|mut list| list.extend([old, *new])).or(Err("poisoned"))
             });

@@ -59,7 +59,8 @@ impl OfferFollower {
         let calls = environment.instance_calls(&self.options, &selection)?;
         let calls = WatchCalls { wants_state: true, rounds: Some(rounds.clone()), ..calls };
         let reporter = InstanceReporter::start(&self.options, &selection, move || environment.clone())?;
-        let (options, signals) = (self.options.clone(), reporter.signals());
+        let options = self.options.clone();
+        let signals = reporter.signals();
         let mut connecting = Snapshot::start(calls.clone(), |_| {}).boxed();
         let guardian;
         let instance = if let Ok(snapshot) = timeout(limit, &mut connecting).await {
@@ -121,7 +122,8 @@ impl OfferFollower {
         }
         let stable = offer.stable();
         let documents = stable.iter().map(|(key, item)| (key.to_owned(), item.content.clone())).collect();
-        let (candidates, earlier) = (candidates_of(&offer), running.refused.clone());
+        let candidates = candidates_of(&offer);
+        let earlier = running.refused.clone();
         running.values.withheld.clear();
         running.take_stable(DocumentSet { revision: stable.revision(), documents }, &candidates).await;
         for reason in running.refused.values().filter(|_| running.refused != earlier) {

@@ -96,7 +96,8 @@ impl Guardian {
         key: &str,
         check: impl Fn(&T) -> Result<(), E> + Send + Sync + 'static,
     ) -> Result<LiveConfig<T>, Error> {
-        let (core, bound) = (self.core.clone(), BoundType::new(key, check));
+        let core = self.core.clone();
+        let bound = BoundType::new(key, check);
         // A task, so that a cancelled call cannot stop between two callbacks.
         let index = tokio::spawn(async move { core.bind(bound).await }).await;
         let index = index.unwrap_or_else(|error| Err(error.to_string())).map_err(Error::Invalid)?;

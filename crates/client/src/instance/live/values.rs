@@ -170,7 +170,8 @@ impl BoundValues {
         let deadline = Instant::now() + patient(CALLBACKS_TIMEOUT);
         let mut called = Vec::new();
         for callback in (0..usize::MAX).map_while(|at| self.published.callback_or_publish(at, new)) {
-            let (index, key) = (callback.binding, &self.bindings[callback.binding].key);
+            let index = callback.binding;
+            let key = &self.bindings[callback.binding].key;
             if Arc::ptr_eq(&old.values[index], &new.values[index]) {
                 continue;
             }

@@ -177,7 +177,8 @@ impl WatchConnection {
 
     fn disconnect(&mut self) {
         self.link = None;
-        (self.stream, self.mixed) = (None, None);
+        self.stream = None;
+        self.mixed = None;
         self.arrival.set(None);
         self.delivered.interrupt();
     }
@@ -326,7 +327,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn the_idle_timeout_begins_at_the_last_byte() {
         let mut connection = slow_connection("eve");
-        let (began, limit) = (Instant::now(), connection.silence.limit());
+        let began = Instant::now();
+        let limit = connection.silence.limit();
         let events = connection.stream.as_mut().expect("a stream");
         assert!(next_event(events, &connection.arrival, limit).await.is_none());
         assert_eq!(began.elapsed().as_secs(), (BYTE_PAUSE * 3 + limit).as_secs());

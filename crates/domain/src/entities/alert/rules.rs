@@ -92,13 +92,15 @@ impl<'a> EntityEvent<'a> for &'a AlertEvent {
             }
             AlertEvent::Acknowledged { id, .. } => {
                 if let (Some(alert), Actor::User(user)) = (state.alerts.get_mut(id), &committed.actor) {
-                    (alert.state, alert.updated_at) = (AlertState::Acknowledged, committed.at);
+                    alert.state = AlertState::Acknowledged;
+                    alert.updated_at = committed.at;
                     alert.acknowledged_by = Some(user.clone());
                 }
             }
             AlertEvent::Resolved { id, .. } => {
                 if let Some(alert) = state.alerts.get_mut(id) {
-                    (alert.state, alert.updated_at) = (AlertState::Resolved, committed.at);
+                    alert.state = AlertState::Resolved;
+                    alert.updated_at = committed.at;
                 }
             }
             AlertEvent::Removed { id } => drop(state.alerts.remove(id)),
@@ -175,12 +177,14 @@ impl State {
         if causes.is_empty() {
             return;
         }
-        let (mut last, mut count) = (self.last_numbers(project).alert, self.alerts(project).count());
+        let mut last = self.last_numbers(project).alert;
+        let mut count = self.alerts(project).count();
         for event in events.iter() {
             if let Event::Alert(AlertEvent::Raised { id, .. }) = event
                 && id.number > last
             {
-                (last, count) = (id.number, count + 1);
+                last = id.number;
+                count += 1;
             }
         }
         let mut raised = Vec::new();
@@ -197,7 +201,8 @@ impl State {
                 open.id.clone()
             } else {
                 let id = AlertId { project: project.clone(), number: self.next_number(last) };
-                (last, count) = (id.number, count + 1);
+                last = id.number;
+                count += 1;
                 id
             };
             raised.push((id, cause));

@@ -60,14 +60,16 @@ impl Decision<'_> {
     fn room_for_api_key(&self, project: Option<&ProjectName>) -> Result<(), Rejection> {
         let used = self.state.plain_api_keys(project).count() as u64;
         let Some(project) = project.and_then(|name| self.state.project(name)) else {
-            let (limit, max) = (Limit::ApiKeys, API_KEYS_PER_PROJECT_DEFAULT);
+            let limit = Limit::ApiKeys;
+            let max = API_KEYS_PER_PROJECT_DEFAULT;
             return if used < max { Ok(()) } else { Err(Rejection::LimitReached { limit, max }) };
         };
         let max = project.quotas.api_keys();
         if used < max {
             return Ok(());
         }
-        let (project, limit) = (project.name.clone(), Limit::ApiKeys);
+        let project = project.name.clone();
+        let limit = Limit::ApiKeys;
         Err(Rejection::QuotaExceeded { project, limit, max, used })
     }
 
@@ -104,12 +106,14 @@ impl Decision<'_> {
         }
         self.within_own_rights(present)?;
         if overlap_ms > API_KEY_OVERLAP_MS_MAX {
-            let (limit, max) = (Limit::OverlapMs, API_KEY_OVERLAP_MS_MAX);
+            let limit = Limit::OverlapMs;
+            let max = API_KEY_OVERLAP_MS_MAX;
             return Err(Rejection::LimitReached { limit, max });
         }
         let overlap = i64::try_from(overlap_ms).ok().filter(|overlap| *overlap > 0);
         let previous_until = overlap.map(|overlap| Timestamp(self.proposal.at.0.saturating_add(overlap)));
-        let (key, prefix) = (key.clone(), prefix.clone());
+        let key = key.clone();
+        let prefix = prefix.clone();
         Ok(vec![Event::ApiKeyRotated(NewKeySecret { key, hash, prefix, previous_until })])
     }
 
@@ -128,7 +132,9 @@ impl Decision<'_> {
     }
 
     pub(crate) fn within_own_rights(&self, key: &ApiKey) -> Result<(), Rejection> {
-        let (state, who, at) = (self.state, self.proposal.principal(), self.proposal.at);
+        let state = self.state;
+        let who = self.proposal.principal();
+        let at = self.proposal.at;
         // The first administrator key grows like a built-in role. Whoever could revoke or rotate it still can.
         let may = if key.is_first_administrator() && key.expires_at.is_none() {
             holds(state, who, &key.permissions, key.scope(), at)

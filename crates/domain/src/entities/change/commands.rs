@@ -141,7 +141,9 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
-        let (state, who, at) = (decision.state, decision.proposal.principal(), decision.proposal.at);
+        let state = decision.state;
+        let who = decision.proposal.principal();
+        let at = decision.proposal.at;
         match *self {
             ChangeCommand::Submit(submission) => decision.submit(submission),
             ChangeCommand::Approve { id, digest } => decision.approve(id, *digest),
@@ -188,7 +190,8 @@ impl Decision<'_> {
         command: &Command,
         finishes: Option<crate::Revision>,
     ) -> Result<Vec<Event>, Rejection> {
-        let (who, at) = (self.proposal.principal(), self.proposal.at);
+        let who = self.proposal.principal();
+        let at = self.proposal.at;
         let request = self.state.visible_change(who, id, at)?;
         self.state.may_apply(who, request, at)?;
         let is_again = request.ending_at(at) == Some(Ending::Applied) && planted!(ApplyRequestTwice);

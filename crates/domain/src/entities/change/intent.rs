@@ -10,7 +10,9 @@ pub(super) fn digest(command: &Command, request: &ChangeRequest) -> Digest {
     for write in intent.writes_mut() {
         let known = write.sealing.deferred.as_ref().map(|deferred| deferred.digest).or(write.digest);
         write.digest = Some(known.unwrap_or_else(|| write.content.digest()));
-        (write.content, write.checked, write.sealing.stamp) = (Content::empty(), None, 0);
+        write.content = Content::empty();
+        write.checked = None;
+        write.sealing.stamp = 0;
     }
     if let Command::UpdateSchema(update) = &mut intent {
         update.checked = Revision(0);

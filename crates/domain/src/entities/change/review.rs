@@ -229,8 +229,8 @@ impl State {
         rights: &UserRights,
         at: Timestamp,
     ) -> Vec<Event> {
-        let (actor, rights) =
-            (Actor::User(user.clone()), UserRights { epoch: Epoch(u64::MAX), ..rights.clone() });
+        let actor = Actor::User(user.clone());
+        let rights = UserRights { epoch: Epoch(u64::MAX), ..rights.clone() };
         let rights =
             RightsProbe { state: self, who: Principal { actor: &actor, user_rights: Some(&rights) }, at };
         let reassessed = |request: &ChangeRequest| {
@@ -266,7 +266,8 @@ impl State {
 impl Decision<'_> {
     /// A second approval by the same user replaces the first.
     pub(super) fn approve(&self, id: &ChangeRequestId, digest: Digest) -> Result<Vec<Event>, Rejection> {
-        let (who, at) = (self.proposal.principal(), self.proposal.at);
+        let who = self.proposal.principal();
+        let at = self.proposal.at;
         let request = self.state.visible_change(who, id, at)?;
         let approval = self.state.approval_by(who, request, at)?;
         request.require_open(at)?;

@@ -35,7 +35,8 @@ impl Decision<'_> {
     ) -> Result<Vec<Event>, Rejection> {
         let Submission { command, message, window, replaces, waive, has_cohort_rules, retries, .. } =
             submission;
-        let (state, at) = (self.state, self.proposal.at);
+        let state = self.state;
+        let at = self.proposal.at;
         let (project, subjects) = reviewable(command)?;
         let planned = Decision { authority: Authority::Proposer, ..*self }.events(command)?;
         state.may_rebind(self.proposal, &planned)?;
@@ -170,7 +171,8 @@ impl Decision<'_> {
 
     /// A request that has ended can still be discussed.
     pub(super) fn comment(&self, id: &ChangeRequestId, text: &CommentText) -> Result<Vec<Event>, Rejection> {
-        let (who, at) = (self.proposal.principal(), self.proposal.at);
+        let who = self.proposal.principal();
+        let at = self.proposal.at;
         let request = self.state.visible_change(who, id, at)?;
         self.state.may_comment(who, request, at)?;
         within(Limit::Comments, request.comments.len(), COMMENTS_PER_CHANGE_MAX)?;
@@ -197,10 +199,12 @@ impl Decision<'_> {
         let mut removed = Vec::new();
         while count > CHANGES_PER_PROJECT_MAX || used + bytes > CHANGE_BYTES_PER_PROJECT_MAX {
             let Some(oldest) = ended.next() else {
-                let (project, max) = (project.clone(), CHANGE_BYTES_PER_PROJECT_MAX);
+                let project = project.clone();
+                let max = CHANGE_BYTES_PER_PROJECT_MAX;
                 return Err(Rejection::QuotaExceeded { project, limit: Limit::ChangeBytes, max, used });
             };
-            (count, used) = (count - 1, used - oldest.bytes());
+            count -= 1;
+            used -= oldest.bytes();
             removed.push(oldest.removed());
         }
         Ok(removed)

@@ -52,7 +52,8 @@ impl<'a> EntityCommand<'a> for ConfigCommands<'a> {
 
 fn transaction_properties(operations: &[Operation]) -> CommandProperties<'_> {
     let is_large = operations.len() > SMALL_TRANSACTION_OPERATIONS_MAX;
-    let (mut bytes, mut version) = (None, if is_large { LARGE_TRANSACTIONS_VERSION } else { 1 });
+    let mut bytes = None;
+    let mut version = if is_large { LARGE_TRANSACTIONS_VERSION } else { 1 };
     for operation in operations {
         version = version.max(match operation {
             Operation::Put(write) => {
@@ -131,7 +132,8 @@ impl Decision<'_> {
         if operations.len() > max {
             return Err(Rejection::LimitReached { limit: Limit::OperationsPerTransaction, max: max as u64 });
         }
-        let (mut events, mut seen) = (Vec::with_capacity(operations.len()), BTreeSet::new());
+        let mut events = Vec::with_capacity(operations.len());
+        let mut seen = BTreeSet::new();
         for (number, operation) in operations.iter().enumerate() {
             let decided = if seen.insert(operation.id()) {
                 self.operation(operation, message)

@@ -165,7 +165,8 @@ fn put_config(state: &mut State, committed: &Commit, new: &NewConfigVersion) {
 }
 
 fn delete_config(state: &mut State, committed: &Commit, id: &ConfigId, version: Version) {
-    let (oldest, gaps) = (state.oldest_retained(id), state.gaps_before(id, version));
+    let oldest = state.oldest_retained(id);
+    let gaps = state.gaps_before(id, version);
     let mut past_bytes = 0;
     if let Some(config) = state.configs.remove(id) {
         state.unbind(&config, None);

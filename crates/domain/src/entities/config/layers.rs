@@ -79,7 +79,8 @@ impl Decision<'_> {
     /// in the project is enough.
     pub(crate) fn hold_layers(&self, project: &ProjectName, hold: bool) -> Result<Vec<Event>, Rejection> {
         let writes = [Permission::DocumentWrite, Permission::EnvironmentWrite];
-        let (who, at) = (self.proposal.principal(), self.proposal.at);
+        let who = self.proposal.principal();
+        let at = self.proposal.at;
         crate::access::authorize_somewhere(self.state, who, &writes, project, at)
             .map_err(Rejection::Denied)?;
         self.existing_project(project)?;

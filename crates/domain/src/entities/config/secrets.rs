@@ -61,11 +61,13 @@ impl State {
     /// The configs whose secrets a write would expose to another schema, or unseal. A schema can test guesses, so the
     /// writer must be allowed to read them.
     pub fn secrets_reached(&self, write: &ConfigWrite) -> Vec<ConfigId> {
-        let (id, mut reached) = (&write.id, Vec::new());
+        let id = &write.id;
+        let mut reached = Vec::new();
         if self.seed(&id.project).is_none() || write.mode == LayerMode::Hide {
             return reached;
         }
-        let (environment, layer) = (id.environment_id(), |near: EnvironmentId| near.config(&id.key));
+        let environment = id.environment_id();
+        let layer = |near: EnvironmentId| near.config(&id.key);
         if self.binding_with(id, &write.binding) != self.binding_with(id, &BindingChange::Keep) {
             // The proposer decides who may bring back the ciphertext of a deleted layer.
             let is_live = |below: &ConfigId| self.marks(below).is_some() && self.config(below).is_some();

@@ -128,7 +128,8 @@ impl State {
             }
         }
         let above = self.seen_above(&config.id);
-        let (id, now) = (config.id.clone(), ConfigUsage::by(&config, above));
+        let id = config.id.clone();
+        let now = ConfigUsage::by(&config, above);
         let config = Arc::new(config);
         let before = self.configs.insert(id.clone(), config.clone());
         self.count_layer(Some(&config), before.as_deref());
@@ -138,7 +139,8 @@ impl State {
 
     pub(crate) fn insert_retired(&mut self, id: ConfigId, retired: DeletedConfig) {
         self.note_deletion(id.environment_id(), retired.revision);
-        let (project, now) = (id.project.clone(), ConfigUsage::by_retired(&retired));
+        let project = id.project.clone();
+        let now = ConfigUsage::by_retired(&retired);
         let before = self.retired_configs.insert(id, retired);
         let before = before.map(|before| ConfigUsage::by_retired(&before)).unwrap_or_default();
         self.count(&project, &now, &before);
@@ -158,7 +160,8 @@ impl State {
     /// after the change. If the schema stays the same, the config stays in `bound`.
     pub(crate) fn unbind(&mut self, config: &Config, next: Option<&SchemaName>) {
         let Some(binding) = config.binding.as_ref() else { return };
-        let (schema, stays) = (config.id.schema_id(&binding.schema), next == Some(&binding.schema));
+        let schema = config.id.schema_id(&binding.schema);
+        let stays = next == Some(&binding.schema);
         if binding.pinned.is_none()
             && let Some(followers) = self.followers_by_age.get_mut(&schema)
         {

@@ -91,7 +91,8 @@ impl<'a> EntityCommand<'a> for &'a ContractCommand {
 
 impl Decision<'_> {
     fn register(&self, new: &ContractRegistration) -> Result<Event, Rejection> {
-        let (state, config) = (self.state, &new.id.config);
+        let state = self.state;
+        let config = &new.id.config;
         self.require(Permission::ContractWrite, Resource::Config(config))?;
         self.require(Permission::DocumentRead, Resource::Config(config))?;
         self.existing_environment(&config.environment_id())?;

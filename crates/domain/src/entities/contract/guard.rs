@@ -87,7 +87,8 @@ impl State {
             };
         };
         // What the change overwrites was no input of the check.
-        let (mut overwritten, mut new_chain) = (BTreeSet::new(), Vec::new());
+        let mut overwritten = BTreeSet::new();
+        let mut new_chain = Vec::new();
         for event in events.iter() {
             match event {
                 Event::ConfigPut(new) if new.mode != LayerMode::Hide => drop(overwritten.insert(&new.id)),
@@ -114,7 +115,8 @@ impl State {
             None => (false, starting),
         };
         let passed = if review_outcome(events).is_some() { events.pop() } else { None };
-        let (mut resumed, mut causes) = (Vec::new(), Vec::new());
+        let mut resumed = Vec::new();
+        let mut causes = Vec::new();
         for Contract { id, is_suspended, .. } in &reached {
             match (verdicts.broken.contains(id), is_suspended) {
                 (true, false)

@@ -154,7 +154,8 @@ impl Decision<'_> {
         labels: &Labels,
         terms: &EnrolmentTerms,
     ) -> Result<Vec<Event>, Rejection> {
-        let (state, at) = (self.state, self.proposal.at);
+        let state = self.state;
+        let at = self.proposal.at;
         self.may_manage_enrolment(project)?;
         terms.allows(&new.permissions)?;
         let key = self.free_api_key(Some(project.clone()), new)?;
@@ -195,7 +196,8 @@ impl Decision<'_> {
         name: &InstanceName,
         public_key: &str,
     ) -> Result<Vec<Event>, Rejection> {
-        let (state, at) = (self.state, self.proposal.at);
+        let state = self.state;
+        let at = self.proposal.at;
         let Actor::ApiKey(key) = &self.proposal.actor else {
             return Err(Rejection::Denied(Denial::OutOfScope));
         };

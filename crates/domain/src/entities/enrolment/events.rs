@@ -121,7 +121,8 @@ impl<'a> EntityEvent<'a> for &'a EnrolmentEvent {
             let terms = serde_json::to_vec(rule).expect("strings and integers always serialise");
             entry.author = Some(crate::Actor::ApiKey(key.key.clone()).to_string());
             entry.description = rule.trust().map(|terms| terms.issuer.as_str());
-            (entry.grant, entry.digest) = (Some(GrantContent::of(key)), Some(Digest::of(&[&terms])));
+            entry.grant = Some(GrantContent::of(key));
+            entry.digest = Some(Digest::of(&[&terms]));
         } else if let EnrolmentEvent::Enrolled(new) = *self {
             entry.digest = Some(new.fingerprint());
         }

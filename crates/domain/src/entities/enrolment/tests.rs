@@ -37,7 +37,8 @@ fn new_key(id: &str) -> NewApiKey {
 }
 
 fn apply(state: &mut State, actor: Actor, command: Command, at: i64) -> Result<(), Rejection> {
-    let (request_id, provenance) = (RequestId::parse("req").expect("an id"), Provenance::default());
+    let request_id = RequestId::parse("req").expect("an id");
+    let provenance = Provenance::default();
     let at = Timestamp(at);
     let proposal =
         Proposal { command, actor, request_id, at, idempotency: None, user_rights: None, provenance };
@@ -53,7 +54,8 @@ fn run(state: &mut State, command: Command) {
 
 fn creation(id: &str, uses: u32, expiry: i64) -> Command {
     let terms = Box::new(EnrolmentTerms::Join(JoinTerms::new(uses, Timestamp(expiry))));
-    let (key, labels) = (Box::new(new_key(id)), Labels::new());
+    let key = Box::new(new_key(id));
+    let labels = Labels::new();
     Command::Enrolment(EnrolmentCommand::Create { project: project(), key, labels, terms })
 }
 
@@ -142,8 +144,8 @@ fn revoking_the_key_or_deleting_the_project_leaves_nothing() {
 #[test]
 fn a_restore_voids_join_tokens_and_keeps_enrolments() {
     let mut state = three_tokens();
-    let (cluster_id, request_id) =
-        (ClusterId::parse("new").expect("an id"), RequestId::parse("r").expect("an id"));
+    let cluster_id = ClusterId::parse("new").expect("an id");
+    let request_id = RequestId::parse("r").expect("an id");
     let restore =
         Restore { cluster_id, admin_key: new_key("next"), at: Timestamp(2), request_id, invalid: Vec::new() };
     state.restore(&restore).expect("another cluster");

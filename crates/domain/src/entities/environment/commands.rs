@@ -68,7 +68,9 @@ impl Decision<'_> {
             self.require(Permission::EnvironmentWrite, Resource::Environment(id))?;
             let current = self.existing_environment(id)?;
             if current.version != *expected {
-                let (id, expected, current) = (id.clone(), *expected, current.version);
+                let id = id.clone();
+                let expected = *expected;
+                let current = current.version;
                 return Err(Rejection::EnvironmentVersionConflict { id, expected, current });
             }
             (Version(self.state.next_number(current.version.0)), Some(current))
@@ -111,7 +113,8 @@ impl Decision<'_> {
         let all = self.require(Permission::DocumentRead, Resource::Project(&id.project));
         all.or_else(|_| self.require(Permission::DocumentRead, Resource::Configs(&base, "")))?;
         self.state.environment(&base).ok_or_else(|| Rejection::BaseUnknown(base.clone()))?;
-        let (below, above) = (self.state.chain(&base), self.state.subtree(id));
+        let below = self.state.chain(&base);
+        let above = self.state.subtree(id);
         if below.contains(id) {
             return Err(Rejection::BaseCycle(id.clone()));
         }

@@ -69,7 +69,8 @@ impl<'a> EntityEvent<'a> for EnvironmentEvents<'a> {
 
 fn define_environment(state: &mut State, committed: &Commit, new: &NewEnvironmentVersion) {
     let NewEnvironmentVersion { id, version, base, is_abstract, inherits_secrets, description } = new;
-    let (revision, at) = (committed.revision, committed.at);
+    let revision = committed.revision;
+    let at = committed.at;
     let earlier = state.environment(id).cloned();
     let mut environment = earlier.unwrap_or_else(|| Environment::new(id.clone(), at, revision));
     environment.version = *version;
@@ -77,7 +78,8 @@ fn define_environment(state: &mut State, committed: &Commit, new: &NewEnvironmen
     if (environment.base(), environment.is_abstract()) != (base.as_ref(), *is_abstract)
         || environment.inherits_secrets() != *inherits_secrets
     {
-        let (by, base) = (committed.author().clone(), base.clone());
+        let by = committed.author().clone();
+        let base = base.clone();
         environment.links.push(BaseLink {
             revision,
             at,

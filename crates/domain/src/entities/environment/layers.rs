@@ -103,7 +103,8 @@ impl State {
 
     /// The environment and all environments above it.
     pub fn subtree(&self, id: &EnvironmentId) -> Vec<EnvironmentId> {
-        let (mut found, mut at) = (vec![id.clone()], 0);
+        let mut found = vec![id.clone()];
+        let mut at = 0;
         while let Some(next) = found.get(at).filter(|_| found.len() <= ENVIRONMENTS_PER_TREE_MAX).cloned() {
             found.extend(self.directly_above(&next).map(|name| next.sibling(name)));
             at += 1;
@@ -138,8 +139,11 @@ impl State {
 
     /// The layers of the effective document of a config.
     pub fn stack(&self, id: &ConfigId) -> LayerStack<'_> {
-        let (mut layers, mut revision, mut bound) = (Vec::new(), Revision::default(), None);
-        let (mut at, mut decided) = (id.clone(), false);
+        let mut layers = Vec::new();
+        let mut revision = Revision::default();
+        let mut bound = None;
+        let mut at = id.clone();
+        let mut decided = false;
         for _ in 0..ENVIRONMENTS_PER_CHAIN_MAX {
             let layer = self.config(&at);
             if !decided {
@@ -242,7 +246,8 @@ impl State {
             let chain = base.into_iter().flat_map(|base| self.chain(&id.sibling(base)));
             chain.map(|below| self.layer_totals(&below).live).sum()
         };
-        let (gone, new) = (layers_below(before.as_ref()), layers_below(base));
+        let gone = layers_below(before.as_ref());
+        let new = layers_below(base);
         let mut usage = self.usage(&id.project);
         usage.inherited = (usage.inherited + new * viewers).saturating_sub(gone * viewers);
         self.set_usage(&id.project, usage);

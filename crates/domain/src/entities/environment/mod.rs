@@ -58,7 +58,8 @@ fn is_first(version: &Version) -> bool {
 impl Environment {
     /// A new environment without a base.
     pub fn new(id: EnvironmentId, created_at: Timestamp, revision: Revision) -> Self {
-        let (description, links) = (Description::default(), Vec::new());
+        let description = Description::default();
+        let links = Vec::new();
         Self { id, created_at, revision, version: first(), description, links }
     }
 

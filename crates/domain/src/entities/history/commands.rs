@@ -38,7 +38,8 @@ impl Decision<'_> {
     /// therefore harmless.
     pub(crate) fn prune_history(&self, pruned: &[PruneRange]) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
-        let (mut events, mut count) = (Vec::new(), 0);
+        let mut events = Vec::new();
+        let mut count = 0;
         for PruneRange { id, oldest, from: counted_from, bytes } in pruned {
             let wanted = *oldest;
             let live = self.state.config(id).map(|config| config.version);
@@ -87,7 +88,8 @@ impl Decision<'_> {
         self.require(Permission::ProjectWrite, Resource::Project(project))?;
         self.existing_project(project)?;
         if after_ms.is_some_and(|age| !(1..=RETENTION_AGE_MS_MAX).contains(&age)) {
-            let (limit, max) = (Limit::RetentionAgeMs, RETENTION_AGE_MS_MAX.unsigned_abs());
+            let limit = Limit::RetentionAgeMs;
+            let max = RETENTION_AGE_MS_MAX.unsigned_abs();
             return Err(Rejection::LimitReached { limit, max });
         }
         Ok(vec![Event::PurgePolicySet { project: project.clone(), after_ms }])

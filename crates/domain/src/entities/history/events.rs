@@ -77,10 +77,12 @@ impl PrunedVersions {
 
 impl State {
     fn prune_history(&mut self, gone: &PrunedVersions) {
-        let (id, is_counted) = (&gone.id, !self.needs_migration());
+        let id = &gone.id;
+        let is_counted = !self.needs_migration();
         if let Some(config) = self.configs.get_mut(id) {
             let before = ConfigUsage::by(config, 0);
-            let (documents, versions) = (config.past_documents(), before.history.versions);
+            let documents = config.past_documents();
+            let versions = before.history.versions;
             let config = Arc::make_mut(config);
             config.past_bytes = is_counted.then(|| gone.rest(documents, versions, &config.gaps));
             config.oldest = gone.oldest;

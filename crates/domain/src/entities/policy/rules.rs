@@ -15,8 +15,8 @@ use std::collections::BTreeSet;
 
 impl PolicyRules {
     fn check(&self, state: &State, id: &EnvironmentId) -> Result<(), Rejection> {
-        let (approvals, listed) =
-            (self.most_approvals() as usize, self.approvers.as_ref().map(BTreeSet::len));
+        let approvals = self.most_approvals() as usize;
+        let listed = self.approvers.as_ref().map(BTreeSet::len);
         for (limit, count, max) in [
             (Limit::Approvals, approvals, APPROVALS_MAX),
             (Limit::Approvers, listed.unwrap_or(0), APPROVERS_MAX),
@@ -76,8 +76,9 @@ impl<'a> EntityEvent<'a> for &'a PolicyEvent {
             state.policies.remove(&self.id);
             return;
         };
-        let (revision, updated_at, updated_by) =
-            (committed.revision, committed.at, committed.author().clone());
+        let revision = committed.revision;
+        let updated_at = committed.at;
+        let updated_by = committed.author().clone();
         let policy = Policy { id: self.id.clone(), rules, revision, updated_at, updated_by };
         state.policies.insert(self.id.clone(), policy);
     }

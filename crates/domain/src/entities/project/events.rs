@@ -21,7 +21,8 @@ impl<'a> EntityEvent<'a> for ProjectEvents<'a> {
             }
             Self::ProjectBounded(ProjectBounds { name, quotas, retention }) => {
                 state.change_project(name, committed, |project| {
-                    (project.quotas, project.retention) = (*quotas, *retention);
+                    project.quotas = *quotas;
+                    project.retention = *retention;
                 });
             }
             Self::ProjectDeleted { name } => {
@@ -119,7 +120,8 @@ impl State {
     ) {
         if let Some(project) = self.projects.get_mut(name) {
             change(project);
-            (project.updated_at, project.revision) = (committed.at, committed.revision);
+            project.updated_at = committed.at;
+            project.revision = committed.revision;
         }
     }
 }

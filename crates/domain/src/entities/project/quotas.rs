@@ -25,7 +25,8 @@ impl Decision<'_> {
     pub(crate) fn within_quotas(&self, events: &[Event]) -> Result<(), Rejection> {
         for (name, growth) in self.growth(events) {
             let Some(project) = self.state.project(name) else { continue };
-            let (used, quotas) = (self.state.usage(name), &project.quotas);
+            let used = self.state.usage(name);
+            let quotas = &project.quotas;
             let grown = |limit: Limit, max: u64, used: u64, more: i64| {
                 if more > 0 && used.saturating_add_signed(more) > max {
                     exceeded(name, limit, max, used)
@@ -44,7 +45,8 @@ impl Decision<'_> {
             let check_quota = |limit: Limit, max: u64, used: u64, more: i64| {
                 if used.saturating_add_signed(more) > max { exceeded(name, limit, max, used) } else { Ok(()) }
             };
-            let (history, versions) = (used.history, growth.history_versions);
+            let history = used.history;
+            let versions = growth.history_versions;
             check_quota(Limit::HistoryVersions, quotas.history_versions(), history.versions, versions)?;
             check_quota(Limit::HistoryBytes, quotas.history_bytes(), history.bytes, growth.history_bytes)?;
         }
@@ -79,7 +81,8 @@ impl Decision<'_> {
     /// Rejects the change if `more` additional effective documents would exceed the project's quota.
     pub(crate) fn room_for_effective(&self, name: &ProjectName, more: i64) -> Result<(), Rejection> {
         let Some(project) = self.state.project(name) else { return Ok(()) };
-        let (used, max) = (self.state.usage(name), project.quotas.effective_documents());
+        let used = self.state.usage(name);
+        let max = project.quotas.effective_documents();
         let used = used.documents + used.inherited;
         if more > 0 && used.saturating_add_signed(more) > max {
             return exceeded(name, Limit::EffectiveDocuments, max, used);
@@ -91,7 +94,9 @@ impl Decision<'_> {
     pub(crate) fn room_for_schema(&self, name: &ProjectName, schema: &Content) -> Result<(), Rejection> {
         let limited = self.state.project(name).filter(|_| !self.state.needs_migration());
         let Some(project) = limited else { return Ok(()) };
-        let (used, quotas, bytes) = (self.state.usage(name), &project.quotas, schema.as_str().len() as u64);
+        let used = self.state.usage(name);
+        let quotas = &project.quotas;
+        let bytes = schema.as_str().len() as u64;
         if used.schema_versions >= quotas.schema_versions() {
             return exceeded(name, Limit::SchemaVersions, quotas.schema_versions(), used.schema_versions);
         }

@@ -17,8 +17,9 @@ impl<'a> EntityEvent<'a> for ReceiptEvents<'a> {
     fn evolve(&self, state: &mut State, committed: &Commit) {
         match *self {
             Self::ReceiptStored(NewReceipt { key, request, project }) => {
-                let (receipt, revision, at) =
-                    (state.receipt(&committed.events), committed.revision, committed.at);
+                let receipt = state.receipt(&committed.events);
+                let revision = committed.revision;
+                let at = committed.at;
                 state.remove_receipt(key);
                 state.insert_receipt(
                     *key,

@@ -91,7 +91,9 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
-        let (state, who, at) = (decision.state, decision.proposal.principal(), decision.proposal.at);
+        let state = decision.state;
+        let who = decision.proposal.principal();
+        let at = decision.proposal.at;
         let request = state.visible_change(who, &self.id, at)?;
         match self.action {
             RolloutAction::Place(_)

@@ -26,7 +26,8 @@ impl RolloutPlan {
             (own > most).then(|| format!("{member} is {own}, and must be at most {most}"))
         };
         let at_least = |member: &str, own: Option<u32>, least: Option<u32>| {
-            let (own, least) = (own.unwrap_or(0), least.unwrap_or(0));
+            let own = own.unwrap_or(0);
+            let least = least.unwrap_or(0);
             (own < least).then(|| format!("{member} is {own}, and must be at least {least}"))
         };
         let set = |member: &str, own: bool, is_demanded: bool| {
@@ -57,7 +58,8 @@ impl RolloutPlan {
             let Some(next) = min.stages.get(passed) else { break };
             let mut allowed = min.stages[..=passed].iter().filter(is_here);
             if is_here(&stage) && !allowed.any(|allowed| stage.is_within(allowed)) {
-                let (number, cohort) = (at + 1, stage.cohort_text());
+                let number = at + 1;
+                let cohort = stage.cohort_text();
                 return Some(format!(
                     "before stage {number} ({cohort}), its stages need {}",
                     next.demand_text()

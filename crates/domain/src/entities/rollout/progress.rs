@@ -153,7 +153,8 @@ mod tests {
             };
             (0..10_000).filter(|number| rank(number) < u64::MAX / 20).collect()
         };
-        let (one, other) = (first_tenth(41), first_tenth(42));
+        let one = first_tenth(41);
+        let other = first_tenth(42);
         assert!((900..1100).contains(&one.len()), "{}", one.len());
         assert!((60..140).contains(&one.intersection(&other).count()));
     }

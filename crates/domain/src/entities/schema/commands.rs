@@ -109,7 +109,8 @@ impl Decision<'_> {
     /// be deleted.
     fn references_hold(&self, id: &SchemaId, uses: &[SchemaUse]) -> Result<(), Rejection> {
         if uses.len() > SCHEMA_REFS_MAX {
-            let (limit, max) = (Limit::ReferencesPerSchema, SCHEMA_REFS_MAX as u64);
+            let limit = Limit::ReferencesPerSchema;
+            let max = SCHEMA_REFS_MAX as u64;
             return Err(Rejection::LimitReached { limit, max });
         }
         let other = |one: &SchemaUse| SchemaId { project: id.project.clone(), name: one.name.clone() };

@@ -126,7 +126,8 @@ impl State {
     /// Whether any schema in `from` is `to` or refers to `to`, directly or indirectly. References in all versions
     /// count.
     pub fn schemas_lead_to(&self, from: impl Iterator<Item = SchemaId>, to: &SchemaId) -> bool {
-        let (mut open, mut seen): (Vec<_>, _) = (from.collect(), BTreeSet::new());
+        let mut open: Vec<_> = from.collect();
+        let mut seen = BTreeSet::new();
         while let Some(id) = open.pop() {
             if id == *to {
                 return true;

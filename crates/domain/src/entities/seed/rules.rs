@@ -20,7 +20,8 @@ impl<'a> EntityCommand<'a> for &'a SeedCommand {
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
-        let (state, revision) = (decision.state, decision.state.revision().next());
+        let state = decision.state;
+        let revision = decision.state.revision().next();
         let changed = |change: &SeedChange| {
             decision.require(Permission::ClusterWrite, Resource::Platform)?;
             let old = state.seed(&change.project).filter(|old| old.seed == change.expected);

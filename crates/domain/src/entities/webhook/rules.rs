@@ -115,7 +115,9 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
-        let (state, who, at) = (decision.state, decision.proposal.principal(), decision.proposal.at);
+        let state = decision.state;
+        let who = decision.proposal.principal();
+        let at = decision.proposal.at;
         let revision = state.revision().next();
         match *self {
             WebhookCommand::Create { project, settings, secret } => {
@@ -196,7 +198,8 @@ impl Decision<'_> {
         settings: &WebhookSettings,
         named: &BTreeSet<crate::EnvironmentName>,
     ) -> Result<(), Rejection> {
-        let (who, at) = (self.proposal.principal(), self.proposal.at);
+        let who = self.proposal.principal();
+        let at = self.proposal.at;
         self.state.may_receive(who, project, settings, at).map_err(Rejection::Denied)?;
         self.existing_project(project)?;
         let id =
@@ -281,7 +284,8 @@ impl State {
             let old = self.webhook(&one.id).filter(|old| old.disabled.is_none())?;
             let mut new = Webhook { cursor: old.cursor.max(one.cursor.min(self.revision())), ..old.clone() };
             if one.seen == old.revision {
-                (new.failing_since, new.disabled) = (one.failing_since, one.disabled);
+                new.failing_since = one.failing_since;
+                new.disabled = one.disabled;
             }
             Some(new)
         });
@@ -296,7 +300,8 @@ impl State {
 
     /// The events with which the system stores webhooks that were enabled, and alerts about those that no longer are.
     fn with_alerts(&self, webhooks: impl Iterator<Item = Webhook>) -> Vec<Event> {
-        let (mut events, mut causes) = (Vec::new(), BTreeMap::<ProjectName, Vec<AlertCause>>::new());
+        let mut events = Vec::new();
+        let mut causes = BTreeMap::<ProjectName, Vec<AlertCause>>::new();
         for webhook in webhooks {
             let Some(pause) = webhook.disabled else {
                 events.push(Event::Webhook(WebhookEvent::Advanced(Box::new(webhook))));

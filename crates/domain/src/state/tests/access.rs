@@ -56,8 +56,11 @@ const OUT: Verdict = Err(Denial::OutOfScope);
 
 #[test]
 fn api_keys_reach_only_their_scope() {
-    let (p, q) = (project("p"), project("q"));
-    let (here, prod, there) = (environment("p", "dev"), environment("p", "prod"), environment("q", "dev"));
+    let p = project("p");
+    let q = project("q");
+    let here = environment("p", "dev");
+    let prod = environment("p", "prod");
+    let there = environment("q", "dev");
     let own = key(Some("p"), &[READ]);
     check(&own, READ, Resource::Project(&p), Ok(()));
     check(&own, READ, Resource::Project(&q), OUT);
@@ -87,7 +90,8 @@ fn api_keys_reach_only_their_scope() {
 #[test]
 fn scoped_keys_read_their_project_but_cannot_change_shared_parts() {
     use Permission::{EnvironmentDelete, KeyWrite, ProjectRead, SchemaRead, SchemaWrite};
-    let (p, dev) = (project("p"), environment("p", "dev"));
+    let p = project("p");
+    let dev = environment("p", "dev");
     let all = key(Some("p"), Permission::ALL);
     let scoped = ApiKey { environments: Some(environments(&["dev"])), ..all.clone() };
     let prefixed = ApiKey { key_prefixes: Some(prefixes(&["app."])), ..all.clone() };
@@ -172,16 +176,18 @@ fn grant(owner: Option<&str>, role: BuiltInRole) -> Grant {
 
 #[track_caller]
 fn check_user(grants: &[Grant], permission: Permission, resource: Resource<'_>, expected: &Verdict) {
-    let (actor, user_rights) =
-        (Actor::User(ann()), UserRights { epoch: Epoch(0), grants: grants.to_vec(), as_of: None });
+    let actor = Actor::User(ann());
+    let user_rights = UserRights { epoch: Epoch(0), grants: grants.to_vec(), as_of: None };
     let who = Principal { actor: &actor, user_rights: Some(&user_rights) };
     assert_eq!(&authorize(&State::default(), who, permission, resource, Timestamp(0)), expected);
 }
 
 #[test]
 fn users_have_only_the_permissions_of_their_roles() {
-    let (p, q) = (project("p"), project("q"));
-    let (here, there) = (config("p", "dev", "a"), config("q", "dev", "a"));
+    let p = project("p");
+    let q = project("q");
+    let here = config("p", "dev", "a");
+    let there = config("q", "dev", "a");
     let missing = |permission| Err(Denial::MissingPermission(permission));
     check_user(&[], READ, Resource::Project(&p), &OUT);
     let viewer = [grant(Some("p"), BuiltInRole::Viewer)];
@@ -208,7 +214,8 @@ fn users_have_only_the_permissions_of_their_roles() {
 
 #[test]
 fn a_scoped_platform_role_gives_no_access_to_the_platform() {
-    let (p, dev) = (project("p"), environment("p", "dev"));
+    let p = project("p");
+    let dev = environment("p", "dev");
     let all: BTreeSet<Permission> = Permission::ALL.iter().copied().collect();
     let whole = Grant { permissions: all, ..grant(None, BuiltInRole::PlatformAdmin) };
     let in_dev = Grant { environments: Some(environments(&["dev"])), ..whole.clone() };
@@ -241,7 +248,8 @@ fn each_role_includes_the_permissions_of_the_previous_one() {
 #[test]
 fn rights_from_before_the_current_epoch_are_refused() {
     let mut state = State::default();
-    let (actor, p) = (Actor::User(ann()), project("p"));
+    let actor = Actor::User(ann());
+    let p = project("p");
     let known = |state: &State, epoch: Option<u64>| {
         let user_rights = epoch.map(|epoch| UserRights {
             epoch: Epoch(epoch),
@@ -285,7 +293,8 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
         assert_eq!(about.epoch, Epoch(7));
         assert_eq!(about.grants.iter().collect::<Vec<_>>(), expected, "{command:?}");
     };
-    let (p, id) = (project("p"), environment("p", "dev"));
+    let p = project("p");
+    let id = environment("p", "dev");
     let config = ConfigId {
         project: p.clone(),
         environment: id.name.clone(),
@@ -320,7 +329,8 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
 
 #[test]
 fn users_cannot_issue_a_key_with_more_than_they_have() {
-    let (state, actor) = (State::default(), Actor::User(ann()));
+    let state = State::default();
+    let actor = Actor::User(ann());
     let user_rights = UserRights {
         epoch: Epoch(0),
         grants: vec![grant(Some("p"), BuiltInRole::Viewer), grant(Some("q"), BuiltInRole::Admin)],
@@ -345,8 +355,10 @@ fn granting_a_role_requires_its_permissions_in_the_whole_scope() {
             .map(|name| BTreeSet::from([EnvironmentName::parse(name).expect("a name")])),
         key_prefixes: None,
     };
-    let (p, q) = (grant(Some("p"), None), grant(Some("q"), None));
-    let (narrow, everywhere) = (grant(Some("p"), Some("dev")), grant(None, None));
+    let p = grant(Some("p"), None);
+    let q = grant(Some("q"), None);
+    let narrow = grant(Some("p"), Some("dev"));
+    let everywhere = grant(None, None);
     let actor = Actor::User(ann());
     let check = |own: &Grant, permissions: &BTreeSet<Permission>, scope: Scope<'_>| {
         let user_rights = UserRights { epoch: Epoch(0), grants: vec![own.clone()], as_of: None };

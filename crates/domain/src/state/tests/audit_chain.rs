@@ -19,7 +19,8 @@ fn started_with(active_version: u32) -> State {
         expires_at: None,
         networks: None,
     };
-    let (mut state, cluster_id) = (State::default(), ClusterId::parse("c").expect("an id"));
+    let mut state = State::default();
+    let cluster_id = ClusterId::parse("c").expect("an id");
     accept(&mut state, Command::Bootstrap(ClusterBootstrap { cluster_id, admin_key, active_version }));
     accept(&mut state, create_project("p"));
     accept(&mut state, Command::ActivateVersion { version: 3 });

@@ -82,7 +82,8 @@ fn quotas_count_a_transaction_as_a_whole() {
     accept(&mut state, bound(Quotas { documents: Some(1), ..Quotas::default() }));
     accept(&mut state, put_text("a", "1", Precondition::Absent));
     let put = |key: &str| {
-        let (binding, kind) = (BindingChange::Keep, ChangeKind::Update);
+        let binding = BindingChange::Keep;
+        let kind = ChangeKind::Update;
         let expected = Precondition::Absent;
         Operation::Put(ConfigWrite {
             id: id(key),
@@ -173,7 +174,8 @@ fn history(state: &State) -> (u64, u64) {
 }
 
 fn prune(from: u64, oldest: u64, bytes: Option<u64>) -> Command {
-    let (from, oldest) = (Version(from), Version(oldest));
+    let from = Version(from);
+    let oldest = Version(oldest);
     Command::PruneHistory { pruned: vec![PruneRange { id: id("a"), from, oldest, bytes }] }
 }
 

@@ -14,7 +14,8 @@ fn pin(version: u64) -> BindingChange {
 
 /// A project with the schema `s0` at version 1.
 fn with_schema() -> (State, SchemaId, ConfigId) {
-    let (mut state, id) = (State::default(), schema("p", "s0"));
+    let mut state = State::default();
+    let id = schema("p", "s0");
     accept(&mut state, create_project("p"));
     accept(&mut state, create_schema(&id));
     (state, id, config("p", "default", "a"))

@@ -42,7 +42,8 @@ fn bound(name: &str, quotas: Option<Quotas>, retention: Option<Retention>) -> Co
 
 #[test]
 fn the_migration_makes_only_an_unset_retention_unlimited() {
-    let (mut state, chosen) = (bootstrapped(0), Retention { versions: Some(5), age_ms: None });
+    let mut state = bootstrapped(0);
+    let chosen = Retention { versions: Some(5), age_ms: None };
     accept(&mut state, create_project("chosen"));
     accept(&mut state, bound("chosen", None, Some(chosen)));
     assert!(state.needs_migration());
@@ -92,7 +93,8 @@ fn the_first_release_records_a_time_that_goes_back() {
 
 #[test]
 fn the_first_release_has_no_limit_of_receipts_for_one_project() {
-    let (mut state, key) = (bootstrapped(0), |n: usize| Digest::of(&[&n.to_be_bytes()]));
+    let mut state = bootstrapped(0);
+    let key = |n: usize| Digest::of(&[&n.to_be_bytes()]);
     for n in 0..=ANSWERS_PER_PROJECT_MAX {
         let idempotency = Some(Idempotency { key: key(n), request: key(n) });
         state.apply(&Proposal { idempotency, ..by_system(Command::RaiseEpochs { users: Vec::new() }) });

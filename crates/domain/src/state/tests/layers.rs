@@ -141,7 +141,8 @@ fn a_change_of_the_base_changes_the_tag() {
         accept(&mut state, command);
     }
     let tag = |state: &State| state.layer_tag(&config("p", "prod", "a")).expect("a document");
-    let (before, checked) = (tag(&state), state.revision());
+    let before = tag(&state);
+    let checked = state.revision();
     let revision = accept(&mut state, layered(checked, defined("prod", 1, Some("staging"))));
     assert_eq!(tag(&state), LayerTag { revision, ..before });
 }
@@ -173,7 +174,8 @@ fn removing_a_base_below_changes_the_tag() {
     accept(&mut state, layered(checked, defined("top", 0, Some("prod"))));
     let merged = layer(&state, "top", LayerMode::Merge, Precondition::Any);
     accept(&mut state, merged);
-    let (before, checked) = (state.layer_tag(&config("p", "top", "a")), state.revision());
+    let before = state.layer_tag(&config("p", "top", "a"));
+    let checked = state.revision();
     accept(&mut state, layered(checked, defined("prod", 1, None)));
     assert_ne!(state.layer_tag(&config("p", "top", "a")), before);
 }
@@ -291,7 +293,8 @@ fn naive(state: &State, id: &ConfigId) -> Vec<ConfigId> {
 fn run(steps: &[CommandRecipe], mut check: impl FnMut(&State, &Proposal<Command>, &State, bool)) -> State {
     let mut state = State::default();
     for (number, step) in steps.iter().enumerate() {
-        let (before, proposal) = (state.clone(), step.proposal(&state, number));
+        let before = state.clone();
+        let proposal = step.proposal(&state, number);
         let accepted = state.apply(&proposal).committed.is_some();
         check(&before, &proposal, &state, accepted);
     }
@@ -319,8 +322,8 @@ proptest! {
                 let all = state.all_configs(&project).map(|(id, _)| id);
                 let newer = all.filter(|id| state.layer_changed(id) > Some(since));
                 let newer = newer.filter(|id| id.environment == environment.id.name).map(|id| &id.key);
-                let (found, newer): (BTreeSet<_>, BTreeSet<_>) =
-                    (state.keys_changed_after(&environment.id, since).collect(), newer.collect());
+                let found: BTreeSet<_> = state.keys_changed_after(&environment.id, since).collect();
+                let newer: BTreeSet<_> = newer.collect();
                 prop_assert_eq!(found, newer);
                 for (n, below) in chain.iter().enumerate() {
                     prop_assert!(state.environment(below).is_some() && !chain[n + 1..].contains(below));
@@ -331,7 +334,8 @@ proptest! {
                     inherited += state.subtree(&environment.id).len() as u64 - 1;
                 }
                 for key in state.layer_keys(&chain, Bound::Unbounded) {
-                    let (project, name) = (project.clone(), environment.id.name.clone());
+                    let project = project.clone();
+                    let name = environment.id.name.clone();
                     let id = ConfigId { project, environment: name, key: key.clone() };
                     let found: Vec<_> = state.stack(&id).layers.iter().map(|layer| layer.id.clone()).collect();
                     prop_assert_eq!(found, naive(&state, &id));

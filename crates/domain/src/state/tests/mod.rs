@@ -91,7 +91,8 @@ fn create_project(name: &str) -> Command {
 }
 
 fn create_schema(id: &SchemaId) -> Command {
-    let (dialect, mode) = (Dialect::Draft202012, SchemaMode::Strict);
+    let dialect = Dialect::Draft202012;
+    let mode = SchemaMode::Strict;
     Command::CreateSchema(SchemaCreation {
         id: id.clone(),
         schema: content("{}"),
@@ -134,6 +135,7 @@ fn put(id: &ConfigId, binding: BindingChange, checked: Option<u64>, expected: Pr
 }
 
 fn delete(id: &ConfigId) -> Command {
-    let (expected, message) = (Precondition::Present, Message::default());
+    let expected = Precondition::Present;
+    let message = Message::default();
     Command::DeleteConfig(DeletionRequest { id: id.clone(), expected, message })
 }

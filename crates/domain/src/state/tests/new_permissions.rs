@@ -43,8 +43,8 @@ fn is_accepted(state: &mut State, id: &str, command: Command) -> bool {
 /// A cluster in format 2 with the first key `admin`, and the key `second`, which has the same permissions.
 fn of_format_2() -> State {
     let mut state = State::default();
-    let (cluster_id, admin_key) =
-        (ClusterId::parse("old").expect("an id"), new_key("admin", all(3)).in_format(2));
+    let cluster_id = ClusterId::parse("old").expect("an id");
+    let admin_key = new_key("admin", all(3)).in_format(2);
     accept(&mut state, Command::Bootstrap(ClusterBootstrap { cluster_id, admin_key, active_version: 2 }));
     assert!(is_accepted(&mut state, "admin", create("second", all(2))));
     state
@@ -62,8 +62,8 @@ fn owners(state: &State) -> Vec<String> {
 }
 
 fn admin_role(version: u32) -> UserRights {
-    let (role, permissions) =
-        (RoleName::parse("role").expect("a name"), BuiltInRole::Admin.permissions_in(version));
+    let role = RoleName::parse("role").expect("a name");
+    let permissions = BuiltInRole::Admin.permissions_in(version);
     let grant = Grant { role, permissions, project: None, environments: None, key_prefixes: None };
     UserRights { grants: vec![grant], ..UserRights::default() }
 }
@@ -94,7 +94,8 @@ fn only_the_first_administrator_key_gains_a_permission() {
 #[test]
 fn the_key_of_a_restore_gains_a_permission_at_the_activation() {
     let mut state = of_format_2();
-    let (cluster_id, admin_key) = (ClusterId::parse("new").expect("an id"), new_key("restored", all(3)));
+    let cluster_id = ClusterId::parse("new").expect("an id");
+    let admin_key = new_key("restored", all(3));
     state
         .restore(&Restore {
             cluster_id,
@@ -111,7 +112,8 @@ fn the_key_of_a_restore_gains_a_permission_at_the_activation() {
 
 #[test]
 fn older_principals_still_grant_whole_built_in_roles() {
-    let (older_key, user) = (Actor::ApiKey(key("second")), Actor::User(UserId::parse("u").expect("an id")));
+    let older_key = Actor::ApiKey(key("second"));
+    let user = Actor::User(UserId::parse("u").expect("an id"));
     let custom_role = admin_role(2);
     for state in [of_format_2(), activated()] {
         for who in [

@@ -42,7 +42,8 @@ fn assert_same(left: &State, right: &State) -> Result<(), TestCaseError> {
             };
             state.environments(&name).flat_map(|e| -> Vec<u32> { of(e) }).collect()
         };
-        let (bytes, usage) = (configs(left), left.usage(&name));
+        let bytes = configs(left);
+        let usage = left.usage(&name);
         prop_assert_eq!(usage.documents, bytes.len() as u64);
         prop_assert_eq!(usage.bytes, bytes.into_iter().map(u64::from).sum::<u64>());
     }
@@ -130,7 +131,8 @@ proptest! {
 
     #[test]
     fn versions_never_repeat(steps in steps()) {
-        let (mut configs, mut schemas) = (BTreeMap::new(), BTreeMap::new());
+        let mut configs = BTreeMap::new();
+        let mut schemas = BTreeMap::new();
         run(&steps, |before, applied, _| {
             let Some(committed) = &applied.committed else { return Ok(()) };
             for found in committed.config_revisions() {

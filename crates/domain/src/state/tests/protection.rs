@@ -14,8 +14,8 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 fn as_admin(user: u8, command: Command) -> Proposal<Command> {
-    let (role, permissions) =
-        (RoleName::parse("r").expect("a name"), BuiltInRole::PlatformAdmin.permissions());
+    let role = RoleName::parse("r").expect("a name");
+    let permissions = BuiltInRole::PlatformAdmin.permissions();
     let grants = vec![Grant { role, permissions, project: None, environments: None, key_prefixes: None }];
     let actor = Actor::User(UserId::parse(&format!("u{user}")).expect("an id"));
     Proposal {
@@ -26,7 +26,8 @@ fn as_admin(user: u8, command: Command) -> Proposal<Command> {
 
 /// The layers of every document of `prod`.
 fn protected(state: &State) -> BTreeMap<ConfigKey, Vec<(String, Version)>> {
-    let (prod, mut found) = (environment("p0", "prod"), BTreeMap::new());
+    let prod = environment("p0", "prod");
+    let mut found = BTreeMap::new();
     for key in state.layer_keys(&state.chain(&prod), Bound::Unbounded) {
         let layers = state.stack(&prod.config(key)).layers;
         found.insert(key.clone(), layers.iter().map(|layer| (layer.id.to_string(), layer.version)).collect());
@@ -48,7 +49,8 @@ proptest! {
         steps in layered_steps(),
         ways in prop::collection::vec((0..8_u8, 0..3_u8, 0..2_usize), 200),
     ) {
-        let (mut state, mut known) = (State::default(), Vec::<KnownRequest>::new());
+        let mut state = State::default();
+        let mut known = Vec::<KnownRequest>::new();
         for (number, step) in steps[..4].iter().enumerate() {
             state.apply(&step.proposal(&state, number));
         }
@@ -70,7 +72,8 @@ proptest! {
                     Command::Change(ChangeCommand::Apply { id, command })
                 }
                 _ => {
-                    let (message, window) = (Message::default(), ChangeWindow::default());
+                    let message = Message::default();
+                    let window = ChangeWindow::default();
                     Command::Change(ChangeCommand::Submit(Submission { has_cohort_rules: false, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
                 }
             };

@@ -79,7 +79,8 @@ fn revisions_and_versions_continue_above_all_that_clients_may_have_seen() {
     assert_eq!((state.revision(), audit.revision), (commit.revision, commit.revision));
     assert!(commit.revision > lost.revision() && audit.follows(backup.header().audit_head));
     assert_eq!(state.config(&kept("a")), backup.config(&kept("a")), "configs keep their versions");
-    let (old, new) = (write(&mut state, "a"), write(&mut state, "b"));
+    let old = write(&mut state, "a");
+    let new = write(&mut state, "b");
     assert!(old > seen && new > seen, "{old} and {new}, {seen} was seen");
     assert_eq!(write(&mut state, "a"), old.next(), "then versions are consecutive again");
     let checked = state.revision();
@@ -99,7 +100,8 @@ fn revisions_and_versions_continue_above_all_that_clients_may_have_seen() {
 #[test]
 fn a_recovery_skips_the_numbers_of_lost_changes() {
     let mut state = backup();
-    let (kept, mut lost) = (state.revision(), state.clone());
+    let kept = state.revision();
+    let mut lost = state.clone();
     let seen = (0..50).map(|_| write(&mut lost, "a")).max().expect("versions");
     let revision = accept(&mut state, Command::Recover);
     assert!(revision > lost.revision() && write(&mut state, "a") > seen);
@@ -114,7 +116,9 @@ fn every_bootstrap_restore_and_recovery_begins_an_incarnation() {
     let mut first = State::default();
     accept(&mut first, bootstrap());
     assert_eq!(incarnation(&backup()), incarnation(&first), "changes keep the incarnation");
-    let (mut recovered, mut restored, mut again) = (backup(), backup(), backup());
+    let mut recovered = backup();
+    let mut restored = backup();
+    let mut again = backup();
     accept(&mut recovered, Command::Recover);
     restored.restore(&restore(RESTORED_AT, &[])).expect("restored");
     let request_id = crate::RequestId::parse("another").expect("an id");
@@ -126,7 +130,9 @@ fn every_bootstrap_restore_and_recovery_begins_an_incarnation() {
 
 #[test]
 fn an_upgraded_cluster_gets_its_incarnation_with_the_activation() {
-    let (cluster_id, admin_key, mut state) = (cluster("old"), admin_key(1), State::default());
+    let cluster_id = cluster("old");
+    let admin_key = admin_key(1);
+    let mut state = State::default();
     accept(&mut state, Command::Bootstrap(ClusterBootstrap { cluster_id, admin_key, active_version: 2 }));
     let before = accept(&mut state, Command::Recover);
     assert_eq!(state.header().incarnation, None, "members of the previous release would not have it");
@@ -139,7 +145,8 @@ fn an_upgraded_cluster_gets_its_incarnation_with_the_activation() {
 fn a_recovery_activates_the_format_version_that_it_needs() {
     let needed = Command::Recover.properties().format_version;
     for (before, after) in [(FORMAT_VERSION_MIN, needed), (needed + 1, needed + 1)] {
-        let (cluster_id, admin_key) = (cluster("old"), admin_key(1));
+        let cluster_id = cluster("old");
+        let admin_key = admin_key(1);
         let mut state = State::default();
         accept(
             &mut state,

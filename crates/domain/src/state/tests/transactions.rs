@@ -9,7 +9,8 @@ fn id(key: &str) -> ConfigId {
 }
 
 fn put_operation(key: &str, expected: Precondition) -> Operation {
-    let (binding, kind) = (BindingChange::Keep, ChangeKind::Update);
+    let binding = BindingChange::Keep;
+    let kind = ChangeKind::Update;
     Operation::Put(ConfigWrite {
         id: id(key),
         content: content("1"),

@@ -144,7 +144,8 @@ fn the_history_names_the_source_of_a_restored_config() {
 
 #[test]
 fn a_digest_from_the_proposer_is_not_computed_again() {
-    let (mut state, given) = (with_project(), Digest([7; 32]));
+    let mut state = with_project();
+    let given = Digest([7; 32]);
     let mut command = quiet("a", Precondition::Absent);
     command.writes_mut()[0].digest = Some(given);
     accept(&mut state, command);

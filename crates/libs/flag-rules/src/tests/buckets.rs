@@ -71,7 +71,8 @@ fn raising_a_percentage_only_adds_users() {
         };
         (0..2000).filter(has_b).collect::<Vec<_>>()
     };
-    let (few, more) = (users_with_b(10), users_with_b(50));
+    let few = users_with_b(10);
+    let more = users_with_b(50);
     assert!((160..240).contains(&few.len()) && (930..1070).contains(&more.len()));
     assert!(few.iter().all(|user| more.contains(user)));
 }

@@ -24,7 +24,8 @@ pub fn documents(text: &str) -> Result<Vec<YamlNode>, ReadError> {
     }
     let mut builder =
         TreeBuilder { events: &events, anchors: BTreeMap::new(), alias: None, expanded_bytes: 0 };
-    let (mut at, mut documents) = (0, Vec::new());
+    let mut at = 0;
+    let mut documents = Vec::new();
     while let Some((event, _)) = events.get(at) {
         at += 1;
         if matches!(event, Event::DocumentStart { .. }) {
@@ -49,7 +50,8 @@ impl TreeBuilder<'_> {
         let first = *at;
         let (event, start) =
             self.events.get(first).ok_or_else(|| ReadError::malformed("YAML", "it is cut off"))?;
-        let (line, column) = (start.line(), start.col() + 1);
+        let line = start.line();
+        let column = start.col() + 1;
         let refused = |cause: &str| ReadError::new(cause).at(line, column);
         *at += 1;
         if depth > DEPTH_MAX {
@@ -131,7 +133,9 @@ fn standard_tag(tag: Option<&Tag>, known: &[&str]) -> Result<Option<String>, Rea
 /// Pairs keys and values, and replaces the merge key (<https://yaml.org/type/merge.html>) by the members that it
 /// includes. The mapping's own members take precedence, then those of earlier included mappings.
 fn members(children: Vec<YamlNode>) -> Result<Vec<(YamlNode, YamlNode)>, ReadError> {
-    let (mut children, mut written, mut lines) = (children.into_iter(), Vec::new(), BTreeMap::new());
+    let mut children = children.into_iter();
+    let mut written = Vec::new();
+    let mut lines = BTreeMap::new();
     while let (Some(key), Some(value)) = (children.next(), children.next()) {
         let cause = "a key must be a simple value; put quotes around text that begins with `{` or `[`";
         let name = key.text().ok_or_else(|| key.place(ReadError::new(cause)))?;

@@ -49,7 +49,8 @@ fn yaml_is_read_except_for_the_tags_of_applications() {
         Value::Number(number) => found.parse().ok() == number.as_f64(),
         _ => found.parse::<Value>().is_ok_and(|found| found == *expected),
     };
-    let (mut wrong, mut with_tags) = (Vec::new(), 0);
+    let mut wrong = Vec::new();
+    let mut with_tags = 0;
     for case in cases("yaml-test-suite.jsonl") {
         match read(&case, Syntax::Yaml) {
             Ok(found) if agree(&found, &case["json"], leaves) => {}

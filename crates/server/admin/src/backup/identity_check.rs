@@ -44,7 +44,8 @@ fn describe(found: &IdentityMismatch) -> String {
             Some(owner) => format!("{project} (of organisation {owner})"),
             None => project.to_string(),
         });
-        let (names, count) = (names.collect::<Vec<_>>().join(", "), found.missing_projects.len());
+        let names = names.collect::<Vec<_>>().join(", ");
+        let count = found.missing_projects.len();
         lines.push(format!(
             "It has roles or owners of {count} projects that the backup lacks: {names}. The new cluster \
              removes these roles and owners."

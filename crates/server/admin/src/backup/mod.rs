@@ -61,7 +61,8 @@ pub fn verify(from: &str, wanted: &WantedState, root_keys: &RootKeyArgs) -> anyh
     if !invalid.is_empty() {
         bail!(summary(&invalid));
     }
-    let (origin, state) = (backup.origin(), backup.state());
+    let origin = backup.origin();
+    let state = backup.state();
     terminal::print(format_args!(
         "{from}: valid backup of cluster {} at revision {}, made at {}; configs: {}",
         origin.cluster_id,
@@ -134,7 +135,8 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     let member =
         RestoredMember { id: settings.node_id, data_dir: settings.data_dir, members: settings.members };
     let revision = restore_member(&backup, &restore, &member)?;
-    let (origin, made_at) = (backup.origin(), format_time(backup.origin().at));
+    let origin = backup.origin();
+    let made_at = format_time(backup.origin().at);
     terminal::print(format_args!(
         "Restored cluster {} at revision {} as cluster {} at revision {revision}.",
         origin.cluster_id, origin.revision, restore.cluster_id
@@ -168,7 +170,8 @@ fn is_in_cluster(settings: &ServerSettings) -> anyhow::Result<bool> {
 
 /// Returns `true` as soon as a member reports a cluster, or `false` once all members have responded without one.
 pub async fn cluster_exists(tls: PeerTls, members: &[PeerInfo]) -> bool {
-    let (peers, mut silent) = (Peers::new(Arc::new(Tcp), tls), members.to_vec());
+    let peers = Peers::new(Arc::new(Tcp), tls);
+    let mut silent = members.to_vec();
     loop {
         let mut unanswered = Vec::new();
         for member in silent {

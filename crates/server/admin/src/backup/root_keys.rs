@@ -28,7 +28,8 @@ impl BackupRootKeys {
         let check = if self.are_required { check } else { check.allowing_missing_keys() };
         let seeds: Vec<&ProjectSeed> = state.seeds().collect();
         let Some(sources) = self.sources.filter(|_| !seeds.is_empty()) else { return Ok(check) };
-        let (folder, keyring) = (sources.folder.clone(), Arc::new(NodeKeyring::new(sources, None)));
+        let folder = sources.folder.clone();
+        let keyring = Arc::new(NodeKeyring::new(sources, None));
         keyring.follow(&seeds).await;
         let fault = |row: &ProjectSeed| keyring.state(row).fault().map(ToString::to_string);
         // A webhook gives its project a seed too. Restored webhooks are disabled, so their key can follow later.

@@ -57,7 +57,8 @@ pub(crate) async fn prepare(
         match apply(&files, &names, &mut replay, work).await {
             // A running cluster replaces its last increment with a longer one every few seconds.
             Err(error) if error.kind() == ErrorKind::NotFound && listings < LISTINGS_MAX => {
-                (names, listings) = (list(&files, &heads, wanted).await?, listings + 1);
+                names = list(&files, &heads, wanted).await?;
+                listings += 1;
             }
             applied => break applied?,
         }

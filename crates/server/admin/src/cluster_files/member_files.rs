@@ -16,7 +16,8 @@ pub(crate) struct OutsideFile {
 /// Copies the files that `settings` name from the folder of one member to that of another, unless they are there
 /// already. Returns the other files: those that are outside the folder or missing.
 pub(crate) fn copy(settings: &mut Settings, from: &Path, to: &Path) -> anyhow::Result<Vec<OutsideFile>> {
-    let (mut values, mut outside) = (Value::try_from(&*settings)?, Vec::new());
+    let mut values = Value::try_from(&*settings)?;
+    let mut outside = Vec::new();
     let folders = [std::path::absolute(from)?, from.canonicalize()?];
     let mut files = Vec::new();
     find_files(&mut values, "", &mut files);
@@ -27,7 +28,8 @@ pub(crate) fn copy(settings: &mut Settings, from: &Path, to: &Path) -> anyhow::R
             folders.iter().find_map(|folder| named.strip_prefix(folder).ok()).unwrap_or(named).to_owned();
         let is_inside =
             inner.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir));
-        let (source, target) = (from.join(&inner), to.join(&inner));
+        let source = from.join(&inner);
+        let target = to.join(&inner);
         if !is_inside || !(source.exists() || target.exists()) {
             outside.push(OutsideFile { key, path: path.clone() });
             continue;

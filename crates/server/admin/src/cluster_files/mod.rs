@@ -330,7 +330,8 @@ mod tests {
     #[test]
     fn created_settings_are_valid_and_folders_can_be_moved() {
         let outer = tempfile::tempdir().expect("a folder");
-        let (made, moved) = (outer.path().join("made"), outer.path().join("moved"));
+        let made = outer.path().join("made");
+        let moved = outer.path().join("moved");
         let secret = create(&made, &plan()).expect("files");
         fs::rename(&made, &moved).expect("moved");
         let mut ids = BTreeSet::new();

@@ -147,12 +147,14 @@ impl DevFolder {
 }
 
 fn create(dir: &Path, args: &DevArgs) -> anyhow::Result<()> {
-    let (nodes, first) = (args.nodes.unwrap_or(NODES_DEFAULT), args.port.unwrap_or(PORT_DEFAULT));
+    let nodes = args.nodes.unwrap_or(NODES_DEFAULT);
+    let first = args.port.unwrap_or(PORT_DEFAULT);
     let local = |port: u16| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
     let scheme = if args.tls { "https" } else { "http" };
     let members: Vec<MemberPlan> = (0..nodes)
         .map(|at| {
-            let (http, peer) = (local(first + at), local(first + at + PEER_PORT_OFFSET));
+            let http = local(first + at);
+            let peer = local(first + at + PEER_PORT_OFFSET);
             MemberPlan {
                 name: format!("node{}", at + 1),
                 peer_addr: peer.to_string(),
@@ -271,8 +273,8 @@ mod tests {
         let outer = tempfile::tempdir().expect("a folder");
         let dir = outer.path().join("dev");
         let first = DevFolder::open(&args(&dir, Some(2), Some(23_480))).expect("a new folder");
-        let (key, ids) =
-            (first.admin_key.clone(), first.nodes.iter().map(|node| node.id).collect::<Vec<_>>());
+        let key = first.admin_key.clone();
+        let ids = first.nodes.iter().map(|node| node.id).collect::<Vec<_>>();
         assert!(DevFolder::open(&args(&dir, None, None)).is_err(), "the folder is in use");
         drop(first);
         let again = DevFolder::open(&args(&dir, None, None)).expect("the same folder");

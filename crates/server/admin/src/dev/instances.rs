@@ -54,9 +54,9 @@ impl DemoInstances {
             }
         }
         let path = format!("/projects/{PROJECT}/environments/{ENVIRONMENT}/instances");
-        let (list, listed) = (ApiCall::new("GET", path, Value::Null), |list: Value| {
-            list["items"].as_array().is_some_and(|items| items.len() >= COUNT as usize)
-        });
+        let list = ApiCall::new("GET", path, Value::Null);
+        let listed =
+            |list: Value| list["items"].as_array().is_some_and(|items| items.len() >= COUNT as usize);
         let wait = async {
             for url in urls() {
                 while !listed(admin.call(url, Some(admin.key()), &list).await?) {

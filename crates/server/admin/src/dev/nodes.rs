@@ -51,7 +51,9 @@ pub(super) struct NodeProcesses {
 impl NodeProcesses {
     /// Starts one process per node.
     pub(super) fn start(folder: &DevFolder) -> anyhow::Result<Self> {
-        let (mut pids, mut tasks, stop) = (Pids::default(), JoinSet::new(), CancellationToken::new());
+        let mut pids = Pids::default();
+        let mut tasks = JoinSet::new();
+        let stop = CancellationToken::new();
         let threads = threads_each(folder.nodes.len());
         for node in &folder.nodes {
             let child =

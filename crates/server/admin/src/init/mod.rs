@@ -32,7 +32,8 @@ struct HttpListening {
 
 /// Creates the files and prints the administrator key once.
 pub fn run(args: &InitArgs) -> anyhow::Result<()> {
-    let (options, has_tls) = (&args.options, args.options.has_tls());
+    let options = &args.options;
+    let has_tls = args.options.has_tls();
     let default_port = if has_tls { HTTPS_PORT } else { HTTP_PORT };
     let listening = HttpListening { ip: args.http_listen, has_tls, default_port };
     let members =
@@ -101,7 +102,8 @@ pub fn add_member(args: &AddMemberArgs) -> anyhow::Result<()> {
     let planned = planned(&args.member, HttpListening { ip: args.http_listen, has_tls, default_port })?;
     let (id, warnings) = cluster_files::add(&args.cluster, &planned, &args.certificate)?;
     warn(warnings);
-    let (dir, name) = (args.cluster.display(), &planned.name);
+    let dir = args.cluster.display();
+    let name = &planned.name;
     terminal::print(format_args!(
         "Copy {dir}/{name} to the machine of {name} and run there: guardian server --config {name}/guardian.toml"
     ));

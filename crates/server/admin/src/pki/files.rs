@@ -218,7 +218,9 @@ mod tests {
         for name in ["ca/ca.key", "ca/ca.pem"] {
             let outer = tempfile::tempdir().expect("a folder");
             let dir = outer.path().join("c");
-            let (mut files, file, aside) = (cluster(&dir), dir.join(name), dir.join("aside"));
+            let mut files = cluster(&dir);
+            let file = dir.join(name);
+            let aside = dir.join("aside");
             fs::rename(&file, &aside).expect("moved");
             files.rotate().expect_err("the file is missing");
             fs::rename(&aside, &file).expect("moved");

@@ -85,7 +85,8 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("token");
         fs::write(&file, "\u{feff}secret\r\n").expect("the file is writable");
-        let (token, forbidden) = (ListenerAccess::Token(file), Some(StatusCode::FORBIDDEN));
+        let token = ListenerAccess::Token(file);
+        let forbidden = Some(StatusCode::FORBIDDEN);
         check(&ListenerAccess::Socket, &[], None);
         check(&ListenerAccess::Socket, &[("origin", "http://a")], forbidden);
         check(&ListenerAccess::Machine, &[("host", "localhost:8181")], None);

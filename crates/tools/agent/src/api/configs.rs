@@ -66,8 +66,10 @@ async fn get(
         return Err(Refusal::not_served(format!("{key} is not among the configs of the agent")));
     }
     let known = headers.get(IF_NONE_MATCH).and_then(|tags| tags.to_str().ok()).unwrap_or_default();
-    let (mut replica, until) = (followed.replica.clone(), Instant::now() + query.wait);
-    let (mut entries, wanted) = (source.board.subscribe(), Pattern::Key(key.to_owned()));
+    let mut replica = followed.replica.clone();
+    let until = Instant::now() + query.wait;
+    let mut entries = source.board.subscribe();
+    let wanted = Pattern::Key(key.to_owned());
     loop {
         entries.mark_unchanged();
         let newest = replica.borrow_and_update().clone();
@@ -118,7 +120,8 @@ fn list(
         let detail = format!("the agent does not have all configs with the prefix {:?}", query.prefix);
         return Err(Refusal::not_served(detail));
     }
-    let (newest, wanted) = (followed.replica.borrow().clone(), Pattern::Prefix(query.prefix.clone()));
+    let newest = followed.replica.borrow().clone();
+    let wanted = Pattern::Prefix(query.prefix.clone());
     let served = ServedConfigs::of(source, followed, &newest, &wanted)?;
     let start = query.page_token.as_deref().map_or(Bound::Included(query.prefix.as_str()), Bound::Excluded);
     let found = served.page(&query.prefix, start, query.page_size + 1);

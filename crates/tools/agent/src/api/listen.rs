@@ -143,11 +143,13 @@ fn private(path: &Path) -> Result<&Path> {
 
 /// Accepts connections. Never returns.
 pub async fn serve(mut listener: Listener, source: Arc<Source>) {
-    let (access, connections) = (Arc::new(listener.access), Arc::new(Semaphore::new(CONNECTIONS_MAX)));
+    let access = Arc::new(listener.access);
+    let connections = Arc::new(Semaphore::new(CONNECTIONS_MAX));
     loop {
         // The semaphore is never closed.
         let Ok(permit) = connections.clone().acquire_owned().await else { return };
-        let (source, access) = (source.clone(), access.clone());
+        let source = source.clone();
+        let access = access.clone();
         let accepted = match &mut listener.socket {
             ListenSocket::Unix(socket, path, attributes) => {
                 accept(socket, path, *attributes).await.map(|stream| {

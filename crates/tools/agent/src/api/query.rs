@@ -29,7 +29,8 @@ pub struct ReadParameters {
 impl ReadParameters {
     /// Parses the parameters. Refuses parameters that only nodes support.
     pub fn parse(text: &str) -> Result<Self, Refusal> {
-        let (prefix, page_size) = (String::new(), PAGE_SIZE_DEFAULT);
+        let prefix = String::new();
+        let page_size = PAGE_SIZE_DEFAULT;
         let mut query = Self {
             prefix,
             page_token: None,

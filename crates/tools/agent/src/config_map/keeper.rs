@@ -62,7 +62,8 @@ impl ConfigMapKeeper {
         }
         let mut writer = ConfigMapWriter::new(self.target.clone(), &self.project);
         let mut update = ConfigMapUpdate::default();
-        let (mut due, mut next_update) = (Instant::now(), Instant::now());
+        let mut due = Instant::now();
+        let mut next_update = Instant::now();
         loop {
             let replica = self.replica.borrow_and_update().clone();
             let state = replica.stable().map(Arc::as_ref);
@@ -73,7 +74,8 @@ impl ConfigMapKeeper {
                     continue;
                 }
                 update = ConfigMapUpdate { configs: configs.map(Arc::new), ..ConfigMapUpdate::default() };
-                (due, next_update) = (Instant::now(), Instant::now() + UPDATE_PAUSE);
+                due = Instant::now();
+                next_update = Instant::now() + UPDATE_PAUSE;
             }
             if Instant::now() >= due {
                 self.compare(&mut writer, &mut update, state).await;
@@ -128,7 +130,8 @@ impl ConfigMapKeeper {
     /// Renders configs, and runs the check on a folder with a file for each key.
     async fn prepare(&self, configs: Arc<ConfigsByKey>) -> Result<ConfigMapContent, String> {
         let folder = self.folder.path().join(format!("check.{}", self.index));
-        let (target, own_folder) = (self.target.clone(), folder.clone());
+        let target = self.target.clone();
+        let own_folder = folder.clone();
         let render = move || {
             let content = ConfigMapContent::render(&configs, &target.prefix, target.layout)?;
             if target.check.is_some() {

@@ -120,7 +120,8 @@ impl ConfigMapWriter {
                 }
                 pass.is_repair = self.accepted.as_ref().is_some_and(|own| own.digest == content.digest);
             }
-            (self.accepted, pass.is_written) = (Some(content), true);
+            self.accepted = Some(content);
+            pass.is_written = true;
             return Ok(());
         }
     }

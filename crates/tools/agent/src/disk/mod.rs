@@ -209,7 +209,8 @@ mod tests {
     #[test]
     fn foreign_files_are_not_replaced_by_a_folder() {
         let home = tempfile::tempdir().expect("a folder");
-        let (path, content) = (home.path().join("conf"), files(&["a"]));
+        let path = home.path().join("conf");
+        let content = files(&["a"]);
         fs::create_dir(&path).expect("a folder can be created");
         fs::write(path.join("own"), "mine").expect("the file is writable");
         let refused = content.stage(&path, attributes("0640")).expect_err("the folder is in use");

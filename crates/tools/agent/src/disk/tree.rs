@@ -53,7 +53,8 @@ impl NewTree {
 
     /// Adds a file. It is written only if the old folder does not have it, or if the file system has no hard links.
     fn add(&self, name: &Path, content: Option<&[u8]>, attributes: Attributes) -> io::Result<()> {
-        let (old, new) = (self.old.as_ref().unwrap_or(&self.link).join(name), self.folder.join(name));
+        let old = self.old.as_ref().unwrap_or(&self.link).join(name);
+        let new = self.folder.join(name);
         let is_same = content.is_none_or(|content| is_file_written(&old, content, attributes));
         if is_same && fs::hard_link(&old, &new).is_ok() {
             return Ok(());

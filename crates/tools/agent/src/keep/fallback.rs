@@ -109,7 +109,8 @@ impl Keeper {
             stored.values_mut().map(Arc::make_mut).for_each(withhold);
         }
         let is_partial = stored.values().any(|configs| first_withheld(configs).is_some());
-        let (folder, name) = (self.folder.clone(), self.fallback_file());
+        let folder = self.folder.clone();
+        let name = self.fallback_file();
         let written =
             spawn_blocking(move || folder.write_configs(&name, &stored, Duration::ZERO, is_partial)).await;
         written.unwrap_or_else(|error| Err(error.into())).map_err(|error| {
@@ -121,7 +122,8 @@ impl Keeper {
     /// Writes the fallback. A target that had no content is removed.
     async fn fall_back(&mut self) -> Result<(), BlockingTarget> {
         for kept in self.targets.iter_mut().filter(|kept| kept.fallback.is_some()) {
-            (kept.applied, kept.verified) = (kept.fallback.clone(), false);
+            kept.applied.clone_from(&kept.fallback);
+            kept.verified = false;
         }
         self.write_accepted().await.map_err(|WriteFailure { at, reason }| {
             let reason = format!("the stable content cannot be restored: {reason}");

@@ -84,7 +84,8 @@ impl Keeper {
             let outcomes = self.update(&replica).await;
             let rejected = outcomes.iter().any(|outcome| outcome.state == TargetState::Rejected);
             let outcomes = self.targets.iter().zip(outcomes).map(|(kept, outcome)| {
-                let (written, fallback) = (self.written.clone(), kept.fallback.clone());
+                let written = self.written.clone();
+                let fallback = kept.fallback.clone();
                 (kept.index, (outcome, CandidateUse { handled: replica.running(), written, fallback }))
             });
             self.board.set(outcomes);
@@ -162,7 +163,8 @@ impl Keeper {
             self.targets.iter().zip(wanted).enumerate().map(|(at, (kept, configs))| match &blocking {
                 Some(own) if own.at == at => outcome(own.state, Some(own.reason.clone())),
                 Some(other) if !kept.has(&configs) => {
-                    let (path, state) = (self.targets[other.at].target.path.display(), other.state.name());
+                    let path = self.targets[other.at].target.path.display();
+                    let state = other.state.name();
                     outcome(TargetState::Pending, Some(format!("it is held back, because {path} is {state}")))
                 }
                 _ => {
@@ -232,7 +234,8 @@ impl Keeper {
             if changed.contains(&at) && kept.is_made_from(configs) {
                 note(&format!("{}: written again", kept.target.path.display()));
             }
-            (kept.applied, kept.verified) = (Some(configs.clone()), true);
+            kept.applied = Some(configs.clone());
+            kept.verified = true;
         }
         Ok(())
     }
@@ -306,7 +309,8 @@ impl KeptTarget {
     }
 
     async fn is_on_disk(&self, configs: &Arc<ConfigsByKey>) -> bool {
-        let (target, configs) = (self.target.clone(), configs.clone());
+        let target = self.target.clone();
+        let configs = configs.clone();
         let compare = move || {
             target.content(&configs, None).is_ok_and(|content| content.is_at(&target.path, target.attributes))
         };

@@ -17,7 +17,8 @@ pub fn with_filters(source: &str, syntax: &SyntaxConfig) -> Result<String, Error
         collect(&Value::from(Serde(parse(source, "template", syntax.clone())?)), source, &mut ends);
     }
     ends.sort_unstable();
-    let (mut text, mut from) = (String::new(), 0);
+    let mut text = String::new();
+    let mut from = 0;
     for end in ends {
         text.extend([&source[from..end], "|string "]);
         from = end;
@@ -29,7 +30,8 @@ pub fn with_filters(source: &str, syntax: &SyntaxConfig) -> Result<String, Error
 fn collect(node: &Value, source: &str, ends: &mut Vec<usize>) {
     if field(node, 0, "op").as_str() == Some("Concat") {
         let end = |node: &Value| field(node, 1, "end_offset").as_usize();
-        let (left, right) = (field(node, 0, "left"), field(node, 0, "right"));
+        let left = field(node, 0, "left");
+        let right = field(node, 0, "right");
         let operator = end(&left).and_then(|end| Some(end + source.get(end..)?.find('~')?));
         for (operand, end) in [(left, operator), (right, end(node))] {
             if !field(&operand, 0, "op").as_str().is_some_and(|op| UNFILTERED.contains(&op)) {

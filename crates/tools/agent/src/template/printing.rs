@@ -9,7 +9,8 @@ use uuid::Uuid;
 
 /// Replaces the formatter and the filters that convert values to text.
 pub fn install(environment: &mut Environment<'static>, numbers: NumberTexts) {
-    let (numbers, original) = (Arc::new(numbers), Arc::new(environment.clone()));
+    let numbers = Arc::new(numbers);
+    let original = Arc::new(environment.clone());
     // The engine does not export all its filters as functions.
     let builtin = |name: &'static str| {
         let original = original.clone();
@@ -54,7 +55,8 @@ pub fn install(environment: &mut Environment<'static>, numbers: NumberTexts) {
             },
         );
     }
-    let (texts, filter) = (numbers.clone(), builtin("tojson"));
+    let texts = numbers.clone();
+    let filter = builtin("tojson");
     environment.add_filter(
         "tojson",
         move |state: &mut State<'_, '_>, value: &Value, rest: Rest<ValueOrKwargs>| {

@@ -229,7 +229,8 @@ impl<'a> SchemaIndex<'a> {
     }
 
     fn failure(&self, place: &SchemaPlace, cause: &str) -> Failure {
-        let (item, path) = (&self.schemas[place.schema].item, place.path.join("/"));
+        let item = &self.schemas[place.schema].item;
+        let path = place.path.join("/");
         let path = path.escape_debug();
         Failure::new(
             exit::FAILED,

@@ -37,7 +37,8 @@ struct BundleWriter<'a> {
 
 impl BundleWriter<'_> {
     fn document(mut self) -> Result<String> {
-        let (top, keyword) = (SchemaPlace::default(), self.index.definitions_keyword());
+        let top = SchemaPlace::default();
+        let keyword = self.index.definitions_keyword();
         let root = self.index.node(&top)?;
         if let JsonNode::Scalar(boolean) = root {
             return Ok((*boolean).to_owned());
@@ -109,7 +110,8 @@ impl BundleWriter<'_> {
             return format!("#/{keyword}/{name}");
         }
         let stem = self.index.name_of(&place).replace(|c: char| !c.is_ascii_alphanumeric(), "_");
-        let (mut name, mut number) = (stem.clone(), 1);
+        let mut name = stem.clone();
+        let mut number = 1;
         while name.is_empty() || self.definitions.iter().any(|(known, _)| *known == name) {
             number += 1;
             name = format!("{stem}_{number}");

@@ -62,7 +62,8 @@ pub async fn since(
     state: &EarlierState,
     limit: usize,
 ) -> Result<Vec<HistoryItem>> {
-    let (mut history, mut found) = (effective_history(environment, key).take(SEARCHED_MAX), Vec::new());
+    let mut history = effective_history(environment, key).take(SEARCHED_MAX);
+    let mut found = Vec::new();
     while found.len() < limit {
         match history.next().await {
             Some(Ok(change)) if !state.includes(&change) => {
@@ -107,7 +108,9 @@ pub async fn explain(
         changes = later;
     }
     let (Some(newest), Some(oldest)) = (changes.first(), changes.last()) else { return };
-    let (name, base, when) = (environment.name(), origin(newest), circumstances(newest));
+    let name = environment.name();
+    let base = origin(newest);
+    let when = circumstances(newest);
     let range = format!("{}..{}", oldest.revision.saturating_sub(1), newest.revision);
     let mut lines = vec![
         if newest.kind == NEW_BASE {
@@ -179,7 +182,8 @@ async fn undo(invocation: &Invocation, key: &str, changes: &[&HistoryItem]) -> R
         }
         Err(failure) => return Err(failure),
     };
-    let (before, current) = (before.map(|version| version.to_string()), now.version.to_string());
+    let before = before.map(|version| version.to_string());
+    let current = now.version.to_string();
     let words = match &before {
         None => vec!["delete", key, "--if-version", &current],
         Some(version) if now.kind == "delete" => vec!["undelete", key, "--version", version],

@@ -114,7 +114,8 @@ async fn has_base(list: Call) -> Result<bool> {
 }
 
 async fn inherited(list: Call, environment: &str) -> Result<InheritedLayers> {
-    let (mut configs, mut found) = (list.pages::<ConfigItem>(), InheritedLayers::new());
+    let mut configs = list.pages::<ConfigItem>();
+    let mut found = InheritedLayers::new();
     while let Some(config) = configs.next().await.transpose()? {
         let mut layers = config.meta.layers.unwrap_or_default();
         layers.retain(|layer| layer.environment != environment);

@@ -44,7 +44,8 @@ pub struct UndeleteArgs {
 
 /// Deletes a config.
 pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
-    let (environment, key) = (invocation.environment()?, args.key);
+    let environment = invocation.environment()?;
+    let key = args.key;
     if args.hide {
         let body = ConfigPut {
             content: Document::from_value(&()).map_err(|error| Failure::usage(error.to_string()))?,
@@ -77,7 +78,8 @@ pub async fn delete(invocation: &Invocation, args: DeleteArgs) -> Result {
 
 /// Restores a deleted config.
 pub async fn undelete(invocation: &Invocation, args: UndeleteArgs) -> Result {
-    let (environment, key) = (invocation.environment()?, args.key);
+    let environment = invocation.environment()?;
+    let key = args.key;
     let to_version = match args.version {
         Some(version) => version,
         None => last_version(&environment, &key).await?,

@@ -67,7 +67,8 @@ pub async fn run(invocation: &Invocation, args: DiffArgs) -> Result {
     if let (Some(from), Some(to)) = (&args.from, &args.to) {
         return environments(invocation, &args, from, to).await;
     }
-    let (environment, key) = (invocation.environment()?, args.key.as_deref().unwrap_or_default());
+    let environment = invocation.environment()?;
+    let key = args.key.as_deref().unwrap_or_default();
     let differs = if args.effective {
         effective(invocation, &environment, key, args.versions).await
     } else {
@@ -125,12 +126,14 @@ async fn effective(
 ) -> Result<bool> {
     let last = effective_history(environment, key).next().await.transpose()?.map_or(1, |last| last.revision);
     let Range { from, to } = range.unwrap_or(Range { from: last.saturating_sub(1), to: Some(last) });
-    let (before, after) = (EarlierState::Revision(from), to.map(EarlierState::Revision));
+    let before = EarlierState::Revision(from);
+    let after = to.map(EarlierState::Revision);
     let old = document(environment, key, Some(&before)).await?;
     let lines = unified(old.as_ref(), document(environment, key, after.as_ref()).await?.as_ref());
     let after = after.map_or_else(|| "now".to_owned(), |after| after.to_string());
     let text = if lines.is_empty() { lines } else { format!("--- {before}\n+++ {after}\n{lines}") };
-    let (out, diff) = (&invocation.out, EffectiveDiff { from_revision: from, to_revision: to, text });
+    let out = &invocation.out;
+    let diff = EffectiveDiff { from_revision: from, to_revision: to, text };
     match out.format() {
         None | Some(Format::Table) if diff.text.is_empty() => {
             out.text(&format!("The documents of {before} and {after} are equal."))?;

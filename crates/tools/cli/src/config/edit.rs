@@ -175,7 +175,8 @@ impl Draft {
             let changed = "the config was changed meanwhile, and YAML cannot represent its new document";
             return Err(Failure::new(exit::CONFLICT, changed).advise("edit it again; it opens as JSON"));
         }
-        let (old, new) = (show(&base.content, self.syntax)?, show(&newest.content, self.syntax)?);
+        let old = show(&base.content, self.syntax)?;
+        let new = show(&newest.content, self.syntax)?;
         let merged = merge(&old, &self.text, &new);
         self.remarks = vec![format!("The config was changed by {} meanwhile.", newest.meta.updated_by)];
         self.remarks.push(if merged.has_conflicts {
@@ -183,7 +184,8 @@ impl Draft {
         } else {
             "Your changes were merged with it. Save to write the result.".to_owned()
         });
-        (self.text, self.is_merged) = (merged.text, !merged.has_conflicts);
+        self.text = merged.text;
+        self.is_merged = !merged.has_conflicts;
         Ok(())
     }
 

@@ -43,11 +43,13 @@ pub struct EnvironmentRollbackRun<'a> {
 
 impl EnvironmentRollbackRun<'_> {
     pub async fn run(&self, yes: bool) -> Result {
-        let (out, name) = (&self.invocation.out, self.environment.name());
+        let out = &self.invocation.out;
+        let name = self.environment.name();
         let to_revision = self.state.revision(self.environment).await?;
         let plan = self.plan(to_revision).await?;
         let results = &plan.answer.body.results;
-        let (is_last_step, mut remarked) = (self.change.dry_run || results.is_empty(), None);
+        let is_last_step = self.change.dry_run || results.is_empty();
+        let mut remarked = None;
         if is_last_step || !yes {
             plan.print(self.invocation)?;
             remarked = self.remark(&plan.answer.dry_run.effects).await.inspect(|text| note(text));
@@ -61,8 +63,8 @@ impl EnvironmentRollbackRun<'_> {
             }
             return Ok(());
         }
-        let (own, effects) =
-            (format!("{}/{name}/", self.environment.project()), &plan.answer.dry_run.effects);
+        let own = format!("{}/{name}/", self.environment.project());
+        let effects = &plan.answer.dry_run.effects;
         let deleted =
             effects.iter().filter(|one| one.action == "delete" && one.name.starts_with(&own)).count();
         if deleted > 0 {

@@ -43,7 +43,8 @@ pub struct GetArgs {
 pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
     let GetArgs { key, version, at, own, pointer, string, reveal } = args;
     let environment = invocation.environment()?;
-    let (out, at) = (&invocation.out, at.as_ref().map(GivenTime::announce));
+    let out = &invocation.out;
+    let at = at.as_ref().map(GivenTime::announce);
     let whole = pointer.is_none()
         && !string
         && matches!(out.format(), Some(Format::Json | Format::Yaml | Format::Name));

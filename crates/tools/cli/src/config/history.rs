@@ -46,7 +46,8 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
         && let Ok(inherited) = all_changes().await
     {
         note(&format!("{} has no versions of {key}. These changes come from its base.", environment.name()));
-        (versions, effective) = (Ok(inherited), true);
+        versions = Ok(inherited);
+        effective = true;
     }
     let mut versions = suggest(&environment, &key, versions).await?;
     name_approvers(invocation, versions.iter_mut().filter_map(|one| one.review.as_mut())).await;
@@ -106,9 +107,11 @@ async fn one_version(
         mention(invocation, environment, key, version).await;
     }
     let answer = found?;
-    let (found, mut member) = (answer.json::<HistoryVersion>()?, answer.json::<ReviewMember>()?);
+    let found = answer.json::<HistoryVersion>()?;
+    let mut member = answer.json::<ReviewMember>()?;
     name_approvers(invocation, member.review.iter_mut()).await;
-    let (item, document) = (&found.item, found.content.as_ref().map_or("null", |content| content.as_str()));
+    let item = &found.item;
+    let document = found.content.as_ref().map_or("null", |content| content.as_str());
     invocation.out.value(
         &ReviewedVersion { version: &found, member: &member },
         &item.version.to_string(),

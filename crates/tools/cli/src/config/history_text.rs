@@ -49,7 +49,8 @@ pub fn review(review: Option<&ReviewBody>) -> String {
 
 /// For text output, replaces the ids of approvers with their names, as far as the caller may see them.
 pub async fn name_approvers(invocation: &Invocation, reviews: impl Iterator<Item = &mut ReviewBody>) {
-    let (mut names, mut read) = (BTreeMap::new(), BTreeSet::new());
+    let mut names = BTreeMap::new();
+    let mut read = BTreeSet::new();
     for review in reviews.filter(|_| invocation.out.is_text()) {
         if let Some(id) = review.change_request
             && review.approved_by.iter().any(|user| !names.contains_key(user))

@@ -104,7 +104,8 @@ async fn print_diffs(
     changes: Vec<Authored<ActivityItem>>,
     all_envs: bool,
 ) -> Result {
-    let (project, mut diffs) = (invocation.project()?, Vec::new());
+    let project = invocation.project()?;
+    let mut diffs = Vec::new();
     for change in changes {
         let name = if all_envs { origin(&change.item.change) } else { invocation.target.environment_name() };
         let diff = match diff(&project.environment(name), &change.item).await {

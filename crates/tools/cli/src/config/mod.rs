@@ -67,7 +67,8 @@ use guardian_toolkit::suggest::similar;
 
 /// The message after a config was written.
 pub fn written(config: &ConfigBody) -> Confirmation {
-    let (key, version) = (&config.meta.key, config.meta.version);
+    let key = &config.meta.key;
+    let version = config.meta.version;
     let text = match config.unchanged {
         Some(true) => format!("{key} is unchanged, at version {version}."),
         _ => format!("{key} has version {version}."),

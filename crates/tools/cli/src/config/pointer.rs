@@ -89,11 +89,15 @@ impl PartPointer {
         old: &JsonNode<'a>,
         new: &JsonNode<'a>,
     ) -> Result<(JsonNode<'a>, Option<String>), String> {
-        let (mut old, mut new, mut depth) = (Some(old), new, 0);
+        let mut old = Some(old);
+        let mut new = new;
+        let mut depth = 0;
         while let Some(name) = self.names.get(depth)
             && let Some(inner) = child(new, name)
         {
-            (old, new, depth) = (old.and_then(|old| child(old, name)), inner, depth + 1);
+            old = old.and_then(|old| child(old, name));
+            new = inner;
+            depth += 1;
         }
         if depth == 0 {
             return Err("the inherited document is a list, which a layer cannot change in part".to_owned());

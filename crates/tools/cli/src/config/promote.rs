@@ -69,7 +69,8 @@ pub async fn run(invocation: &Invocation, args: PromoteArgs) -> Result {
 
 /// Shows the plan, asks for confirmation, and makes exactly the planned changes.
 async fn promote(invocation: &Invocation, args: PromoteArgs) -> Result {
-    let (from, to) = (args.from, args.to);
+    let from = args.from;
+    let to = args.to;
     let mut body = PromotionBody {
         from: from.clone(),
         to: to.clone(),
@@ -97,7 +98,8 @@ async fn promote(invocation: &Invocation, args: PromoteArgs) -> Result {
             place(pointer)
         ));
     }
-    let (count, yes) = (plan.answer.body.results.len(), args.yes || review.only_proposes());
+    let count = plan.answer.body.results.len();
+    let yes = args.yes || review.only_proposes();
     if args.change.dry_run || count == 0 {
         return plan.print(invocation);
     }

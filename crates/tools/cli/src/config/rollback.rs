@@ -60,7 +60,8 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
     }
     let Some(key) = &args.key else {
         let state = args.to.as_ref().ok_or_else(|| Failure::usage("--all needs --to"))?;
-        let (options, change) = (&args.options, &args.change);
+        let options = &args.options;
+        let change = &args.change;
         let rollback =
             EnvironmentRollbackRun { invocation, environment: &environment, state, options, change };
         return rollback.run(args.yes || change.review.only_proposes()).await;

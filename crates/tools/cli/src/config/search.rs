@@ -39,7 +39,8 @@ pub async fn run(invocation: &Invocation, args: SearchArgs) -> Result {
     }
     let call = invocation.environment()?.call(Method::GET, &["configs"]).query("page_size", PAGE_SIZE_MAX);
     let mut configs = call.query("include", "content").query_if("prefix", args.prefix).pages::<ConfigItem>();
-    let (wanted, mut hits) = (args.text.to_lowercase(), Vec::new());
+    let wanted = args.text.to_lowercase();
+    let mut hits = Vec::new();
     while let Some(config) = configs.next().await {
         hits.extend(find(&config?, &wanted));
     }
@@ -72,7 +73,8 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
             hits.push(ProjectHit { key: key.clone(), environments, pointer: None, preview: None });
         }
         for one in matches {
-            let (pointer, preview) = (Some(one.pointer), Some(masked(&one.preview)));
+            let pointer = Some(one.pointer);
+            let preview = Some(masked(&one.preview));
             hits.push(ProjectHit { key: key.clone(), environments: one.environments, pointer, preview });
         }
     }
@@ -85,7 +87,8 @@ async fn everywhere(invocation: &Invocation, args: SearchArgs) -> Result {
 
 /// Finds the matches in a config. A matching key counts as one match.
 fn find(config: &ConfigItem, wanted: &str) -> Vec<Hit> {
-    let (key, Some(document)) = (&config.meta.key, &config.content) else { return Vec::new() };
+    let key = &config.meta.key;
+    let Some(document) = &config.content else { return Vec::new() };
     let hit =
         |pointer, value: &str| Hit { key: key.clone(), pointer, value: Document::from_checked(value.into()) };
     if key.to_lowercase().contains(wanted) {

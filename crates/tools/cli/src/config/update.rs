@@ -110,7 +110,8 @@ impl<'a> ConfigUpdate<'a> {
 
     /// The call that writes the own layer in its present mode.
     pub fn rewrite(&self, layer: &Document) -> Result<Call> {
-        let (layer, ConfigMeta { version, revision, .. }) = (tree(layer.as_str())?, &self.config.meta);
+        let layer = tree(layer.as_str())?;
+        let ConfigMeta { version, revision, .. } = &self.config.meta;
         if !self.is_merged() {
             return self.replace(&layer);
         }

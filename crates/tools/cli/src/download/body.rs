@@ -43,7 +43,8 @@ impl DownloadBody {
 
 /// Writes a body to a path. A file is replaced only by a whole body.
 pub async fn save(out: &Output, mut body: DownloadBody, progress: Progress, path: &Path) -> Result {
-    let (mut destination, mut bytes) = (Destination::open(path)?, 0);
+    let mut destination = Destination::open(path)?;
+    let mut bytes = 0;
     let consequence = if destination.is_stream() {
         "do not use what was written".to_owned()
     } else {

@@ -29,7 +29,8 @@ impl Destination {
                 Failure::usage(format!("{} names a folder", path.display())).advise("add a file name")
             );
         }
-        let (out, error) = (duplicate(io::stdout().as_fd()), duplicate(io::stderr().as_fd()));
+        let out = duplicate(io::stdout().as_fd());
+        let error = duplicate(io::stderr().as_fd());
         let is_standard_output = path == Path::new(STANDARD_OUTPUT)
             || fs::metadata(path).is_ok_and(|found| is_same(&found, out.as_ref().ok()));
         // Standard output is not opened again by its name: a socket cannot be, and a file would lose its position.

@@ -115,7 +115,8 @@ impl FlagChange<'_> {
                 "flags need format version 3: upgrade all members, then run `guardian cluster activate`",
             ),
             Some(Code::LayerModeRequired) => {
-                let (key, environment) = (&self.args.key, self.environment.name());
+                let key = &self.args.key;
+                let environment = self.environment.name();
                 let show = self.invocation.suggestion(&["delete", key], environment);
                 Failure::new(exit::CONFLICT, format!("{key} is hidden in {environment}"))
                     .advise(format!("to inherit it again: {show}"))
@@ -167,7 +168,8 @@ impl FlagChange<'_> {
         }
         let loses_rule = loses_rule(present, definition.clone());
         let writes_kill = KillSwitch::of(&given).is_some();
-        let (after, given) = (definition.text(), given.text());
+        let after = definition.text();
+        let given = given.text();
         self.warn(&after);
         let wanted = tree(&after)?;
         if !update.is_merged() {
@@ -223,7 +225,8 @@ impl FlagChange<'_> {
         } else {
             layer.set(STATE, quoted(ENABLED));
         }
-        let (base, layer) = (base.text(), layer.text());
+        let base = base.text();
+        let layer = layer.text();
         let wanted = TextObject::parse(&merge(tree(&base)?, tree(&layer)?).text()).unwrap_or_default();
         if KillSwitch::of(&wanted).is_none() && self.send_with_heirs(update, &layer, &wanted).await? {
             return Ok(());
@@ -246,7 +249,8 @@ impl FlagChange<'_> {
         } else {
             return Ok(false);
         };
-        let (project, key) = (self.invocation.project()?, &self.args.key);
+        let project = self.invocation.project()?;
+        let key = &self.args.key;
         let mut operations = Box::pin(heirs::followers(&project, &self.environment, key, wanted)).await?;
         if operations.is_empty() {
             return Ok(false);

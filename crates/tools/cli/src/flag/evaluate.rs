@@ -30,7 +30,9 @@ pub struct EvaluateArgs {
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: EvaluateArgs) -> Result {
-    let (environment, out, key) = (invocation.environment()?, &invocation.out, &args.key);
+    let environment = invocation.environment()?;
+    let out = &invocation.out;
+    let key = &args.key;
     let context = args.context()?;
     let evaluated = environment.evaluate_flag(key, &context).await.map_err(Failure::from);
     let evaluated = suggest(&environment, key, evaluated).await?;

@@ -20,7 +20,8 @@ const VERSIONS_MAX: usize = 100;
 pub async fn names(project: &ProjectClient, base: &str) -> Vec<String> {
     let mut others: Vec<EnvironmentBody> =
         project.call(Method::GET, &["environments"]).pages().all().await.unwrap_or_default();
-    let (mut found, mut bases) = (Vec::new(), vec![base.to_owned()]);
+    let mut found = Vec::new();
+    let mut bases = vec![base.to_owned()];
     while let Some(base) = bases.pop() {
         for heir in others.extract_if(.., |other| other.base.as_ref() == Some(&base)) {
             bases.push(heir.name.clone());
@@ -37,7 +38,8 @@ pub async fn followers(
     key: &str,
     wanted: &TextObject,
 ) -> Result<Vec<TransactionOperationBody>> {
-    let (kill, mut operators) = (KillSwitch::of(wanted), wanted.object(TARGETING));
+    let kill = KillSwitch::of(wanted);
+    let mut operators = wanted.object(TARGETING);
     let mut operations = Vec::new();
     for name in names(project, base.name()).await {
         let heir = project.environment(&name);

@@ -45,7 +45,8 @@ async fn read(environment: &EnvironmentClient, prefix: &str) -> Result<Vec<Confi
         .list(prefix)
         .try_filter_map(async |item: ConfigItem| Ok(is_flag(&item.meta).then_some(item.meta.key)));
     let keys: Vec<String> = keys.try_collect().await?;
-    let (mut flags, mut rest) = (Vec::new(), &keys[..]);
+    let mut flags = Vec::new();
+    let mut rest = &keys[..];
     while !rest.is_empty() {
         let (batch, later) = rest.split_at(batch_length(rest));
         let call = environment.call(Method::GET, &["configs"]).query("include", "content");

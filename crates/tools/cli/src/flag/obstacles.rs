@@ -11,7 +11,8 @@ use guardian_toolkit::failure::Result;
 
 /// Runs after the switch was made. `verb` is its command.
 pub async fn warn(invocation: &Invocation, key: &str, verb: &str) -> Result {
-    let (project, here) = (invocation.project()?, invocation.target.environment_name());
+    let project = invocation.project()?;
+    let here = invocation.target.environment_name();
     let Ok(config) = project.environment(here).config(key).await else { return Ok(()) };
     let own = FlagOutline::of(&config.content).state;
     let heirs = heirs::names(&project, here).await;

@@ -58,7 +58,8 @@ impl FlagOutline {
             _ if is_ciphertext(flag.get(STATE).unwrap_or(definition.as_str())) => "(secret)",
             _ => "incomplete",
         };
-        let (variants, name) = (flag.object(VARIANTS), flag.string(DEFAULT).unwrap_or_default());
+        let variants = flag.object(VARIANTS);
+        let name = flag.string(DEFAULT).unwrap_or_default();
         let described = |name: &str| match variants.get(name) {
             Some(value @ ("true" | "false")) => format!("{name} ({value})"),
             None if name.is_empty() => "the default in the application's code".to_owned(),

@@ -173,7 +173,8 @@ async fn change(submission: &mut PlanSubmission<'_>, batches: &[&[PlannedChange]
     // A bar would overwrite the link of a request.
     let progress =
         (!submission.review.proposes()).then(|| Progress::items("Changing configs", Some(total as u64)));
-    let (mut done, mut changed) = (0, ChangedConfigs::default());
+    let mut done = 0;
+    let mut changed = ChangedConfigs::default();
     for batch in batches {
         let explain = |error| {
             let failure =

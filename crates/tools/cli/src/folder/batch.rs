@@ -32,9 +32,11 @@ impl BatchLimits {
 
 /// Splits the changes into transactions that the server accepts.
 pub fn batches(configs: &[PlannedChange], limits: BatchLimits) -> Vec<&[PlannedChange]> {
-    let (mut batches, mut rest) = (Vec::new(), configs);
+    let mut batches = Vec::new();
+    let mut rest = configs;
     while !rest.is_empty() {
-        let (mut documents, mut body) = (0, 0);
+        let mut documents = 0;
+        let mut body = 0;
         let fitting = rest.iter().take(limits.operations).take_while(|config| {
             documents += config.document_bytes();
             body += config.bytes();

@@ -142,7 +142,8 @@ impl PlannedChange {
         let Some(mut hidden) = self.hidden.clone() else {
             return "(no diff: the schema may mark secrets, and no dry run shows which)\n".to_owned();
         };
-        let (before, after) = (self.before.as_ref().map(|before| &before.content), self.after.as_ref());
+        let before = self.before.as_ref().map(|before| &before.content);
+        let after = self.after.as_ref();
         let suspects =
             before.into_iter().chain(after).flat_map(|document| suspect::find(&self.key, document));
         hidden.extend(suspects.map(|suspect| suspect.pointer));

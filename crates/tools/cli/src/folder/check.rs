@@ -121,7 +121,8 @@ impl Plan {
 
     /// Checks the changes in the order in which `apply` makes them.
     async fn check_in_order(&self, project: &ProjectClient) -> Result<CheckVerdict> {
-        let (groups, mut warnings) = (self.groups(), Vec::new());
+        let groups = self.groups();
+        let mut warnings = Vec::new();
         // The completion of an environment depends on all its configs.
         let completes = groups.len() == 1;
         for group in groups {
@@ -160,15 +161,20 @@ impl Plan {
     /// The transactions, in groups that fit into one check beside the schemas. There is at least one group.
     fn groups(&self) -> Vec<Vec<ConfigBatch<'_>>> {
         let schemas: usize = self.schemas.iter().map(|schema| schema.after.as_str().len()).sum();
-        let (mut groups, mut group, mut operations, mut bytes) = (Vec::new(), Vec::new(), 0, schemas);
+        let mut groups = Vec::new();
+        let mut group = Vec::new();
+        let mut operations = 0;
+        let mut bytes = schemas;
         for batch in self.batches() {
             let size: usize = batch.iter().map(PlannedChange::bytes).sum();
             let is_full = operations + batch.len() > OPERATIONS_MAX || bytes + size > BYTES_MAX;
             if !group.is_empty() && (is_full || group.len() == TRANSACTIONS_MAX) {
                 groups.push(std::mem::take(&mut group));
-                (operations, bytes) = (0, schemas);
+                operations = 0;
+                bytes = schemas;
             }
-            (operations, bytes) = (operations + batch.len(), bytes + size);
+            operations += batch.len();
+            bytes += size;
             group.push(batch);
         }
         groups.push(group);

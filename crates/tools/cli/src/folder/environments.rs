@@ -82,8 +82,8 @@ impl EnvironmentDifference {
         if base.is_missing() && is_abstract.is_none() {
             return None;
         }
-        let (change, mut step) =
-            (EnvironmentChange { base, is_abstract, description: None }, PlanStepBody::new());
+        let change = EnvironmentChange { base, is_abstract, description: None };
+        let mut step = PlanStepBody::new();
         step.update_environment = Some(NamedEnvironmentChange::new(&self.name, change));
         Some(step)
     }

@@ -36,7 +36,8 @@ impl Plan {
         for batch in self.batches() {
             impacts.push(try_batch(project, batch).await.ok());
         }
-        let (is_complete, mut total) = (impacts.iter().all(Option::is_some), None);
+        let is_complete = impacts.iter().all(Option::is_some);
+        let mut total = None;
         for impact in impacts.into_iter().flatten() {
             add_impact(&mut total, impact);
         }

@@ -78,7 +78,8 @@ impl Manifest {
             return Err(Failure::usage(format!("{}: `{name}` is not a valid folder name", path.display())));
         }
         if manifest.environments.contains_key(&manifest.schemas) {
-            let (name, path) = (&manifest.schemas, path.display());
+            let name = &manifest.schemas;
+            let path = path.display();
             return Err(Failure::usage(format!(
                 "{path}: `{name}` is both the schema folder and an environment's folder"
             ))

@@ -121,7 +121,8 @@ impl Plan {
         secrets.keep_present(&project.environment(environment), &mut files, &configs).await?;
         let keys: BTreeSet<&String> = files.keys().chain(configs.own.keys()).collect();
         for key in keys {
-            let (before, file) = (configs.own.get(key), files.get(key));
+            let before = configs.own.get(key);
+            let file = files.get(key);
             if file.is_none() && !prune {
                 self.extra += 1;
                 continue;
@@ -231,7 +232,9 @@ impl Plan {
                 Action::Delete => "delete",
             };
             let name = config.name();
-            let (diff, binding, settings) = (config.diff(), config.new_binding(), config.new_mode());
+            let diff = config.diff();
+            let binding = config.new_binding();
+            let settings = config.new_mode();
             Line { binding, settings, diff, ..Line::new(action, "config", name) }
         });
         environments.chain(schemas).chain(configs).collect()

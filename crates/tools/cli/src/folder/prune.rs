@@ -103,7 +103,8 @@ fn contains(folder: &Path, key: &str) -> Result<bool> {
 /// Whether a relative path is the file of a key or one of its folders, apart from letter case, a leading dot and what
 /// follows the name: `DB.yaml.bak`, `.db.yaml` and `db` for the key `db`; `.team` for `team/web`.
 fn resembles(path: &Path, key: &str) -> bool {
-    let (path, key) = (path.to_string_lossy().to_ascii_lowercase(), key.to_ascii_lowercase());
+    let path = path.to_string_lossy().to_ascii_lowercase();
+    let key = key.to_ascii_lowercase();
     let parts: Vec<&str> = path.split('/').map(|part| part.trim_start_matches(['.', '#'])).collect();
     let path = parts.join("/");
     path.strip_prefix(&key).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '~', '#', ' ', ',']))

@@ -124,7 +124,8 @@ impl FolderRewrite {
     fn settle(&mut self, path: &Path, result: Option<&str>) -> Result<bool> {
         match self.results.insert(canonical(path)?, (path.to_owned(), result.map(str::to_owned))) {
             Some((other, different)) if different.as_deref() != result => {
-                let (other, path) = (other.display(), path.display());
+                let other = other.display();
+                let path = path.display();
                 let shared =
                     Failure::usage(format!("{other} and {path} are one file, but differ on the server"));
                 Err(shared.advise("replace the symbolic link with a copy"))

@@ -31,7 +31,8 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
     let existing: Vec<String> = server::schemas(project).await?.into_iter().map(|item| item.name).collect();
     let mut differences = Vec::new();
     for (name, path) in &folder.documents {
-        let (name, file) = (name.clone(), DocumentFile::read(path, folder.mode)?);
+        let name = name.clone();
+        let file = DocumentFile::read(path, folder.mode)?;
         let before: Option<SchemaVersionBody> = if existing.contains(&name) {
             Some(project.call(Method::GET, &["schemas", &name]).json().await?)
         } else {
@@ -55,7 +56,8 @@ pub async fn compare(project: &ProjectClient, folder: &DocumentFolder) -> Result
 /// Whether a schema, or one that it refers to, mentions `x-secret` or cannot be read. `new` has the planned versions.
 pub async fn may_mark_secrets(project: &ProjectClient, new: &[SchemaDifference], schema: &SchemaPin) -> bool {
     const KEYWORD: &str = "\"x-secret\"";
-    let (mut open, mut seen) = (vec![schema.clone()], BTreeSet::new());
+    let mut open = vec![schema.clone()];
+    let mut seen = BTreeSet::new();
     while let Some((name, version)) = open.pop() {
         if !seen.insert((name.clone(), version)) {
             continue;

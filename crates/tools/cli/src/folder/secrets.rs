@@ -76,9 +76,11 @@ impl Plan {
             config.add_secrets(trial.sealed.get(&config.name()).map_or(&[], Vec::as_slice));
             self.traces.entry(config.key.clone()).or_default().add(config.trace());
         }
-        let (mut marking, none) = (BTreeMap::new(), KeyTrace::default());
+        let mut marking = BTreeMap::new();
+        let none = KeyTrace::default();
         for config in &mut self.configs {
-            let (name, trace) = (config.name(), self.traces.get(&config.key).unwrap_or(&none));
+            let name = config.name();
+            let trace = self.traces.get(&config.key).unwrap_or(&none);
             let is_tried = trial.sealed.contains_key(&name) && !trial.untried.contains(&name);
             let mut is_known = true;
             for pin in trace

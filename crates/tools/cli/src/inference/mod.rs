@@ -46,10 +46,12 @@ pub async fn run(invocation: &Invocation, args: InferArgs) -> Result {
     for file in files {
         shape.add(&document::argument(file)?).map_err(|failure| failure.during(file))?;
     }
-    let (mut count, keys) = (args.sources.len() - keys.len(), keys.into_iter().chain(&args.keys));
+    let mut count = args.sources.len() - keys.len();
+    let keys = keys.into_iter().chain(&args.keys);
     let mut read = String::new();
     if count < args.sources.len() + args.keys.len() + args.prefixes.len() {
-        let (client, project) = (invocation.client()?, invocation.target.project_name()?);
+        let client = invocation.client()?;
+        let project = invocation.target.project_name()?;
         let names = environments(invocation, &args).await?;
         let environments: Vec<_> = names.iter().map(|name| client.environment(project, name)).collect();
         let missing = |what: String| Failure::new(exit::NOT_FOUND, format!("{what} in {}", names.join(", ")));

@@ -102,7 +102,8 @@ impl DocumentShape {
                     entry.or_insert_with(|| (position, Self::default())).1.widen(&member.value);
                 }
                 if self.members.len() > NAMES_MAX {
-                    (self.members, self.has_too_many_names) = (BTreeMap::new(), true);
+                    self.members = BTreeMap::new();
+                    self.has_too_many_names = true;
                 }
             }
         }

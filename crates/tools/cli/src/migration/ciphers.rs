@@ -43,7 +43,8 @@ pub fn replaced(document: &Document, pointer: &str, value: Document) -> Result<D
     if pointer.is_empty() {
         return Ok(value);
     }
-    let (text, pointer) = (compact(document.as_str()), PartPointer::parse(pointer).map_err(Failure::usage)?);
+    let text = compact(document.as_str());
+    let pointer = PartPointer::parse(pointer).map_err(Failure::usage)?;
     let new = pointer.put(Some(tree(&text)?), tree(value.as_str())?).map_err(Failure::usage)?;
     Ok(put_body(&new)?.content)
 }

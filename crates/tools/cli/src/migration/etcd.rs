@@ -75,7 +75,8 @@ pub async fn read(source: &Path, prefix: &str, binary: Option<BinaryHandling>) -
 
 fn export(path: &Path) -> Result<Vec<EtcdPair>> {
     let Range { kvs, more, count, .. } = key_value::export(path, EXPORT_COMMAND)?;
-    let (present, count) = (kvs.len() as u64, number(&count));
+    let present = kvs.len() as u64;
+    let count = number(&count);
     let fault = if count > present {
         format!("it has {present} of {count} keys")
     } else if more {
@@ -102,7 +103,8 @@ async fn download(url: &str, prefix: &str) -> Result<Vec<EtcdPair>> {
         client = client.tls_certs_only(Vec::new());
     }
     let client = client.build().map_err(failed)?;
-    let (mut found, mut revision) = (Vec::new(), None);
+    let mut found = Vec::new();
+    let mut revision = None;
     let progress = Progress::items("Reading from etcd", None);
     let mut from = prefix.as_bytes().to_vec();
     loop {

@@ -52,7 +52,8 @@ impl Migration {
     pub async fn run(&self, invocation: &Invocation, message: Option<&str>, review: &ReviewArgs) -> Result {
         let Self { source, prefix, options, .. } = self;
         options.check(self.system)?;
-        let (project, base) = (invocation.project()?, invocation.target.environment_name());
+        let project = invocation.project()?;
+        let base = invocation.target.environment_name();
         let findings = match self.system {
             System::Etcd => etcd::read(source, prefix, options.binary).await?,
             System::Consul => consul::read(source, prefix, options.binary)?,
@@ -64,7 +65,8 @@ impl Migration {
         if findings.configs.is_empty() {
             return Err(Failure::usage(format!("there is no config with the prefix {prefix:?}")));
         }
-        let (mut names, mut layers) = (Names::default(), Layers::default());
+        let mut names = Names::default();
+        let mut layers = Layers::default();
         if self.system == System::Flagd {
             layers.schema = built_in::flag_binding(&project).await?;
         }

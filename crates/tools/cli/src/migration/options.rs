@@ -54,7 +54,8 @@ pub struct MigrationOptions {
 impl MigrationOptions {
     /// Refuses an option that would have no effect.
     pub fn check(&self, system: System) -> Result {
-        let (is_spring, is_dir) = (system == System::Spring, system == System::Dir);
+        let is_spring = system == System::Spring;
+        let is_dir = system == System::Dir;
         let has_bytes = self.text || matches!(system, System::Etcd | System::Consul);
         let rules = [
             (self.profiles.is_some() && !is_spring, "--profiles needs --from spring"),

@@ -171,7 +171,8 @@ async fn issue(invocation: &Invocation, call: Call, change: &ChangeArgs) -> Resu
         return invocation.out.text(key.key.expose());
     }
     let done = |key: &CreatedApiKeyBody| {
-        let (id, secret) = (&key.item.id, key.key.expose());
+        let id = &key.item.id;
+        let secret = key.key.expose();
         Confirmation::new(id, format!("API key {id}. Its secret is shown only now:\n{secret}"))
     };
     invocation.change(call, change, done).await

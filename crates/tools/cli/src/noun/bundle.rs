@@ -13,7 +13,8 @@ use std::path::Path;
 /// Writes the file, which must not exist yet. For a node that does not respond, the file contains the error.
 pub async fn write(invocation: &Invocation, path: &Path) -> Result {
     let cluster: ClusterBody = invocation.call(Method::GET, &["cluster"])?.json().await?;
-    let (mut nodes, mut responding) = (Map::new(), 0);
+    let mut nodes = Map::new();
+    let mut responding = 0;
     for member in &cluster.members {
         let state = node(&invocation.target.client_at(&member.api_url)?).await;
         let error = |part: &str| state[part]["error"].as_str();
@@ -30,7 +31,8 @@ pub async fn write(invocation: &Invocation, path: &Path) -> Result {
     if !destination.write(json!({ "cluster": cluster, "nodes": nodes }).to_string().as_bytes())? {
         return Err(Failure::new(exit::FAILED, "standard output was closed before the end of the bundle"));
     }
-    let (path, nodes) = (path.display(), counted(&responding, "node"));
+    let path = path.display();
+    let nodes = counted(&responding, "node");
     destination.complete(&invocation.out, &format!("{path} has the state of {nodes}, without documents."))
 }
 

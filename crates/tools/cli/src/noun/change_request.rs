@@ -228,7 +228,8 @@ pub async fn run(invocation: &Invocation, command: ChangeRequestVerb) -> Result 
         ChangeRequestVerb::Withdraw(args) => act(invocation, args, "withdraw").await,
         ChangeRequestVerb::Comment(CommentArgs { request, text }) => {
             let call = request.post(invocation, "comments")?.body(&NewCommentBody::new(text));
-            let (request, id): (ChangeRequestBody, _) = (call.json().await?, request.id.to_string());
+            let id = request.id.to_string();
+            let request: ChangeRequestBody = call.json().await?;
             out.value(&request, &id, || format!("Added the comment to change request {id}."))
         }
         ChangeRequestVerb::Wait(WaitArgs { follow, no_apply }) => wait(invocation, follow, !no_apply).await,
@@ -249,7 +250,8 @@ fn table(what: &'static str, has_project: bool) -> ListTable<ChangeRequestBody> 
 
 /// The state, and for an open request what it waits for.
 pub fn state(request: &ChangeRequestBody) -> String {
-    let (given, needed) = (request.approvals.len(), request.impact.approvals_needed);
+    let given = request.approvals.len();
+    let needed = request.impact.approvals_needed;
     match &request.not_before {
         _ if request.state == "rolling" => stage_text(request),
         _ if request.state != "open" => match guard_state(request) {

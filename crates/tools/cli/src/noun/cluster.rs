@@ -141,7 +141,8 @@ pub struct UpdateArgs {
 }
 
 pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
-    let (client, out) = (invocation.client()?, &invocation.out);
+    let client = invocation.client()?;
+    let out = &invocation.out;
     let call = |method, path: &[&str]| client.call(method, &[&["cluster"], path].concat());
     match command {
         ClusterCommand::Status => {

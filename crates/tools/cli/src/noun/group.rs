@@ -60,7 +60,8 @@ pub struct UserArgs {
 const USERS: &str = "members";
 
 pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
-    let (client, out) = (invocation.client()?, &invocation.out);
+    let client = invocation.client()?;
+    let out = &invocation.out;
     let call = |method, path: &[&str]| client.call(method, &[&["groups"], path].concat());
     match command {
         GroupCommand::List => {

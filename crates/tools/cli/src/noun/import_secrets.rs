@@ -28,7 +28,8 @@ impl ImportedSecrets {
     /// Points out the suspects of a file. With `seal`, marks them as secrets in its text. Lines keep their numbers, and
     /// one that cannot be read is left for the server to refuse.
     pub fn inspect(text: &mut String, seal: bool, mut report: SuspectReport<'_>) -> Result<Self> {
-        let (mut found, mut marked) = (Self::default(), String::new());
+        let mut found = Self::default();
+        let mut marked = String::new();
         for line in text.lines() {
             let new = found.inspect_line(line, seal, &mut report)?;
             if seal {

@@ -56,7 +56,8 @@ pub struct IdArg {
 }
 
 pub async fn run(invocation: &Invocation, command: InstanceVerb) -> Result {
-    let (environment, out) = (invocation.environment()?, &invocation.out);
+    let environment = invocation.environment()?;
+    let out = &invocation.out;
     match command {
         InstanceVerb::List(ListArgs { key, state, labels, limit, drop_in }) => {
             let call = environment.call(Method::GET, &["instances"]).query_if("state", state);

@@ -43,7 +43,8 @@ pub struct CreateArgs {
 }
 
 pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result {
-    let (client, out) = (invocation.client()?, &invocation.out);
+    let client = invocation.client()?;
+    let out = &invocation.out;
     match command {
         InvitationCommand::List => {
             let open: List<InvitationBody> = client.call(Method::GET, &["invitations"]).json().await?;

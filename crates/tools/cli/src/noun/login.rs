@@ -79,7 +79,8 @@ fn context(invocation: &Invocation, options: &Options) -> Result<(String, Sessio
     let target = &invocation.target;
     if let (Some(name), Some(session)) = (target.context_name(), target.session()) {
         // Later commands send the tokens to the servers of the context, so they must come from one of these.
-        let (own, asked) = (&target.file().get(name)?.servers, target.servers()?);
+        let own = &target.file().get(name)?.servers;
+        let asked = target.servers()?;
         let is_own =
             |server: &str| own.iter().any(|own| own.trim_end_matches('/') == server.trim_end_matches('/'));
         if let Some(other) = asked.iter().find(|server| !own.is_empty() && !is_own(server)) {

@@ -55,7 +55,8 @@ pub struct ProjectArgs {
 }
 
 pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Result {
-    let (client, out) = (invocation.client()?, &invocation.out);
+    let client = invocation.client()?;
+    let out = &invocation.out;
     let call = |method, path: &[&str]| client.call(method, &[&["organisations"], path].concat());
     match command {
         OrganisationCommand::List => {

@@ -151,12 +151,15 @@ impl ProtectedArg {
         approvals: Option<u32>,
         edit: impl FnOnce(&mut PolicyPut) -> Result,
     ) -> Result {
-        let (mut body, mut version) = (PolicyPut::new(approvals.unwrap_or_default()), 0);
+        let mut body = PolicyPut::new(approvals.unwrap_or_default());
+        let mut version = 0;
         match self.call(invocation, Method::GET)?.json::<PolicyBody>().await {
             Ok(policy) => {
-                (body.approvals, body.approvers, version) =
-                    (policy.approvals, policy.approvers, policy.version);
-                (body.freezes, body.min_plan) = (policy.freezes, policy.min_plan);
+                body.approvals = policy.approvals;
+                body.approvers = policy.approvers;
+                version = policy.version;
+                body.freezes = policy.freezes;
+                body.min_plan = policy.min_plan;
                 // An older server refuses `exceptions`. Without them, a newer one keeps the members that are left out.
                 let is_newer =
                     !policy.exceptions.is_empty() || body.min_plan.as_ref().is_some_and(has_format_4);
@@ -246,7 +249,8 @@ fn with_review_advice(failure: Failure) -> Failure {
 }
 
 async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
-    let (ids, mut needs_approvers) = (user_ids(invocation, &args.approvers).await?, false);
+    let ids = user_ids(invocation, &args.approvers).await?;
+    let mut needs_approvers = false;
     let edit = |policy: &mut PolicyPut| {
         policy.approvals = args.approvals.unwrap_or(policy.approvals);
         needs_approvers = policy.approvals > 0;
@@ -265,7 +269,8 @@ async fn set(invocation: &Invocation, args: &SetArgs) -> Result {
 }
 
 async fn freeze(invocation: &Invocation, args: &FreezeArgs) -> Result {
-    let (now, until) = (OffsetDateTime::now_utc(), args.until.timestamp());
+    let now = OffsetDateTime::now_utc();
+    let until = args.until.timestamp();
     if args.until.instant() <= now {
         return Err(Failure::usage(format!("--until: {until} has passed, so nothing would be frozen")));
     }
@@ -279,7 +284,8 @@ async fn freeze(invocation: &Invocation, args: &FreezeArgs) -> Result {
 }
 
 async fn unfreeze(invocation: &Invocation, args: &UnfreezeArgs) -> Result {
-    let (name, time) = (args.protected.name(invocation)?, &args.covering);
+    let name = args.protected.name(invocation)?;
+    let time = &args.covering;
     let edit = |policy: &mut PolicyPut| {
         let lifts = |freeze: &mut FreezeBody| args.all || covers(freeze, time.instant());
         let lifted: Vec<FreezeBody> = policy.freezes.extract_if(.., lifts).collect();

@@ -217,7 +217,8 @@ fn changed(present: Option<u64>, limit: Option<LimitArgument>) -> Option<u64> {
 /// quotas is used to learn the defaults. The default of `history_bytes` depends on `bytes`, so after each difference
 /// the dry run is repeated with the differing quotas set.
 async fn own_quotas(invocation: &Invocation, project: &str, present: &QuotasBody) -> Result<Value> {
-    let (mut own, present) = (json!({}), json!(present));
+    let mut own = json!({});
+    let present = json!(present);
     let mut defaults = quotas_with(invocation, project, &own).await?;
     for (name, number) in present.as_object().into_iter().flatten() {
         if defaults[name] != *number {

@@ -61,7 +61,8 @@ pub async fn purge(invocation: &Invocation, args: PurgeArgs) -> Result {
         call.map(|call| call.body(&body).query_if("message", change.message.as_ref()))
     };
     let tried = change.review.attach(call()?).query("dry_run", true).send().await?;
-    let (plan, impact) = (tried.json::<DryRunAnswer<PurgeReportBody>>()?, tried.impact()?);
+    let plan = tried.json::<DryRunAnswer<PurgeReportBody>>()?;
+    let impact = tried.impact()?;
     let count = format!("{}{}", if plan.body.more { "more than " } else { "" }, deleted(plan.body.purged));
     if change.dry_run {
         let demands = impact.as_ref().map(impact_lines).unwrap_or_default();

@@ -71,7 +71,8 @@ pub async fn run(invocation: &Invocation, command: SecretKeyCommand) -> Result {
 
 /// Rotates in as many requests as it takes.
 async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
-    let (mut rewrapped, mut idle) = (0, 0);
+    let mut rewrapped = 0;
+    let mut idle = 0;
     let total = loop {
         let call = invocation.call(Method::POST, &["cluster", "secret-key", "rotate"])?;
         let done: KeyRotationBody = match call.body(&RotateSecretKeyBody { skip_unreported }).json().await {
@@ -88,7 +89,8 @@ async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
             break KeyRotationBody { rewrapped, ..done };
         }
     };
-    let (key, is_complete) = (&total.root_key, !total.more && total.unavailable.is_empty());
+    let key = &total.root_key;
+    let is_complete = !total.more && total.unavailable.is_empty();
     invocation.out.value(&total, key, || match rewrapped {
         0 if is_complete => {
             format!("Nothing to rotate: no seed has another root key than the newest, {key}.")

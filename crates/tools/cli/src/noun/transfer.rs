@@ -130,7 +130,8 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
         return invocation.when_unlocked(&args.review, run).await;
     }
     invocation.target.refuse_environment("the file")?;
-    let (mut text, project) = (read_export(&args)?, invocation.project()?);
+    let mut text = read_export(&args)?;
+    let project = invocation.project()?;
     let secrets = ImportedSecrets::inspect(&mut text, args.seal, SuspectReport::new(invocation, &project))?;
     secrets.report_unpermitted(&project, &args.review).await;
 
@@ -151,7 +152,8 @@ pub async fn import(invocation: &Invocation, args: ImportArgs) -> Result {
     if !args.dry_run {
         invocation.changed(&args.review);
     }
-    let (answer, impact) = (sent.json::<ImportReportBody>()?, sent.impact()?);
+    let answer = sent.json::<ImportReportBody>()?;
+    let impact = sent.impact()?;
     let demands: String =
         impact.iter().flat_map(impact_lines).flat_map(|line| ["\n".to_owned(), line]).collect();
     let printed = invocation.out.value(&ImpactAnswer { body: &answer, impact }, &answer.project, || {
@@ -218,7 +220,8 @@ fn read_export(args: &ImportArgs) -> Result<String> {
 fn require_end(text: &str) -> Result {
     let mut lines = text.lines().filter(|line| !line.trim().is_empty());
     let json = |line: &str| serde_json::from_str::<Value>(line).unwrap_or_default();
-    let (first, last) = (lines.next().map(json).unwrap_or_default(), lines.next_back().unwrap_or("{}"));
+    let first = lines.next().map(json).unwrap_or_default();
+    let last = lines.next_back().unwrap_or("{}");
     // The server explains what is wrong with a file that is no export, and compares the counts.
     let Some(header) = first.get("export").filter(|_| json(last).get("end").is_none()) else { return Ok(()) };
     // Every exported file has a revision. One that a user wrote needs neither the revision nor the last line.

@@ -133,7 +133,8 @@ async fn note_locks(invocation: &Invocation, only: Option<&str>) {
 }
 
 pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
-    let (client, out) = (invocation.client()?, &invocation.out);
+    let client = invocation.client()?;
+    let out = &invocation.out;
     let call = |method, path: &[&str]| client.call(method, &[&["users"], path].concat());
     let table = |what| {
         ListTable::new(what, "EMAIL", |user: &UserBody| user.email.clone())

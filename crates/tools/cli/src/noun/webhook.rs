@@ -180,7 +180,8 @@ pub struct SkipArgs {
 }
 
 pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
-    let (project, out) = (invocation.project()?, &invocation.out);
+    let project = invocation.project()?;
+    let out = &invocation.out;
     let call = |method, webhook: IdArg, rest: &[&str]| {
         project.call(method, &[&["webhooks", &webhook.id.to_string()], rest].concat())
     };
@@ -198,13 +199,15 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
         WebhookVerb::Create(CreateArgs { url, messages, change }) => {
             invocation.target.refuse_environment("--only-env")?;
             let mut body = NewWebhookBody::new(url);
-            (body.events, body.environments) = (messages.events, messages.environments);
+            body.events = messages.events;
+            body.environments = messages.environments;
             body.format = messages.format.map(Into::into);
             issue(invocation, project.call(Method::POST, &["webhooks"]).body(&body), change).await
         }
         WebhookVerb::Update(args) => {
             invocation.target.refuse_environment("--only-env")?;
-            let (id, change) = (args.webhook.id.to_string(), args.change.clone().into());
+            let id = args.webhook.id.to_string();
+            let change = args.change.clone().into();
             let done = |webhook: &WebhookBody| {
                 Confirmation::new(&id, format!("Changed the webhook {id}. It is {}.", webhook.state))
             };
@@ -268,7 +271,8 @@ async fn issue(invocation: &Invocation, call: Call, change: DirectChangeArgs) ->
             _ => failure,
         })?;
     let missing = || Failure::new(exit::FAILED, "the server sent no secret").advise(again);
-    let (id, secret) = (webhook.id.to_string(), webhook.secret.as_ref().ok_or_else(missing)?.expose());
+    let id = webhook.id.to_string();
+    let secret = webhook.secret.as_ref().ok_or_else(missing)?.expose();
     if invocation.out.format() == Some(Format::Raw) {
         return invocation.out.text(secret);
     }
@@ -278,7 +282,9 @@ async fn issue(invocation: &Invocation, call: Call, change: DirectChangeArgs) ->
 /// Makes a call that delivers an event. Fails unless the endpoint accepted the event.
 async fn deliver(invocation: &Invocation, call: Call) -> Result {
     let attempt: WebhookAttemptBody = call.json().await?;
-    let (id, kind, outcome) = (&attempt.event_id, &attempt.event_type, outcome(&attempt));
+    let id = &attempt.event_id;
+    let kind = &attempt.event_type;
+    let outcome = outcome(&attempt);
     if attempt.delivered || !invocation.out.is_text() {
         invocation
             .out

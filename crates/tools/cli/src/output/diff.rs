@@ -15,8 +15,10 @@ pub fn unified(before: Option<&Document>, after: Option<&Document>) -> String {
 /// As [`unified`], which shows no ciphertext, and also without the values of the mask.
 pub fn unified_with(before: Option<&Document>, after: Option<&Document>, mask: &DiffMask) -> String {
     let text = |document: Option<&Document>| document.map(|document| compact(document.as_str()));
-    let (before, after) = (text(before), text(after));
-    let (mut before, mut after) = (before.as_deref().and_then(parse), after.as_deref().and_then(parse));
+    let before = text(before);
+    let after = text(after);
+    let mut before = before.as_deref().and_then(parse);
+    let mut after = after.as_deref().and_then(parse);
     mask.apply(before.as_mut(), after.as_mut());
     let side = |document| DiffSide { title: String::new(), document };
     let (text, is_cut) = exact_json::unified(&side(before.as_ref()), &side(after.as_ref()));

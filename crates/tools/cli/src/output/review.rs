@@ -106,7 +106,8 @@ fn guard_text(guard: &GuardBody) -> String {
 
 /// A comment with its author.
 pub fn comment_text(names: &BTreeMap<String, String>, comment: &CommentBody) -> String {
-    let (author, when) = (actor_name(names, &comment.created_by), ago(&comment.created_at));
+    let author = actor_name(names, &comment.created_by);
+    let when = ago(&comment.created_at);
     format!("{author}, {when}:\n{}", inert_lines(&comment.text, "  > "))
 }
 
@@ -148,7 +149,8 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
         let _ = write!(page, "\n\n{}", progress.join("\n"));
     }
     for (at, check) in request.checks.iter().flatten().enumerate() {
-        let (gap, mark) = (if at == 0 { "\n" } else { "" }, if check.passed { "yes" } else { "NO" });
+        let gap = if at == 0 { "\n" } else { "" };
+        let mark = if check.passed { "yes" } else { "NO" };
         let _ = write!(page, "{gap}\n{mark:<3}  {:<9}  {}", check.name, inert(&check.detail));
     }
     for effect in request.effects.iter().flatten() {

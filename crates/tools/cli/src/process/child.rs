@@ -57,7 +57,8 @@ pub struct Child {
 impl Child {
     /// Starts a command.
     pub fn start(launch: Launch<'_>) -> Result<Self> {
-        let (terminal, options) = (ControllingTerminal::open(), launch.options);
+        let terminal = ControllingTerminal::open();
+        let options = launch.options;
         let tree = ProcessTree::start(launch, terminal.is_none() && !options.single_process)?;
         Ok(Self {
             reporter: None,

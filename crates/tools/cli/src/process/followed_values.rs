@@ -34,7 +34,8 @@ impl FollowedValues {
     pub async fn open(invocation: &Invocation, args: &RunArgs) -> Result<Self> {
         let keys = args.keys.iter().cloned().map(Pattern::Key);
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
-        let (instance, environment) = (args.instance()?, invocation.environment()?);
+        let instance = args.instance()?;
+        let environment = invocation.environment()?;
         let name = environment.name().to_owned();
         let file = format!("values.{}.{}", environment.project(), environment.name());
         let folder = args.state_dir.as_deref().map(open).transpose()?;

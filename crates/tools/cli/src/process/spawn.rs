@@ -87,7 +87,8 @@ impl Launch<'_> {
         }
         let program = CString::new(self.program()?.as_os_str().as_bytes())?;
         let words = self.words.iter().map(|word| Ok(CString::new(word.as_str())?));
-        let (words, environment) = (words.collect::<io::Result<Vec<_>>>()?, self.environment()?);
+        let words = words.collect::<io::Result<Vec<_>>>()?;
+        let environment = self.environment()?;
         let spawn = |program: &CStr, words: &[CString]| {
             memory::spawn(|| posix_spawnp(program, &files, &attributes, words, &environment))
         };

@@ -100,7 +100,8 @@ impl ProcessTree {
         let mut found = None;
         for (id, status) in orphans::reap() {
             if self.command == Some(id) {
-                (found, self.command) = (Some(status), self.command.filter(|_| status.stopped()));
+                found = Some(status);
+                self.command = self.command.filter(|_| status.stopped());
             } else if !status.stopped() {
                 self.older.remove(&id);
                 if let Some(receiver) = self.beside.remove(&id) {

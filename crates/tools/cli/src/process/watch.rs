@@ -103,7 +103,8 @@ async fn follow(
     };
     let log = RefCell::new(OutageLog { environment: environment.name().to_owned(), reason: None });
     let mut events = pin!(with_outage_log(events, &environment, &log));
-    let (mut present, mut earliest) = (true, Instant::now());
+    let mut present = true;
+    let mut earliest = Instant::now();
     loop {
         let batch = tokio::select! {
             batch = batch(&mut events, earliest, args.once) => batch,
@@ -261,7 +262,8 @@ async fn execute(
     ];
     let launch =
         Launch { words: &args.command, variables, input: Some(input), output: None, options: args.options };
-    let (mut child, content) = (Child::start(launch)?, change.content.clone());
+    let mut child = Child::start(launch)?;
+    let content = change.content.clone();
     // Write in a separate task, so that a command that never reads its input does not block the watch.
     tokio::spawn(async move {
         if let Some(content) = content {
@@ -297,7 +299,8 @@ mod tests {
             sleep(SECOND).await;
             Some((Ok(WatchUpdate::Put(Box::new(config(revision)))), revision + 1))
         });
-        let (mut events, began) = (events.boxed(), Instant::now());
+        let mut events = events.boxed();
+        let began = Instant::now();
         assert_eq!(batch(&mut events, began, false).await.len(), 1, "the first change is not delayed");
         assert_eq!(batch(&mut events, began + SECOND * 9 / 2, false).await.len(), 3);
         assert_eq!(batch(&mut events, began, false).await.len(), 1);

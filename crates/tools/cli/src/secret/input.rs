@@ -86,7 +86,8 @@ fn hidden(question: &str) -> io::Result<(String, String)> {
     modes.local_flags.remove(LocalFlags::ECHO);
     tcsetattr(io::stdin(), SetArg::TCSANOW, &modes)?;
     let mut read = || {
-        let (mut line, mut rest) = (String::new(), String::new());
+        let mut line = String::new();
+        let mut rest = String::new();
         io::stderr().write_all(question.as_bytes())?;
         io::stdin().read_line(&mut line)?;
         // A read now ends after 0.1 s without input.

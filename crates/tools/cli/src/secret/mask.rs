@@ -36,7 +36,8 @@ impl DiffMask {
             return;
         }
         // In a layer, `null` removes the value.
-        let (before, after) = (before.filter(|node| !node.is_null()), after.filter(|node| !node.is_null()));
+        let before = before.filter(|node| !node.is_null());
+        let after = after.filter(|node| !node.is_null());
         let differs = matches!((&before, &after), (Some(old), Some(new)) if old.text() != new.text());
         if let Some(before) = before {
             *before = label(was_secret, false);

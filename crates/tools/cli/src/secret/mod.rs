@@ -50,7 +50,8 @@ pub async fn after_write(invocation: &Invocation, config: &ConfigBody) {
     if config.content.secrets().is_empty() || config.unchanged == Some(true) {
         return;
     }
-    let (Ok(project), meta) = (invocation.project(), &config.meta) else { return };
+    let Ok(project) = invocation.project() else { return };
+    let meta = &config.meta;
     exposure::check_written(&project.environment(&meta.environment), &meta.key, meta.version).await;
     overrides::check(invocation, &project, config).await;
     withheld::check(invocation, &project, &[meta.environment.as_str()].into()).await;

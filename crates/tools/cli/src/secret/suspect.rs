@@ -128,7 +128,8 @@ impl Suspicion {
 
 /// The suspects of a config. Inside the secrets that the document names, only encrypted values count.
 pub fn find(key: &str, document: &Document) -> Vec<Suspect> {
-    let (leaves, mut found) = (leaves(document, true), Vec::new());
+    let leaves = leaves(document, true);
+    let mut found = Vec::new();
     for (at, leaf) in leaves.iter().enumerate().filter(|(_, leaf)| !is_ciphertext(&leaf.json)) {
         let name = pair_name(leaves[..at].last(), leaf);
         let name = name.as_deref().or_else(|| leaf.names().last()).unwrap_or(key);

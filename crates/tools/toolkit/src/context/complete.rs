@@ -46,7 +46,8 @@ pub fn fetch<T: DeserializeOwned>(
 
 /// Parses the common options from the command line being completed. The shell passes this line after `--`.
 fn typed_options(words: impl Iterator<Item = String>, variable: impl Fn(&str) -> Option<String>) -> Options {
-    let (mut options, mut servers) = (Options::default(), None);
+    let mut options = Options::default();
+    let mut servers = None;
     let mut words = words.skip_while(|word| word != "--").skip(1);
     while let Some(word) = words.next() {
         let (name, value) = match word.split_once('=') {

@@ -243,7 +243,8 @@ mod tests {
     use super::*;
 
     fn check(server: &str, node: &str, sent: bool) {
-        let (servers, api_key_file) = (vec![server.to_owned()], Some(PathBuf::from("key")));
+        let servers = vec![server.to_owned()];
+        let api_key_file = Some(PathBuf::from("key"));
         let context = Context { servers, api_key_file, ..Context::default() };
         let target = Target::of_settings(&Options::default(), context, Path::new("/config.toml"));
         let credential = target.credential_at(node).expect("there is a server");

@@ -51,7 +51,8 @@ impl Leaf {
 
 /// All leaves of a document. With `lists` false, a list counts as one value.
 pub fn leaves(document: &Document, lists: bool) -> Vec<Leaf> {
-    let (text, mut found) = (compact(document.as_str(), NESTING_MAX).unwrap_or_default(), Vec::new());
+    let text = compact(document.as_str(), NESTING_MAX).unwrap_or_default();
+    let mut found = Vec::new();
     if let Some(root) = parse(&text) {
         collect(&root, lists, &mut Vec::new(), &mut found);
     }

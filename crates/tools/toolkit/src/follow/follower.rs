@@ -211,7 +211,8 @@ impl<U: Upstream> Follower<U> {
 
     /// Applies complete revisions until the watch ends. Returns the reason.
     async fn follow(&self, mut events: Events) -> Failure {
-        let (mut changes, mut whole) = (Vec::new(), true);
+        let mut changes = Vec::new();
+        let mut whole = true;
         loop {
             let event = if whole {
                 next_update(&mut events, FIRST_STATE_TIMEOUT).await
@@ -341,7 +342,8 @@ mod tests {
         let (replica, _seen) = watch::channel(Replica::default());
         let follower =
             Follower { upstream: LostCluster, protected: Vec::new(), replica, acceptance: Arc::default() };
-        let (began, receiving) = (Instant::now(), Duration::from_secs(100));
+        let began = Instant::now();
+        let receiving = Duration::from_secs(100);
         let failure = follower.follow(Box::new(SlowWatch(began + receiving))).await;
         assert_eq!(failure.status, exit::UNAVAILABLE);
         assert_eq!(began.elapsed().as_secs(), (receiving + FIRST_STATE_TIMEOUT).as_secs());

@@ -54,7 +54,8 @@ pub struct OutageLog {
 impl OutageLog {
     /// Logs the current failure, or its end, unless that is known.
     pub fn update(&mut self, trouble: Option<&Failure>) {
-        let (name, reason) = (&self.environment, trouble.map(Failure::message));
+        let name = &self.environment;
+        let reason = trouble.map(Failure::message);
         if reason != self.reason.as_deref() {
             note(&match reason {
                 Some(reason) => format!("the environment {name} cannot be followed: {reason}"),

@@ -35,7 +35,8 @@ impl Pattern {
 
     /// Whether a key can match both patterns.
     pub fn overlaps(&self, other: &Self) -> bool {
-        let (Self::Key(own) | Self::Prefix(own), Self::Key(text) | Self::Prefix(text)) = (self, other);
+        let (Self::Key(own) | Self::Prefix(own)) = self;
+        let (Self::Key(text) | Self::Prefix(text)) = other;
         self.matches(text) || other.matches(own)
     }
 }
@@ -59,7 +60,8 @@ pub fn selection<'a>(patterns: impl IntoIterator<Item = &'a Pattern>) -> Result<
             (Pattern::Key(_), _) => false,
         })
     };
-    let (mut keys, mut prefixes) = (Vec::new(), Vec::new());
+    let mut keys = Vec::new();
+    let mut prefixes = Vec::new();
     for pattern in patterns.iter().filter(|pattern| !covered(pattern)) {
         match pattern {
             Pattern::Prefix(prefix) if prefix.is_empty() => return Ok(Selection::all()),

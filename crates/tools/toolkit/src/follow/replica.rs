@@ -46,7 +46,8 @@ struct CandidateOffer {
 impl Replica {
     /// Creates a replica from a copy on disk. `age` is the age of the copy.
     pub fn from_copy(state: ReplicaState, age: Duration) -> Self {
-        let (state, current_at) = (Some(Arc::new(state)), Some(Instant::now()));
+        let state = Some(Arc::new(state));
+        let current_at = Some(Instant::now());
         Self { state, current_at, age_at_start: age, generation: 1, ..Self::default() }
     }
 

@@ -74,7 +74,8 @@ impl ReplicaState {
         let missing =
             || RetentionReason { reason: format!("missing since revision {revision}"), doubt: doubt.clone() };
         let mut next = self.clone();
-        (next.revision, next.origin) = (revision, origin.as_ref().clone());
+        next.revision = revision;
+        next.origin = origin.as_ref().clone();
         if whole {
             let unexplained = self.configs.keys().filter(|key| !self.retained.contains_key(*key));
             next.retained.extend(unexplained.map(|key| (key.clone(), missing())));
@@ -219,7 +220,8 @@ impl ReplicaState {
             0 => String::new(),
             count => format!(" (and {count} more)"),
         };
-        let (reason, id) = (retained.explain(key), &self.origin.cluster_id);
+        let reason = retained.explain(key);
+        let id = &self.origin.cluster_id;
         Some(format!("{reason}{more}; if the cluster is right, {step} --accept-cluster {id}"))
     }
 }

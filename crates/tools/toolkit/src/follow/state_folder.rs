@@ -172,7 +172,8 @@ fn fill(file: File, start: &str, content: &impl Serialize, age: Duration) -> io:
     // The zero is a placeholder; the checksum overwrites it after the content is written.
     body.file.write_all(header(start, 0).as_bytes())?;
     serde_json::to_writer(&mut body, content)?;
-    let (mut file, checksum) = (body.file.into_inner()?, body.checksum.finalize());
+    let mut file = body.file.into_inner()?;
+    let checksum = body.checksum.finalize();
     file.rewind()?;
     file.write_all(header(start, checksum).as_bytes())?;
     file.set_modified(moment(age))?;

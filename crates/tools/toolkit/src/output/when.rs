@@ -21,7 +21,8 @@ pub fn ago(text: &str) -> String {
 
 fn since(time: OffsetDateTime, now: OffsetDateTime) -> String {
     let seconds = (now - time).whole_seconds();
-    let (size, future) = (seconds.abs(), seconds < 0);
+    let size = seconds.abs();
+    let future = seconds < 0;
     let amount = match size {
         0..MINUTE => format!("{size}s"),
         MINUTE..HOUR => format!("{}m", size / MINUTE),

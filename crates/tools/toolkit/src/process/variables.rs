@@ -62,7 +62,8 @@ impl Variables {
         // Each variable also needs `=`, a NUL byte and a pointer.
         let total: usize = sizes.map(|bytes| bytes + 2 + size_of::<usize>()).sum();
         if total > limit {
-            let (total, limit) = (total.div_ceil(1024), limit / 1024);
+            let total = total.div_ceil(1024);
+            let limit = limit / 1024;
             let large =
                 format!("the variables have {total} KiB together; a command can get at most {limit} KiB");
             return Err(Failure::usage(large).advise("select fewer configs, or let the agent write files"));

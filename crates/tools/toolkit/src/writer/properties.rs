@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 
 /// Converts a document. The error is the reason why properties cannot express it.
 pub fn write(document: &Document) -> Result<String, String> {
-    let (mut text, mut pointers) = (String::new(), BTreeMap::new());
+    let mut text = String::new();
+    let mut pointers = BTreeMap::new();
     for leaf in leaves(document, true) {
         let value = match leaf.json.as_str() {
             "{}" if leaf.path.is_empty() => break,

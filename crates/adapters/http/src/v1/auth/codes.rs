@@ -50,6 +50,7 @@ async fn login_with_code(
         head.check_origin(true)?;
     }
     let body: CodeLoginBody = bytes.parse().await?;
-    let (sign_in, device) = (&api.app.identity()?.sign_in, printable(&body.device));
+    let sign_in = &api.app.identity()?.sign_in;
+    let device = printable(&body.device);
     signed_with(&sign_in.redeem_code(&caller, body.code.as_ref(), &device).await?, mode.browser())
 }

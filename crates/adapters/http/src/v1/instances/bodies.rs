@@ -63,7 +63,8 @@ pub(super) fn instance_report(
         return Err(invalid("applied_revision", format!("must be at most {NUMBER_MAX}")));
     }
     if !body.prefixes.iter().all(|prefix| ConfigKey::is_prefix(prefix)) {
-        let (max, pattern) = (ConfigKey::BYTES_MAX, ConfigKey::PREFIX_PATTERN);
+        let max = ConfigKey::BYTES_MAX;
+        let pattern = ConfigKey::PREFIX_PATTERN;
         return Err(invalid("prefixes", format!("a prefix must be at most {max} bytes and match {pattern}")));
     }
     let vitals = vitals(&body)?;
@@ -168,7 +169,8 @@ fn reason(field: &str, mut text: String) -> Result<String, Problem> {
 }
 
 pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
-    let (instance, report) = (&listed.instance, &listed.instance.report);
+    let instance = &listed.instance;
+    let report = &listed.instance.report;
     let labels = report.identity.labels.iter();
     let rejected =
         report.rejected.iter().map(|(key, reason)| RejectedKeyBody::new(key.to_string(), reason.clone()));

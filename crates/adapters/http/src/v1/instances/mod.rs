@@ -117,7 +117,8 @@ async fn get_instance(
     path: InstancePath,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let ((environment, name), freshness) = (path.id(), freshness(&read, &uri));
+    let (environment, name) = path.id();
+    let freshness = freshness(&read, &uri);
     let found = api.app.fleet.get(&ctx, &environment, &name, freshness).await?;
     let instance = found.item.ok_or_else(|| {
         let detail =

@@ -115,7 +115,8 @@ async fn exchange_token(
     bytes: ProofBytes,
 ) -> Result<Response, Problem> {
     let body: TokenExchangeBody = bytes.parse().await?;
-    let (project, rule) = (ProjectName::parse(&body.project)?, rule_name("rule", &body.rule)?);
+    let project = ProjectName::parse(&body.project)?;
+    let rule = rule_name("rule", &body.rule)?;
     let issued =
         enrolments(&api)?.exchange(&project, &rule, body.token.expose().trim(), info.client.address).await;
     let issued = issued.map_err(|error| match error {

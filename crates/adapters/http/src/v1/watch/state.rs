@@ -98,7 +98,8 @@ impl StateEvents {
                 () = self.slot.stopped() => return Ok(None),
             };
             if let Some(part) = part {
-                let (is_complete, heartbeat_ms) = (!part.has_more, self.interval_ms());
+                let is_complete = !part.has_more;
+                let heartbeat_ms = self.interval_ms();
                 self.unsent.text("event: state\ndata: ");
                 self.unsent.state(part, heartbeat_ms, &self.puts)?;
                 self.end_event("state", is_complete);

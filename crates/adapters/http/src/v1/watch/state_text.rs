@@ -90,7 +90,9 @@ impl EventPieces {
 
     /// Adds the members `put`, `delete` and `errors`.
     fn entries(&mut self, entries: StateEntries, puts: &EncodedPuts) -> Result<(), Problem> {
-        let (mut texts, mut deletions, mut errors) = (Vec::new(), Vec::new(), Vec::new());
+        let mut texts = Vec::new();
+        let mut deletions = Vec::new();
+        let mut errors = Vec::new();
         for (key, entry) in entries {
             match entry {
                 StateEntry::Version(config) => match &config.content {

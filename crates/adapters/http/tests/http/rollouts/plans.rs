@@ -76,7 +76,8 @@ async fn a_client_of_release_0_2_neither_sees_nor_drops_the_new_members() {
     for (path, pointer) in
         [(POLICY, "/min_plan"), ("/changes", "/items/0/plan"), ("/changes/1", "/impact/policies/0/min_plan")]
     {
-        let (own, id) = (("user-agent", "shop/1"), ("x-request-id", "0198c0de-1234-7abc-8def-0123456789ab"));
+        let own = ("user-agent", "shop/1");
+        let id = ("x-request-id", "0198c0de-1234-7abc-8def-0123456789ab");
         for (headers, plan) in [
             (&[("user-agent", "guardian-cli/0.2.0")][..], &known),
             (&[("user-agent", "guardian-client/0.2.0")], &known),
@@ -144,7 +145,8 @@ async fn unknown_members_of_a_plan_are_refused_in_requests_and_skipped_in_respon
 #[tokio::test]
 async fn a_plan_that_is_too_loose_learns_what_is_demanded() {
     let site = RolloutSite::new().await;
-    let (change, plan) = ([put("prod/own", 2)], json!({ "stages": stages(&[1, 6]) }));
+    let change = [put("prod/own", 2)];
+    let plan = json!({ "stages": stages(&[1, 6]) });
     site.submit(&change, plan.clone()).await.is(201);
     site.policy(json!({ "approvals": 0, "min_plan": { "stages": stages(&[5, 50]) } })).await.is(200);
     for refused in [site.submit(&change, plan).await, site.post("/changes/1/apply").await] {

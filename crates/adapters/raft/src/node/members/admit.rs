@@ -19,8 +19,10 @@ impl MembershipChange<'_> {
         admission: &Admission,
         replaces: Option<MemberId>,
     ) -> Result<MembershipReceipt, ChangeError> {
-        let (id, info) = (admission.member.id.get(), peer_info(&admission.member));
-        let (stored, state) = (self.membership().await?, self.shared.store.published().state.clone());
+        let id = admission.member.id.get();
+        let info = peer_info(&admission.member);
+        let stored = self.membership().await?;
+        let state = self.shared.store.published().state.clone();
         let membership = stored.membership();
         let leaving = match replaces {
             Some(old) if old.get() == id => {
@@ -31,14 +33,16 @@ impl MembershipChange<'_> {
             _ => None,
         };
         check_free(membership, id, &info, leaving)?;
-        let (known, votes) = (membership.get_node(&id).is_some(), is_voter(membership, id));
+        let known = membership.get_node(&id).is_some();
+        let votes = is_voter(membership, id);
         if votes && (admission.learner || leaving.is_some()) {
             return Err(refused(MemberFault::Exists, format!("member {id} is already a voter")));
         }
         // The node is already a voter, so there is nothing to do. The exception is a voter that is being removed:
         // `decide` refuses its admission below.
         if votes && !state.is_retired_member(admission.member.id) {
-            let (revision, index) = (state.revision().0, stored.log_id().as_ref().map_or(0, |log| log.index));
+            let revision = state.revision().0;
+            let index = stored.log_id().as_ref().map_or(0, |log| log.index);
             return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
         }
         // The replicated state records only one admission at a time, so an unfinished admission blocks the next.
@@ -84,7 +88,8 @@ impl MembershipChange<'_> {
         learner: bool,
         takes_part: bool,
     ) -> Result<u64, ChangeError> {
-        let (stored, name) = (self.membership().await?, info.name.clone());
+        let stored = self.membership().await?;
+        let name = info.name.clone();
         let mut index = stored.log_id().as_ref().map_or(0, |log| log.index);
         if stored.membership().get_node(&id).is_none() {
             self.shared.peers.learn(id, &info);

@@ -44,7 +44,8 @@ pub(in crate::node) async fn finish_interrupted_changes(shared: Arc<NodeState>) 
 
 fn is_unfinished(shared: &NodeState) -> bool {
     let stored = shared.raft.server_metrics().borrow_watched().membership_config.clone();
-    let (membership, published) = (stored.membership(), shared.store.published());
+    let membership = stored.membership();
+    let published = shared.store.published();
     let changes = &published.state.header().member_changes;
     membership.get_joint_config().len() > 1
         || to_remove(changes, membership).is_some()
@@ -83,7 +84,8 @@ impl MembershipChange<'_> {
     }
 
     async fn finish_admission(&self) -> Result<(), ChangeError> {
-        let (stored, changes) = (self.membership().await?, self.recorded());
+        let stored = self.membership().await?;
+        let changes = self.recorded();
         let membership = stored.membership();
         if let Some(Admission { member, learner }) = to_add(&changes, membership) {
             let id = member.id.get();

@@ -169,7 +169,8 @@ impl MembershipChange<'_> {
     }
 
     async fn retire(&self, id: MemberId) -> Result<MembershipReceipt, ChangeError> {
-        let (stored, changes) = (self.membership().await?, self.recorded());
+        let stored = self.membership().await?;
+        let changes = self.recorded();
         let membership = stored.membership();
         let is_awaited = to_add(&changes, membership).is_some_and(|admission| admission.member.id == id);
         self.check_no_other_removal(membership, id.get())?;
@@ -206,7 +207,8 @@ impl MembershipChange<'_> {
     /// Checks that this node can remove the member. If the member is this node, transfers the leadership and fails, so
     /// that the new leader does the removal.
     async fn check_removal(&self, id: NodeId) -> Result<(), ChangeError> {
-        let (shared, stored) = (self.shared, self.membership().await?);
+        let shared = self.shared;
+        let stored = self.membership().await?;
         let membership = stored.membership();
         membership.get_node(&id).ok_or_else(|| not_found(id))?;
         if !is_voter(membership, id) {
@@ -227,7 +229,8 @@ impl MembershipChange<'_> {
 
     /// Removes a retired member from the membership. Returns the index of the last entry.
     async fn remove(&self, id: NodeId) -> Result<u64, ChangeError> {
-        let (stored, gone) = (self.membership().await?, BTreeSet::from([id]));
+        let stored = self.membership().await?;
+        let gone = BTreeSet::from([id]);
         let membership = stored.membership();
         let name = &membership.get_node(&id).ok_or_else(|| not_found(id))?.name;
         let votes = is_voter(membership, id);

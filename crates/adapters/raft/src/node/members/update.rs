@@ -32,7 +32,9 @@ impl MembershipChange<'_> {
 
     /// Changes a member's addresses; the member must respond at the new address. Members read addresses from the log.
     async fn update(&self, new: &NewMember) -> Result<MembershipReceipt, ChangeError> {
-        let (shared, id, info) = (self.shared, new.id.get(), peer_info(new));
+        let shared = self.shared;
+        let id = new.id.get();
+        let info = peer_info(new);
         let stored = self.membership().await?;
         let known = stored.membership().get_node(&id).cloned().ok_or_else(|| not_found(id))?;
         let others = stored.membership().nodes().filter(|(other, _)| **other != id);

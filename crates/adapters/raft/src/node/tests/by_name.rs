@@ -95,7 +95,8 @@ async fn an_unfinished_admission_blocks_the_next_one_until_it_is_cancelled() {
     let mut trio = with_a_lost_disk().await;
     let member = waiting_member(&trio).await;
     let address = |text| MemberAddress::parse(text).expect("an address");
-    let (id, name) = (MemberId::new(55).expect("an id"), MemberName::parse("absent").expect("a name"));
+    let id = MemberId::new(55).expect("an id");
+    let name = MemberName::parse("absent").expect("a name");
     let absent = NewMember { id, name, peer_addr: address("127.0.0.1:1"), api_url: address("http://a") };
     let leader = trio.node(trio.leader().await);
     propose(
@@ -151,7 +152,8 @@ async fn a_member_with_a_new_disk_is_replaced_automatically_if_allowed() {
     let after = Duration::from_millis(400);
     let replacing = others.map(|node| {
         tokio::spawn(async move {
-            let (mut job, handle) = (node.replacement_job(after), node.jobs().add("test"));
+            let mut job = node.replacement_job(after);
+            let handle = node.jobs().add("test");
             loop {
                 tokio::time::sleep(job.plan().interval).await;
                 let time = application::jobs::JobTime {

@@ -48,7 +48,8 @@ async fn a_slow_write_gets_its_outcome_from_a_leader_that_handed_over() {
     trio.ready().await;
     let leader = trio.leader().await;
     trio.set_candidate(Some(leader));
-    let (former, follower) = (&trio.node(leader).shared, trio.node((leader + 1) % 3));
+    let former = &trio.node(leader).shared;
+    let follower = trio.node((leader + 1) % 3);
     let successor = trio.members[(leader + 2) % 3].id;
     assert!(matches!(create(follower, "first").await, Outcome::Accepted { .. }));
     until("live leader", || follower.shared.live_leaders.contains(former.node_id)).await;

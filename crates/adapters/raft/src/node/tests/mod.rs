@@ -333,7 +333,8 @@ async fn a_log_that_ends_before_the_state_is_covered_by_a_snapshot() {
     assert!(has(trio.node(2), "p149").await);
     trio.set_candidate(None);
     trio.stop(2).await;
-    let (log, kept) = (trio.folder(2).join("log"), trio.dir.path().join("kept"));
+    let log = trio.folder(2).join("log");
+    let kept = trio.dir.path().join("kept");
     copy_folder(&log, &kept);
     trio.start(2).await;
     assert!(matches!(create(trio.node(0), "late").await, Outcome::Accepted { .. }));
@@ -367,7 +368,8 @@ async fn the_size_of_the_log_is_bounded() {
     let leader = trio.leader().await;
     trio.set_candidate(Some(leader));
     let schema = Content::from_compact(&format!("{{\"$comment\":\"{}\"}}", "x".repeat(1_000_000)));
-    let (project, name) = (ProjectName::parse("none"), SchemaName::parse("s"));
+    let project = ProjectName::parse("none");
+    let name = SchemaName::parse("s");
     let command = Command::CreateSchema(SchemaCreation {
         id: SchemaId { project: project.expect("a name"), name: name.expect("a name") },
         schema: schema.expect("small"),

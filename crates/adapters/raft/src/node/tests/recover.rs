@@ -54,7 +54,8 @@ async fn the_data_of_one_member_becomes_a_cluster() {
     trio.node(2).hand_over().await;
     until("another leader", || !trio.node(2).shared.raft.is_leader()).await;
     trio.stop(2).await;
-    let (folder, aside) = (trio.folder(2), trio.dir.path().join("aside"));
+    let folder = trio.folder(2);
+    let aside = trio.dir.path().join("aside");
     copy_folder(&folder.join("log"), &aside.join("log"));
     std::fs::copy(folder.join("state.redb"), aside.join("state.redb")).expect("a copy");
     trio.start(2).await;
@@ -68,8 +69,8 @@ async fn the_data_of_one_member_becomes_a_cluster() {
     std::fs::remove_dir_all(folder.join("log")).expect("removes");
     copy_folder(&aside.join("log"), &folder.join("log"));
     std::fs::copy(aside.join("state.redb"), folder.join("state.redb")).expect("a copy");
-    let (snapshot, bytes) =
-        (folder.join("snapshots/current.snap"), std::fs::read(aside.join("current.snap")));
+    let snapshot = folder.join("snapshots/current.snap");
+    let bytes = std::fs::read(aside.join("current.snap"));
     let bytes = bytes.expect("a snapshot");
     std::fs::write(&snapshot, &bytes[..bytes.len() - 1]).expect("a copy");
     for attempt in ["the installation fails", "a retry does not fall back to the older state"] {

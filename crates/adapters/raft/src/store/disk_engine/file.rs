@@ -100,7 +100,8 @@ mod tests {
     #[test]
     fn a_write_to_a_full_disk_fails_after_the_timeout() {
         use redb::StorageBackend as _;
-        let (timeout, began) = (2 * RETRY_INTERVAL, Instant::now());
+        let timeout = 2 * RETRY_INTERVAL;
+        let began = Instant::now();
         let file = DataFile::open(Path::new("/dev/full"), timeout).expect("the device exists");
         assert_eq!(file.write(0, b"x").expect_err("no space").kind(), ErrorKind::StorageFull);
         assert!(began.elapsed() >= timeout);

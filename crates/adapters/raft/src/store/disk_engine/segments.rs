@@ -45,7 +45,8 @@ impl Segments {
         let Some(rows) = existing(read.open_table(SEGMENTS))? else { return Ok(segments) };
         for row in rows.iter().map_err(other)? {
             let (number, row) = row.map_err(other)?;
-            let (number, (table, bytes, used_bytes)) = (number.value(), row.value());
+            let number = number.value();
+            let (table, bytes, used_bytes) = row.value();
             let file = segments.folder.open(number).map_err(|error| {
                 let path = segments.folder.path(number);
                 io::Error::new(
@@ -162,7 +163,8 @@ impl SegmentWriter {
         }
         let before = self.buffer.len();
         block.encode(&mut self.buffer)?;
-        let (offset, bytes) = (self.segments.all[&number].bytes, (self.buffer.len() - before) as u64);
+        let offset = self.segments.all[&number].bytes;
+        let bytes = (self.buffer.len() - before) as u64;
         self.segments.all.entry(number).and_modify(|segment| {
             segment.bytes += bytes;
             segment.used_bytes += bytes;

@@ -110,7 +110,8 @@ proptest! {
         calls in prop::collection::vec((call(), 0..16_u8, 16..32_u8), 1..30),
     ) {
         let dir = tempfile::tempdir().expect("a folder");
-        let (mut engine, mut model) = (try_open(dir.path()).expect("files"), Model::new());
+        let mut engine = try_open(dir.path()).expect("files");
+        let mut model = Model::new();
         for (call, low, high) in calls {
             let before = (engine.view().expect("a view"), model.clone());
             match call {

@@ -129,12 +129,14 @@ impl TableWriter<'_> {
         if self.layout == RowLayout::Inline {
             return rows.iter().try_for_each(|(key, value)| self.set(key, value));
         }
-        let (mut start, mut bytes) = (0, 0);
+        let mut start = 0;
+        let mut bytes = 0;
         for (at, (key, value)) in rows.iter().enumerate() {
             bytes += key.len() + value.len();
             if bytes >= BLOCK_BYTES || at + 1 == rows.len() {
                 self.append(&Block::new(self.table, &rows[start..=at])?)?;
-                (start, bytes) = (at + 1, 0);
+                start = at + 1;
+                bytes = 0;
             }
         }
         Ok(())

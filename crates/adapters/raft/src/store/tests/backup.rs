@@ -98,7 +98,8 @@ fn read(file: &Path, bytes: &[u8]) -> io::Result<Vec<String>> {
 #[test]
 fn a_backup_has_the_current_documents_and_any_damage_is_found() {
     let dir = tempfile::tempdir().expect("a folder");
-    let (store, file) = (filled(dir.path()), dir.path().join("backup"));
+    let store = filled(dir.path());
+    let file = dir.path().join("backup");
     let sound = write(&store);
     assert_eq!(read(&file, &sound).expect("a sound backup"), ["2"]);
     for at in 0..sound.len() {
@@ -115,7 +116,8 @@ fn a_backup_has_the_current_documents_and_any_damage_is_found() {
 #[test]
 fn a_backup_does_not_contain_later_changes() {
     let dir = tempfile::tempdir().expect("a folder");
-    let (store, file) = (filled(dir.path()), dir.path().join("backup"));
+    let store = filled(dir.path());
+    let file = dir.path().join("backup");
     let (origin, view) = store.backup_view(Timestamp(9)).expect("a view");
     let gone = layered(Command::DeleteConfig(DeletionRequest {
         id: config_id(1),

@@ -8,9 +8,11 @@ use domain::Revision;
 /// The revision and version of each change after `after`; `None` if they were pruned.
 pub(super) fn read(store: &Store, after: u64) -> Option<Vec<(u64, u64)>> {
     let published = store.published();
-    let (environment, through) = (config_id(1).environment_id(), published.state.revision());
+    let environment = config_id(1).environment_id();
+    let through = published.state.revision();
     let archive = LiveArchive(published);
-    let (mut after, mut found) = (ChangePosition::end_of(Revision(after)), Vec::new());
+    let mut after = ChangePosition::end_of(Revision(after));
+    let mut found = Vec::new();
     while after < ChangePosition::end_of(through) {
         let filter = &KeyFilter::prefix("k1");
         let wanted = ChangeQuery { environment: &environment, filter, after, through };
@@ -103,7 +105,8 @@ fn no_watch_resumes_across_a_recovery() {
 
 #[test]
 fn a_snapshot_contains_the_changes() {
-    let (sender, receiver) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let sender = tempfile::tempdir().expect("a folder");
+    let receiver = tempfile::tempdir().expect("a folder");
     let source = open(sender.path());
     written(&source, 20, 0);
     let file = sender.path().join("s.snap");
@@ -286,7 +289,8 @@ fn watchers_are_notified_when_the_node_stops() {
 /// The revisions of the audit entries after `after`, read in batches of `limit`.
 fn read_audit(store: &Store, after: u64, limit: usize) -> Vec<u64> {
     let archive = LiveArchive(store.published());
-    let (mut after, mut found) = (Revision(after), Vec::new());
+    let mut after = Revision(after);
+    let mut found = Vec::new();
     loop {
         let entries = archive.audit_entries(after, limit).expect("readable");
         assert!(entries.len() <= limit);
@@ -332,7 +336,8 @@ fn a_read_of_large_audit_entries_ends_early_and_skips_none() {
             Command::PutConfig { write, .. } => domain::Operation::Put(write),
             other => panic!("{other:?}"),
         };
-        let (operations, message) = ((0..128).map(operation).collect(), Message::parse(&"m".repeat(1000)));
+        let operations = (0..128).map(operation).collect();
+        let message = Message::parse(&"m".repeat(1000));
         let command = Command::Transact { operations, message: message.expect("a message") };
         store.apply(items(&[command], n + 2)).expect("applies");
         if n == 10 {
@@ -342,7 +347,8 @@ fn a_read_of_large_audit_entries_ends_early_and_skips_none() {
     for after in [2, 9, 12] {
         let entries = LiveArchive(store.published()).audit_entries(Revision(after), 500).expect("readable");
         let bytes = |count: usize| entries[..count].iter().map(|entry| entry.record.len()).sum::<usize>();
-        let (without_last, all) = (bytes(entries.len() - 1), bytes(entries.len()));
+        let without_last = bytes(entries.len() - 1);
+        let all = bytes(entries.len());
         assert!(
             without_last < 1 << 20 && all >= 1 << 20,
             "the entry that fills a megabyte is the last after {after}"

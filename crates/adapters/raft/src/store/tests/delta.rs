@@ -33,8 +33,10 @@ proptest! {
         missed in prop::collection::vec(command(), 0..80),
     ) {
         let dir = tempfile::tempdir().expect("a folder");
-        let (sender, receiver) = (open(&dir.path().join("a")), open(&dir.path().join("b")));
-        let (before, file) = ([first_commands(), before].concat(), dir.path().join("delta"));
+        let sender = open(&dir.path().join("a"));
+        let receiver = open(&dir.path().join("b"));
+        let before = [first_commands(), before].concat();
+        let file = dir.path().join("delta");
         apply_all(&receiver, &before, 1, 20, 3);
         let start = start_of(&receiver);
         apply_all(&receiver, &meanwhile, 1 + before.len() as u64, 20, 0);
@@ -50,7 +52,8 @@ proptest! {
 fn a_delta_is_small_and_needs_the_history_before_it() {
     let dir = tempfile::tempdir().expect("a folder");
     let at = |name: &str| dir.path().join(name);
-    let (sender, start) = (with_puts(&at("a"), 500, "1"), start_of(&with_puts(&at("b"), 495, "1")));
+    let sender = with_puts(&at("a"), 500, "1");
+    let start = start_of(&with_puts(&at("b"), 495, "1"));
     let bytes = write(&sender, start, &at("delta"));
     assert!(bytes * 20 < sender.write_snapshot(&at("whole")).expect("writes").bytes, "{bytes} bytes");
     for receiver in [with_puts(&at("shorter"), 494, "1"), with_puts(&at("different"), 495, "2")] {

@@ -45,7 +45,8 @@ async fn a_member_that_replays_agrees_with_a_member_that_had_applied() {
     let (applied, mut entries) = written(&dir.path().join("applied")).await;
     assert!(entries.len() > 30, "{} entries", entries.len());
     // This member restarts half way.
-    let (folder, rest) = (dir.path().join("replayed"), entries.split_off(entries.len() / 2));
+    let folder = dir.path().join("replayed");
+    let rest = entries.split_off(entries.len() / 2);
     let replayed = open(&folder);
     replayed.apply(entries).expect("applies");
     replayed.checkpoint().expect("writes");
@@ -61,7 +62,8 @@ async fn a_member_that_replays_agrees_with_a_member_that_had_applied() {
 async fn a_snapshot_from_before_the_migration_still_needs_it() {
     let dir = tempfile::tempdir().expect("a folder");
     let (sender, _) = written(&dir.path().join("sender")).await;
-    let (receiver, file) = (open(&dir.path().join("receiver")), dir.path().join("snapshot"));
+    let receiver = open(&dir.path().join("receiver"));
+    let file = dir.path().join("snapshot");
     sender.write_snapshot(&file).expect("writes");
     receiver.install(&file).expect("installs");
     assert_eq!(migrated(&receiver), migrated(&sender));

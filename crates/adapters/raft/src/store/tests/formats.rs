@@ -36,7 +36,8 @@ fn golden(beginning: &str) -> Vec<PathBuf> {
 #[test]
 fn files_of_every_format_are_read_and_the_newest_is_written() {
     let dir = tempfile::tempdir().expect("a folder");
-    let (store, file) = (filled(dir.path()), dir.path().join("snapshot"));
+    let store = filled(dir.path());
+    let file = dir.path().join("snapshot");
     store.write_snapshot(&file).expect("writes");
     compare("snapshot-2.bin", &std::fs::read(&file).expect("readable"));
     compare("backup-2.bin", &write(&store));
@@ -57,7 +58,8 @@ fn files_of_every_format_are_read_and_the_newest_is_written() {
 #[test]
 fn deltas_keep_their_format() {
     let dir = tempfile::tempdir().expect("a folder");
-    let (behind, file) = (open(&dir.path().join("behind")), dir.path().join("delta"));
+    let behind = open(&dir.path().join("behind"));
+    let file = dir.path().join("delta");
     behind.apply(items(&first_commands(), 1)).expect("applies");
     delta::write(&filled(dir.path()), delta::start_of(&behind), &file);
     compare("delta-2.bin", &std::fs::read(&file).expect("readable"));
@@ -68,7 +70,8 @@ fn deltas_keep_their_format() {
 #[test]
 fn data_folders_of_every_format_are_read() {
     let dir = tempfile::tempdir().expect("a folder");
-    let (hash, newest) = (filled(dir.path()).state_hash().expect("reads"), folder().join("data-2"));
+    let hash = filled(dir.path()).state_hash().expect("reads");
+    let newest = folder().join("data-2");
     if std::env::var_os("NEW_FIXTURES").is_some() && !newest.exists() {
         copy_folder(dir.path(), &newest, |bytes| zstd::encode_all(bytes, 19));
     }
@@ -84,7 +87,8 @@ fn data_folders_of_every_format_are_read() {
 pub(super) fn copy_folder(from: &Path, to: &Path, convert: fn(&[u8]) -> io::Result<Vec<u8>>) {
     std::fs::create_dir_all(to).expect("a folder");
     for entry in std::fs::read_dir(from).expect("a folder").flatten() {
-        let (from, to) = (entry.path(), to.join(entry.file_name()));
+        let from = entry.path();
+        let to = to.join(entry.file_name());
         if from.is_dir() {
             copy_folder(&from, &to, convert);
         } else {

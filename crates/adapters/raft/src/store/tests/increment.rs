@@ -26,7 +26,8 @@ impl History {
         let dir = tempfile::tempdir().expect("a folder");
         let store = open(dir.path());
         store.apply(items(&first_commands(), 1)).expect("applies");
-        let (mut commands, mut after) = (Vec::new(), vec![stored(&store)]);
+        let mut commands = Vec::new();
+        let mut after = vec![stored(&store)];
         for index in ENTRIES.0..=ENTRIES.1 {
             let command = match index {
                 // These commands are refused, so that log indexes differ from revisions.
@@ -61,7 +62,8 @@ impl History {
 
     /// The increment with these log entries.
     fn increment(&self, first: u64, last: u64) -> Vec<u8> {
-        let (after, end) = (self.at(first - 1).0.clone(), self.at(last).0.clone());
+        let after = self.at(first - 1).0.clone();
+        let end = self.at(last).0.clone();
         self.increment_to(first, &IncrementOrigin { cluster_id: cluster(), after, end })
     }
 
@@ -161,7 +163,8 @@ fn increments_that_do_not_continue_the_backup_are_refused() {
     let gap = history.restored(RestoreTarget::Newest, &[(3, 9), (11, 20)]).expect_err("a gap");
     assert!(gap.to_string().contains("does not follow"), "{gap}");
     // The end position and the entries belong to different histories.
-    let (after, mut end) = (history.at(2).0.clone(), history.at(9).0.clone());
+    let after = history.at(2).0.clone();
+    let mut end = history.at(9).0.clone();
     end.audit_head = Digest([1; 32]);
     let other = history.increment_to(3, &IncrementOrigin { cluster_id: cluster(), after, end });
     let data_dir = history.dir.path().join("other.redb");

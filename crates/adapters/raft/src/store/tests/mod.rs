@@ -235,7 +235,8 @@ proptest! {
         apply_all(&store, tail, tail_index, batch, checkpoint_every);
         prop_assert_eq!(store.state_hash().expect("reads"), log.state_hash().expect("reads"));
 
-        let (sender, receiver) = (folder(), folder());
+        let sender = folder();
+        let receiver = folder();
         let source = open(sender.path());
         apply_all(&source, head, 1, batch, checkpoint_every);
         let file = sender.path().join("s.snap");

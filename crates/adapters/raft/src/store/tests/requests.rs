@@ -20,7 +20,8 @@ fn proposed(text: &str) -> Command {
 }
 
 fn submit(text: &str) -> Command {
-    let (command, window) = (Box::new(proposed(text)), ChangeWindow::default());
+    let command = Box::new(proposed(text));
+    let window = ChangeWindow::default();
     Command::Change(ChangeCommand::Submit(Submission {
         has_cohort_rules: false,
         retries: None,

@@ -29,7 +29,8 @@ fn binding() -> Binding {
 
 /// Imports the schema `old` and the config `a` that follows it.
 async fn imported() -> TestApplication {
-    let (test, project) = (application_with(Arc::new(JsonSchemaEngine::new())), id("old").project);
+    let test = application_with(Arc::new(JsonSchemaEngine::new()));
+    let project = id("old").project;
     let created =
         test.application.projects.create(&test.admin, project.clone(), DisplayName::default()).await;
     created.expect("the project is new");
@@ -43,7 +44,9 @@ async fn imported() -> TestApplication {
         message: Message::default(),
     };
     let mut import = test.application.transfer.import(&test.admin, request).await.expect("permitted");
-    let (name, version, mode) = (id("old").name, SchemaVersion(1), SchemaMode::Strict);
+    let name = id("old").name;
+    let version = SchemaVersion(1);
+    let mode = SchemaMode::Strict;
     let schema = SchemaRecord { name, version, mode, schema: content(OLD_SCHEMA), newest: None };
     import.add(1, ExportRecord::Schema(schema)).await;
     let config = ConfigRecord {
@@ -62,7 +65,8 @@ async fn imported() -> TestApplication {
 
 /// The keyword of the first violation; `None` if the put is accepted.
 async fn put(test: &TestApplication, key: &str, document: &str) -> Option<String> {
-    let (binding, expected) = (BindingChange::Set(Some(binding())), Precondition::Any);
+    let binding = BindingChange::Set(Some(binding()));
+    let expected = Precondition::Any;
     let request = PutConfig {
         id: config(key),
         content: content(document),
@@ -85,7 +89,9 @@ async fn check_writes(test: &TestApplication) {
     assert_eq!(put(test, "a", r#"{"tiny":1e-2000,"new":1e-2001}"#).await.as_deref(), Some("number"));
     assert_eq!(put(test, "b", OLD_DOCUMENT).await.as_deref(), Some("number"));
     assert_eq!(put(test, "a", "{}").await, None);
-    let (to_version, expected, message) = (Version(1), Precondition::Any, Message::default());
+    let to_version = Version(1);
+    let expected = Precondition::Any;
+    let message = Message::default();
     let rollback = Rollback { id: config("a"), to_version, expected, message };
     test.application.configs.rollback(&test.admin, rollback).await.expect("the number is stored");
 }
@@ -98,7 +104,8 @@ async fn stored_numbers_can_be_written_again_and_new_ones_cannot() {
 #[tokio::test]
 async fn the_same_holds_in_a_base() {
     let test = Box::pin(imported()).await;
-    let (id, base) = (environment("above"), Some(environment("default").name));
+    let id = environment("above");
+    let base = Some(environment("default").name);
     let above = CreateEnvironment { id, base, is_abstract: false, description: Description::default() };
     test.application.projects.create_environment(&test.admin, above).await.expect("the number is stored");
     check_writes(&test).await;
@@ -107,7 +114,8 @@ async fn the_same_holds_in_a_base() {
 #[tokio::test]
 async fn a_stored_number_is_no_failure_and_blocks_no_schema_version() {
     let test = Box::pin(imported()).await;
-    let (schemas, page) = (&test.application.schemas, PageRequest { size: 10, after: None, at: None });
+    let schemas = &test.application.schemas;
+    let page = PageRequest { size: 10, after: None, at: None };
     let failures = schemas.failures(&test.admin, &id("old"), page, Freshness::LINEARIZABLE).await;
     assert_eq!(failures.expect("the schema compiles").page.items.len(), 0);
     let update = |text| UpdateSchema { id: id("old"), schema: content(text), mode: None, expected: None };

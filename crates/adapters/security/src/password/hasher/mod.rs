@@ -104,7 +104,9 @@ impl BcryptHasher {
 #[async_trait]
 impl PasswordHasher for BcryptHasher {
     async fn hash(&self, password: &SecretString) -> Result<PasswordHash, PasswordError> {
-        let (password, peppers, cost) = (password.clone(), self.peppers.clone(), self.cost);
+        let password = password.clone();
+        let peppers = self.peppers.clone();
+        let cost = self.cost;
         self.run(move || {
             let pepper = peppers.newest();
             let hash = bcrypt::non_truncating_hash(&*prehash(pepper, password.expose_secret()), cost)
@@ -119,7 +121,9 @@ impl PasswordHasher for BcryptHasher {
         password: &SecretString,
         stored_hash: Option<&PasswordHash>,
     ) -> Result<PasswordVerdict, PasswordError> {
-        let (password, peppers, cost) = (password.clone(), self.peppers.clone(), self.cost);
+        let password = password.clone();
+        let peppers = self.peppers.clone();
+        let cost = self.cost;
         let stored_hash = stored_hash.cloned();
         self.run(move || {
             let stored_hash = stored_hash.as_ref().map(|hash| hash.0.as_str());

@@ -149,8 +149,8 @@ async fn excess_requests_are_refused_at_once() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_disconnected_client_frees_no_permit_early() {
     let hasher = BcryptHasher::new(12, peppers(&["a"]), 1);
-    let ((release, released), (start, started)) =
-        (std::sync::mpsc::sync_channel(1), tokio::sync::oneshot::channel());
+    let (release, released) = std::sync::mpsc::sync_channel(1);
+    let (start, started) = tokio::sync::oneshot::channel();
     let begun = {
         let hasher = hasher.clone();
         let work = move || {

@@ -84,7 +84,13 @@ pub fn all_schemas() -> impl Iterator<Item = SchemaId> {
 impl CommandRecipe {
     /// A command that is valid at the start of a sequence.
     fn first(what: u8) -> Self {
-        let (project, environment, name, secret, detail, binding, actor) = (0, 0, 0, 5, 0, 0, 0);
+        let project = 0;
+        let environment = 0;
+        let name = 0;
+        let secret = 5;
+        let detail = 0;
+        let binding = 0;
+        let actor = 0;
         Self { what, project, environment, name, secret, detail, binding, aimed: true, actor }
     }
 
@@ -169,7 +175,8 @@ impl CommandRecipe {
             16..=20 => self.put(state),
             21 | 22 => self.transact(state),
             23..=27 => {
-                let (id, message) = (self.config(), Message::default());
+                let id = self.config();
+                let message = Message::default();
                 Command::DeleteConfig(DeletionRequest { expected: self.precondition(state), id, message })
             }
             28 | 29 => {
@@ -248,7 +255,8 @@ impl CommandRecipe {
         };
         let current = state.environment(&id).map(|found| found.version).unwrap_or_default();
         let expected = if self.aimed { current } else { Version(u64::from(self.detail)) };
-        let (is_abstract, description) = (self.binding == 1, crate::Description::default());
+        let is_abstract = self.binding == 1;
+        let description = crate::Description::default();
         Command::DefineEnvironment(EnvironmentDefinition {
             id,
             expected,
@@ -356,7 +364,8 @@ impl CommandRecipe {
         };
         let put = Operation::Put(write);
         let other = |more: u8| Self { name: (self.name + more) % 3, ..self.clone() };
-        let (first, last) = (other(1), other(u8::from(self.aimed) * 2));
+        let first = other(1);
+        let last = other(u8::from(self.aimed) * 2);
         let check = Operation::Check { id: first.config(), expected: first.precondition(state) };
         let delete = Operation::Delete { id: last.config(), expected: last.precondition(state) };
         let operations = if self.secret > 2 { vec![check, put] } else { vec![check, put, delete] };

@@ -27,7 +27,8 @@ impl CommandRecipe {
             12 | 13 => {
                 let late = Revision(u64::from(self.detail));
                 let checked = if self.secret > 2 { state.revision() } else { late };
-                let (mode, uses) = (self.schema_mode(), self.uses(state));
+                let mode = self.schema_mode();
+                let uses = self.uses(state);
                 Command::UpdateSchema(SchemaUpdate {
                     id,
                     schema: body,

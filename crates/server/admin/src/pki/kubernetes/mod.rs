@@ -80,7 +80,8 @@ impl ClusterSecrets<'_> {
     /// Creates the administrator key in `NAME-admin`. Stores the key's digest and the members' secrets in
     /// `NAME-secrets`.
     async fn create_missing(&self, with_root_key: bool) -> anyhow::Result<()> {
-        let (file_name, key) = (RootKeyFiles::file_name(1), new_symmetric_key()?);
+        let file_name = RootKeyFiles::file_name(1);
+        let key = new_symmetric_key()?;
         let root_key = with_root_key.then_some((file_name.as_str(), key.as_str()));
         if let Some(secret) = self.api.get(&self.of("secrets")).await? {
             if let Some(entry) = root_key
@@ -111,7 +112,8 @@ impl ClusterSecrets<'_> {
     /// Creates the certificate authority in `NAME-ca` and a certificate for all members in `NAME-peer-tls`. If they
     /// exist, does the next step of a renewal that is due.
     async fn renew_certificates(&self) -> anyhow::Result<()> {
-        let (ca, peers) = (self.api.get(&self.of("ca")).await?, self.api.get(&self.of("peer-tls")).await?);
+        let ca = self.api.get(&self.of("ca")).await?;
+        let peers = self.api.get(&self.of("peer-tls")).await?;
         let Some(peers) = peers else {
             let authority = if let Some(ca) = &ca {
                 self.load(ca)?
@@ -121,7 +123,8 @@ impl ClusterSecrets<'_> {
                 self.create("ca", OPAQUE, &[("ca.crt", &cert_pem), ("ca.key", &key_pem)]).await?;
                 new
             };
-            let (trusted, own) = (authority.credentials().cert_pem, authority.issue("*")?);
+            let trusted = authority.credentials().cert_pem;
+            let own = authority.issue("*")?;
             let entries = [("ca.crt", &*trusted), ("tls.crt", &*own.cert_pem), ("tls.key", &*own.key_pem)];
             return self.create("peer-tls", TLS, &entries).await;
         };
@@ -185,7 +188,8 @@ fn due(
     members: &[CertificateDer<'static>],
     now: Timestamp,
 ) -> anyhow::Result<Option<RotationStep>> {
-    let (authority, own) = (Certificate::first(authorities)?, Certificate::first(members)?);
+    let authority = Certificate::first(authorities)?;
+    let own = Certificate::first(members)?;
     let is_settled = |certificate: &Certificate| now.0 - certificate.not_before.0 >= SETTLED_MS;
     let ends_soon = |certificate: &Certificate| certificate.not_after.0 - now.0 < RENEWED_MS;
     Ok(match rotation::next(authorities, &[members.to_vec()], now) {

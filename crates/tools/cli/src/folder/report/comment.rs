@@ -49,7 +49,9 @@ impl PlanComment {
 
 /// The items that fit into `room` bytes, each of them whole, and the number of the others.
 fn section(heading: &str, language: &str, items: impl Iterator<Item = String>, room: usize) -> String {
-    let (mut shown, mut total, mut omitted) = (String::new(), 0, 0);
+    let mut shown = String::new();
+    let mut total = 0;
+    let mut omitted = 0;
     for item in items.map(|item| code(&item)) {
         total += 1;
         if shown.len() + item.len() <= room {

@@ -115,7 +115,8 @@ impl FaultSources {
         // An error in the file of a base comes once for each environment that inherits it.
         let mut seen: BTreeMap<_, usize> = BTreeMap::new();
         for failure in failures {
-            let (environment, key) = (&failure.environment, &failure.key);
+            let environment = &failure.environment;
+            let key = &failure.key;
             for error in &failure.errors {
                 let message = format!("{environment}/{key}: {} ({reason})", without_value(error));
                 let found = fault(&self.layers(environment, key), error, message);

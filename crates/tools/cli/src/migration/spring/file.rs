@@ -29,7 +29,8 @@ pub struct SpringFile {
 impl SpringFile {
     /// Reads a file; `None` if it is skipped.
     pub fn read(file: &FoundFile, findings: &mut Findings) -> Result<Option<Self>> {
-        let (path, shown) = (file.path.clone(), file.path.display());
+        let path = file.path.clone();
+        let shown = file.path.display();
         let documents = match Syntax::of(&path) {
             Some(Syntax::Properties) => Some(source::properties(&path, findings)?),
             Some(Syntax::Yaml) => source::yaml(&path, findings)?,

@@ -41,7 +41,8 @@ impl SpringLayout {
         }
         let mut used = below.clone();
         for ProfileEnvironment { name: environment, profiles } in &self.environments {
-            let (sections, active) = (files.sections(profiles)?, files.active(profiles)?);
+            let sections = files.sections(profiles)?;
+            let active = files.active(profiles)?;
             let is_above = |file: &&SpringFile| {
                 !is_below(file) && file.profile.as_ref().is_some_and(|profile| active.contains(profile))
             };
@@ -75,7 +76,8 @@ impl SpringLayout {
         profiles: &[String],
         below: &[ActiveSection<'_>],
     ) -> BTreeSet<String> {
-        let (shared, mut ids) = (ApplicationFiles { shared: &[], own: files.shared }, BTreeSet::new());
+        let shared = ApplicationFiles { shared: &[], own: files.shared };
+        let mut ids = BTreeSet::new();
         // Warnings and failures belong to the shared config, which is imported on its own.
         let members = |profiles| self.members(shared, profiles, below, &mut Findings::default());
         if let (Ok(base), Ok(wanted)) = (members(&self.base_profiles), members(profiles)) {
@@ -117,7 +119,8 @@ fn ambiguous(first: &[ActiveSection<'_>], sections: &[ActiveSection<'_>]) -> Opt
     let mut unreported = Findings::default();
     let once = merged(sections, &[], &mut unreported).ok()?.members(&mut unreported).ok()?;
     let twice = merged(&twice, &[], &mut unreported).ok()?.members(&mut unreported).ok()?;
-    let (once, twice) = (json::values(&once), json::values(&twice));
+    let once = json::values(&once);
+    let twice = json::values(&twice);
     let differing =
         twice.iter().filter(|(id, (_, json))| once.get(*id).is_none_or(|(_, other)| other != json));
     let names: Vec<&str> = differing.map(|(_, (name, _))| name.as_str()).collect();

@@ -31,7 +31,8 @@ use std::{iter, ptr};
 
 /// Reads the applications whose names have the prefix. `base` is the environment for what applies without a profile.
 pub fn read(folder: &Path, prefix: &str, base: &str, options: &MigrationOptions) -> Result<Findings> {
-    let (mut findings, mut files) = (Findings::default(), Vec::new());
+    let mut findings = Findings::default();
+    let mut files = Vec::new();
     let shared = shared_name(prefix);
     let is_wanted = |name: &str| walk::has_prefix(name, prefix) || name.starts_with(&shared);
     for found in walk::files(folder, &is_wanted, &mut findings)? {
@@ -50,7 +51,8 @@ pub fn read(folder: &Path, prefix: &str, base: &str, options: &MigrationOptions)
     };
     findings.environments = layout.environments.iter().map(|environment| environment.name.clone()).collect();
     let applications = by_application(files, &mut findings)?;
-    let (mut sections, mut used) = (Vec::new(), BTreeSet::new());
+    let mut sections = Vec::new();
+    let mut used = BTreeSet::new();
     for (name, own) in applications.iter().filter(|(name, _)| name.starts_with(prefix)) {
         if own.iter().any(|file| file.sections.is_none()) {
             add_unchanged(name, own, &layout, &mut findings)?;

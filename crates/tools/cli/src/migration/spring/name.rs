@@ -44,7 +44,9 @@ pub fn index(text: &str) -> Option<usize> {
 
 /// Splits a name at dots and brackets. A name without elements, or with an open bracket, is a single element.
 pub fn elements(name: &str) -> Vec<NameElement> {
-    let (mut elements, mut text, mut depth) = (Vec::new(), String::new(), 0_usize);
+    let mut elements = Vec::new();
+    let mut text = String::new();
+    let mut depth = 0_usize;
     for c in name.chars() {
         match (c, depth) {
             ('.' | '[', 0) => elements.push(NameElement::new(mem::take(&mut text), ElementForm::Plain)),

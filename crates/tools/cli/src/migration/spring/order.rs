@@ -57,7 +57,8 @@ impl<'a> ApplicationFiles<'a> {
 
     /// The requested profiles after the included ones, each followed by the members of its group.
     pub fn active(self, requested: &[String]) -> Result<Vec<String>> {
-        let (mut groups, mut included) = (BTreeMap::new(), Vec::new());
+        let mut groups = BTreeMap::new();
+        let mut included = Vec::new();
         for ActiveSection { file, section, .. } in self.all() {
             if file.profile.is_none() && section.condition.is_none() {
                 groups.extend(section.groups.iter().map(|(group, members)| (group, members)));

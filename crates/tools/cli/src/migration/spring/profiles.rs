@@ -73,7 +73,8 @@ fn guess(files: &mut [SpringFile], known: &BTreeSet<String>, findings: &mut Find
     let after_name = |name: &str| hyphens(name).into_iter().rfind(|at| names.contains(&name[..*at]));
     let hyphen = |name: &str| known_hyphen(name, known).or_else(|| after_name(name));
     let applications: BTreeSet<&str> = names.iter().filter_map(|name| Some(&name[..hyphen(name)?])).collect();
-    let (mut with_profile, mut whole) = (BTreeSet::new(), BTreeSet::new());
+    let mut with_profile = BTreeSet::new();
+    let mut whole = BTreeSet::new();
     for file in files {
         let name = file.application.clone();
         let is_application = applications.contains(&*name);

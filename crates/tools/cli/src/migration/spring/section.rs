@@ -28,9 +28,11 @@ impl SpringSection {
     /// Sorts the properties of a document into values and instructions for Spring.
     pub fn new(properties: Vec<FlatProperty>, findings: &mut Findings) -> Result<Self> {
         let place = properties.first().map(|first| first.place.clone()).unwrap_or_default();
-        let (mut section, mut conditions) = (Self { place, ..Self::default() }, Vec::new());
+        let mut section = Self { place, ..Self::default() };
+        let mut conditions = Vec::new();
         for property in properties {
-            let (place, name) = (&property.place, spelling(&property.name));
+            let place = &property.place;
+            let name = spelling(&property.name);
             let mut ids: Vec<String> = property.name.iter().map(NameElement::id).collect();
             let is_item = property.name.last().is_some_and(|last| last.form == ElementForm::Index);
             ids.truncate(ids.len() - usize::from(is_item));

@@ -106,11 +106,14 @@ impl PropertyTree {
             value.is_shared = !kind.is_own || self.value.as_ref().is_some_and(|it| it.is_shared);
             value.kind.is_specific =
                 kind.is_specific || (earlier.is_specific && earlier.is_own && value.is_shared);
-            (self.value, self.label) = (Some(value), upper.label);
+            self.value = Some(value);
+            self.label = upper.label;
         }
         for child in upper.children {
             let position = self.position(&child.name, &child.id).unwrap_or_else(|| {
-                let (name, id, label) = (child.name.clone(), child.id.clone(), child.label.clone());
+                let name = child.name.clone();
+                let id = child.id.clone();
+                let label = child.label.clone();
                 self.push(Self { name, id, label, ..Self::default() })
             });
             let lower = &mut self.children[position];
@@ -164,10 +167,13 @@ impl PropertyTree {
 
     /// The members of the JSON object. If `a` has both a value and the name `b` below it, they are `a` and `a.b`.
     pub fn members(&self, findings: &mut Findings) -> Result<Vec<SpringMember>> {
-        let (mut members, mut labels) = (Vec::new(), BTreeMap::new());
+        let mut members = Vec::new();
+        let mut labels = BTreeMap::new();
         for child in &self.children {
-            let (below, first) = (child.members(findings)?, members.len());
-            let (name, id) = (&child.name, &child.id);
+            let below = child.members(findings)?;
+            let first = members.len();
+            let name = &child.name;
+            let id = &child.id;
             match &child.value {
                 None => members.push(SpringMember::object(name, id, below)),
                 Some(value) => {

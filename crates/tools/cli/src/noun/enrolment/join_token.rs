@@ -100,7 +100,8 @@ pub async fn run(invocation: &Invocation, command: JoinTokenVerb) -> Result {
 async fn create(invocation: &Invocation, args: NewJoinTokenArgs) -> Result {
     let mut body = NewJoinTokenBody::new(args.name);
     (body.environments, body.key_prefixes) = args.access.scope();
-    (body.uses, body.access_ends_at) = (args.uses, args.access.ends_at());
+    body.uses = args.uses;
+    body.access_ends_at = args.access.ends_at();
     body.expires_at = args.expires_at.map(|time| time.announce().to_owned());
     body.permissions = unless_empty(args.permissions);
     body.networks = unless_empty(args.access.networks);
@@ -118,7 +119,8 @@ async fn create(invocation: &Invocation, args: NewJoinTokenArgs) -> Result {
         created.token =
             JoinToken::parse(created.token.expose())?.pinning(&String::from_utf8_lossy(&ca)).into_secret();
     }
-    let (token, text) = (&created.item, created.token.expose());
+    let token = &created.item;
+    let text = created.token.expose();
     if invocation.out.format() == Some(Format::Raw) {
         return invocation.out.text(text);
     }
