@@ -56,7 +56,9 @@ where
 {
     let mut tasks = JoinSet::new();
     for worker in 0..workers {
-        let (tally, stop, make) = (tally.clone(), stop.clone(), make.clone());
+        let tally = tally.clone();
+        let stop = stop.clone();
+        let make = make.clone();
         tasks.spawn(async move {
             let mut turn = 0;
             while !over(&stop) {
@@ -120,9 +122,11 @@ impl OpenConnections<'_> {
         for number in 0..self.count {
             let last =
                 self.from + u8::try_from(number % usize::from(self.sources.max(1))).unwrap_or_default();
-            let (to, opening) = (self.to.to_owned(), self.opening.to_vec());
+            let to = self.to.to_owned();
+            let opening = self.opening.to_vec();
             let drip = self.drip.map(<[u8]>::to_vec);
-            let (tally, stop) = (tally.clone(), stop.clone());
+            let tally = tally.clone();
+            let stop = stop.clone();
             tasks.spawn(async move {
                 while !over(&stop) {
                     let held = one(last, &to, &opening, drip.as_deref());

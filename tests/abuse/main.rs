@@ -53,7 +53,8 @@ struct CommandLine {
 
 impl CommandLine {
     fn parse() -> Result<Self, String> {
-        let (mut asked, mut args) = (Self::default(), std::env::args().skip(1));
+        let mut asked = Self::default();
+        let mut args = std::env::args().skip(1);
         while let Some(arg) = args.next() {
             let mut value = || args.next().ok_or_else(|| format!("{arg} needs a value; {USAGE}"));
             match arg.as_str() {
@@ -122,7 +123,8 @@ async fn play(asked: &CommandLine) -> ExitCode {
         note: "",
     });
     table::explain(&quiet.failures);
-    let (attacks, mut requests) = (chosen.len(), quiet.times.len());
+    let attacks = chosen.len();
+    let mut requests = quiet.times.len();
     for attack in chosen {
         let (held, more) = one(&bed, &neighbour, attack, asked.time(), &quiet).await;
         bad += usize::from(!held);

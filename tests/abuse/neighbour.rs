@@ -76,7 +76,8 @@ impl Neighbour {
 
     /// Sends requests for this duration; returns the measurements.
     pub async fn measure(&self, time: Duration) -> Sample {
-        let (noted, until) = (SharedSample::default(), Instant::now() + time);
+        let noted = SharedSample::default();
+        let until = Instant::now() + time;
         let mut tasks = JoinSet::new();
         for (at, node) in self.nodes.iter().enumerate() {
             tasks.spawn(self.clone().works(at as u64, node.clone(), until, noted.clone()));
@@ -124,7 +125,8 @@ impl Neighbour {
     /// Checks that the node is live and accepts new connections and watches.
     async fn looks(self, node: String, until: Instant, noted: SharedSample) {
         while Instant::now() < until {
-            let (fresh, began) = (client(), Instant::now());
+            let fresh = client();
+            let began = Instant::now();
             let live = fresh.get(format!("{node}/livez")).timeout(REQUEST_WITHIN).send().await;
             {
                 let mut sample = noted.lock().unwrap_or_else(PoisonError::into_inner);

@@ -87,7 +87,8 @@ async fn the_history_stays_within_its_quota() {
 
 #[tokio::test]
 async fn watchers_beyond_the_quota_are_refused() {
-    let (project, other) = (project().await, project().await);
+    let other = project().await;
+    let project = project().await;
     change(&project, &json!({ "quotas": { "watchers": 2 } })).await;
     let known = project.create_config("a", &json!(1)).await.etag();
     let clients = everywhere().await;

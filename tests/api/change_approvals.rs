@@ -17,7 +17,8 @@ async fn becomes(desk: &Desk, request: &Value, member: &str, wanted: &Value) -> 
 #[tokio::test]
 async fn neither_the_author_nor_a_key_nor_an_editor_approves() {
     let desk = Desk::new().await;
-    let ((_, author), (_, editor)) = (desk.user("admin").await, desk.user("editor").await);
+    let (_, author) = desk.user("admin").await;
+    let (_, editor) = desk.user("editor").await;
     let request = author.propose("prod/own", &json!(2)).await;
     author.approve(&request).await.refused(403, "self_approval");
     editor.approve(&request).await.refused(403, "forbidden");
@@ -34,8 +35,10 @@ async fn neither_the_author_nor_a_key_nor_an_editor_approves() {
 #[tokio::test]
 async fn no_user_who_may_know_the_secret_of_the_authors_key_approves() {
     let desk = Desk::new().await;
-    let ((_, creator), (_, rotator)) = (desk.user("admin").await, desk.user("admin").await);
-    let ((_, indirect), (_, other)) = (desk.user("admin").await, desk.user("admin").await);
+    let (_, creator) = desk.user("admin").await;
+    let (_, rotator) = desk.user("admin").await;
+    let (_, indirect) = desk.user("admin").await;
+    let (_, other) = desk.user("admin").await;
     let rights = [READ, WRITE, MAY_PROPOSE, KEY_WRITE, "project:key:read"];
     let rotate = async |by: &Desk, id: &str| {
         let made = by.post(&format!("/api-keys/{id}/rotate?overlap_seconds=0")).send().await.is(200).json();
@@ -85,7 +88,8 @@ async fn an_approval_names_the_digest_of_content_and_window() {
 #[tokio::test]
 async fn one_user_is_one_approval_and_the_present_policy_counts() {
     let desk = Desk::new().await;
-    let ((ann, first), (bob, second)) = (desk.user("admin").await, desk.user("admin").await);
+    let (ann, first) = desk.user("admin").await;
+    let (bob, second) = desk.user("admin").await;
     let request = desk.propose("prod/own", &json!(2)).await;
     assert_eq!(first.approve(&request).await.is(200).json()["ready"], true);
     desk.policy("prod", &json!({ "approvals": 2 }), "").await.is(200);
@@ -109,7 +113,8 @@ async fn one_user_is_one_approval_and_the_present_policy_counts() {
 #[tokio::test]
 async fn an_approval_ends_with_the_right_to_give_it() {
     let desk = Desk::new().await;
-    let (admin, role) = (&desk.0.client, fresh_name("reviewer"));
+    let admin = &desk.0.client;
+    let role = fresh_name("reviewer");
     let define = async |permissions: Value| {
         let body = json!({ "permissions": permissions });
         admin.put(&format!("/api/v1/roles/{role}")).json(&body).send().await.is(200);
@@ -136,7 +141,8 @@ async fn an_approval_ends_with_the_right_to_give_it() {
 #[tokio::test]
 async fn signing_out_keeps_requests_and_approvals() {
     let desk = Desk::new().await;
-    let ((ed, author), (ann, approver)) = (desk.user("editor").await, desk.user("admin").await);
+    let (ed, author) = desk.user("editor").await;
+    let (ann, approver) = desk.user("admin").await;
     let request = author.propose("prod/own", &json!(2)).await;
     approver.approve(&request).await.is(200);
     for user in [&ed, &ann] {
@@ -159,9 +165,11 @@ async fn signing_out_keeps_requests_and_approvals() {
 async fn requests_close_with_the_rights_of_their_author() {
     let desk = Desk::new().await;
     let (_, approver) = desk.user("admin").await;
-    let ((gone, first), (demoted, second)) = (desk.user("admin").await, desk.user("editor").await);
+    let (gone, first) = desk.user("admin").await;
+    let (demoted, second) = desk.user("editor").await;
     let rights = [READ, WRITE, MAY_PROPOSE];
-    let ((id, revoked), (_, inherited)) = (desk.key(&rights).await, first.key(&rights).await);
+    let (id, revoked) = desk.key(&rights).await;
+    let (_, inherited) = first.key(&rights).await;
     let mut requests = Vec::new();
     for author in [&first, &second, &revoked, &inherited] {
         requests.push(author.propose("prod/own", &json!(2)).await);
@@ -184,7 +192,8 @@ async fn requests_close_with_the_rights_of_their_author() {
 #[tokio::test]
 async fn a_change_to_a_base_needs_the_approvers_of_every_protected_environment() {
     let desk = Desk::new().await;
-    let ((ann, first), (bob, second)) = (desk.user("admin").await, desk.user("admin").await);
+    let (ann, first) = desk.user("admin").await;
+    let (bob, second) = desk.user("admin").await;
     let (_, unlisted) = desk.user("admin").await;
     desk.environment(&json!({ "name": "eu", "base": "default" })).await;
     desk.policy("prod", &json!({ "approvals": 1, "approvers": [ann.id] }), "").await.is(200);
@@ -232,7 +241,8 @@ async fn an_approval_does_not_cover_an_environment_that_is_reached_later() {
 async fn an_author_who_may_only_propose_needs_an_approval_everywhere() {
     let desk = Desk::new().await;
     desk.environment(&json!({ "name": "dev" })).await;
-    let ((_, approver), (_, author)) = (desk.user("admin").await, desk.key(&[READ, MAY_PROPOSE]).await);
+    let (_, approver) = desk.user("admin").await;
+    let (_, author) = desk.key(&[READ, MAY_PROPOSE]).await;
     for query in ["", "?dry_run=true", EMERGENCY] {
         author.put("dev/a", &json!(1), query).send().await.refused(403, "forbidden");
     }
@@ -258,7 +268,8 @@ async fn an_author_who_may_only_propose_needs_an_approval_everywhere() {
 async fn only_a_caller_who_could_propose_or_approve_a_request_applies_it() {
     let desk = Desk::new().await;
     desk.environment(&json!({ "name": "dev" })).await;
-    let ((_, editor), (_, viewer)) = (desk.user("editor").await, desk.user("viewer").await);
+    let (_, editor) = desk.user("editor").await;
+    let (_, viewer) = desk.user("viewer").await;
     let write = desk.propose("default/shared", &json!(2)).await;
     viewer.apply(&write).await.refused(403, "forbidden");
     viewer.comment(&write, "no").await.refused(403, "forbidden");

@@ -9,7 +9,8 @@ const POLICY: &str = "/environments/prod/policy";
 async fn a_policy_has_a_version_and_ends_with_its_environment() {
     let desk = Desk::new().await;
     desk.environment(&json!({ "name": "dev" })).await;
-    let (path, rules) = ("/environments/dev/policy", json!({ "approvals": 0 }));
+    let path = "/environments/dev/policy";
+    let rules = json!({ "approvals": 0 });
     desk.get(path).await.refused(404, "policy_not_found");
     desk.delete(path).send().await.refused(404, "policy_not_found");
     desk.policy("none", &rules, "").await.refused(404, "environment_not_found");
@@ -30,8 +31,11 @@ async fn a_policy_has_a_version_and_ends_with_its_environment() {
 #[tokio::test]
 async fn only_a_stricter_policy_needs_no_request() {
     let desk = Desk::new().await;
-    let (ann, bob, carl) = (desk.user("admin").await, desk.user("admin").await, desk.user("admin").await);
-    let (two, three) = (json!([ann.0.id, bob.0.id]), json!([ann.0.id, bob.0.id, carl.0.id]));
+    let ann = desk.user("admin").await;
+    let bob = desk.user("admin").await;
+    let carl = desk.user("admin").await;
+    let two = json!([ann.0.id, bob.0.id]);
+    let three = json!([ann.0.id, bob.0.id, carl.0.id]);
     let [start, middle, after_middle, end] = [10, 15, 16, 20].map(in_hours);
     let span = |from: &str, until: &str| json!({ "from": from, "until": until, "reason": "the sale" });
     let rules = |approvals: u32, approvers: &Value, freezes: Value| json!({ "approvals": approvals, "approvers": approvers, "freezes": freezes });
@@ -118,7 +122,8 @@ async fn bad_policies_and_parameters_are_refused_with_their_cause() {
         assert_eq!(desk.policy("prod", &rules, "").await.refused(403, "quota_exceeded")["limit"], limit);
     }
     let put = async |query: &str| desk.put("prod/own", &json!(2), query).send().await;
-    let (soon, later) = (in_hours(1), in_hours(2));
+    let soon = in_hours(1);
+    let later = in_hours(2);
     for query in [
         "?emergency=",
         "?emergency=%20",
@@ -142,10 +147,12 @@ async fn bad_policies_and_parameters_are_refused_with_their_cause() {
 #[tokio::test]
 async fn an_emergency_change_is_the_way_out_of_a_policy_that_nobody_can_satisfy() {
     let desk = Desk::new().await;
-    let ((only, _), (_, other)) = (desk.user("admin").await, desk.user("admin").await);
+    let (only, _) = desk.user("admin").await;
+    let (_, other) = desk.user("admin").await;
     desk.policy("prod", &json!({ "approvals": 1, "approvers": [only.id] }), "").await.is(200);
     desk.0.client.delete(&format!("/api/v1/users/{}", only.id)).send().await.is(200);
-    let (waiting, open) = (desk.propose("prod/own", &json!(2)).await, json!({ "approvals": 1 }));
+    let waiting = desk.propose("prod/own", &json!(2)).await;
+    let open = json!({ "approvals": 1 });
     desk.policy("prod", &open, "").await.refused(409, "approval_required");
     let repair = desk.policy("prod", &open, PROPOSE).await.is(202).json();
     for request in [&waiting, &repair] {
@@ -204,7 +211,8 @@ async fn an_emergency_change_needs_its_permission_and_a_valid_document() {
 #[tokio::test]
 async fn another_user_acknowledges_an_emergency_change() {
     let desk = Desk::new().await;
-    let ((ann, actor), (bob, other)) = (desk.user("admin").await, desk.user("admin").await);
+    let (ann, actor) = desk.user("admin").await;
+    let (bob, other) = desk.user("admin").await;
     let (_, key) = actor.key(&[READ, WRITE, "change:emergency:write"]).await;
     actor.put("prod/own", &json!(2), EMERGENCY).send().await.is(200);
     let last =

@@ -104,7 +104,8 @@ async fn documents_are_validated_against_the_schema_at_the_apply() {
 #[tokio::test]
 async fn a_replacement_keeps_the_comments_and_loses_the_approvals() {
     let desk = Desk::new().await;
-    let ((_, author), (ann, approver)) = (desk.user("editor").await, desk.user("admin").await);
+    let (_, author) = desk.user("editor").await;
+    let (ann, approver) = desk.user("admin").await;
     let first = author.propose("prod/own", &json!(2)).await;
     approver.comment(&first, "Is <b>2</b> enough?\nReally?").await.is(200);
     approver.approve(&first).await.is(200);
@@ -133,7 +134,9 @@ async fn a_replacement_keeps_the_comments_and_loses_the_approvals() {
 async fn retries_neither_propose_nor_apply_twice() {
     let desk = Desk::new().await;
     let (_, approver) = desk.user("admin").await;
-    let (first, second, third) = (fresh_name("key"), fresh_name("key"), fresh_name("key"));
+    let first = fresh_name("key");
+    let second = fresh_name("key");
+    let third = fresh_name("key");
     let send = |query| desk.put("prod/own", &json!(2), query).header("Idempotency-Key", &first).send();
     // A refusal does not use up the key.
     send("").await.refused(409, "approval_required");
@@ -144,7 +147,8 @@ async fn retries_neither_propose_nor_apply_twice() {
 
     approver.approve(&request).await.is(200);
     let apply = || desk.act(&request, "apply").header("Idempotency-Key", &second).send();
-    let (applied, again) = (apply().await.is(200), apply().await.is(200));
+    let applied = apply().await.is(200);
+    let again = apply().await.is(200);
     assert_eq!(again.header("idempotent-replayed"), Some("true"));
     assert_eq!((again.json(), again.revision()), (applied.json(), applied.revision()));
     assert_eq!(applied.json()["applied_revision"], applied.revision());
@@ -229,7 +233,8 @@ async fn dry_runs_show_the_impact_and_leave_nothing() {
 #[tokio::test]
 async fn history_and_audit_name_the_author_the_request_and_the_approvers() {
     let desk = Desk::new().await;
-    let ((ed, author), (ann, approver)) = (desk.user("editor").await, desk.user("admin").await);
+    let (ed, author) = desk.user("editor").await;
+    let (ann, approver) = desk.user("admin").await;
     let body = json!({ "content": 2, "message": "raise it" });
     let request = author.put_body("prod/own", &body, PROPOSE).send().await.is(202).json();
     approver.comment(&request, "fine").await.is(200);

@@ -32,7 +32,8 @@ fn assert_hidden(shown: &str) {
 #[tokio::test]
 async fn a_request_shows_the_effective_diff_in_every_environment_that_it_reaches() {
     let desk = layered().await;
-    let ((_, author), (_, approver)) = (desk.user("editor").await, desk.user("admin").await);
+    let (_, author) = desk.user("editor").await;
+    let (_, approver) = desk.user("admin").await;
     let (_, viewer) = desk.user("viewer").await;
     let request = author.propose("default/db", &json!({ "pool": 2 })).await;
     assert_eq!(request["targets"], json!([{ "kind": "config", "environment": "default", "name": "db" }]));
@@ -67,7 +68,8 @@ async fn a_removed_binding_is_shown_although_no_document_changes() {
         let request =
             desk.put_body(config, &json!({ "content": 1, "mode": "replace", "schema": null }), PROPOSE);
         let shown = desk.change(&request.send().await.is(202).json()).await;
-        let (before, after) = (&shown["effects"][0]["before"][config], &shown["effects"][0]["after"][config]);
+        let before = &shown["effects"][0]["before"][config];
+        let after = &shown["effects"][0]["after"][config];
         assert!(before["schema"].is_string() && after.get("schema") == Some(&Value::Null), "{shown}");
     }
 }
@@ -114,7 +116,8 @@ async fn an_author_who_may_not_read_learns_no_stored_document() {
     for permissions in [&[MAY_PROPOSE][..], &[MAY_PROPOSE, WRITE]] {
         let (_, blind) = desk.key(permissions).await;
         // Each of these would copy a stored document into the request.
-        let (db, client) = (desk.0.path(&config_path("prod/db")), &blind.0.client);
+        let db = desk.0.path(&config_path("prod/db"));
+        let client = &blind.0.client;
         for call in [
             client
                 .patch(&format!("{db}{PROPOSE}"))
@@ -162,9 +165,11 @@ async fn a_reader_of_settings_sees_no_documents_in_a_request() {
 
 #[tokio::test]
 async fn the_inbox_has_what_waits_for_the_user_in_all_projects() {
-    let (desk, second) = (Desk::new().await, Desk::new().await);
+    let desk = Desk::new().await;
+    let second = Desk::new().await;
     desk.environment(&json!({ "name": "dev" })).await;
-    let ((ann, approver), (bob, author)) = (desk.user("admin").await, desk.user("admin").await);
+    let (ann, approver) = desk.user("admin").await;
+    let (bob, author) = desk.user("admin").await;
     let (ed, _) = desk.user("editor").await;
     second.set(&format!("/members/{}", ann.id), &json!({ "role": "admin" })).send().await.is(200);
     let ann = ann.signed_in().await;

@@ -25,7 +25,8 @@ async fn the_leader_applies_a_request_when_its_time_and_its_approvals_have_come(
     let Some(clock) = ProcessClock::new("scheduled change requests") else { return };
     let node = start(Some(&clock)).await;
     let desk = Desk::on(node.client(0)).await;
-    let ((ed, author), (ann, approver)) = (desk.user("editor").await, desk.user("admin").await);
+    let (ed, author) = desk.user("editor").await;
+    let (ann, approver) = desk.user("admin").await;
     desk.0.create_schema("s", &json!({ "maximum": 100 })).await;
     let two = json!({ "content": 2 });
     let unapproved = schedule(&author, "prod/late", &two, 1).await;
@@ -33,8 +34,8 @@ async fn the_leader_applies_a_request_when_its_time_and_its_approvals_have_come(
         schedule(&author, "prod/max", &json!({ "content": 50, "schema": { "name": "s" } }), 1).await;
     let stale = schedule(&author, "default/shared", &two, 1).await;
     let manual = author.propose("prod/manual", &json!(2)).await;
-    let (due, distant) =
-        (schedule(&author, "prod/own", &two, 2).await, schedule(&author, "prod/far", &two, 9).await);
+    let due = schedule(&author, "prod/own", &two, 2).await;
+    let distant = schedule(&author, "prod/far", &two, 9).await;
     for request in [&invalid, &stale, &manual, &due, &distant] {
         approver.approve(request).await.is(200);
     }
@@ -98,7 +99,8 @@ async fn requests_expire_and_are_removed_after_ninety_days() {
         let query = format!("{PROPOSE}&not_after={}", in_hours(hours));
         desk.put(config, &json!(2), &query).send().await.is(202).json()
     };
-    let (done, short) = (desk.propose("prod/own", &json!(2)).await, until_hour("prod/a", 1).await);
+    let done = desk.propose("prod/own", &json!(2)).await;
+    let short = until_hour("prod/a", 1).await;
     let usual = desk.propose("prod/b", &json!(2)).await;
     for request in [&done, &short, &usual] {
         approver.approve(request).await.is(200);
@@ -121,7 +123,8 @@ async fn requests_expire_and_are_removed_after_ninety_days() {
     assert_eq!(each(&desk.list("/changes?state=expired").await, "id"), json!([3, 2]));
 
     // The search for old requests runs every hour of uptime, which the test cannot move, and with every expiry.
-    let (before, after) = (until_hour("prod/c", 88 * 24).await, until_hour("prod/d", 91 * 24).await);
+    let before = until_hour("prod/c", 88 * 24).await;
+    let after = until_hour("prod/d", 91 * 24).await;
     clock.set("+89d");
     once(&desk, &before, "the request expires", |found| found["state"] == "expired").await;
     assert_eq!(desk.change(&done).await["state"], "applied");

@@ -103,7 +103,8 @@ async fn only_platform_keys_can_change_members() {
 
 #[tokio::test]
 async fn the_log_filter_changes_while_the_node_runs() {
-    let (cluster, path) = (cluster().await, "/api/v1/cluster/log-filter");
+    let cluster = cluster().await;
+    let path = "/api/v1/cluster/log-filter";
     let node = cluster.client(1);
     let filter = async || {
         let answer = node.get(path).send().await.is(200).json();

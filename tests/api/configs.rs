@@ -63,7 +63,8 @@ async fn versions_continue_after_a_deletion() {
 async fn stale_reads_are_marked() {
     let project = project().await;
     let made = project.create_config("a", &json!(1)).await;
-    let (one, all) = (project.config("a"), project.configs(""));
+    let one = project.config("a");
+    let all = project.configs("");
     for client in everywhere().await {
         let fresh_enough = format!("consistency=stale&min_revision={}", made.revision());
         for path in [format!("{one}?{fresh_enough}"), format!("{all}?{fresh_enough}")] {

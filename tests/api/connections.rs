@@ -61,7 +61,8 @@ async fn a_too_large_body_is_refused_before_it_is_sent() {
 
 #[tokio::test]
 async fn each_request_has_a_line_in_the_access_log() {
-    let (node, key) = (cluster().await.node(0), cluster().await.admin_key());
+    let node = cluster().await.node(0);
+    let key = cluster().await.admin_key();
     let id = "access-line-1";
     let request = format!(
         "GET /api/v1/projects?secret_parameter=1 HTTP/1.1\r\nHost: h\r\nX-API-Key: {key}\r\nX-Request-ID: {id}\r\n\

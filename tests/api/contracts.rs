@@ -25,7 +25,8 @@ async fn register(farm: &Farm, key: &str, consumer: &str, maximum: u32) -> Answe
 /// Asserts that the response names the contract of `proxy` for this config of `prod`.
 #[track_caller]
 fn assert_violates(answer: Answer, key: &str) -> Value {
-    let (request, problem) = (answer.request.clone(), answer.refused(422, "contract_violated"));
+    let request = answer.request.clone();
+    let problem = answer.refused(422, "contract_violated");
     let named = json!([problem["consumer"], problem["environment"], problem["key"]]);
     assert_eq!(named, json!(["proxy", "prod", key]), "{request}");
     problem
@@ -86,7 +87,8 @@ async fn no_path_breaks_a_contract() {
     let before = desk.list("/environments/prod/configs?include=content").await;
 
     for (environment, key) in [("prod", "own"), ("default", "shared")] {
-        let (name, nine) = (format!("{environment}/{key}"), json!({ "n": 9 }));
+        let name = format!("{environment}/{key}");
+        let nine = json!({ "n": 9 });
         let config = config_path(&name);
         let post = |rest: &str, body: Value| desk.post(rest).json(&body);
         let promotion = json!({ "from": "bad", "to": environment, "keys": [key], "strategy": "from" });
@@ -148,7 +150,8 @@ async fn a_contract_is_checked_against_candidates() {
     let (canary, other) = farm.pair().await;
     let submit =
         async |n| farm.submit(&[put("prod", "own", n)], json!({ "plan": zone_first() })).await.is(201).json();
-    let (bold, modest) = (submit(9).await, submit(5).await);
+    let bold = submit(9).await;
+    let modest = submit(5).await;
     let gone = farm.roll(&[deletion("default", "shared")], zone_first()).await;
     farm.start(&bold).await;
     assert_violates(register(&farm, "own", "proxy", 5).await, "own");

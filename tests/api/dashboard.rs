@@ -70,8 +70,11 @@ async fn every_query_of_the_dashboard_has_a_result() {
         return;
     };
     let _prometheus = Prometheus(child);
-    let (project, client, url) = (project().await, reqwest::Client::new(), format!("http://{address}"));
-    let (queries, mut empty) = (queries(), String::new());
+    let project = project().await;
+    let client = reqwest::Client::new();
+    let url = format!("http://{address}");
+    let queries = queries();
+    let mut empty = String::new();
     assert!(queries.len() > 40, "{} queries", queries.len());
     let shown = within(SHOWN_WITHIN, async || {
         // Make a read that is refused, so that the dashboard has data for reads and refusals.

@@ -7,7 +7,8 @@ use serde_json::json;
 async fn two_versions_can_be_compared() {
     let project = project().await;
     let text = |document: &str| format!("{{\"content\": {document}}}");
-    let (path, kind) = (project.config("a"), "application/json");
+    let path = project.config("a");
+    let kind = "application/json";
     let first = text(r#"{"price":1.10,"big":18446744073709551616,"list":[1,2,3]}"#);
     project.client.put(&path).if_absent().text(kind, first).send().await.is(201);
     let second = text(r#"{"price":1.1,"big":18446744073709551617,"list":[1,3]}"#);

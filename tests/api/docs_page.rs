@@ -51,7 +51,8 @@ async fn the_page_shows_the_document_and_opens_linked_parts() {
         run(program, &folder, &format!("--screenshot={name}"), url);
         std::fs::read(folder.join(name)).expect("a picture")
     };
-    let (top, part) = (picture(&url, "top.png"), picture(&linked, "part.png"));
+    let top = picture(&url, "top.png");
+    let part = picture(&linked, "part.png");
     assert!(top != part, "a deep link brings its part into view");
     // Best effort: it is a temporary folder.
     let _ = std::fs::remove_dir_all(&folder);

@@ -13,7 +13,8 @@ async fn a_project_starts_with_one_environment() {
 #[tokio::test]
 async fn an_environment_is_created_and_deleted() {
     let project = project().await;
-    let (all, one) = (project.path("/environments"), project.path("/environments/staging"));
+    let all = project.path("/environments");
+    let one = project.path("/environments/staging");
     let made = project.client.post(&all).json(&json!({ "name": "staging" })).send().await.is(201);
     assert_eq!(made.header("location"), Some(one.as_str()));
     assert_eq!(project.client.get(&one).send().await.is(200).json(), made.json());

@@ -91,7 +91,8 @@ async fn the_list_of_a_key_says_who_runs_which_version() {
 #[tokio::test]
 async fn a_new_boot_id_is_a_restart_unless_a_goodbye_came_before() {
     let farm = Farm::new().await;
-    let (clean, host) = (farm.host("clean", "a"), farm.host("web", "a"));
+    let clean = farm.host("clean", "a");
+    let host = farm.host("web", "a");
     clean.report(json!({})).await;
     clean.leaves().await;
     farm.desk.get(&clean.path()).await.refused(404, "instance_not_found");

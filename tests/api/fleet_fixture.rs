@@ -85,7 +85,9 @@ impl Farm {
 
     /// An instance of `prod` that has not reported yet.
     pub fn host(&self, id: &str, zone: &str) -> FarmHost {
-        let (id, zone, boot) = (id.to_owned(), zone.to_owned(), "first".to_owned());
+        let id = id.to_owned();
+        let zone = zone.to_owned();
+        let boot = "first".to_owned();
         FarmHost { desk: self.reporter.clone(), environment: "prod", id, zone, boot }
     }
 
@@ -106,7 +108,8 @@ impl Farm {
 
     /// Two instances that have reported: `canary` in zone `a`, and `other` in zone `b`.
     pub async fn pair(&self) -> (FarmHost, FarmHost) {
-        let (canary, other) = (self.host("canary", "a"), self.host("other", "b"));
+        let canary = self.host("canary", "a");
+        let other = self.host("other", "b");
         self.join(&[&canary, &other]).await;
         (canary, other)
     }

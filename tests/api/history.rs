@@ -38,7 +38,8 @@ async fn the_history_is_listed_in_pages_newest_first() {
     for n in 1..7 {
         project.write("a", &json!(n)).await;
     }
-    let (mut versions, mut token) = (Vec::new(), String::new());
+    let mut versions = Vec::new();
+    let mut token = String::new();
     loop {
         let path = format!("{}?page_size=3&page_token={token}", project.config("a/history"));
         let page = project.client.get(&path).send().await.is(200).json();

@@ -8,7 +8,8 @@ use testkit::fresh_name;
 #[tokio::test]
 async fn a_retry_changes_nothing_and_gets_the_first_response() {
     let project = project().await;
-    let (path, key) = (project.config("a"), fresh_name("key"));
+    let path = project.config("a");
+    let key = fresh_name("key");
     let put = |client: &testkit::TestClient, content: i64| {
         client
             .put(&path)
@@ -36,7 +37,8 @@ async fn a_retry_changes_nothing_and_gets_the_first_response() {
 async fn fifty_concurrent_retries_commit_once() {
     let project = project().await;
     project.create_config("a", &json!(0)).await;
-    let (path, key) = (project.config("a"), fresh_name("key"));
+    let path = project.config("a");
+    let key = fresh_name("key");
     let clients = everywhere().await;
     let mut retries = tokio::task::JoinSet::new();
     for n in 0..50 {
@@ -60,7 +62,8 @@ async fn every_kind_of_change_can_be_retried() {
         assert_eq!((&again.body, again.revision()), (&first.body, first.revision()), "{what}");
     };
     let post = |path: &str, body: serde_json::Value| {
-        let (client, path) = (project.client.clone(), project.path(path));
+        let client = project.client.clone();
+        let path = project.path(path);
         Box::new(move || client.post(&path).json(&body))
     };
     let own = project.client.clone();
@@ -69,28 +72,34 @@ async fn every_kind_of_change_can_be_retried() {
     twice("project", 201, Box::new(move || own.post("/api/v1/projects").json(&new_project))).await;
     twice("environment", 201, post("/environments", json!({ "name": "prod" }))).await;
     twice("schema", 201, post("/schemas", json!({ "name": "s", "schema": {} }))).await;
-    let (own, path) = (project.client.clone(), project.path("/schemas/s"));
+    let own = project.client.clone();
+    let path = project.path("/schemas/s");
     twice("version", 200, Box::new(move || own.put(&path).json(&json!({ "schema": true })))).await;
     let put =
         json!({ "op": "put", "environment": "default", "key": "a", "content": 1, "expected_version": 0 });
     twice("transaction", 200, post("/transactions", json!({ "operations": [put] }))).await;
-    let (own, path) = (project.client.clone(), project.config("a"));
+    let own = project.client.clone();
+    let path = project.config("a");
     let body = json!({ "content": 2, "schema": { "name": "s" } });
     twice("put", 200, Box::new(move || own.put(&path).if_match(1).json(&body))).await;
-    let (own, path) = (project.client.clone(), project.config("a"));
+    let own = project.client.clone();
+    let path = project.config("a");
     let merge = "application/merge-patch+json";
     twice("patch", 200, Box::new(move || own.patch(&path).if_match(2).text(merge, "3"))).await;
-    let (own, path) = (project.client.clone(), format!("{}/rollback", project.config("a")));
+    let own = project.client.clone();
+    let path = format!("{}/rollback", project.config("a"));
     twice("rollback", 200, Box::new(move || own.post(&path).if_match(3).json(&json!({ "to_version": 1 }))))
         .await;
-    let (own, path) = (project.client.clone(), project.config("a"));
+    let own = project.client.clone();
+    let path = project.config("a");
     twice("delete", 204, Box::new(move || own.delete(&path).if_match(4))).await;
 }
 
 #[tokio::test]
 async fn a_refused_request_leaves_no_receipt() {
     let project = project().await;
-    let (path, key) = (project.config("a"), fresh_name("key"));
+    let path = project.config("a");
+    let key = fresh_name("key");
     let put =
         || project.client.put(&path).if_any().header("Idempotency-Key", &key).json(&json!({ "content": 1 }));
     put().send().await.refused(412, "version_conflict");
@@ -117,7 +126,8 @@ async fn principals_have_separate_idempotency_keys() {
 #[tokio::test]
 async fn a_replay_does_not_return_the_secret() {
     let project = project().await;
-    let (path, key) = (project.path("/api-keys"), fresh_name("key"));
+    let path = project.path("/api-keys");
+    let key = fresh_name("key");
     let body = json!({ "name": "ci", "permissions": ["config:document:read"] });
     let post = || project.client.post(&path).header("Idempotency-Key", &key).json(&body).send();
     let id = post().await.is(201).json()["id"].clone();

@@ -209,7 +209,9 @@ async fn the_modes_treat_existing_configs_differently() {
         project.create_config(key, &json!(value)).await;
     }
     let lines = |b: i32| {
-        let (a, b, d) = (config("a", &json!(1)), config("b", &json!(b)), config("d", &json!(4)));
+        let a = config("a", &json!(1));
+        let b = config("b", &json!(b));
+        let d = config("d", &json!(4));
         vec![header(&project), DEFAULT.to_owned(), a, b, d, end(1, 0, 3)]
     };
     let problem = import(&project, "?mode=create", &lines(20)).await.refused(422, "import_refused");
@@ -249,7 +251,9 @@ async fn schema_versions_are_matched_by_content() {
         let schema = json!({ "name": "limits", "version": version, "mode": "strict", "schema": schema });
         json!({ "schema": schema }).to_string()
     };
-    let (one, two, three) = (json!({ "minimum": 1 }), json!({ "minimum": 2 }), json!({ "minimum": 3 }));
+    let one = json!({ "minimum": 1 });
+    let two = json!({ "minimum": 2 });
+    let three = json!({ "minimum": 3 });
     project.create_schema("limits", &one).await;
     project.create_bound("there", "limits", &json!(5)).await;
     let pin = |key: &str, version: u64| {

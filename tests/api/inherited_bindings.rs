@@ -28,7 +28,8 @@ async fn a_key_for_the_base_cannot_remove_the_schema_of_production() {
         "config:document:delete",
     ];
     let scoped = json!({ "name": "base", "permissions": permissions, "environments": ["default", "draft"] });
-    let ((_, key), db) = (project.create_key(&scoped).await, project.config("db"));
+    let (_, key) = project.create_key(&scoped).await;
+    let db = project.config("db");
 
     let unbound = json!({ "content": { "pool": 9999 }, "schema": null });
     is_refused(key.put(&db).if_any().json(&unbound).send().await);
@@ -60,7 +61,7 @@ async fn a_key_for_the_base_cannot_remove_the_schema_of_production() {
 
     let trial = key.put(&format!("{db}?dry_run=true")).if_any().json(&json!({ "content": { "pool": 6 } }));
     let effects = trial.send().await.is(200).json()["effects"].take();
-    let (name, text) =
-        (format!("{}/*", project.name), "inherited documents that change and that you may not read: 1");
+    let name = format!("{}/*", project.name);
+    let text = "inherited documents that change and that you may not read: 1";
     assert_eq!(effects[1], json!({ "action": "update", "kind": "environment", "name": name, "text": text }));
 }

@@ -23,7 +23,8 @@ async fn the_largest_transaction_and_its_rollback_have_one_revision_each() {
         json!({ "op": "put", "environment": "default", "key": format!("k{number:04}"), "content": number,
             "expected_version": 0 })
     };
-    let (body, key) = (json!({ "operations": (0..2000).map(put).collect::<Vec<_>>() }), fresh_name("key"));
+    let body = json!({ "operations": (0..2000).map(put).collect::<Vec<_>>() });
+    let key = fresh_name("key");
     let mut watch = project.client.get(&project.watched("")).watch().await;
     assert_eq!(watch.next().await.event, "reset");
     let made = post(&nodes[1], "/transactions", &body, &key).await;

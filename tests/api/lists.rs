@@ -44,7 +44,8 @@ async fn all_pages_show_the_revision_of_the_first_page() {
     }
     let list = project.configs("?include=content&page_size=2");
     let first = project.client.get(&list).send().await.is(200);
-    let (revision, mut items) = (first.revision(), first.json()["items"].as_array().expect("items").clone());
+    let revision = first.revision();
+    let mut items = first.json()["items"].as_array().expect("items").clone();
     let mut token = first.json()["next_page_token"].as_str().expect("a token").to_owned();
     let clients = everywhere().await;
     for round in 0.. {

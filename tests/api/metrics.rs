@@ -92,7 +92,8 @@ async fn metrics_change_with_the_work_of_the_cluster() {
         farm.desk.set("/environments/prod/configs/own/contracts/proxy", &json!({ "schema": true }));
     contract.send().await.is(200);
     let samples = live_samples();
-    let (mut still, mut leaders) = (Vec::new(), 0);
+    let mut still = Vec::new();
+    let mut leaders = 0;
     let moved = within(MOVED_WITHIN, async || {
         let mut pages = Vec::new();
         for client in everywhere().await {

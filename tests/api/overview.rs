@@ -52,7 +52,8 @@ fn lines(items: &[Value], pointers: &[&str]) -> Vec<String> {
 
 /// All items of a list, read one at a time.
 async fn singly(client: &TestClient, path: &str) -> Vec<Value> {
-    let (mut items, mut token) = (Vec::new(), String::new());
+    let mut items = Vec::new();
+    let mut token = String::new();
     loop {
         let page = client.get(&format!("{path}&page_size=1&page_token={token}")).send().await.is(200).json();
         items.extend(page["items"].as_array().expect("items").iter().cloned());
@@ -120,7 +121,8 @@ async fn the_activity_is_filtered_by_author_and_time() {
     }
     let all = singly(&project.client, &project.path("/activity?prefix=")).await;
     let text = |item: &Value, name: &str| item[name].as_str().expect("a text").to_owned();
-    let (actor, time) = (text(&all[1], "created_by"), text(&all[3], "created_at"));
+    let actor = text(&all[1], "created_by");
+    let time = text(&all[3], "created_at");
     let own = singly(&project.client, &project.path(&format!("/activity?actor={actor}"))).await;
     assert_eq!(lines(&own, &["/key"]), ["second", "first"]);
     let (since, before): (Vec<_>, Vec<_>) =

@@ -17,7 +17,8 @@ async fn concurrent_patches_lose_no_change() {
     project.create_config("a", &json!({})).await;
     let clients = everywhere().await;
     let writers = clients.iter().enumerate().map(|(at, client)| {
-        let (client, project) = (client.clone(), project.clone());
+        let client = client.clone();
+        let project = project.clone();
         tokio::spawn(async move {
             for n in 0..10 {
                 let body = format!("{{\"w{at}-{n}\":1}}");

@@ -12,7 +12,8 @@ async fn check_name(name: &str, status: u16, code: &str) {
 
 #[tokio::test]
 async fn a_project_is_created_changed_and_deleted() {
-    let (client, name) = (admin().await, fresh_name("life"));
+    let client = admin().await;
+    let name = fresh_name("life");
     let path = format!("/api/v1/projects/{name}");
     let body = json!({ "name": name, "display_name": "Über" });
     let made = client.post("/api/v1/projects").json(&body).send().await.is(201);

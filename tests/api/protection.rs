@@ -71,9 +71,11 @@ async fn platform_administrator() -> TestUser {
 
 /// Runs a check for each path, and names all paths for which it fails.
 async fn walk<F: Future<Output = ()> + 'static>(check: impl Fn(SidePath) -> F) {
-    let (local, mut failed) = (LocalSet::new(), Vec::new());
+    let local = LocalSet::new();
+    let mut failed = Vec::new();
     for path in protection_paths::all() {
-        let (name, task) = (path.name(), local.spawn_local(check(path)));
+        let name = path.name();
+        let task = local.spawn_local(check(path));
         failed.extend(local.run_until(task).await.err().map(|error| format!("{name}: {error}")));
     }
     assert!(failed.is_empty(), "{}", failed.join("\n"));
@@ -103,14 +105,16 @@ fn every_changing_operation_is_walked_or_harmless() {
 
 #[tokio::test]
 async fn every_path_is_refused_until_its_request_is_approved() {
-    let (author, approver) = (platform_administrator().await, platform_administrator().await);
+    let author = platform_administrator().await;
+    let approver = platform_administrator().await;
     walk(|path| refused_then_approved(path, author.client.clone(), approver.client.clone())).await;
 }
 
 async fn refused_then_approved(path: SidePath, author: TestClient, approver: TestClient) {
     let key = admin().await;
     let estate = Estate::new(key.clone(), path.filling).await;
-    let (before, elsewhere) = (estate.protected().await, "/environments/staging/configs");
+    let before = estate.protected().await;
+    let elsewhere = "/environments/staging/configs";
     let unprotected = estate.desk.list(elsewhere).await;
     for caller in [&author, &key] {
         let problem = path.send(&estate, caller, "").await.refused(409, "approval_required");
@@ -131,7 +135,8 @@ async fn refused_then_approved(path: SidePath, author: TestClient, approver: Tes
     let request = proposed.is(202).json();
     let number = if path.filling == Filling::Reviewed { 2 } else { 1 };
     assert_eq!(location, Some(estate.desk.0.path(&format!("/changes/{number}"))));
-    let (author, approver) = (estate.desk.by(&author), estate.desk.by(&approver));
+    let author = estate.desk.by(&author);
+    let approver = estate.desk.by(&approver);
     author.apply(&request).await.refused(409, "approval_required");
     let shown = approver.change(&request).await;
     assert!(shown["effects"][0].is_object(), "the approver sees no effect: {shown}");
@@ -169,7 +174,8 @@ async fn in_an_emergency(path: SidePath, user: TestUser) {
 #[tokio::test]
 async fn batches_are_no_way_around_a_policy() {
     let estate = Estate::new(admin().await, Filling::Full).await;
-    let (desk, before) = (&estate.desk, estate.protected().await);
+    let desk = &estate.desk;
+    let before = estate.protected().await;
     let binding = json!({ "keys": ["own"], "schema": { "name": "limits" } });
     for (path, body) in [
         ("/promotions", json!({ "from": "staging", "to": "prod", "prefix": "" })),
@@ -184,8 +190,10 @@ async fn batches_are_no_way_around_a_policy() {
 
 #[tokio::test]
 async fn harmless_operations_work_and_change_nothing_protected() {
-    let (estate, user) = (Estate::new(admin().await, Filling::Full).await, platform_administrator().await);
-    let (desk, before) = (estate.desk.by(&user.client), estate.protected().await);
+    let estate = Estate::new(admin().await, Filling::Full).await;
+    let user = platform_administrator().await;
+    let desk = estate.desk.by(&user.client);
+    let before = estate.protected().await;
     let client = &user.client;
 
     desk.environment(&json!({ "name": "canary", "base": "prod" })).await;
@@ -202,7 +210,8 @@ async fn harmless_operations_work_and_change_nothing_protected() {
     let operations = json!({ "operations": [put("prod", "own", 9)] });
     desk.post("/plan-checks").json(&json!({ "steps": [{ "transaction": operations }] })).send().await.is(200);
 
-    let ((_, approver), (key, _)) = (desk.user("admin").await, desk.key(&[READ]).await);
+    let (_, approver) = desk.user("admin").await;
+    let (key, _) = desk.key(&[READ]).await;
     for (closer, verb) in [(&approver, "reject"), (&desk, "withdraw")] {
         let request = desk.post("/changes").json(&operations).send().await.is(201).json();
         approver.comment(&request, "why?").await.is(200);

@@ -136,7 +136,8 @@ pub struct SidePath {
 
 impl SidePath {
     fn new(method: Method, path: &str, payload: Payload, changes: &'static str) -> Self {
-        let (path, filling) = (path.to_owned(), Filling::Full);
+        let path = path.to_owned();
+        let filling = Filling::Full;
         Self { method, path, payload, note: "", filling, changes, is_proposable: true }
     }
 
@@ -175,8 +176,9 @@ impl SidePath {
                 let mut lines = estate.lines(export).await;
                 edit(&mut lines);
                 let count = |kind| lines.iter().filter(|line| line.get(kind).is_some()).count();
-                let (environments, schemas, configs) =
-                    (count("environment"), count("schema"), count("config"));
+                let environments = count("environment");
+                let schemas = count("schema");
+                let configs = count("config");
                 lines.push(json!({ "end": { "environments": environments, "schemas": schemas, "configs": configs } }));
                 call.text(NDJSON, lines.iter().map(Value::to_string).collect::<Vec<_>>().join("\n"))
             }
@@ -192,7 +194,8 @@ pub fn all() -> Vec<SidePath> {
 /// The changes to the layers of one environment, which has a config `key` with two versions.
 fn documents(environment: &str, key: &str) -> Vec<SidePath> {
     use Payload::{Json, MergePatch};
-    let (at, config) = (format!("/environments/{environment}"), config_path(&format!("{environment}/{key}")));
+    let at = format!("/environments/{environment}");
+    let config = config_path(&format!("{environment}/{key}"));
     let created = format!("{at}/configs/added?overwrite=true");
     let deletion = json!({ "op": "delete", "environment": environment, "key": key, "expected_version": 2 });
     let promotion = json!({ "from": "staging", "to": environment, "keys": ["new"] });
@@ -223,8 +226,8 @@ fn settings() -> Vec<SidePath> {
         filling,
         ..SidePath::new(Method::DELETE, path, Payload::None, changes)
     };
-    let (layer, unbound) =
-        ("/environments/prod/configs/limits?overwrite=true", json!({ "keys": ["limits"], "schema": null }));
+    let layer = "/environments/prod/configs/limits?overwrite=true";
+    let unbound = json!({ "keys": ["limits"], "schema": null });
     vec![
         with(Method::PUT, layer, json!({ "content": null, "mode": "hide" }), DOCUMENTS),
         with(Method::PUT, layer, json!({ "content": {}, "mode": "merge", "schema": null }), DOCUMENTS),

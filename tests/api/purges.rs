@@ -43,7 +43,8 @@ async fn a_purge_frees_a_quota_that_deleted_configs_filled() {
 #[tokio::test]
 async fn the_policy_is_stored_and_removed() {
     let project = project().await;
-    let (client, path) = (&project.client, project.path("/purge-policy"));
+    let client = &project.client;
+    let path = project.path("/purge-policy");
     client.put(&path).json(&json!({ "after_days": 0 })).send().await.refused(422, "invalid_body");
     for policy in [json!({ "after_days": 30 }), json!({ "after_days": null })] {
         client.put(&path).json(&policy).send().await.is(200);

@@ -19,7 +19,8 @@ async fn every_node_returns_every_earlier_version() {
     }
     for client in everywhere().await {
         for (n, answer) in made.iter().enumerate().step_by(6) {
-            let (version, revision) = (answer.etag(), answer.revision());
+            let version = answer.etag();
+            let revision = answer.revision();
             for query in [format!("version={version}"), format!("revision={revision}")] {
                 let found = client.get(&format!("{path}?{query}")).send().await.is(200);
                 assert_eq!((found.etag(), &found.json()["content"]), (version, &json!(n + 1)), "{query}");
@@ -82,7 +83,8 @@ async fn an_environment_can_be_listed_at_an_earlier_state() {
     let project = project().await;
     project.create_config("clock", &json!(0)).await;
     let then = changed(&project).await;
-    let (old, zero) = (json!("old"), json!(0));
+    let old = json!("old");
+    let zero = json!(0);
     let expected = [("a", &old), ("b", &old), ("c", &old), ("clock", &zero), ("d", &old)];
     for client in everywhere().await {
         let project = project.through(client);

@@ -98,7 +98,8 @@ async fn a_retried_rollback_gets_the_first_response() {
     let good = project.create_config("a", &json!(1)).await.revision();
     project.write("a", &json!(2)).await;
     project.create_config("b", &json!(1)).await;
-    let (path, key) = (project.path("/environments/default/rollback"), fresh_name("key"));
+    let path = project.path("/environments/default/rollback");
+    let key = fresh_name("key");
     let body = json!({ "to_revision": good });
     let post = || project.client.post(&path).header("Idempotency-Key", &key).json(&body).send();
     let first = post().await.is(200);

@@ -83,7 +83,8 @@ async fn an_environment_has_at_most_eight_rollouts_on_disjoint_keys() {
     let submit = async |key: &str| {
         farm.submit(&[put("prod", key, 2)], json!({ "plan": zone_first() })).await.is(201).json()
     };
-    let (first, twin) = (submit("own").await, submit("own").await);
+    let first = submit("own").await;
+    let twin = submit("own").await;
     farm.start(&first).await;
     assert_locked(farm.desk.apply(&twin).await, &first);
     for n in 1..8 {

@@ -144,7 +144,8 @@ async fn without_a_quorum_candidates_are_served_and_a_rejection_aborts_afterward
     cluster.restart_together([1, 2]).await;
     for desk in farm.desks() {
         until("the node knows the abort and the fleet", EVENTUALLY, async || {
-            let (found, fleet) = (desk.get("/changes/1?brief=true").await, desk.get(INSTANCES).await);
+            let found = desk.get("/changes/1?brief=true").await;
+            let fleet = desk.get(INSTANCES).await;
             (found.json()["state"] == "aborted" && fleet.json()["items"][1]["id"] == "other").then_some(())
         })
         .await;

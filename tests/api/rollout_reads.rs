@@ -44,8 +44,8 @@ async fn on_every_node_only_the_cohort_reads_the_candidate() {
             json!([found["content"], found["version"], found["revision"], found["change_request"]]),
             json!([{ "n": 2 }, 1, request["rollout"]["revision"], 1])
         );
-        let (content, list) =
-            (canary.at(node).read("own/content").send().await.is(200), canary.at(node).list().await);
+        let content = canary.at(node).read("own/content").send().await.is(200);
+        let list = canary.at(node).list().await;
         assert_eq!((content.json(), numbers(&list.json())), (json!({ "n": 2 }), own(2)));
         assert_eq!(each(&list.json()["items"], "change_request"), json!([1, null]));
         for answer in [&answer, &content, &list] {
@@ -141,7 +141,8 @@ async fn the_etag_of_a_candidate_is_unique_and_no_precondition() {
 async fn a_waiting_read_returns_when_a_candidate_comes_or_goes() {
     let farm = Farm::spread().await;
     let (canary, other) = farm.pair().await;
-    let (canary, other) = (canary.at(&farm.nodes[1]), other.at(&farm.nodes[2]));
+    let canary = canary.at(&farm.nodes[1]);
+    let other = other.at(&farm.nodes[2]);
     // The client gives up before the wait ends, so only a change can end it in time.
     let wait = async |host: &FarmHost, tag: &str| {
         host.read("own?wait=60s").header("If-None-Match", tag).send().await.is(200)
@@ -244,7 +245,8 @@ async fn a_deletion_a_new_key_and_a_layer_of_the_base_switch_together() {
     assert_eq!((gone.code().as_str(), gone.header(CHANGES)), ("config_not_found", Some("1")));
 
     // Pages of one item have the new key and skip the deleted one.
-    let (mut token, mut keys) = (String::new(), Vec::new());
+    let mut token = String::new();
+    let mut keys = Vec::new();
     while keys.is_empty() || !token.is_empty() {
         let rest = format!("/environments/prod/configs?page_size=1&page_token={token}");
         let page = canary.get(&rest).send().await.is(200).json();

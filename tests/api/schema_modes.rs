@@ -49,7 +49,8 @@ async fn under_ratchet_failing_documents_may_stay_but_none_is_added() {
         json!({ "op": "put", "environment": "default", "key": key, "content": { "x": 2, "old": key == "old" },
             "expected_version": 1 })
     };
-    let (good, mut bad) = (operation("new"), operation("old"));
+    let good = operation("new");
+    let mut bad = operation("old");
     bad["content"] = json!({ "n": 3 });
     let both = json!({ "operations": [good, bad] });
     refused(project.client.post(&project.path("/transactions")).json(&both)).await;

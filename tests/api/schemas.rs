@@ -117,7 +117,8 @@ async fn changes_of_a_schema_can_have_a_precondition() {
 
 #[tokio::test]
 async fn every_dialect_is_supported() {
-    let (low, high) = (json!(4), json!(5));
+    let low = json!(4);
+    let high = json!(5);
     let draft4 = json!({ "maximum": 5, "exclusiveMaximum": true });
     check_dialect("http://json-schema.org/draft-04/schema#", &draft4, &low, &high).await;
     let exclusive = json!({ "exclusiveMaximum": 5 });
@@ -125,7 +126,8 @@ async fn every_dialect_is_supported() {
     let conditional = json!({ "if": { "minimum": 5 }, "then": false });
     check_dialect("http://json-schema.org/draft-07/schema#", &conditional, &low, &high).await;
     let dependent = json!({ "dependentRequired": { "a": ["b"] } });
-    let (with, without) = (json!({ "a": 1, "b": 2 }), json!({ "a": 1 }));
+    let with = json!({ "a": 1, "b": 2 });
+    let without = json!({ "a": 1 });
     check_dialect("https://json-schema.org/draft/2019-09/schema", &dependent, &with, &without).await;
     let tuple = json!({ "prefixItems": [{ "type": "integer" }], "items": false });
     check_dialect("https://json-schema.org/draft/2020-12/schema", &tuple, &json!([1]), &json!([1, 2])).await;

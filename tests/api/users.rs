@@ -48,7 +48,8 @@ async fn invited(root: &TestClient, project: &Project, email: &str, role: &str) 
 
 #[tokio::test]
 async fn a_change_of_role_takes_effect_at_once_on_every_node() {
-    let (root, project) = (root().await, project().await);
+    let root = root().await;
+    let project = project().await;
     project.create_config("a", &json!(1)).await;
     let id = invited(&root, &project, "ed@example.org", "editor").await;
     let (_, ed) = sign_in(&everywhere().await[1], "ed@example.org").await;
@@ -100,7 +101,8 @@ async fn a_change_of_role_takes_effect_at_once_on_every_node() {
 
 #[tokio::test]
 async fn concurrent_refreshes_share_a_successor_and_reuse_ends_the_session() {
-    let (root, project) = (root().await, project().await);
+    let root = root().await;
+    let project = project().await;
     invited(&root, &project, "ria@example.org", "viewer").await;
     let nodes = everywhere().await;
     let (signed, _) = sign_in(&nodes[0], "ria@example.org").await;
@@ -156,7 +158,8 @@ async fn the_last_administrator_cannot_be_removed() {
 #[tokio::test]
 async fn secrets_and_documents_are_in_no_logs_metrics_or_other_responses() {
     let root = root().await;
-    let (project, document) = (project().await, "a text that is only in documents");
+    let project = project().await;
+    let document = "a text that is only in documents";
     project.create_schema("s", &json!({ "type": "object" })).await;
     project.create_bound("a", "s", &json!({ "text": document })).await;
     let put = |body: String| project.client.put(&project.config("a")).if_any().text("application/json", body);

@@ -12,7 +12,8 @@ async fn watch(project: &Project, query: &str) -> EventStream {
 /// The short form of an event: `put a 1 [2]`, `delete a 3`.
 fn short(heard: &StreamEvent) -> String {
     let data = heard.data();
-    let (key, version) = (data["key"].as_str().unwrap_or_default(), &data["version"]);
+    let key = data["key"].as_str().unwrap_or_default();
+    let version = &data["version"];
     let content = data.get("content").map_or_else(String::new, |content| format!(" {content}"));
     assert_eq!(data["revision"].as_u64(), heard.id, "each change has its own revision as its id");
     format!("{} {key} {version}{content}", heard.event)

@@ -118,7 +118,8 @@ async fn a_concurrent_change_of_the_base_is_merged_in_the_editor() {
     let shell = Shell::new().await;
     shell.run(&["env", "create", "prod", "--base", "default"]).ok();
     shell.run(&["set", "web", r#"{"hosts": ["a", "x", "y", "z"]}"#]).ok();
-    let (guardian, changed) = (guardian().display(), r#"{"hosts": ["a", "x", "y", "z", "b"]}"#);
+    let guardian = guardian().display();
+    let changed = r#"{"hosts": ["a", "x", "y", "z", "b"]}"#;
     let script = format!(
         "if ! grep -q 'were merged' \"$1\"; then {guardian} set web '{changed}' > /dev/null; sed -i 's/- a/- c/' \"$1\"; fi"
     );

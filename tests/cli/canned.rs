@@ -28,7 +28,8 @@ fn serve(head: &str, body: &[u8], stalls: bool) -> String {
 }
 
 fn respond(mut stream: &TcpStream, response: &[u8], stalls: bool) -> io::Result<()> {
-    let (mut request, mut body_bytes) = (BufReader::new(stream), 0);
+    let mut request = BufReader::new(stream);
+    let mut body_bytes = 0;
     for line in request.by_ref().lines().map_while(Result::ok).take_while(|line| !line.is_empty()) {
         if let Some(length) = line.to_ascii_lowercase().strip_prefix("content-length: ") {
             body_bytes = length.parse().expect("a number");

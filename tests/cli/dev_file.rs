@@ -7,7 +7,8 @@ use testkit::DevCluster;
 #[tokio::test]
 async fn dev_json_is_not_written_before_the_context() {
     let mut cluster = DevCluster::single().await;
-    let (dev_file, context) = (cluster.dir().join("dev.json"), cluster.dir().join("config.toml"));
+    let dev_file = cluster.dir().join("dev.json");
+    let context = cluster.dir().join("config.toml");
     assert!(context.exists());
     cluster.stop().await;
     assert!(!dev_file.exists());

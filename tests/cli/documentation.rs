@@ -142,7 +142,8 @@ fn run(page: &str, cluster: &DevCluster, shell: &Shell) -> BTreeSet<(String, Str
 
 /// As [`run`]; `url` takes the place of the first node of `guardian dev`.
 pub fn run_at(page: &str, url: &str, shell: &Shell) -> BTreeSet<(String, String)> {
-    let (steps, mut operations) = (steps(page), BTreeSet::new());
+    let steps = steps(page);
+    let mut operations = BTreeSet::new();
     let ports = free_ports(PORTS.len());
     // Nodes that the page starts must stop with the script.
     let mut script = vec!["set -e; trap 'kill -9 $(jobs -p) 2> /dev/null || true' EXIT".to_owned()];
@@ -158,7 +159,8 @@ pub fn run_at(page: &str, url: &str, shell: &Shell) -> BTreeSet<(String, String)
     let mut bash = shell.command("bash".as_ref(), &["-c", &script]);
     let ended = CommandOutput::new(&bash.output().expect("bash can be run"), page.to_owned());
     let last = fs::read_to_string(shell.path("step")).expect("a step was begun");
-    let (last, mut wrong): (usize, _) = (last.trim().parse().expect("a number"), Vec::new());
+    let last: usize = last.trim().parse().expect("a number");
+    let mut wrong = Vec::new();
     for (at, (commands, expected)) in steps.iter().enumerate().take(last + 1) {
         let text = fs::read_to_string(shell.path(&format!("out{at}"))).expect("the output");
         let printed = split(&text, &mut operations);

@@ -71,7 +71,8 @@ async fn a_backup_is_verified_and_never_mixed_with_messages() {
     // A frame begins with the length of its body, and a checksum.
     let after =
         |at: usize| at + 8 + u32::from_le_bytes(whole[at..at + 4].try_into().expect("four bytes")) as usize;
-    let (records, next) = (after(8), after(after(8)));
+    let records = after(8);
+    let next = after(after(8));
     let mut changed = whole.clone();
     changed[records + 20] ^= 1;
     for (body, reason) in [
@@ -140,7 +141,8 @@ async fn an_export_is_verified() {
 
 #[tokio::test]
 async fn an_export_that_was_cut_off_is_not_imported() {
-    let (source, shell) = (Shell::new().await, Shell::new().await);
+    let source = Shell::new().await;
+    let shell = Shell::new().await;
     for key in ["a", "b"] {
         source.run(&["set", key, "\"größe\""]).ok();
     }

@@ -122,7 +122,8 @@ async fn flags_travel_through_a_folder_and_an_export_without_their_schema() {
     shell.run_line("export all.ndjson --all").ok();
 
     let project = shell.variable("GUARDIAN_PROJECT");
-    let (applied, imported) = (format!("{project}-a"), format!("{project}-i"));
+    let applied = format!("{project}-a");
+    let imported = format!("{project}-i");
     shell.write("config/guardian.yaml", manifest.replace(project, &applied));
     for (copy, command) in [(&applied, "apply -f config --yes"), (&imported, "import all.ndjson")] {
         shell.run_line(&format!("project create {copy}")).ok();

@@ -14,7 +14,8 @@ fn infer(shell: &Shell, documents: &[Value]) -> (String, String) {
         line = format!("{line} @{at}.json");
     }
     let output = shell.run_line(&line);
-    let (remarks, schema) = (output.err.clone(), output.ok());
+    let remarks = output.err.clone();
+    let schema = output.ok();
     let validator =
         jsonschema::validator_for(&serde_json::from_str(&schema).expect("JSON")).expect("a schema");
     for document in documents {
@@ -45,7 +46,8 @@ async fn random_documents_satisfy_their_schema_and_do_not_appear_in_it() {
     let seed = std::env::var("GUARDIAN_SEED")
         .map_or_else(|_| rand::random(), |seed| seed.parse().expect("a number"));
     testkit::print(format_args!("schema infer: GUARDIAN_SEED={seed}"));
-    let (shell, mut rng) = (Shell::new().await, StdRng::seed_from_u64(seed));
+    let shell = Shell::new().await;
+    let mut rng = StdRng::seed_from_u64(seed);
     for count in [1, 2, 3, 5, 8, 40] {
         let (schema, _) = infer(&shell, &(0..count).map(|_| random(&mut rng, 4)).collect::<Vec<_>>());
         assert!(!schema.contains("777"), "{schema}");

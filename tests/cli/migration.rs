@@ -29,7 +29,8 @@ fn encoded(text: &str) -> String {
 async fn configs_are_imported_from_etcd() {
     let shell = Shell::new().await;
     let ports = free_ports(2);
-    let (url, peer) = (format!("http://127.0.0.1:{}", ports[0]), format!("http://127.0.0.1:{}", ports[1]));
+    let url = format!("http://127.0.0.1:{}", ports[0]);
+    let peer = format!("http://127.0.0.1:{}", ports[1]);
     let mut command = Command::new("etcd");
     command.arg("--data-dir").arg(shell.path("etcd")).args([
         "--listen-client-urls",

@@ -97,7 +97,8 @@ async fn variables_of_an_env_file_are_expanded_or_kept() {
 
 #[tokio::test]
 async fn refusals_about_layers_come_early_and_fit_the_command() {
-    let (shell, other) = (layered().await, Shell::new().await);
+    let shell = layered().await;
+    let other = Shell::new().await;
     check(
         &shell.run_line("env update prod --no-base").fails(2),
         "the base of prod cannot be removed: web merges",

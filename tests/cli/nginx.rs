@@ -21,8 +21,8 @@ impl Nginx {
     /// nginx is not installed.
     pub async fn start(http: &str) -> Option<Self> {
         for _ in 0..ATTEMPTS_MAX {
-            let (folder, address) =
-                (tempfile::tempdir().expect("a folder"), format!("127.0.0.1:{}", free_ports(1)[0]));
+            let folder = tempfile::tempdir().expect("a folder");
+            let address = format!("127.0.0.1:{}", free_ports(1)[0]);
             let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
                 .map(|name| format!("{name}_temp_path {name};"));
             let settings = format!(

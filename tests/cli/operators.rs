@@ -39,7 +39,8 @@ pub async fn add_and_remove_member(cluster: &DevCluster, shell: &Shell) -> Strin
         let repeated = shell.run(&["cluster", "replace", old, &body]).ok();
         assert_eq!(repeated, "node5 is already a member. No member was removed.");
     }
-    let (peers, api) = (format!("localhost:{}", ports[0]), format!("http://localhost:{}", ports[1]));
+    let peers = format!("localhost:{}", ports[0]);
+    let api = format!("http://localhost:{}", ports[1]);
     let moved = shell.run(&["cluster", "update", "node5", "--peer-addr", &peers, "--api-url", &api]);
     assert_eq!(moved.ok(), "node5 has new addresses.");
     let removed = shell.run(&["cluster", "remove", "node5"]);

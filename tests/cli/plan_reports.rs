@@ -32,7 +32,8 @@ fn check_rendering(shell: &Shell, comment: &str, mark: &str) {
 #[track_caller]
 fn check_places(shell: &Shell, status: i32, expected: &[(&str, u64)]) -> String {
     let run = shell.run_line(REPORTS);
-    let (comment, log) = (run.out.clone(), run.fails(status));
+    let comment = run.out.clone();
+    let log = run.fails(status);
     let report = std::fs::read_to_string(shell.path("report.json")).expect("a report");
     let issues: Vec<Value> = serde_json::from_str(&report).expect("a list");
     let annotations: Vec<_> = log.lines().filter(|line| line.starts_with("::")).collect();

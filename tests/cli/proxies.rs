@@ -79,7 +79,8 @@ async fn the_nginx_example_works() {
 
 #[tokio::test]
 async fn a_proxy_that_decodes_slashes_is_named() {
-    let (node, shell) = (cluster().await.url(0), Shell::new().await);
+    let node = cluster().await.url(0);
+    let shell = Shell::new().await;
     let Some(nginx) = Nginx::with_location(&format!("proxy_pass {node}/;")).await else { return };
     let proxy = nginx.url();
     for key in ["web", "team/web", "web/content"] {
@@ -113,7 +114,8 @@ async fn a_proxy_that_decodes_slashes_is_named() {
 
 #[tokio::test]
 async fn the_body_limit_of_a_proxy_is_named() {
-    let (node, shell) = (cluster().await.url(0), Shell::new().await);
+    let node = cluster().await.url(0);
+    let shell = Shell::new().await;
     let Some(nginx) = Nginx::with_location(&format!("proxy_pass {node};")).await else { return };
     write_large_folder(&shell);
     for command in [&["plan", "-f", "f"][..], &["apply", "-f", "f", "--yes"]] {
@@ -140,7 +142,8 @@ fn the_response_of_a_proxy_becomes_a_cause_and_a_hint() {
             assert!(message.contains(part), "{head}: {part}: {message}");
         }
     };
-    let (read, change) = (&["get", "team/web"][..], &["cluster", "snapshot"][..]);
+    let read = &["get", "team/web"][..];
+    let change = &["cluster", "snapshot"][..];
     for command in [read, change, &["api", "GET", "projects"], &["export"]] {
         check("200 OK", command, 1, &["login page", "\"Corporate portal\"", "without its own sign-in"]);
     }

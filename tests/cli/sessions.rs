@@ -72,7 +72,8 @@ async fn an_ended_session_is_reported_with_the_sign_in_command() {
 
 /// A user sets up a second factor, signs in with a recovery code, and removes the factor. Returns all messages.
 pub fn second_factor(shell: &Shell) -> String {
-    let (email, password) = (format!("{}@localhost", fresh_name("two")), "five calm herons on the pier");
+    let email = format!("{}@localhost", fresh_name("two"));
+    let password = "five calm herons on the pier";
     let mut messages = String::new();
     let mut run = |input: String, arguments: &[&str]| {
         let printed = shell.run_with(&input, arguments);
@@ -138,7 +139,8 @@ async fn a_user_signs_in_at_a_provider() {
     fs::set_permissions(&secret, fs::Permissions::from_mode(0o600)).expect("a file");
     let settings = cluster.node(0).folder().join("guardian.toml");
     let mut settings = fs::File::options().append(true).open(settings).expect("the settings");
-    let (issuer, secret) = (&provider.issuer, secret.display());
+    let issuer = &provider.issuer;
+    let secret = secret.display();
     writeln!(
         settings,
         "[[identity.providers]]\nname = 'real'\nissuer = '{issuer}'\nclient_id = 'guardian'\n\
@@ -183,7 +185,8 @@ async fn a_user_signs_in_at_a_provider() {
     let printed = || fs::read_to_string(shell.path("out")).unwrap_or_default();
     until("it asks", EVENTUALLY, async || printed().contains("Address of the last page").then_some(())).await;
     let page = printed().lines().find(|line| line.starts_with(issuer)).expect("a page").trim().to_owned();
-    let (padding, address) = ("x".repeat(10_000), provider.browse(&page).await);
+    let padding = "x".repeat(10_000);
+    let address = provider.browse(&page).await;
     writeln!(login.stdin.as_mut().expect("piped"), "{padding}{address}").expect("written");
     let status = until("it exits", EVENTUALLY, async || login.try_wait().expect("a status")).await;
     assert!(status.success(), "{}", printed());

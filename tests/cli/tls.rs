@@ -49,7 +49,9 @@ async fn commands_use_tls_and_a_client_certificate() {
     let folder = RunFolder::new();
     let file = |name: &str| folder.path().join(name);
     let text = |name: &str| file(name).display().to_string();
-    let (first, second, clients) = (Authority::new(), Authority::new(), Authority::new());
+    let first = Authority::new();
+    let second = Authority::new();
+    let clients = Authority::new();
     first.issue("localhost", &file("tls.crt"), &file("tls.key"));
     clients.issue("checkout", &file("client.pem"), &file("client.pem"));
     for (name, authority) in [("first.crt", &first), ("second.crt", &second), ("clients.crt", &clients)] {

@@ -96,7 +96,8 @@ async fn the_history_and_the_backups_level_off() {
     for config in 0..CONFIGS {
         project.create_config(&format!("k{config}"), &json!(0)).await;
     }
-    let ((rounds, writes), data) = (size(), cluster.node(0).data_dir());
+    let (rounds, writes) = size();
+    let data = cluster.node(0).data_dir();
     let mut first = None;
     for round in 1..=rounds {
         write(&project, round, writes).await;

@@ -170,7 +170,8 @@ async fn a_folder_can_be_verified_while_its_last_increment_is_replaced() {
     let project = Project::create(cluster.client(0)).await;
     backed_up(&folder, project.create_config("a", &json!(1)).await.revision()).await;
     // A named pipe in place of the backup stops `verify` after it has listed the files, until the test closes it.
-    let (moved, pipe) = (first.with_extension("moved"), first.with_extension("pipe"));
+    let moved = first.with_extension("moved");
+    let pipe = first.with_extension("pipe");
     std::fs::hard_link(&first, &moved).expect("the file exists");
     assert!(Command::new("mkfifo").arg(&pipe).status().expect("mkfifo can be run").success());
     std::fs::rename(pipe, &first).expect("the pipe exists");

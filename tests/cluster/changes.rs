@@ -96,7 +96,8 @@ async fn a_window_that_passes_without_a_leader_is_never_made_up() {
     }
     let approved = get(&project, "/changes").await.is(200).revision();
     let leader = cluster.leader().await;
-    let (down, left) = ([leader, (leader + 1) % 3], (leader + 2) % 3);
+    let down = [leader, (leader + 1) % 3];
+    let left = (leader + 2) % 3;
     cluster.wait_applied(left, approved).await;
     for at in down {
         cluster.kill(at);
@@ -217,7 +218,8 @@ async fn a_restore_withdraws_requests_and_pauses_webhooks() {
     assert_eq!(apply(&at(&new, 1), &ready.json()).await.refused(409, "change_closed")["state"], "withdrawn");
     put(&at(&new, 1), "default", "plain", "").await.refused(409, "approval_required");
     let fresh = put(&at(&new, 2), "dev", "fresh", PROPOSE).await.is(202);
-    let (revision, fresh) = (fresh.revision(), fresh.json());
+    let revision = fresh.revision();
+    let fresh = fresh.json();
     assert!(fresh["id"].as_u64() > lost.json()["id"].as_u64(), "an id was used twice: {fresh}");
     for member in 0..3 {
         assert_restored(&at(&new, member), revision).await;

@@ -51,7 +51,8 @@ async fn under_random_kills_no_acknowledged_write_is_lost() {
 /// Kills and restarts nodes; returns the number of kills.
 async fn torment(cluster: &TestCluster, load: &mut Load, seed: u64, time: Duration) -> usize {
     let mut random = StdRng::seed_from_u64(seed);
-    let (since, mut kills) = (Instant::now(), 0);
+    let since = Instant::now();
+    let mut kills = 0;
     while since.elapsed() < time || load.acked() < ACKED_MIN {
         assert!(since.elapsed() < time + OVERTIME_MAX, "only {} writes between {kills} kills", load.acked());
         pause(&mut random, 300..2500).await;

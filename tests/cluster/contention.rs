@@ -10,9 +10,11 @@ const WRITERS: usize = 32;
 
 /// Starts all writers at once. Returns the version that the successful writer created.
 async fn check(cluster: &TestCluster, project: &Project, version: u64) -> u64 {
-    let (start, mut writers) = (Arc::new(Barrier::new(WRITERS)), JoinSet::new());
+    let start = Arc::new(Barrier::new(WRITERS));
+    let mut writers = JoinSet::new();
     for writer in 0..WRITERS {
-        let (start, own) = (start.clone(), project.through(cluster.client(writer % cluster.size())));
+        let start = start.clone();
+        let own = project.through(cluster.client(writer % cluster.size()));
         writers.spawn(async move {
             let call = own.client.put(&own.config("a")).json(&json!({ "content": [version, writer] }));
             let call = if version == 0 { call.if_absent() } else { call.if_match(version) };

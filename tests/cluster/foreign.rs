@@ -35,7 +35,8 @@ async fn the_disk_of_another_node_is_refused() {
     works(&project, "before").await;
     stop(&cluster, 0).await;
     stop(&cluster, 1).await;
-    let (one, two) = (cluster.node(0).data_dir(), cluster.node(1).data_dir());
+    let one = cluster.node(0).data_dir();
+    let two = cluster.node(1).data_dir();
     let aside = cluster.home().join("aside");
     let swap = || {
         fs::rename(&one, &aside).expect("moved");
@@ -78,7 +79,8 @@ async fn an_old_id_with_an_empty_disk_is_refused() {
 async fn two_processes_do_not_share_a_disk() {
     let cluster = TestCluster::start().await;
     let ports = free_ports(2);
-    let (http, peer) = (format!("127.0.0.1:{}", ports[0]), format!("127.0.0.1:{}", ports[1]));
+    let http = format!("127.0.0.1:{}", ports[0]);
+    let peer = format!("127.0.0.1:{}", ports[1]);
     let mut second = cluster
         .node(0)
         .spawn_second(&[("http.listen", &http), ("peer.listen", &peer)])
@@ -100,7 +102,8 @@ async fn a_node_with_a_certificate_of_another_authority_is_refused() {
     stop(&cluster, 2).await;
     impersonate(cluster.node(2), &cluster_id);
     cluster.spawn(2);
-    let (majority, outsider) = (cluster.client(0), cluster.client(2));
+    let majority = cluster.client(0);
+    let outsider = cluster.client(2);
     until("the outsider responds", REFUSED_WITHIN, async || {
         outsider.get("/livez").try_send().await.is_ok_and(|answer| answer.status == 200).then_some(())
     })

@@ -10,7 +10,8 @@ use tokio::net::{TcpListener, TcpStream};
 /// A port that leads new connections to the port in the result, as a DNS name does: open connections stay.
 async fn movable_port(first: u16) -> (u16, Arc<AtomicU16>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
-    let (port, target) = (listener.local_addr().expect("an address").port(), Arc::new(AtomicU16::new(first)));
+    let port = listener.local_addr().expect("an address").port();
+    let target = Arc::new(AtomicU16::new(first));
     let current = target.clone();
     tokio::spawn(async move {
         while let Ok((mut client, _)) = listener.accept().await {
@@ -113,7 +114,8 @@ async fn a_rotated_password_is_read_and_each_cause_is_logged() {
     server.run("CREATE DATABASE app OWNER app");
     let url = |password| format!("postgres://app:{password}@127.0.0.1:{}/app?sslmode=disable", server.port());
     let cluster = cluster_with(1, url("first-secret")).await;
-    let (admin, file) = (cluster.client(0), cluster.home().join("database"));
+    let admin = cluster.client(0);
+    let file = cluster.home().join("database");
     create_user(&admin, "ann").await;
 
     // The node starts with a password that has ended, and then the server stops too.

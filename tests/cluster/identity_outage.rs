@@ -68,7 +68,8 @@ async fn an_outage_of_the_database_stops_only_sign_ins() {
     // The user's reads below must work without the database. They do not rely on a cache: the access token
     // contains all that a node needs to authorize them.
     database.stop();
-    let (began, mut written) = (Instant::now(), 0_u64);
+    let began = Instant::now();
+    let mut written = 0_u64;
     while written < WRITES_MIN || began.elapsed() < outage() {
         written += 1;
         let node = &nodes[usize::try_from(written).expect("few") % nodes.len()];

@@ -70,8 +70,10 @@ pub async fn wait_invalid(node: &TestClient, session: &Value) {
 async fn a_dump_that_is_restored_under_a_running_cluster_revives_nobody() {
     let url = Server::shared().empty();
     let cluster = cluster_with(3, url.clone()).await;
-    let (admin, other) = (cluster.client(0), cluster.client(1));
-    let (bob, cy) = (create_user(&admin, "bob").await, create_user(&admin, "cy").await);
+    let admin = cluster.client(0);
+    let other = cluster.client(1);
+    let bob = create_user(&admin, "bob").await;
+    let cy = create_user(&admin, "cy").await;
     create_user(&admin, "ann").await;
     let sessions = [sign_in(&admin, "bob").await.is(200).json(), sign_in(&admin, "cy").await.is(200).json()];
     let dump = cluster.home().join("identity.dump").display().to_string();
@@ -118,7 +120,8 @@ fn copy(from: &Path, to: &Path) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_file_that_is_put_back_under_a_stopped_cluster_revives_nobody() {
-    let (live, kept) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
+    let live = tempfile::tempdir().expect("a folder");
+    let kept = tempfile::tempdir().expect("a folder");
     let cluster = cluster_with(1, format!("sqlite:{}", live.path().join("identity.db").display())).await;
     let admin = cluster.client(0);
     let bob = create_user(&admin, "bob").await;

@@ -42,7 +42,8 @@ async fn check(begin: impl Fn(&TestCluster), configs: usize) {
     Project::create(cluster.client(0)).await.create_config("old", &json!(1)).await;
     let printed = backed_up(&folder, &[], 1).await;
     cluster.kill(0);
-    let (before, count) = (contents(&folder), backups(&folder).len());
+    let before = contents(&folder);
+    let count = backups(&folder).len();
 
     begin(&cluster);
     cluster.restart(0).await;

@@ -16,7 +16,8 @@ fn is_frozen(pid: u32) -> bool {
 #[tokio::test]
 async fn abandoned_reports_are_no_sign_of_life() {
     let cluster = TestCluster::with(Options { nodes: 1, ..Options::default() }).await;
-    let (node, project) = (cluster.node(0), Project::create(cluster.client(0).without_reuse()).await);
+    let node = cluster.node(0);
+    let project = Project::create(cluster.client(0).without_reuse()).await;
     let path = project.path("/environments/default/instances");
     let body = json!({ "boot_id": "first", "applied_revision": 1, "sdk": "test/1" });
     cluster.pause(0);

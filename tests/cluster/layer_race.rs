@@ -46,7 +46,8 @@ impl Caller for CheckedNode {
 /// Imports layers of two environments that inherit their binding. Whether the imported layers are valid depends on the
 /// other layers, the bases and the schema. Returns the number of accepted imports.
 async fn import_layers(nodes: &[CheckedNode], mut random: StdRng) -> usize {
-    let (path, mut accepted) = (proof::layer_scene().path("/import"), 0);
+    let path = proof::layer_scene().path("/import");
+    let mut accepted = 0;
     for (serial, node) in nodes.iter().cycle().take(OPERATIONS).enumerate() {
         let key = if random.random_bool(0.5) { "k0" } else { "k1" };
         let [first, second] = ["staging", "moving"].map(|environment| {
@@ -97,7 +98,9 @@ async fn concurrent_layers_leave_no_invalid_document() {
     let imports = import_layers(&nodes, StdRng::seed_from_u64(!seed)).await;
     print(format_args!("layer race: {imports} of {OPERATIONS} imports were accepted"));
     assert!(imports > 0, "no import was accepted");
-    let (mut reads, mut moved, mut faults) = (Vec::new(), Vec::new(), Vec::new());
+    let mut reads = Vec::new();
+    let mut moved = Vec::new();
+    let mut faults = Vec::new();
     for LayerResults { reads: more, bases, faults: odd } in clients.join_all().await {
         reads.extend(more);
         moved.extend(bases);

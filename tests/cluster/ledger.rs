@@ -79,7 +79,9 @@ impl Ledger {
     /// A summary for the test output.
     pub fn summary(&self) -> String {
         let seen = self.seen();
-        let (acked, unknown, refused) = (seen.acked.len(), seen.unknown.len(), seen.refused.len());
+        let acked = seen.acked.len();
+        let unknown = seen.unknown.len();
+        let refused = seen.refused.len();
         let reads = seen.read.len();
         format!(
             "{}: {acked} acknowledged, {unknown} unknown, {refused} refused, {reads} versions seen",

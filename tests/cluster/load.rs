@@ -75,7 +75,8 @@ async fn write(
     stop: Arc<AtomicBool>,
 ) {
     let path = project.config(&ledger.key);
-    let (mut version, mut serial) = (0, 0);
+    let mut version = 0;
+    let mut serial = 0;
     while !stop.load(Ordering::SeqCst) {
         serial += 1;
         let client = &clients[random.random_range(0..clients.len())];

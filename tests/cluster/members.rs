@@ -114,7 +114,8 @@ async fn a_member_that_lost_its_disk_is_replaced_under_load() {
     assert!(!again.status.success(), "a removed id was admitted again");
     assert!(lost.log_text().contains("was removed from the cluster"), "the log does not state the reason");
     let mut old = body.clone();
-    (old["id"], old["name"]) = (json!(ids[2]), json!("n3"));
+    old["id"] = json!(ids[2]);
+    old["name"] = json!("n3");
     old["peer_addr"] = json!("127.0.0.1:1");
     old["api_url"] = json!("http://127.0.0.1:1");
     let refused = client.post(MEMBERS).json(&old).send().await;
@@ -149,7 +150,8 @@ async fn two_members_including_the_leader_are_replaced_under_load() {
     more(&mut load, 10).await;
 
     let leader = cluster.leader().await;
-    let (id, gone) = (id_of(&cluster, leader).await, cluster.client(leader));
+    let id = id_of(&cluster, leader).await;
+    let gone = cluster.client(leader);
     remove(&gone, &id).await;
     let removed = cluster.take_node(leader);
     until("the removed node reports that it is not ready", DONE_WITHIN, async || {
@@ -200,8 +202,10 @@ fn late_peer(node: &testkit::Node) -> String {
 async fn removals_that_would_lose_the_quorum_are_refused() {
     let cluster = TestCluster::start().await;
     let leader = cluster.leader().await;
-    let (down, asked) = ((leader + 1) % 3, (leader + 2) % 3);
-    let (leader_id, asked_id) = (id_of(&cluster, leader).await, id_of(&cluster, asked).await);
+    let down = (leader + 1) % 3;
+    let asked = (leader + 2) % 3;
+    let leader_id = id_of(&cluster, leader).await;
+    let asked_id = id_of(&cluster, asked).await;
     let down_id = id_of(&cluster, down).await;
     cluster.kill(down);
     let client = cluster.client(asked);
@@ -234,7 +238,8 @@ async fn a_member_is_moved_to_another_address() {
     let cluster = TestCluster::start().await;
     let leader = cluster.leader().await;
     let moved = (leader + 1) % cluster.size();
-    let (id, client) = (id_of(&cluster, moved).await, cluster.client(leader));
+    let id = id_of(&cluster, moved).await;
+    let client = cluster.client(leader);
     let project = Project::create(client.clone()).await;
     project.create_config("a", &json!(1)).await;
     let path = format!("{MEMBERS}/{id}");

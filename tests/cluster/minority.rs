@@ -52,7 +52,8 @@ async fn check(cluster: &TestCluster, lone: usize, writes_are_refused: bool, cut
     let either =
         project.client.get(&format!("{path}?consistency=linearizable-or-stale")).send().await.is(200);
     assert_eq!(either.header("guardian-consistency"), Some("stale"));
-    let (first, mut later) = (age(&stale).expect("an age"), None);
+    let first = age(&stale).expect("an age");
+    let mut later = None;
     until("the age grows", EVENTUALLY, async || {
         let again = project.client.get(&format!("{path}?consistency=stale")).send().await.is(200);
         later = age(&again).filter(|ms| *ms > first);

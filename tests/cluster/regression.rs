@@ -32,8 +32,10 @@ impl Scene {
         let every = ("raft.snapshot_every_entries".to_owned(), snapshot_every.to_string());
         let cluster = TestCluster::with(Options { settings: vec![every], ..Options::default() }).await;
         let project = Project::create(cluster.client(0)).await;
-        let (leader, copy) = (cluster.leader().await, cluster.home().join("older-copy"));
-        let (copied, other) = ((leader + 1) % 3, (leader + 2) % 3);
+        let leader = cluster.leader().await;
+        let copy = cluster.home().join("older-copy");
+        let copied = (leader + 1) % 3;
+        let other = (leader + 2) % 3;
         cluster.kill(copied);
         copy_folder(&cluster.node(copied).data_dir(), &copy).expect("copied");
         cluster.restart(copied).await;
@@ -150,7 +152,8 @@ async fn the_leader_reports_and_repairs_an_older_copy() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn until_its_repair_the_member_is_not_ready_and_elects_no_leader_without_the_changes() {
     let scene = Scene::regressed(10, PURGING, true, &[(NO_ROOM.0, NO_ROOM.1.to_owned())]).await;
-    let (cluster, client) = (&scene.cluster, scene.cluster.client(scene.copied));
+    let cluster = &scene.cluster;
+    let client = scene.cluster.client(scene.copied);
     until("the member is not ready", EVENTUALLY, async || {
         let answer = client.get("/readyz?for=stale").try_send().await.ok()?;
         (answer.status == 503 && answer.text().contains("went backwards")).then_some(())

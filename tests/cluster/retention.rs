@@ -44,9 +44,11 @@ async fn write(project: &Project, round: usize) {
         writers.spawn(async move {
             for n in 0..VERSIONS {
                 let text = format!("{round}.{n}.{}", "x".repeat(DOCUMENT_BYTES));
-                let (path, body) = (project.config(&format!("k{config}")), json!({ "content": text }));
+                let path = project.config(&format!("k{config}"));
+                let body = json!({ "content": text });
                 // A pause of the machine may cause an election.
-                let (began, put) = (Instant::now(), || project.client.put(&path).if_any().json(&body));
+                let began = Instant::now();
+                let put = || project.client.put(&path).if_any().json(&body);
                 let mut answer = put().send().await;
                 while answer.is_interrupted() && began.elapsed() < EVENTUALLY {
                     answer = put().send().await;
@@ -68,7 +70,9 @@ async fn pruned_versions_leave_the_disk() {
     for config in 0..CONFIGS {
         project.create_config(&format!("k{config}"), &json!(0)).await;
     }
-    let (mut largest, mut first, mut log) = (0, 0, 0);
+    let mut largest = 0;
+    let mut first = 0;
+    let mut log = 0;
     for round in 0..rounds() {
         write(&project, round).await;
         for at in 0..cluster.size() {
@@ -88,7 +92,8 @@ async fn pruned_versions_leave_the_disk() {
         let folders: Vec<_> = (0..cluster.size()).map(|at| cluster.node(at).data_dir()).collect();
         let states = folders.iter().map(|data| fs::metadata(data.join("state.redb")).expect("a file").len());
         let logs = folders.iter().map(|data| bytes(&data.join("log")));
-        (largest, log) = (states.max().unwrap_or_default(), logs.max().unwrap_or_default());
+        largest = states.max().unwrap_or_default();
+        log = logs.max().unwrap_or_default();
         print(format!("round {round}: at most {largest} bytes of state, {log} bytes of log"));
         first = if round == 1 { largest } else { first };
     }

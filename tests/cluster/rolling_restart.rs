@@ -59,7 +59,8 @@ async fn work(
         }
         client.at += 1;
         // Without the idempotency key, the retry of a write whose response was lost would be refused.
-        let (name, body) = (fresh_name("retry"), json!({ "content": round }));
+        let name = fresh_name("retry");
+        let body = json!({ "content": round });
         let put = |node: &TestClient| {
             node.put(&path).if_match(version).header("Idempotency-Key", &name).json(&body)
         };
@@ -76,7 +77,8 @@ async fn work(
 async fn a_rolling_restart_fails_no_request() {
     let cluster = TestCluster::start().await;
     let project = Project::create(cluster.client(0)).await;
-    let (done, stop) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
+    let done = Arc::new(AtomicUsize::new(0));
+    let stop = Arc::new(AtomicBool::new(false));
     let start = |_| tokio::spawn(work(project.clone(), cluster.clients(), done.clone(), stop.clone()));
     let clients: Vec<_> = (0..CLIENTS).map(start).collect();
     let more = async |count: usize| {

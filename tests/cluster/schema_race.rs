@@ -82,7 +82,8 @@ impl Writer {
 
     fn call(&mut self) -> (&'static str, Call) {
         let key = *KEYS.choose(&mut self.random).expect("there are keys");
-        let (client, path) = (self.project.client.clone(), self.project.config(key));
+        let client = self.project.client.clone();
+        let path = self.project.config(key);
         let mut body = json!({ "content": self.document() });
         match self.random.random_range(0..20) {
             0..=8 => ("put", client.put(&path).if_any().json(&body)),
@@ -113,7 +114,8 @@ impl Writer {
             if version > 0 && self.random.random_bool(0.15) {
                 one["op"] = json!("delete");
             } else {
-                (one["op"], one["content"]) = (json!("put"), self.document());
+                one["op"] = json!("put");
+                one["content"] = self.document();
                 self.bind(&mut one);
             }
             operations.push(one);
@@ -136,7 +138,9 @@ impl Writer {
 type Modes = BTreeMap<(&'static str, u64), bool>;
 
 async fn change_schemas(project: Project, seed: u64, stop: Arc<AtomicBool>) -> (Tally, Modes) {
-    let (mut random, mut tally, mut modes) = (StdRng::seed_from_u64(seed), Tally::new(), Modes::new());
+    let mut random = StdRng::seed_from_u64(seed);
+    let mut tally = Tally::new();
+    let mut modes = Modes::new();
     while !stop.load(Ordering::SeqCst) {
         let name = *FOLLOWED.choose(&mut random).expect("there are schemas");
         let ratchet = name == FOLLOWED[1] && random.random_bool(0.5);
@@ -202,7 +206,8 @@ impl History {
     /// Replays all changes in commit order; returns the keys of documents that violate their schemas at the
     /// end.
     fn judge(&self, modes: &Modes) -> Vec<&'static str> {
-        let (mut newest, mut live) = (BTreeMap::new(), BTreeMap::new());
+        let mut newest = BTreeMap::new();
+        let mut live = BTreeMap::new();
         for (revision, happened) in &self.events {
             for one in happened {
                 match one {
@@ -268,10 +273,14 @@ async fn no_operation_commits_a_document_that_violates_its_schema() {
     for (at, key) in KEYS.into_iter().enumerate() {
         project.create_bound(key, FOLLOWED[at % 2], &json!({ "n": 1 })).await;
     }
-    let (left, stop) = (Arc::new(AtomicUsize::new(operations())), Arc::new(AtomicBool::new(false)));
-    let (since, mut writers, mut changers) = (Instant::now(), JoinSet::new(), JoinSet::new());
+    let left = Arc::new(AtomicUsize::new(operations()));
+    let stop = Arc::new(AtomicBool::new(false));
+    let since = Instant::now();
+    let mut writers = JoinSet::new();
+    let mut changers = JoinSet::new();
     for (seed, at) in (0..cluster.size() * WRITERS_PER_NODE).map(|n| (n as u64, n % cluster.size())) {
-        let (project, random) = (project.through(cluster.client(at)), StdRng::seed_from_u64(seed));
+        let project = project.through(cluster.client(at));
+        let random = StdRng::seed_from_u64(seed);
         writers.spawn(Writer { project, random }.run(left.clone()));
     }
     for at in 0..cluster.size() {

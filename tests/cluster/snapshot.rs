@@ -14,7 +14,8 @@ const SNAPSHOT_EVERY: usize = 200;
 async fn create(project: &Project, n: usize) {
     let path = project.config(&format!("k{n:04}"));
     let body = json!({ "content": { "n": n }, "schema": { "name": "s" } });
-    let (began, put) = (Instant::now(), || project.client.put(&path).if_absent().json(&body));
+    let began = Instant::now();
+    let put = || project.client.put(&path).if_absent().json(&body);
     let mut answer = put().send().await;
     while answer.is_interrupted() && began.elapsed() < EVENTUALLY {
         answer = put().send().await;

@@ -29,7 +29,8 @@ async fn a_schema_change_completes_despite_constant_writes() {
     let cluster = TestCluster::start().await;
     let project = Project::create(cluster.client(0)).await;
     project.create_schema("s", &schema(0)).await;
-    let (done, stop) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
+    let done = Arc::new(AtomicUsize::new(0));
+    let stop = Arc::new(AtomicBool::new(false));
     let mut writers = JoinSet::new();
     for writer in 0..WRITERS {
         let key = format!("k{writer}");

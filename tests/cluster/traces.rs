@@ -77,7 +77,8 @@ impl Receiver {
 
     /// Waits until a trace has the expected spans, given as node and span name. Returns all spans of the trace.
     async fn trace(&self, id: u128, expected: &[(&str, &str)]) -> Vec<ExportedSpan> {
-        let (mut spans, mut missing) = (Vec::new(), Vec::new());
+        let mut spans = Vec::new();
+        let mut missing = Vec::new();
         let complete = within(EXPORTED_WITHIN, async || {
             spans.clone_from(&*self.0.lock().expect("no panics"));
             spans.retain(|span| span.trace == id.to_be_bytes());
@@ -132,7 +133,8 @@ async fn a_change_through_a_follower_is_one_trace() {
     let cluster = TestCluster::with(options).await;
     let leader = cluster.leader().await;
     let at = (leader + 1) % cluster.size();
-    let (leader, follower) = (cluster.node(leader).name(), cluster.node(at).name());
+    let leader = cluster.node(leader).name();
+    let follower = cluster.node(at).name();
     let project = Project::create(cluster.client(at)).await;
 
     // Deletes the project from the replicated state, and its roles from the identity database.

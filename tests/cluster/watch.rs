@@ -52,7 +52,9 @@ async fn hear(
     end: Arc<AtomicU64>,
     ready: Arc<AtomicU64>,
 ) -> (Vec<u64>, usize) {
-    let (mut last, mut heard, mut moves) = (start, Vec::new(), 0);
+    let mut last = start;
+    let mut heard = Vec::new();
+    let mut moves = 0;
     let mut watching = open(&project, &clients, last, 0).await;
     ready.fetch_add(1, Ordering::SeqCst);
     loop {
@@ -84,11 +86,14 @@ async fn watchers_of_a_lost_node_resume_without_gaps_or_duplicates() {
     for n in 0..7 {
         start = project.create_config(&format!("k{n}"), &json!(null)).await.revision();
     }
-    let (acked, stop) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(false)));
-    let (end, ready) = (Arc::new(AtomicU64::new(u64::MAX)), Arc::new(AtomicU64::new(0)));
+    let acked = Arc::new(AtomicU64::new(0));
+    let stop = Arc::new(AtomicBool::new(false));
+    let end = Arc::new(AtomicU64::new(u64::MAX));
+    let ready = Arc::new(AtomicU64::new(0));
     let mut watchers = JoinSet::new();
     for _ in 0..WATCHERS {
-        let (end, ready) = (end.clone(), ready.clone());
+        let end = end.clone();
+        let ready = ready.clone();
         watchers.spawn(hear(project.clone(), cluster.clients(), start, end, ready));
     }
     testkit::until("everybody watches", DEADLINE, async || {

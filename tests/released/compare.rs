@@ -17,8 +17,10 @@ pub async fn check_responses<'a>(
     exchanges: impl Iterator<Item = &'a Exchange>,
     when: &str,
 ) {
-    let (client, format_version) = (node.admin(), node.archive.manifest.format_version);
-    let (mut compared, mut found) = (0, Vec::new());
+    let client = node.admin();
+    let format_version = node.archive.manifest.format_version;
+    let mut compared = 0;
+    let mut found = Vec::new();
     for exchange in exchanges {
         // The contract need not contain the deprecated routes.
         let mut call = client
@@ -53,7 +55,8 @@ fn differences(recorded: &Exchange, format_version: u64, status: u16, text: &str
         let all = all.map(|value| value.expect("JSON"));
         all.map(|value| if status < 400 { value } else { value["code"].clone() }).collect()
     };
-    let (mut expected, mut found) = (values(&recorded.response), Vec::new());
+    let mut expected = values(&recorded.response);
+    let mut found = Vec::new();
     if format_version == 1 {
         migrate_projects(&mut expected);
     }

@@ -44,6 +44,7 @@ fn derived(name: &str) -> Vec<u8> {
 }
 
 fn private_pem(name: &str, kind: &str) -> String {
-    let (label, der) = ("PRIVATE KEY", [hex::decode(kind).expect("hex"), derived(name)].concat());
+    let label = "PRIVATE KEY";
+    let der = [hex::decode(kind).expect("hex"), derived(name)].concat();
     format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", STANDARD.encode(der))
 }

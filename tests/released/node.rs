@@ -54,7 +54,8 @@ impl UpgradedNode {
         let clock_offset_s = archive.manifest.written_at + DOWNTIME_S - real_time_s();
         let ports = free_ports(2);
         let [http, peer] = [0, 1].map(|at| format!("127.0.0.1:{}", ports[at]));
-        let (home, url) = (archive.path("cluster"), format!("http://{http}"));
+        let home = archive.path("cluster");
+        let url = format!("http://{http}");
         let mut init = Command::new(guardian());
         init.envs(clock(clock_offset_s)).args(["init", "--cluster-id", cluster_id, "--out"]).arg(&home);
         run(init.arg("--member").arg(format!("n1={peer}={url}")));
@@ -73,7 +74,8 @@ impl UpgradedNode {
         ];
         let mut settings: Vec<_> = archive.manifest.settings.clone().into_iter().collect();
         settings.extend(own.map(|(key, value)| (key.to_owned(), value.to_owned())));
-        let (name, program) = ("n1".to_owned(), guardian().to_owned());
+        let name = "n1".to_owned();
+        let program = guardian().to_owned();
         let config = NodeConfig { name, url, program, folder, data_dir: None, settings, prefix: Vec::new() };
         Self { node: Node::new(config), clock_offset_s, archive, is_restored: false }
     }

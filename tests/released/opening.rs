@@ -10,7 +10,8 @@ use testkit::workspace;
 
 /// Expects a started node.
 async fn check_upgrade(node: &UpgradedNode) {
-    let (admin, exchanges) = (node.admin(), &node.archive.manifest.exchanges);
+    let admin = node.admin();
+    let exchanges = &node.archive.manifest.exchanges;
     let lasting = || exchanges.iter().filter(|exchange| exchange.lasting);
     check_responses(node, exchanges.iter(), "after the start").await;
     users::check_passwords(node).await;

@@ -9,7 +9,8 @@ const CIRCLE_FILES_MAX: usize = 3;
 
 /// All modules that are reachable from the given module.
 fn reachable(graph: &Graph, from: &Module) -> BTreeSet<Module> {
-    let (mut found, mut open) = (BTreeSet::new(), vec![from]);
+    let mut found = BTreeSet::new();
+    let mut open = vec![from];
     while let Some(module) = open.pop() {
         for next in graph.get(module).into_iter().flatten() {
             if found.insert(next.clone()) {

@@ -338,8 +338,8 @@ fn the_program_and_the_tests_share_one_build() {
         let text = cargo(&["tree", selection, "--edges", edges, "--prefix", "none", "--format", "{p} [{f}]"]);
         text.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
     };
-    let (quick, tested) =
-        (packages("--package=unify", "normal,build"), packages("--workspace", "normal,build,dev"));
+    let quick = packages("--package=unify", "normal,build");
+    let tested = packages("--workspace", "normal,build,dev");
     assert!(quick.iter().any(|line| line.starts_with("tokio ")), "cargo tree lists no tokio");
     let twice: Vec<_> = quick.difference(&tested).collect();
     assert!(twice.is_empty(), "add the features that tests enable to the package unify: {twice:#?}");

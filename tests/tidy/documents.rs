@@ -15,7 +15,8 @@ const SKIPPED: &[&str] = &[".git", "target", "node_modules", "guardian-dev"];
 
 /// The paths of all files and folders.
 fn entries() -> BTreeSet<String> {
-    let (mut found, mut open) = (BTreeSet::new(), vec![String::new()]);
+    let mut found = BTreeSet::new();
+    let mut open = vec![String::new()];
     while let Some(folder) = open.pop() {
         for entry in fs::read_dir(workspace().join(&folder)).expect("a folder can be read") {
             let entry = entry.expect("an entry");

@@ -27,7 +27,8 @@ struct Source {
 /// which becomes one token.
 fn tokens(text: &str) -> Vec<String> {
     let bytes = text.as_bytes();
-    let (mut at, mut found) = (0, Vec::new());
+    let mut at = 0;
+    let mut found = Vec::new();
     while at < bytes.len() {
         let rest = &text[at..];
         let word = rest.find(|c: char| !(c.is_ascii_alphanumeric() || c == '_')).unwrap_or(rest.len());
@@ -142,7 +143,9 @@ fn tree(tokens: &[String]) -> Vec<Vec<String>> {
         return vec![names.filter(|token| *token != "::").cloned().collect()];
     };
     let prefix: Vec<String> = tokens[..open].iter().filter(|token| *token != "::").cloned().collect();
-    let (mut paths, mut depth, mut from) = (Vec::new(), 0_usize, open + 1);
+    let mut paths = Vec::new();
+    let mut depth = 0_usize;
+    let mut from = open + 1;
     for (at, token) in tokens.iter().enumerate().skip(open + 1) {
         match token.as_str() {
             "{" => depth += 1,

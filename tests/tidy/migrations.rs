@@ -114,7 +114,9 @@ fn dropping_and_renaming_need_a_reason() {
 fn alterations(text: &str) -> Vec<String> {
     let lines: Vec<&str> =
         text.lines().map(|line| line.split_once("--").map_or(line, |(code, _)| code)).collect();
-    let (mut code, mut depth, mut quoted) = (String::new(), 0, false);
+    let mut code = String::new();
+    let mut depth = 0;
+    let mut quoted = false;
     for c in lines.join(" ").chars() {
         match c {
             '\'' => quoted = !quoted,

@@ -130,7 +130,8 @@ fn the_runbooks_name_only_existing_metrics() {
 
 #[test]
 fn the_dashboard_names_only_existing_metrics() {
-    let (catalogue, dashboard) = (Catalogue::new(), yaml(DASHBOARD));
+    let catalogue = Catalogue::new();
+    let dashboard = yaml(DASHBOARD);
     let panels = dashboard["panels"].as_array().expect("panels").iter();
     let targets = panels.flat_map(|panel| panel["targets"].as_array().into_iter().flatten());
     let marks = dashboard["annotations"]["list"].as_array().expect("annotations").iter();
@@ -152,7 +153,8 @@ fn every_alert_has_a_test_and_a_page() {
         assert_eq!(alert["annotations"]["runbook"], page, "{name}");
     }
     let text = read("docs/alerts.md");
-    let (mut documented, mut pages) = (Vec::new(), text.split("\n## "));
+    let mut documented = Vec::new();
+    let mut pages = text.split("\n## ");
     pages.next();
     for page in pages {
         let (name, page) = page.split_once('\n').expect("a page has text");

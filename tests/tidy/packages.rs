@@ -31,7 +31,8 @@ pub fn tree(package: &str) -> BTreeSet<String> {
 
 /// The normal dependencies of every package of the build. One call of Cargo for each crate would be slow.
 pub fn resolved() -> Graph {
-    let (mut graph, mut parents) = (Graph::new(), Vec::<String>::new());
+    let mut graph = Graph::new();
+    let mut parents = Vec::<String>::new();
     for line in cargo(&["tree", "--workspace", "--edges=normal", "--prefix=depth", "--format= {p}"]).lines() {
         let [depth, name, ..] = line.split(' ').collect::<Vec<_>>()[..] else { continue };
         parents.truncate(depth.parse().expect("a depth"));
@@ -44,7 +45,8 @@ pub fn resolved() -> Graph {
 }
 
 pub fn reachable(graph: &Graph, package: &str) -> BTreeSet<String> {
-    let (mut found, mut open) = (BTreeSet::new(), vec![package]);
+    let mut found = BTreeSet::new();
+    let mut open = vec![package];
     while let Some(name) = open.pop() {
         let used = graph.get(name).into_iter().flatten();
         open.extend(used.filter(|name| found.insert((*name).clone())).map(String::as_str));

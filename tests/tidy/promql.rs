@@ -59,9 +59,12 @@ fn tokens(query: &str) -> Vec<Token> {
 
 /// The names in a query.
 pub fn names(query: &str) -> Names {
-    let (tokens, mut names, mut at) = (tokens(query), Names::default(), 0);
+    let tokens = tokens(query);
+    let mut names = Names::default();
+    let mut at = 0;
     while at < tokens.len() {
-        let (token, next) = (&tokens[at], tokens.get(at + 1));
+        let token = &tokens[at];
+        let next = tokens.get(at + 1);
         at += 1;
         let Token::Word(word) = token else { continue };
         let is_list = next == Some(&Token::Mark('('));

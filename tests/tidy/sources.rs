@@ -88,7 +88,8 @@ fn example(text: &str) -> Vec<(PathBuf, String)> {
 
 #[test]
 fn every_file_has_a_header() {
-    let (files, example) = (all(), example("use std::fmt;\n"));
+    let files = all();
+    let example = example("use std::fmt;\n");
     assert_eq!(without_header(&files), Vec::<&PathBuf>::new());
     assert_eq!(without_header(&example).len(), 1, "the check can fail");
 }

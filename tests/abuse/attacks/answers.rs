@@ -42,7 +42,9 @@ async fn connection(bed: Arc<TestBed>, tally: Arc<Tally>, number: u8) {
             .uri(format!("http://{to}{path}"))
             .header("authorization", format!("Bearer {}", bed.hostile.client.key().unwrap_or_default()))
             .body(Empty::<Bytes>::new());
-        let (Ok(request), mut sender, tally) = (request, sender.clone(), tally.clone()) else { return };
+        let Ok(request) = request else { return };
+        let mut sender = sender.clone();
+        let tally = tally.clone();
         streams.spawn(async move {
             let answer = match sender.send_request(request).await {
                 Ok(answer) => answer,

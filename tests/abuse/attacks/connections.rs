@@ -70,7 +70,9 @@ pub async fn peer_port(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<
     let (done, held) = tokio::sync::watch::channel(false);
     let count = spread(&bed, SILENT_PEERS);
     let hold = |to: &str| {
-        let (tally, held, to) = (tally.clone(), held.clone(), to.to_owned());
+        let tally = tally.clone();
+        let held = held.clone();
+        let to = to.to_owned();
         tokio::spawn(async move {
             let silent = OpenConnections { count, from: 2, sources: 10, to: &to, opening: b"", drip: None };
             silent.hold(&tally, &held).await;

@@ -14,7 +14,9 @@ const VALUES: u32 = 150_000;
 
 pub async fn large(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let project = bed.project(json!({ "documents": 100, "bytes": 50_000_000 })).await;
-    let (http, nodes, text) = (client(2), bed.http.clone(), "x".repeat(DOCUMENT_BYTES));
+    let http = client(2);
+    let nodes = bed.http.clone();
+    let text = "x".repeat(DOCUMENT_BYTES);
     flood(WORKERS, &tally, &stop, move |worker, turn| {
         let node = &nodes[usize::try_from(worker).unwrap_or_default() % nodes.len()];
         let guard = if turn < KEYS { ("If-None-Match", "*") } else { ("If-Match", "*") };
@@ -33,7 +35,8 @@ pub async fn large(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<Stri
 pub async fn patches(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let project = bed.project(json!({ "documents": 1 })).await;
     project.create_config("one", &json!({ "n": 0, "list": Vec::from_iter(0..VALUES) })).await;
-    let (http, nodes) = (client(2), bed.http.clone());
+    let http = client(2);
+    let nodes = bed.http.clone();
     flood(WORKERS, &tally, &stop, move |worker, _| {
         let node = &nodes[usize::try_from(worker).unwrap_or_default() % nodes.len()];
         let patch = http.patch(format!("http://{node}{}", project.config("one"))).header("If-Match", "*");

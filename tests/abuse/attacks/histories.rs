@@ -27,7 +27,9 @@ fn grown(bed: &TestBed, before: u64) -> Vec<String> {
 
 pub async fn history(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let project = bed.project(json!({ "documents": 1, "bytes": QUOTA_BYTES })).await;
-    let (before, http, nodes) = (bed.kept_bytes(), client(2), bed.http.clone());
+    let before = bed.kept_bytes();
+    let http = client(2);
+    let nodes = bed.http.clone();
     project.create_config("one", &json!({})).await;
     // Cheap to generate, because the attacker shares the CPU with the nodes.
     let text = "x".repeat(DOCUMENT_BYTES);
@@ -47,7 +49,9 @@ pub async fn history(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<St
 pub async fn schema_versions(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let quotas = json!({ "documents": 1, "bytes": QUOTA_BYTES, "schema_bytes": SCHEMA_QUOTA_BYTES });
     let project = bed.project(quotas).await;
-    let (before, http, nodes) = (bed.kept_bytes(), client(2), bed.http.clone());
+    let before = bed.kept_bytes();
+    let http = client(2);
+    let nodes = bed.http.clone();
     project.create_schema("one", &json!({})).await;
     let text = "x".repeat(SCHEMA_BYTES);
     flood(WORKERS, &tally, &stop, move |worker, turn| {

@@ -41,7 +41,8 @@ impl Writer {
     async fn repeat(self, node: String, config: String, until: Instant) -> (u128, Duration) {
         let url =
             format!("http://{node}{}", self.project.path(&format!("/environments/{config}?overwrite=true")));
-        let (mut accepted, mut longest) = (0, Duration::ZERO);
+        let mut accepted = 0;
+        let mut longest = Duration::ZERO;
         loop {
             let body = json!({ "content": { "n": self.serial.fetch_add(1, Ordering::Relaxed) } });
             let put = self.http.put(&url).bearer_auth(self.project.client.key().unwrap_or_default());
@@ -77,10 +78,12 @@ pub async fn hot_base(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<S
     }
     drop(preparing);
     let writer = Writer { http: client(2), project, tally: tally.clone(), serial: Arc::default() };
-    let (mut plain, mut base) = (Progress::default(), Progress::default());
+    let mut plain = Progress::default();
+    let mut base = Progress::default();
     while !over(&stop) {
         for (environment, progress) in [("plain", &mut plain), ("default", &mut base)] {
-            let (began, mut writers) = (Instant::now(), JoinSet::new());
+            let began = Instant::now();
+            let mut writers = JoinSet::new();
             for node in bed.http.iter().cycle().take(WRITERS) {
                 let hot = format!("{environment}/configs/hot");
                 writers.spawn(writer.clone().repeat(node.clone(), hot, began + TURN));
@@ -121,7 +124,8 @@ pub async fn large_merges(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> V
     }
     drop(preparing);
     // Each node has its own cache, so all readers use one node.
-    let (http, node) = (client(2), bed.http[0].clone());
+    let http = client(2);
+    let node = bed.http[0].clone();
     flood(READERS, &tally, &stop, move |reader, turn| {
         let url = format!("http://{node}{}", path(&project, (turn * READERS + reader) % MERGING));
         // Only the head, because the attacker shares the CPU with the nodes.

@@ -105,7 +105,9 @@ pub async fn register(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<S
             schemas(*levels).into_iter().map(move |(name, schema)| (format!("{name}-{levels}"), schema))
         })
         .collect();
-    let (all, nodes, project) = (Arc::new(all), bed.http.clone(), bed.hostile.clone());
+    let all = Arc::new(all);
+    let nodes = bed.http.clone();
+    let project = bed.hostile.clone();
     let made = Arc::new(std::sync::Mutex::new(std::collections::BTreeSet::<String>::new()));
     flood(4, &tally, &stop, move |worker, turn| {
         let at = usize::try_from(worker + 4 * (turn / 2)).unwrap_or_default() % all.len();
@@ -150,10 +152,12 @@ pub async fn check(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<Stri
     let values = values.join(",");
     // Three in four requests send the object, and the fourth sends the bare array.
     let documents = [format!("{{\"items\":[{values}]}}"), format!("[{values}]")];
-    let (nodes, project) = (bed.http.clone(), bed.hostile.clone());
+    let nodes = bed.http.clone();
+    let project = bed.hostile.clone();
     flood(WORKERS, &tally, &stop, move |worker, turn| {
         let number = usize::try_from(worker + turn).unwrap_or_default();
-        let (node, name) = (&nodes[number % nodes.len()], schemas[number % schemas.len()].0);
+        let node = &nodes[number % nodes.len()];
+        let name = schemas[number % schemas.len()].0;
         let document = &documents[usize::from(turn % 4 == 3)];
         let body = format!("{{\"schema\":{{\"name\":\"{name}\"}},\"content\":{document}}}");
         let put = http.put(format!("http://{node}{}", project.config(&format!("checked.{worker}"))));

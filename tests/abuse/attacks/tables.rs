@@ -25,7 +25,9 @@ pub async fn idempotency(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Ve
     if let Err(why) = Neighbour::keyed(&neighbour, "the-neighbour", 1).await {
         faults.push(format!("the neighbour's change with an idempotency key: {why}"));
     }
-    let (http, nodes, hostile) = (client(2), bed.http.clone(), bed.hostile.clone());
+    let http = client(2);
+    let nodes = bed.http.clone();
+    let hostile = bed.hostile.clone();
     flood(WORKERS, &tally, &stop, move |worker, turn| {
         let node = &nodes[usize::try_from(worker).unwrap_or_default() % nodes.len()];
         let guard = if turn == 0 { ("If-None-Match", "*") } else { ("If-Match", "*") };
@@ -46,7 +48,9 @@ pub async fn slow_imports(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> V
     let line = b"1\r\n \r\n";
     let mut holding = JoinSet::new();
     for to in bed.http.clone() {
-        let (bed, tally, stop) = (bed.clone(), tally.clone(), stop.clone());
+        let bed = bed.clone();
+        let tally = tally.clone();
+        let stop = stop.clone();
         holding.spawn(async move {
             let opening = format!(
                 "POST {}?dry_run=true HTTP/1.1\r\nHost: {to}\r\nAuthorization: Bearer {}\r\n\
@@ -73,7 +77,8 @@ pub async fn slow_imports(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> V
 pub async fn slow_exports(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
     let mut tasks = JoinSet::new();
     for number in 0..EXPORTS {
-        let (bed, tally) = (bed.clone(), tally.clone());
+        let bed = bed.clone();
+        let tally = tally.clone();
         tasks.spawn(async move {
             let to = &bed.http[usize::from(number) % bed.http.len()];
             let asked = format!(
@@ -114,8 +119,10 @@ pub async fn watches(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<St
 
 /// Sends requests that are refused, because refusals cause audit records.
 pub async fn refused(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<String> {
-    let (http, nodes, hostile, viewer) =
-        (client(2), bed.http.clone(), bed.hostile.clone(), bed.viewer.clone());
+    let http = client(2);
+    let nodes = bed.http.clone();
+    let hostile = bed.hostile.clone();
+    let viewer = bed.viewer.clone();
     let before = bed.kept_bytes();
     flood(WORKERS, &tally, &stop, move |worker, turn| {
         let node = &nodes[usize::try_from(worker).unwrap_or_default() % nodes.len()];

@@ -65,8 +65,8 @@ async fn each_watcher_gets_its_own_form_and_one_without_a_form_gets_none() {
     let watch = |desk: &Desk, form: &str| {
         desk.0.client.get(&desk.0.path(&format!("/environments/default/watch?after_revision={after}{form}")))
     };
-    let (mut revealing, mut unaware) =
-        (watch(&owner, "&reveal=true").watch().await, watch(&owner, "").watch().await);
+    let mut revealing = watch(&owner, "&reveal=true").watch().await;
+    let mut unaware = watch(&owner, "").watch().await;
     watch(&editor, "&reveal=true").send().await.refused(403, "forbidden");
     owner.seal(DB, "hidden").send().await.is(200);
 
@@ -88,15 +88,16 @@ async fn each_watcher_gets_its_own_form_and_one_without_a_form_gets_none() {
 
 #[tokio::test]
 async fn an_export_returns_to_its_project_sealed_and_moves_to_another_revealed() {
-    let ((owner, editor), (other, _)) = (desks().await, desks().await);
+    let (owner, editor) = desks().await;
+    let (other, _) = desks().await;
     owner.new_schema("db", json!({ "properties": { "pw": { "maxLength": 8 } } })).await;
     owner
         .store(DB, json!({ "content": database("hidden"), "secrets": ["/pw"], "schema": { "name": "db" } }))
         .await
         .is(201);
     owner.environment(&json!({ "name": "prod", "base": "default" })).await;
-    let (sealed, revealed) =
-        (editor.get("/export").await.is(200), owner.get("/export?reveal=true").await.is(200));
+    let sealed = editor.get("/export").await.is(200);
+    let revealed = owner.get("/export?reveal=true").await.is(200);
     let import = async |desk: &Desk, file: &str| {
         in_turn(async || desk.post("/import?mode=merge").text(NDJSON, file).send().await).await
     };

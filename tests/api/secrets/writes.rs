@@ -44,7 +44,8 @@ async fn only_a_reader_of_secrets_learns_that_a_value_is_the_same() {
 
 #[tokio::test]
 async fn changed_moved_or_truncated_ciphertext_is_refused() {
-    let ((owner, editor), (stranger, _)) = (desks().await, desks().await);
+    let (owner, editor) = desks().await;
+    let (stranger, _) = desks().await;
     owner.environment(&json!({ "name": "dev" })).await;
     stranger.seal(DB, "theirs").send().await.is(201);
     owner.seal(DB, "ours").send().await.is(201);
@@ -109,7 +110,8 @@ async fn a_retry_is_replayed_and_a_dry_run_stores_nothing() {
     editor.put(DB, &tried.json()["content"], "").send().await.refused(422, "invalid_secret");
 
     let send = async |password| editor.seal(DB, password).header("Idempotency-Key", "once").send().await;
-    let (first, again) = (send("one").await.is(201), send("one").await.is(201));
+    let first = send("one").await.is(201);
+    let again = send("one").await.is(201);
     assert_eq!((again.header("idempotent-replayed"), again.json()), (Some("true"), first.json()));
     send("two").await.refused(422, "idempotency_key_reused");
     owner.assert_sealed(DB, "one").await;

@@ -67,7 +67,8 @@ impl Document {
     /// Whether `stored` is a document of `key`. The sequence number is ignored.
     fn matches(&mut self, key: usize, stored: &[u8]) -> bool {
         self.fill(key, 0);
-        let (start, sequence) = (self.content.start, self.sequence.clone());
+        let start = self.content.start;
+        let sequence = self.sequence.clone();
         stored.len() == BYTES
             && stored[..sequence.start - start] == self.bytes[start..sequence.start]
             && stored[sequence.end - start..] == self.bytes[sequence.end..self.content.end]

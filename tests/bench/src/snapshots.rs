@@ -79,8 +79,10 @@ pub async fn run(settings: &Settings) -> Result<()> {
             let clients = cluster.connect_clients(Endpoints::All, settings.clients).await?;
             written += write(clients, FILL).await?.operations;
         }
-        let (mut before, mut during) = (Outcome::new()?, Outcome::new()?);
-        let (mut lowest, mut highest) = (f64::INFINITY, 0_f64);
+        let mut before = Outcome::new()?;
+        let mut during = Outcome::new()?;
+        let mut lowest = f64::INFINITY;
+        let mut highest = 0_f64;
         for _ in 0..settings.turns {
             let clients = cluster.connect_clients(Endpoints::All, settings.clients).await?;
             let without = write(clients, measured).await?;
@@ -90,7 +92,8 @@ pub async fn run(settings: &Settings) -> Result<()> {
                 error = make_snapshots(&cluster) => return Err(error.context("request a snapshot")),
             };
             let ratio = per_second(&with) / per_second(&without);
-            (lowest, highest) = (lowest.min(ratio), highest.max(ratio));
+            lowest = lowest.min(ratio);
+            highest = highest.max(ratio);
             written += without.operations + with.operations;
             before.add(without)?;
             during.add(with)?;
@@ -145,7 +148,8 @@ async fn make_snapshots(cluster: &Guardian) -> Error {
 
 async fn snapshot(cluster: &Guardian, node: usize) -> Result<()> {
     let mut client = cluster.connect(node).await?;
-    let (path, headers) = (Uri::from_static("/api/v1/cluster/snapshot"), client.headers.read.clone());
+    let path = Uri::from_static("/api/v1/cluster/snapshot");
+    let headers = client.headers.read.clone();
     let (status, answer) = client.send(Method::POST, path, headers, Bytes::new()).await?;
     ensure!(status == StatusCode::ACCEPTED, "{status} {}", text(&answer));
     Ok(())
@@ -154,7 +158,8 @@ async fn snapshot(cluster: &Guardian, node: usize) -> Result<()> {
 /// Stops a follower until it needs the whole state, and measures writes while it catches up. Returns the number of
 /// writes.
 async fn catch_up(cluster: &Guardian, clients: usize, measured: Duration) -> Result<u64> {
-    let (mut leader, mut follower) = (None, None);
+    let mut leader = None;
+    let mut follower = None;
     for node in 0..cluster.nodes() {
         *(if cluster.leads(node).await? { &mut leader } else { &mut follower }) = Some(node);
     }

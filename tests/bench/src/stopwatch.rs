@@ -22,7 +22,8 @@ pub struct CpuStopwatch {
 
 impl CpuStopwatch {
     pub fn start(pids: &[u32]) -> Result<Self> {
-        let (threads, coarse_seconds) = (thread_times(pids)?, cpu::total_seconds(pids)?);
+        let threads = thread_times(pids)?;
+        let coarse_seconds = cpu::total_seconds(pids)?;
         Ok(Self { pids: pids.to_vec(), started: Instant::now(), threads, coarse_seconds })
     }
 

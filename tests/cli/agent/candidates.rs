@@ -76,7 +76,8 @@ async fn a_candidate_is_not_served_or_reported_before_it_has_passed() {
     let wait = |file| {
         format!("touch {file}.began; while [ -e {file}.waits -a -e config.toml ]; do sleep 0.05; done")
     };
-    let (check, health) = (wait("check"), wait("health"));
+    let check = wait("check");
+    let health = wait("health");
     let settings = format!(
         "[instance]\nhealth = ['sh', '-c', 'grep 1 web.json && exit; {health}']\nhealth_timeout_ms = 600000\n[[file]]\nkey = 'web'\n\
          path = 'web.json'\ncheck = ['sh', '-c', '{check}']\ncheck_timeout_ms = 600000"

@@ -44,7 +44,8 @@ impl Operator {
             let mut operation =
                 json!({"op": "delete", "environment": "default", "key": key, "expected_version": "any"});
             if !content.is_null() {
-                (operation["op"], operation["content"]) = (json!("put"), content.clone());
+                operation["op"] = json!("put");
+                operation["content"] = content.clone();
             }
             operations.push(operation);
         }

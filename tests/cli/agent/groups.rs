@@ -49,7 +49,8 @@ async fn loaded(machine: &Machine, value: u32) -> Vec<String> {
 
 /// The documents that the local API lists, read in pages of three.
 async fn listed(machine: &Machine) -> Value {
-    let (mut documents, mut token) = (json!({}), String::new());
+    let mut documents = json!({});
+    let mut token = String::new();
     loop {
         let page = machine.config(&format!("?include=content&page_size=3&page_token={token}")).await;
         let page: Value = serde_json::from_str(&page.expect("an answer").2).expect("JSON");

@@ -29,7 +29,8 @@ fn documents(state: &SnapshotState) -> Value {
 async fn the_example_runs_only_the_limits_that_it_accepts() {
     let operator = Operator::of(&Shell::new().await).await;
     let revision = operator.set("limits", json!({"max_items": 20})).await;
-    let (applied, (stop, stopped)) = (watch::Sender::new(Vec::new()), oneshot::channel());
+    let applied = watch::Sender::new(Vec::new());
+    let (stop, stopped) = oneshot::channel();
     let apply = |limit| applied.send_modify(|applied| applied.push(limit));
     let serve = example::serve(operator.environment.clone(), "web-1", apply, async {
         stopped.await.expect("a stop");
@@ -101,8 +102,10 @@ async fn an_instance_without_the_permission_is_told_once_and_goes_on_reading() {
     let operator = Operator::of(&shell).await;
     let created: Value =
         serde_json::from_str(&shell.run_line("api-key create reader -o json").ok()).expect("JSON");
-    let (reports, notices) = (Arc::new(AtomicUsize::new(0)), watch::Sender::new(Vec::new()));
-    let (counter, collector) = (reports.clone(), notices.clone());
+    let reports = Arc::new(AtomicUsize::new(0));
+    let notices = watch::Sender::new(Vec::new());
+    let counter = reports.clone();
+    let collector = notices.clone();
     let client = Client::builder().endpoints([cluster().await.url(0)]).on_attempt(move |attempt| {
         counter.fetch_add(usize::from(attempt.path.ends_with("/instances/web-1")), Ordering::Relaxed);
     });

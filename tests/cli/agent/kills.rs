@@ -78,7 +78,8 @@ async fn a_killed_agent_leaves_no_incomplete_file() {
     let project = client.project(machine.shell.variable("GUARDIAN_PROJECT"));
     let ended = Arc::new(AtomicBool::new(false));
     let reader = {
-        let (folder, ended) = (machine.shell.path(""), ended.clone());
+        let folder = machine.shell.path("");
+        let ended = ended.clone();
         std::thread::spawn(move || read(&folder, &ended))
     };
     let write = async |n: u64| {

@@ -127,7 +127,8 @@ async fn after_a_restore_one_step_removes_the_later_configs() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_secret_that_is_not_stored_keeps_its_files_if_another_cluster_answers() {
     let (old, other) = tokio::join!(one_node(Vec::new()), one_node(Vec::new()));
-    let (mut machine, elsewhere) = (machine(&old).await, machine(&other).await);
+    let elsewhere = machine(&other).await;
+    let mut machine = machine(&old).await;
     elsewhere.shell.run_line("set app/kept 1").ok();
     let client = Client::builder().endpoints([old.node(0).url()]).api_key(old.admin_key());
     let environment = client.build().expect("a client").environment("shop", "default");

@@ -11,7 +11,8 @@ async fn started() -> (Shell, Operator, Supervisor) {
     let wait = "while [ -e config.toml ] && [ ! -e crash.$WEB ]; do sleep 0.05; done";
     shell.write("app.sh", format!("echo $WEB >> started; {wait}; exit 3"));
     let line = "exec $G run --instance=web-1 --label zone=a --state-dir state -k web -- sh app.sh";
-    let (operator, run) = (Operator::of(&shell).await, Supervisor::start(&shell, line));
+    let operator = Operator::of(&shell).await;
+    let run = Supervisor::start(&shell, line);
     assert_eq!(operator.sees_current(1).await["labels"], json!({"zone": "a"}));
     (shell, operator, run)
 }

@@ -57,7 +57,8 @@ async fn each_command_says_how_to_propose_and_then_proposes() {
         let message = shell.run_line(line).fails(4);
         assert!(message.contains("repeat the command with --propose; add --wait"), "{line}: {message}");
         assert!(!message.contains("propose=true"), "{line}: {message}");
-        let (id, printed) = (at + 1, shell.run_line(&format!("{line} --propose")).ok());
+        let id = at + 1;
+        let printed = shell.run_line(&format!("{line} --propose")).ok();
         assert!(
             printed.starts_with(&format!("Proposed change request {id}. It needs 1 approval.\n")),
             "{line}: {printed}"

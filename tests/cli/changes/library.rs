@@ -7,10 +7,12 @@ use guardian_client::{CallPrecondition, Client, Error, Method, ProposalOptions};
 
 #[tokio::test]
 async fn a_change_is_refused_proposed_applied_and_forced() {
-    let (team, cluster) = (Team::new().await, cluster().await);
+    let team = Team::new().await;
+    let cluster = cluster().await;
     let client = Client::builder().endpoints([cluster.url(0)]).api_key(cluster.api_key()).build();
     let project = client.expect("a client").project(team.author.variable("GUARDIAN_PROJECT"));
-    let (prod, options) = (project.environment("prod"), ProposalOptions::default());
+    let prod = project.environment("prod");
+    let options = ProposalOptions::default();
     let put = |number: u8| prod.put("web", &number, CallPrecondition::Any);
     assert_eq!(put(2).await.expect_err("it is protected").code(), Some(Code::ApprovalRequired));
     assert_eq!(put(1).propose(&options).await.expect("no change"), None);

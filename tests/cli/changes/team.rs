@@ -24,10 +24,12 @@ impl Team {
     }
 
     pub fn of(cluster: &DevCluster) -> Self {
-        let (project, email) = (fresh_name("cli"), format!("{}@localhost", fresh_name("ann")));
+        let project = fresh_name("cli");
+        let email = format!("{}@localhost", fresh_name("ann"));
         let shell =
             || Shell::of(cluster).with("GUARDIAN_PROJECT", &project).with("GUARDIAN_ENVIRONMENT", "prod");
-        let (author, approver) = (shell(), shell());
+        let author = shell();
+        let approver = shell();
         author.run(&["project", "create", &project]).ok();
         for line in ["env create prod", "set web 1", "policy set prod"] {
             author.run_line(line).ok();

@@ -11,8 +11,10 @@ fn output(shell: &Shell, line: &str) -> CommandOutput {
 
 /// A node from `guardian init --tls` that issues certificates, and the shell of its administrator in the project `demo`.
 async fn start() -> (Shell, Node) {
-    let (admin, ports) = (Shell::empty(), free_ports(2));
-    let (http, peer) = (format!("127.0.0.1:{}", ports[0]), format!("127.0.0.1:{}", ports[1]));
+    let admin = Shell::empty();
+    let ports = free_ports(2);
+    let http = format!("127.0.0.1:{}", ports[0]);
+    let peer = format!("127.0.0.1:{}", ports[1]);
     let url = format!("https://{http}");
     let made = admin.run_line(&format!("init --out c --member n1={peer}={url} --tls")).ok();
     admin.write("admin.key", made.lines().last().expect("the key"));

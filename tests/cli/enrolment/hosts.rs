@@ -61,7 +61,8 @@ async fn an_agent_enrols_once_and_is_shut_out_by_its_deregistration() {
 #[tokio::test]
 async fn a_reused_token_is_refused_and_raises_one_alert() {
     let site = Site::start(1, None).await;
-    let (first, second) = (site.host(), site.host());
+    let first = site.host();
+    let second = site.host();
     second.write("join.token", invite(&site, &first, "--only-env default"));
     first.run_line(JOIN).ok();
     // As after a lost response.

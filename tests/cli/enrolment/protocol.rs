@@ -38,7 +38,8 @@ pub(super) fn check_refused(answer: Answer, reason: &str) {
 async fn a_key_of_either_type_gets_tokens_until_it_is_deregistered() {
     let Some(jose) = JoseIssuer::start() else { return };
     let site = Site::start(1, None).await;
-    let (admin, web) = (site.cluster.client(0), site.project.config("web"));
+    let admin = site.cluster.client(0);
+    let web = site.project.config("web");
     let created = site.join_token(&json!({"name": "hosts", "uses": 3, "key_prefixes": ["web"]})).await;
     check_refused(admin.with_key(created["token"].as_str().expect("text")).get(&web).send().await, "unknown");
     assert_eq!(site.list("/api-keys").await, Vec::<Value>::new());
@@ -82,7 +83,8 @@ async fn an_expired_or_deleted_token_enrols_nobody_and_keeps_its_instances() {
         return;
     };
     let site = Site::start(1, Some(&clock)).await;
-    let (admin, public_key) = (site.cluster.client(0), jose.publish("EdDSA").await);
+    let admin = site.cluster.client(0);
+    let public_key = jose.publish("EdDSA").await;
     let created = site.join_token(&json!({"name": "hosts", "uses": 2})).await;
     site.enrol(&created, "web-1", &jose.publish("RS256").await).await.refused(422, "invalid_body");
     let subject = site.enrol(&created, "web-1", &public_key).await.is(200).json()["subject"].clone();
@@ -98,7 +100,8 @@ async fn an_expired_or_deleted_token_enrols_nobody_and_keeps_its_instances() {
     site.enrol(&created, "web-2", &public_key).await.refused(409, "project_suspended");
     admin.delete(&suspension).send().await.is(200);
 
-    let (early, web) = (token(now()).await, site.project.config("web"));
+    let early = token(now()).await;
+    let web = site.project.config("web");
     clock.set("+61m");
     check_refused(early.get(&web).send().await, "has expired");
     check_refused(site.enrol(&created, "web-2", &public_key).await, "join token expired at");
@@ -116,7 +119,8 @@ async fn an_expired_or_deleted_token_enrols_nobody_and_keeps_its_instances() {
 #[tokio::test]
 async fn a_token_has_only_rights_that_suit_a_host_and_that_its_creator_has() {
     let site = Site::start(1, None).await;
-    let (admin, path) = (site.cluster.client(0), site.project.path("/join-tokens"));
+    let admin = site.cluster.client(0);
+    let path = site.project.path("/join-tokens");
     for (field, value) in [
         ("permissions", json!(["config:document:write"])),
         ("uses", json!(0)),

@@ -83,7 +83,8 @@ async fn an_agent_in_a_pod_goes_on_after_its_token_has_expired() {
         return;
     };
     let site = Site::start(1, Some(&clock)).await;
-    let (admin, pod) = (site.admin(), site.host());
+    let admin = site.admin();
+    let pod = site.host();
     issuer.publish("RS256").await;
     admin.write("keys.json", issuer.ask("/keys", &Value::Null).await.to_string());
     let rule = "--issuer kubernetes --keys keys.json --claim /kubernetes.io/namespace=shop --label tier=web";

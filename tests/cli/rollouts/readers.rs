@@ -47,7 +47,8 @@ async fn every_direct_change_names_a_reader_that_does_not_answer() {
     let fleet = PlayedFleet::new().await;
     let shell = fleet.shell.with("EDITOR", "sed -i s/2/7/");
     let fleet = PlayedFleet { shell, ..fleet };
-    let (shell, revision) = (&fleet.shell, fleet.json("get web")["revision"].clone());
+    let shell = &fleet.shell;
+    let revision = fleet.json("get web")["revision"].clone();
     for line in ["env create test", "set web 5 --env test", "pull -f config"] {
         shell.run_line(line).ok();
     }

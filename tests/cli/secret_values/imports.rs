@@ -45,7 +45,8 @@ async fn a_sealing_import_leaves_no_plaintext_in_the_history() {
 
 #[tokio::test]
 async fn only_a_revealed_export_moves_to_another_project() {
-    let (shell, other) = (sealed().await, Shell::new().await);
+    let shell = sealed().await;
+    let other = Shell::new().await;
     shell.run_line(r#"set web {"n":1.10,"password":"hunter2"}"#).ok();
     let target = other.variable("GUARDIAN_PROJECT");
     check(&shell, "export file --all", 0, &["--reveal"]);

@@ -36,7 +36,8 @@ async fn every_environment_has_what_spring_binds() {
     for at in 0..setting("GUARDIAN_SPRING_TREES").unwrap_or(RANDOM_TREES) {
         all.insert(format!("random{at}"), trees::random(&mut random));
     }
-    let (separate, merged) = (Shell::new().await, Shell::new().await);
+    let separate = Shell::new().await;
+    let merged = Shell::new().await;
     for (tree, files) in &all {
         for (name, text) in files {
             separate.write(&format!("trees/{tree}/{name}"), text);
@@ -51,7 +52,8 @@ async fn every_environment_has_what_spring_binds() {
     let import = ["import", "--from", "spring", &folder, "--profiles", "qa,prod,prod+eu", "--yes"];
     separate.run(&import).ok();
     merged.run(&[&import[..], &["--merge-shared"]].concat()).ok();
-    let (separate, merged) = (documents(&separate), documents(&merged));
+    let separate = documents(&separate);
+    let merged = documents(&merged);
 
     let output =
         tokio::time::timeout(JAVA_TIMEOUT, java.wait_with_output()).await.expect("java ends in time");

@@ -64,7 +64,8 @@ pub fn random(random: &mut StdRng) -> SpringTree {
 }
 
 fn section(random: &mut StdRng, is_yaml: bool) -> String {
-    let (mut lines, mut keys) = (Vec::new(), BTreeSet::new());
+    let mut lines = Vec::new();
+    let mut keys = BTreeSet::new();
     if random.random_bool(0.4) {
         let condition = pick(random, &CONDITIONS);
         let value = if is_yaml { format!(" '{condition}'") } else { condition.to_owned() };

@@ -147,7 +147,8 @@ async fn an_idle_watch_reaps_orphans() {
     let shell = shell().await;
     let line = format!("exec $G watch -- sh -c '{IDLE} & echo $! > orphan; echo $$ > command'");
     let _watch = Supervisor::start(&shell, &line);
-    let (orphan, command) = (id_in(&shell, "orphan").await, id_in(&shell, "command").await);
+    let orphan = id_in(&shell, "orphan").await;
+    let command = id_in(&shell, "command").await;
     is_gone(command).await;
     signal(orphan, "KILL");
     is_gone(orphan).await;

@@ -24,7 +24,8 @@ impl Samples {
             std::env::var("GUARDIAN_SEED").map(|text| text.parse().expect("GUARDIAN_SEED is a number"));
         let seed = seed.unwrap_or_else(|_| rand::rng().random_range(0..1_000_000));
         print(format_args!("written formats: GUARDIAN_SEED={seed}"));
-        let (shell, documents) = (Shell::new().await, documents::all(seed));
+        let shell = Shell::new().await;
+        let documents = documents::all(seed);
         let put = |(at, json): (usize, &String)| {
             shell.write(&format!("documents/{at}.json"), json);
             format!(

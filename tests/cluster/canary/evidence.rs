@@ -101,7 +101,8 @@ fn decompressed(bytes: &[u8]) -> Vec<Vec<u8>> {
     let mut texts = Vec::new();
     for magic in [ZSTD_MAGIC, GZIP_MAGIC] {
         for at in memchr::memmem::find_iter(bytes, magic) {
-            let (rest, mut text) = (&bytes[at..], Vec::new());
+            let rest = &bytes[at..];
+            let mut text = Vec::new();
             let _ = if magic == ZSTD_MAGIC {
                 zstd::Decoder::with_buffer(rest)
                     .and_then(|frames| frames.single_frame().read_to_end(&mut text))
@@ -136,7 +137,8 @@ fn encoded_and_compressed_secrets_are_found() {
         assert!(is_found(&digest.0) && is_found(&digest.to_string().as_bytes()[..16]), "{text}");
         assert!(is_found(BASE64_URL_SAFE.encode(digest.0).as_bytes()), "{text}");
     }
-    let (text, mut gzip) = (format!("{:?}{secret}", (0..500).collect::<Vec<_>>()), Vec::new());
+    let text = format!("{:?}{secret}", (0..500).collect::<Vec<_>>());
+    let mut gzip = Vec::new();
     flate2::read::GzEncoder::new(text.as_bytes(), flate2::Compression::best())
         .read_to_end(&mut gzip)
         .expect("gzip");

@@ -74,7 +74,9 @@ impl Needles {
     }
 
     pub fn find(&self, text: &[u8]) -> Vec<&Needle> {
-        let (mut found, mut rest, buckets) = (Vec::new(), text, self.buckets.as_slice());
+        let mut found = Vec::new();
+        let mut rest = text;
+        let buckets = self.buckets.as_slice();
         while let [_, tail @ ..] = rest {
             if let needles @ [_, ..] = buckets[bucket(rest)].as_slice() {
                 found.extend(needles.iter().filter(|needle| rest.starts_with(&needle.bytes)));

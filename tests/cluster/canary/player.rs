@@ -132,7 +132,8 @@ impl<'a> Player<'a> {
         }
         let sent = call.bearer_auth(self.get(&step.caller)).body(step.body.clone()).send().await;
         let mut response = sent.unwrap_or_else(|error| panic!("{request}: {error:?}"));
-        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let status = response.status().as_u16();
+        let headers = response.headers().clone();
         let stream = step.stream.as_ref().filter(|_| status == 200);
         let exhibit = self.evidence.add(place(step), stream.unwrap_or(&request), head_text(&headers));
         // Also a stream that should have been refused: it has no end to wait for.

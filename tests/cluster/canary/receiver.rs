@@ -10,7 +10,8 @@ use tokio::net::TcpListener;
 /// Returns host and port.
 pub async fn listen(evidence: &Evidence) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    let (address, evidence) = (listener.local_addr().expect("an address"), evidence.clone());
+    let address = listener.local_addr().expect("an address");
+    let evidence = evidence.clone();
     let record = move |uri: Uri, headers: HeaderMap, body: Bytes| async move {
         let place = if uri.path() == "/v1/traces" { Place::Trace } else { Place::Webhook };
         evidence.add(place, uri.path(), [head_text(&headers), body.into()].concat());

@@ -86,8 +86,8 @@ impl Scene {
 
     /// Runs the applications until the change request meets a condition, and returns it.
     async fn until(&self, id: u64, what: &str, is_met: impl Fn(&Value) -> bool) -> Value {
-        let (path, mut last) =
-            (self.project.path(&format!("/changes/{id}?brief=true&consistency=stale")), Value::Null);
+        let path = self.project.path(&format!("/changes/{id}?brief=true&consistency=stale"));
+        let mut last = Value::Null;
         let met = within(EVENTUALLY, async || {
             self.applications.poll(&self.project).await;
             last = self.project.client.get(&path).send().await.is(200).json();
@@ -197,7 +197,8 @@ async fn a_check_without_data_holds_a_rollout_until_its_timeout() {
 
     // One at a time, because an environment has at most eight rollouts.
     for (key, server, query, _) in cases {
-        let (key, mut plan) = (format!("{key}-soon"), plan(0, server, query));
+        let key = format!("{key}-soon");
+        let mut plan = plan(0, server, query);
         plan["timeout_seconds"] = json!(2);
         let id = scene.roll(&key, &key, &plan).await;
         let aborted = scene.ended(id, "aborted").await;

@@ -44,7 +44,8 @@ impl Prometheus {
             "remote_read": [{ "url": store, "read_recent": true, "required_matchers": { "store": "away" } }],
             "scrape_configs": [{ "job_name": "web", "static_configs": [{ "targets": [target] }] }],
         });
-        let (folder, port) = (tempfile::tempdir().expect("a folder"), free_ports(1)[0]);
+        let folder = tempfile::tempdir().expect("a folder");
+        let port = free_ports(1)[0];
         fs::write(folder.path().join("prometheus.yml"), settings.to_string()).expect("written");
         let tls = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
         let web = json!({

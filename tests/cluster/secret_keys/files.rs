@@ -20,7 +20,8 @@ async fn a_rotation_under_load_loses_nothing() {
     let first = with_secret(&cluster).await;
     let old = states(&cluster, &["ready"; 3]).await["current_root_key"].clone();
     let before = first.read("db").await;
-    let (written, stop) = (RefCell::new(Vec::new()), Cell::new(false));
+    let written = RefCell::new(Vec::new());
+    let stop = Cell::new(false);
     // Writes through one node, also into new projects, and reads at once through the next.
     let load = async |at: usize| {
         let mut project = first.through(cluster.client(at));
@@ -28,7 +29,8 @@ async fn a_rotation_under_load_loses_nothing() {
             if pin % 8 == 0 {
                 project = Project::create(cluster.client(at)).await;
             }
-            let (key, reader) = (format!("k{at}-{pin}"), project.through(cluster.client((at + 1) % 3)));
+            let key = format!("k{at}-{pin}");
+            let reader = project.through(cluster.client((at + 1) % 3));
             assert_eq!(settled(async || seal(&project, &key, pin).await).await.code(), "");
             assert_eq!(
                 settled(async || reveal(&reader, &key).await).await.is(200).json()["content"]["pin"],

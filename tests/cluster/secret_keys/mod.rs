@@ -70,7 +70,8 @@ async fn states(cluster: &TestCluster, expected: &[&str]) -> Value {
 /// Waits until the members that report have the current key of the first node, and that is not `old`.
 async fn new_key_everywhere(cluster: &TestCluster, old: &Value) -> Value {
     let status = status_when(cluster, "all members have the new key", |status| {
-        let (own, members) = (&status["current_root_key"], status["members"].as_array().expect("members"));
+        let own = &status["current_root_key"];
+        let members = status["members"].as_array().expect("members");
         own.is_string() && own != old && members.iter().all(|member| member["current_root_key"] == *own)
     });
     status.await["current_root_key"].clone()

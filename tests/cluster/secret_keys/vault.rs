@@ -65,7 +65,8 @@ impl RealVault {
         let request = self.http.request(method, format!("{}/v1/{path}", self.url)).json(&body);
         let request = request.header("x-vault-token", self.keys["root_token"].as_str().unwrap_or_default());
         let response = request.send().await.expect("a response");
-        let (status, body) = (response.status(), response.json().await.unwrap_or_default());
+        let status = response.status();
+        let body = response.json().await.unwrap_or_default();
         assert!(status.is_success(), "{path}: {body}");
         body
     }

@@ -40,7 +40,8 @@ impl Hook {
     async fn create(project: &Project, endpoint: Endpoint, mut body: Value) -> Self {
         body["url"] = endpoint.url().into();
         let made = project.client.post(&project.path("/webhooks")).json(&body).send().await.is(201).json();
-        let (path, secret) = (project.path(&format!("/webhooks/{}", made["id"])), text(&made["secret"]));
+        let path = project.path(&format!("/webhooks/{}", made["id"]));
+        let secret = text(&made["secret"]);
         Self { project: project.clone(), endpoint, path, secret }
     }
 
@@ -105,8 +106,8 @@ async fn put(project: &Project, environment: &str, key: &str, query: &str) -> An
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_webhook_gets_the_events_that_its_filters_name() {
     let cluster = TestCluster::with(options(1)).await;
-    let (project, other) =
-        (Project::create(cluster.client(0)).await, Project::create(cluster.client(0)).await);
+    let project = Project::create(cluster.client(0)).await;
+    let other = Project::create(cluster.client(0)).await;
     project.client.post(&project.path("/environments")).json(&json!({ "name": "prod" })).send().await.is(201);
     project.create_config("earlier", &json!(1)).await;
     let all = Hook::create(&project, Endpoint::up(), json!({})).await;
@@ -158,9 +159,11 @@ async fn each_webhook_gets_the_events_that_its_filters_name() {
         "ids are unique"
     );
     assert!(events.iter().all(|event| !event.body.contains("the document")), "no event has a document");
-    let (data, console) =
-        (|at: usize| events[at].json()["data"].clone(), format!("{ORIGIN}/ui/projects/{}", project.name));
-    let (put, proposal, alert) = (data(0), data(4), data(6));
+    let data = |at: usize| events[at].json()["data"].clone();
+    let console = format!("{ORIGIN}/ui/projects/{}", project.name);
+    let put = data(0);
+    let proposal = data(4);
+    let alert = data(6);
     assert_eq!(
         (&put["project"], &put["revision"], &put["version"]),
         (&json!(project.name), &json!(first), &json!(1))
@@ -182,12 +185,13 @@ async fn two_libraries_verify_the_signatures_through_a_rotation() {
         put(&project, "default", key, "?message=gr%C3%BC%C3%9Fe%20%F0%9F%8E%89").await.is(201);
         hook.endpoint.events_through(key).await.pop().expect("an event")
     };
-    let (first, before) = (hook.secret.clone(), deliver("before").await);
+    let first = hook.secret.clone();
+    let before = deliver("before").await;
     assert_eq!(before.json()["data"]["message"], "grüße 🎉");
-    let (second, during) =
-        (text(&hook.post("/rotate?overlap_seconds=3600").await["secret"]), deliver("during").await);
-    let (third, after) =
-        (text(&hook.post("/rotate?overlap_seconds=0").await["secret"]), deliver("after").await);
+    let second = text(&hook.post("/rotate?overlap_seconds=3600").await["secret"]);
+    let during = deliver("during").await;
+    let third = text(&hook.post("/rotate?overlap_seconds=0").await["secret"]);
+    let after = deliver("after").await;
     let changed = Received { body: before.body.replace("before", "behind"), ..before.clone() };
     let renamed = Received { body: before.body.clone(), ..during.clone() };
     verifiers::check(&[
@@ -277,7 +281,8 @@ async fn loopback_is_refused_unless_the_operator_allows_it() {
     let mut options = options(1);
     options.settings.retain(|(key, _)| key != "egress.allow");
     let cluster = TestCluster::with(options).await;
-    let (project, endpoint) = (Project::create(cluster.client(0)).await, Endpoint::up());
+    let project = Project::create(cluster.client(0)).await;
+    let endpoint = Endpoint::up();
     for host in ["127.0.0.1", "0x7f.1", "[::ffff:127.0.0.1]"] {
         let body = json!({ "url": endpoint.url().replace("127.0.0.1", host) });
         let refusal = project.client.post(&project.path("/webhooks")).json(&body).send().await;

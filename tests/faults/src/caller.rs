@@ -32,7 +32,9 @@ impl NodeCaller {
         http: &reqwest::Client,
         acknowledged: &AcknowledgementCount,
     ) -> Self {
-        let (name, url, key) = (name.to_owned(), url.to_owned(), key.to_owned());
+        let name = name.to_owned();
+        let url = url.to_owned();
+        let key = key.to_owned();
         Self { name, url, key, http: http.clone(), acknowledged: acknowledged.clone() }
     }
 

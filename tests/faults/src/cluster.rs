@@ -82,7 +82,9 @@ impl Cluster {
             settings.extend(every.map(|n| ("raft.snapshot_every_entries".to_owned(), n.to_string())));
             let data_dir = disks[at].as_ref().map(|disk| disk.path().join("data"));
             let prefix = if place.spaces { network::enter(at) } else { Vec::new() };
-            let (name, url, program) = (name(at), address.url(), place.program.to_owned());
+            let name = name(at);
+            let url = address.url();
+            let program = place.program.to_owned();
             Node::new(NodeConfig { name, url, program, folder, data_dir, settings, prefix })
         };
         let nodes: Vec<Node> = addresses.iter().enumerate().map(node).collect();
@@ -195,7 +197,8 @@ impl Cluster {
     /// Prepares the machine of a removed member to join with a new id and the same addresses. Returns the body of the
     /// request that adds the new member.
     pub fn renew(&self, at: usize, peer_addr: &str, api_url: &str) -> anyhow::Result<Value> {
-        let (name, folder) = (format!("{}-new", self.nodes[at].name()), self.nodes[at].folder());
+        let name = format!("{}-new", self.nodes[at].name());
+        let folder = self.nodes[at].folder();
         let member =
             MemberAddress { name: name.clone(), peer: peer_addr.to_owned(), url: api_url.to_owned() };
         let body = files(&self.program, &self.home).add_member(&member)?;

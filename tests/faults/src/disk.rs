@@ -71,7 +71,8 @@ impl Disk {
 
     /// Fills the disk, and keeps it full for `time` by using up every block that becomes free.
     pub async fn keep_full(&self, time: Duration) -> anyhow::Result<()> {
-        let (mut file, began) = (File::create(self.mount.join(BALLAST))?, Instant::now());
+        let mut file = File::create(self.mount.join(BALLAST))?;
+        let began = Instant::now();
         let writer = tokio::task::spawn_blocking(move || {
             let piece = vec![0xA5; 1 << 16];
             while began.elapsed() < time {

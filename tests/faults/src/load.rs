@@ -57,9 +57,12 @@ impl Load {
 
     fn client(&mut self, number: usize, seed: u64) {
         let random = StdRng::seed_from_u64(seed.wrapping_mul(1000).wrapping_add(number as u64));
-        let (callers, scene, recorder) = (self.callers.clone(), self.scene.clone(), self.recorder.clone());
+        let callers = self.callers.clone();
+        let scene = self.scene.clone();
+        let recorder = self.recorder.clone();
         let mut client = Client::new(number, callers, scene, recorder, random);
-        let (stop, hold) = (self.stop.clone(), self.hold.clone());
+        let stop = self.stop.clone();
+        let hold = self.hold.clone();
         self.tasks.spawn(async move {
             while !stop.load(Ordering::SeqCst) {
                 let waits = hold.load(Ordering::SeqCst);

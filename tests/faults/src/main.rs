@@ -93,8 +93,8 @@ fn main() -> anyhow::Result<ExitCode> {
     let _one_at_a_time = claim()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     runtime.block_on(async {
-        let (mut terminate, mut interrupt) =
-            (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+        let mut terminate = signal(SignalKind::terminate())?;
+        let mut interrupt = signal(SignalKind::interrupt())?;
         // A signal drops the future of `play`, which stops the nodes and removes their disks and namespaces.
         tokio::select! {
             done = play(&cli, &chosen) => done,

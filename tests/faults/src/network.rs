@@ -54,7 +54,8 @@ impl Network {
         // drops everything.
         try_now("iptables", &[&["-w", "-I"], PASS].concat());
         for at in 0..NODES {
-            let (space, outer) = (namespace(at), format!("{PREFIX}-v{}", at + 1));
+            let space = namespace(at);
+            let outer = format!("{PREFIX}-v{}", at + 1);
             let own = format!("{}/24", address(at));
             run_now("ip", &["netns", "add", &space])?;
             run_now("ip", &["link", "add", &outer, "type", "veth", "peer", "name", "eth0", "netns", &space])?;

@@ -67,7 +67,9 @@ pub fn explain(row: &Row, conditions: &Conditions) {
     }
     if !row.verdict.is_good() {
         let Conditions { program, out, seed, time, .. } = conditions;
-        let (program, out, seconds) = (program.display(), out.display(), time.as_secs());
+        let program = program.display();
+        let out = out.display();
+        let seconds = time.as_secs();
         print(format_args!(
             "    files: {out}/{}-{seed} (history.txt, truth.json, violations.txt, cluster/n*/node.log)",
             row.id

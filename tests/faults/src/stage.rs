@@ -64,7 +64,8 @@ impl Stage {
 
     /// Waits for `more` further acknowledged changes; returns the duration.
     pub async fn writes_go_on(&self, more: u64, within: Duration) -> anyhow::Result<Duration> {
-        let (began, goal) = (Instant::now(), self.load.acknowledged() + more);
+        let began = Instant::now();
+        let goal = self.load.acknowledged() + more;
         let what = format!("{more} more acknowledged writes");
         try_until(&what, within, async || (self.load.acknowledged() >= goal).then_some(())).await?;
         Ok(began.elapsed())
@@ -72,7 +73,8 @@ impl Stage {
 
     /// Acknowledged writes per second, measured over this time.
     pub async fn rate(&self, time: Duration) -> f64 {
-        let (began, before) = (Instant::now(), self.load.acknowledged());
+        let began = Instant::now();
+        let before = self.load.acknowledged();
         tokio::time::sleep(time).await;
         let done = self.load.acknowledged().saturating_sub(before);
         f64::from(u32::try_from(done).unwrap_or(u32::MAX)) / began.elapsed().as_secs_f64()

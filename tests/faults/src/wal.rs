@@ -47,7 +47,8 @@ fn is_log(path: &Path) -> bool {
 
 /// All records of a known [`Kind`], in order.
 pub fn records(file: &[u8]) -> Vec<WalRecord> {
-    let (mut found, mut at) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut at = 0;
     while at < file.len() {
         match record(&file[at..]) {
             Some((kind, length)) => {

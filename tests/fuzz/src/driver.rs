@@ -95,7 +95,8 @@ impl Target {
             }
         }
         let inputs = inputs(files.iter().map(|(_, input)| input.as_slice().into()).collect(), self.bytes_max);
-        let (began, mut round) = (Instant::now(), 0);
+        let began = Instant::now();
+        let mut round = 0;
         while settings.time.map_or(round < self.rounds, |time| began.elapsed() < time) {
             let case = inputs.new_tree(&mut runner).expect("the strategy rejects no input");
             if let Err(TestError::Fail(why, input)) = runner.run_one(case, test) {

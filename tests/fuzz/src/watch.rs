@@ -23,7 +23,8 @@ pub(crate) struct Watch {
 impl Watch {
     pub(crate) fn new(target: &'static str) -> Self {
         let watch = Self { current: Arc::default(), over: Arc::default() };
-        let (current, over) = (watch.current.clone(), watch.over.clone());
+        let current = watch.current.clone();
+        let over = watch.over.clone();
         thread::spawn(move || {
             while !over.load(Ordering::Relaxed) {
                 thread::sleep(PAUSE);

@@ -24,7 +24,8 @@ pub fn settled_commands() -> Vec<Proposal<Command>> {
     let by_the_cluster = |name: &str| Proposal { actor: Actor::System, ..fixture(name) };
     let mut put = by_the_cluster("put_unbound");
     if let Command::PutConfig { write: ConfigWrite { expected, checked, .. }, .. } = &mut put.command {
-        (*expected, *checked) = (Precondition::Absent, None);
+        *expected = Precondition::Absent;
+        *checked = None;
     }
     names.iter().map(|name| by_the_cluster(name)).chain([put]).collect()
 }
@@ -44,7 +45,8 @@ fn rows(state: &State) -> Vec<Row> {
 
 /// Applies a command, and checks the invariants that hold for every outcome.
 fn apply(state: &mut State, command: &Proposal<Command>) {
-    let (before, revision) = (rows(state), state.revision());
+    let before = rows(state);
+    let revision = state.revision();
     let applied = state.apply(command);
     match &applied.outcome {
         Outcome::Accepted { revision: made, .. } if applied.committed.is_none() => {

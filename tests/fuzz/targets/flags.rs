@@ -44,7 +44,8 @@ fn rule(source: &mut Source<'_>, depth: usize) -> Value {
         return json!({"var": source.one_of(&PATHS)});
     }
     let (name, count) = source.one_of(&OPERATORS);
-    let (form, count) = (source.below(8), count + usize::from(source.once_in(40)));
+    let form = source.below(8);
+    let count = count + usize::from(source.once_in(40));
     let mut part = || rule(source, depth - 1);
     match form {
         1 => json!({"fractional": [part(), ["a", part()], [part(), 3]]}),

@@ -30,7 +30,9 @@ fn config(dir: &Path) -> NodeConfig {
     let cluster_id = ClusterId::parse(CLUSTER).expect("a name");
     let ca = ClusterCa::new(&cluster_id, Timestamp(1_790_000_000_000)).expect("an authority");
     let node = ca.issue("a").expect("a certificate");
-    let (authority, chain, key) = (ca.credentials().cert_pem, node.cert_pem, node.key_pem);
+    let authority = ca.credentials().cert_pem;
+    let chain = node.cert_pem;
+    let key = node.key_pem;
     let own = PeerIdentity { cluster_id: CLUSTER.to_owned(), name: "a".to_owned(), node_id: 1 };
     let peer_tls = PeerTls::from_pem(own, authority.as_bytes(), chain.as_bytes(), key.as_bytes());
     NodeConfig {
@@ -74,7 +76,8 @@ fn config(dir: &Path) -> NodeConfig {
 fn identity() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let dir = scratch::folder();
-    let (config, file) = (config(dir.path()), dir.path().join("identity.json"));
+    let config = config(dir.path());
+    let file = dir.path().join("identity.json");
     Target::new("identity").rounds(3000).bytes_max(400).check(|bytes| {
         scratch::write(&file, bytes);
         match runtime.block_on(RaftNode::start(config.clone())) {

@@ -43,7 +43,8 @@ fn is_pair(tag: &str) -> bool {
 
 /// Splits a list at the commas that are outside quotes.
 fn listed(text: &str) -> Vec<String> {
-    let (mut parts, mut quoted) = (vec![String::new()], false);
+    let mut parts = vec![String::new()];
+    let mut quoted = false;
     for c in text.chars() {
         quoted ^= c == '"';
         match parts.last_mut() {

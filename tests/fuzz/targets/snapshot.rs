@@ -72,7 +72,8 @@ fn open(path: &Path) -> Store {
 #[test]
 fn every_damage_is_refused_and_changes_nothing() {
     let place = StoreFixture::new();
-    let (sound, before) = (place.sound(), place.hash());
+    let sound = place.sound();
+    let before = place.hash();
     assert!((1000..20_000).contains(&sound.len()), "{} bytes: small, but not empty", sound.len());
     for at in 0..sound.len() {
         for bit in 0..8 {
@@ -90,7 +91,8 @@ fn every_damage_is_refused_and_changes_nothing() {
 #[test]
 fn snapshot() {
     let place = StoreFixture::new();
-    let (sound, before) = (place.sound(), place.hash());
+    let sound = place.sound();
+    let before = place.hash();
     Target::new("snapshot").rounds(1500).bytes_max(64 * 1024).check(|bytes| {
         // An input of the corpus is a list of corruptions, or a whole file.
         let file = if bytes.starts_with(b"GDNSNAP1") { bytes.to_vec() } else { damaged(&sound, bytes) };
@@ -171,7 +173,8 @@ fn composed(source: &mut Source<'_>, rows: &[Row]) -> Vec<u8> {
 #[test]
 fn snapshot_records() {
     let place = StoreFixture::new();
-    let (sound, before) = (place.sound(), place.hash());
+    let sound = place.sound();
+    let before = place.hash();
     let rows: Vec<Row> = place.store.published().state.rows().collect();
     Target::new("snapshot_records").rounds(400).bytes_max(512).check(|bytes| {
         let file = composed(&mut Source::new(bytes), &rows);

@@ -174,7 +174,8 @@ pub(crate) fn shown(key: &str, body: &Value) -> Result<ReturnedVersion, String> 
     let meta =
         Meta { revision: number(body, "revision")?, schema, message: name(body, "message")?.to_owned() };
     let digest = body.get("content").map(digest);
-    let (key, version) = (key.to_owned(), number(body, "version")?);
+    let key = key.to_owned();
+    let version = number(body, "version")?;
     Ok(ReturnedVersion { key, version, meta: Some(meta), kind: None, digest })
 }
 

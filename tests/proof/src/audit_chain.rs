@@ -60,7 +60,9 @@ pub fn complete(truth: &mut Truth, records: &[String], events: &[Event]) {
 fn key(change: &Value, project: &str) -> Option<String> {
     let is_config = change["action"].as_str()?.starts_with("config.");
     let mut parts = change["resource"].as_str()?.splitn(3, '/');
-    let (own, environment, key) = (parts.next()?, parts.next()?, parts.next()?);
+    let own = parts.next()?;
+    let environment = parts.next()?;
+    let key = parts.next()?;
     (is_config && own == project).then(|| joined(environment, key))
 }
 

@@ -28,7 +28,8 @@ impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Put { key, guard, bind, document } => {
-                let (serial, bytes) = (document.serial, document.bytes);
+                let serial = document.serial;
+                let bytes = document.bytes;
                 write!(f, "put {key} {guard}: serial {serial}, {bytes} bytes, {bind:?}")?;
                 if let Some(limit) = document.limit {
                     write!(f, ", limit {limit}")?;
@@ -68,7 +69,8 @@ impl fmt::Display for Part {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {} {}", self.name(), self.key(), self.guard())?;
         let Self::Put { bind, document, .. } = self else { return Ok(()) };
-        let (serial, bytes) = (document.serial, document.bytes);
+        let serial = document.serial;
+        let bytes = document.bytes;
         write!(f, " (document {serial}, {bytes} bytes, {bind:?}")?;
         document.limit.map_or(Ok(()), |limit| write!(f, ", limit {limit}"))?;
         f.write_str(")")

@@ -149,6 +149,7 @@ pub(crate) fn joined(environment: &str, key: &str) -> String {
 
 /// Whether a key is in the prefix's environment and starts with the prefix.
 pub(crate) fn covers(prefix: &str, key: &str) -> bool {
-    let ((wanted, prefix), (environment, key)) = (split(prefix), split(key));
+    let (wanted, prefix) = split(prefix);
+    let (environment, key) = split(key);
     wanted == environment && key.starts_with(prefix)
 }

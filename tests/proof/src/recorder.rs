@@ -102,8 +102,12 @@ impl Recorder {
     pub(crate) fn begin(&self, client: usize, node: &str, token: Option<u64>, operation: Operation) -> usize {
         let mut history = self.history();
         history.moment += 1;
-        let (number, begin) = (history.events.len(), history.moment);
-        let (node, outcome, end, replayed) = (node.to_owned(), Outcome::Pending, None, false);
+        let number = history.events.len();
+        let begin = history.moment;
+        let node = node.to_owned();
+        let outcome = Outcome::Pending;
+        let end = None;
+        let replayed = false;
         let event = Event { number, client, node, begin, end, token, replayed, operation, outcome };
         history.events.push(event);
         number

@@ -84,8 +84,12 @@ fn a_replay_must_equal_the_first_response() {
     let silent = spoilt(run(3, 150, None), |run| first(run, replayed).replayed = false);
     assert_eq!(silent, [Rule::Replay, Rule::RealTime]);
     let refused = spoilt(run(3, 150, None), |run| {
-        let (status, code) = (422, "idempotency_key_reused".to_owned());
-        let (revision, current, part, failures) = (None, None, None, Vec::new());
+        let status = 422;
+        let code = "idempotency_key_reused".to_owned();
+        let revision = None;
+        let current = None;
+        let part = None;
+        let failures = Vec::new();
         first(run, replayed).outcome = Outcome::Refused { status, code, revision, current, part, failures };
     });
     assert_eq!(refused, [Rule::Replay]);
@@ -141,7 +145,8 @@ fn pruning_of_retained_versions_is_detected() {
 #[test]
 fn pruning_without_a_retention_is_detected() {
     let rules = spoilt(run(3, 150, None), |run| {
-        let (revision, key) = (run.truth.revision, "hot.0".to_owned());
+        let revision = run.truth.revision;
+        let key = "hot.0".to_owned();
         run.truth.pruned.insert(key, vec![Pruning { revision, oldest: 2 }]);
     });
     assert_eq!(rules, [Rule::Retention]);
@@ -155,7 +160,10 @@ fn an_existing_version_reported_as_missing_is_detected() {
                 matches!(event.operation, Operation::Past { .. })
                     && matches!(event.outcome, Outcome::Found { .. })
             };
-            let (revision, current, part, failures) = (None, None, None, Vec::new());
+            let revision = None;
+            let current = None;
+            let part = None;
+            let failures = Vec::new();
             let code = code.to_owned();
             first(run, found).outcome =
                 Outcome::Refused { status: 410, code, revision, current, part, failures };

@@ -25,7 +25,8 @@ fn a_correct_server_with_a_retention_has_no_violations() {
 
 #[test]
 fn the_same_seed_gives_the_same_history() {
-    let (one, two) = (run(5, 100, None), run(5, 100, None));
+    let one = run(5, 100, None);
+    let two = run(5, 100, None);
     let lines = |events: &[proof::Event]| events.iter().map(proof::Event::line).collect::<Vec<_>>();
     assert_eq!(lines(&one.events), lines(&two.events));
     assert_eq!(one.truth.line(), two.truth.line());

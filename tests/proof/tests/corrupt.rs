@@ -58,7 +58,8 @@ fn refused(status: u16, code: &str, revision: Option<u64>, current: Option<u64>)
 
 /// Moves an event after all others.
 fn at_the_end(event: &mut Event) {
-    (event.begin, event.end) = (1_000_000, Some(1_000_001));
+    event.begin = 1_000_000;
+    event.end = Some(1_000_001);
 }
 
 #[test]
@@ -127,7 +128,13 @@ fn a_read_contains_no_later_changes() {
         let mut texts = report.violations.iter().filter(|violation| violation.rule == Rule::RealTime);
         assert!(texts.any(|violation| violation.text.contains(words)), "{words}: {report}");
     };
-    says(&|event, _| (event.begin, event.end) = (0, Some(0)), "was requested later");
+    says(
+        &|event, _| {
+            event.begin = 0;
+            event.end = Some(0);
+        },
+        "was requested later",
+    );
     let beyond = |event: &mut Event, end: u64| {
         if let Outcome::Found { revision, .. } = &mut event.outcome {
             *revision = end + 1;

@@ -35,7 +35,8 @@ impl ReviewChain {
     }
 
     fn add(&mut self, actor: &str, changes: &[Value]) -> Result<(), String> {
-        (self.revision, self.at) = (self.revision + 1, self.at + 10);
+        self.revision += 1;
+        self.at += 10;
         let record = json!({ "actor": actor, "at": self.at, "changes": changes, "revision": self.revision });
         self.model.judge(&record.to_string())
     }

@@ -218,7 +218,9 @@ fn a_reset_requires_that_missed_changes_were_pruned() {
     let again = |truth: &Truth| {
         let mut watcher = story.clone();
         let WatchRecord::Change { changed, .. } = &watcher.records[at] else { panic!("a change") };
-        let (key, version, revision) = (changed.key.clone(), changed.version, truth.revision);
+        let key = changed.key.clone();
+        let version = changed.version;
+        let revision = truth.revision;
         let live = truth.keys.iter().filter(|(key, _)| !key.contains(':'));
         let live = live.filter_map(|(key, versions)| Some(changed_of(key, versions.last()?)));
         let items = live.filter(|changed| changed.digest.is_some()).collect();
@@ -228,7 +230,8 @@ fn a_reset_requires_that_missed_changes_were_pruned() {
     };
     let (wrong, key, version) = again(&truth);
     assert!(wrong.iter().any(|wrong| wrong.text.contains("was pruned")), "{wrong:?}");
-    let (revision, oldest) = (truth.revision, version + 1);
+    let revision = truth.revision;
+    let oldest = version + 1;
     truth.pruned.insert(key, vec![proof::Pruning { revision, oldest }]);
     assert_eq!(again(&truth).0, []);
 }

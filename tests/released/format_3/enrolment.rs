@@ -31,7 +31,8 @@ pub async fn admit_hosts(area: &ArchivedArea<'_>) {
 
 pub async fn admit_job(area: &ArchivedArea<'_>) {
     let exchange = async |subject: &str| {
-        let (issuer, now) = ("https://issuer.invalid", area.node.time_s());
+        let issuer = "https://issuer.invalid";
+        let now = area.node.time_s();
         let claims =
             json!({ "iss": issuer, "aud": "guardian", "sub": subject, "iat": now, "exp": now + 600 });
         let body = json!({ "project": area.project.name, "rule": "jobs", "token": jwt("issuer", &claims) });

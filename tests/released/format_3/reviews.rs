@@ -17,7 +17,8 @@ pub async fn check_policies(area: &ArchivedArea<'_>) {
 }
 
 pub async fn apply_requests(area: &ArchivedArea<'_>) {
-    let (pia, root) = (area.as_user("pia").await, area.as_user("root").await);
+    let pia = area.as_user("pia").await;
+    let root = area.as_user("root").await;
     area.step("approved", "apply").await.is(200);
     area.step("stale", "apply").await.refused(409, "change_stale");
     area.step("later", "apply").await.refused(409, "change_not_due");
@@ -37,7 +38,8 @@ pub async fn apply_requests(area: &ArchivedArea<'_>) {
 }
 
 pub async fn finish_rollouts(area: &ArchivedArea<'_>) {
-    let (project, keys) = (&area.project, ["rolling", "paused"]);
+    let project = &area.project;
+    let keys = ["rolling", "paused"];
     let report = json!({
         "boot_id": "2",
         "labels": { "zone": "a" },

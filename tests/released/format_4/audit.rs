@@ -9,7 +9,8 @@ use serde_json::json;
 const SECRET: &str = "whsec_dGhlIHNlY3VyaXR5IHdlYmhvb2sgb2YgdGhlIHRlc3Q=";
 
 pub async fn start_with_security_webhook(node: &UpgradedNode) {
-    let (receiver, file) = (Receiver::start().await, node.archive.path("security-webhook.secret"));
+    let receiver = Receiver::start().await;
+    let file = node.archive.path("security-webhook.secret");
     write_private(&file, SECRET);
     node.start_with(&[
         ("GUARDIAN__EGRESS__SECURITY_WEBHOOK_URL", receiver.url.clone()),
@@ -22,7 +23,8 @@ pub async fn start_with_security_webhook(node: &UpgradedNode) {
 
 /// `erin` is erased in the archive, and `paul` is erased now. Each has signed in and made a change.
 pub async fn erase_user(node: &UpgradedNode) {
-    let (admin, manifest) = (node.admin(), &node.archive.manifest);
+    let admin = node.admin();
+    let manifest = &node.archive.manifest;
     let path = |name: &str| {
         format!("/api/v1/users/{}/personal-data", manifest.handles["users"][name].as_str().expect("an id"))
     };

@@ -50,7 +50,8 @@ pub async fn finish_rollouts(area: &ArchivedArea<'_>) {
     report(area, "paused").await;
     area.step("paused", "resume").await.is(200);
     until("both rollouts are applied", DEADLINE, async || {
-        let (paused, rolling) = (play(area, "paused").await, play(area, "rolling").await);
+        let paused = play(area, "paused").await;
+        let rolling = play(area, "rolling").await;
         tokio::time::sleep(REPORT_PAUSE).await;
         (paused && rolling).then_some(())
     })

@@ -18,7 +18,8 @@ pub async fn check_networks_and_grant(area: &ArchivedArea<'_>) {
         enrolled.code(),
         if area.node.is_restored { "unauthenticated" } else { "network_not_allowed" }
     );
-    let (issuer, now) = ("https://issuer.invalid", area.node.time_s());
+    let issuer = "https://issuer.invalid";
+    let now = area.node.time_s();
     let claims = json!({ "iss": issuer, "aud": "guardian", "sub": "job:1", "iat": now, "exp": now + 600 });
     let job = json!({ "project": area.project.name, "rule": "jobs", "token": jwt("issuer", &claims) });
     post(area.node, "/exchange", &job).await.refused(403, "network_not_allowed");

@@ -95,7 +95,8 @@ impl ChainCopy {
                 Err(error) => return trace.violation(format_args!("{}: {error:?}", machine.host())),
             };
             for entry in entries {
-                let (next, head) = (self.end().next(), self.entries.last().map(|last| last.head));
+                let next = self.end().next();
+                let head = self.entries.last().map(|last| last.head);
                 if entry.revision != next || !entry.follows(head.unwrap_or_default()) {
                     let name = machine.host();
                     return trace.violation(format_args!("the audit chain of {name} lacks revision {next}"));

@@ -23,7 +23,8 @@ impl Invariants {
     /// Checks all nodes.
     pub fn check(&mut self, machines: &[Arc<Machine>], trace: &mut Trace) {
         for machine in machines {
-            let (answered, stored) = (machine.seen.answered_vote(), machine.disks.log.vote());
+            let answered = machine.seen.answered_vote();
+            let stored = machine.disks.log.vote();
             // A wiped disk loses its votes, which is safe because its node id is never used again.
             if stored < answered && !machine.wiped.load(Ordering::Relaxed) {
                 trace.violation(format_args!(
@@ -42,7 +43,8 @@ impl Invariants {
                 continue;
             };
             let life = machine.disks.lives();
-            let (applied, stats) = (node.applied(), node.stats());
+            let applied = node.applied();
+            let stats = node.stats();
             self.check_applied(machines, machine, applied, trace);
             if stats.leads() {
                 self.check_leadership(machine, stats.term, life, trace);

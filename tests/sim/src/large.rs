@@ -83,7 +83,9 @@ pub async fn play_large(stage: Rc<Stage>, callers: Vec<SimCaller>, mut random: S
     let mut ledger = LargeLedger { configs, acknowledged: BTreeMap::new(), unknown: BTreeSet::new() };
     let violation =
         |text: String| stage.large.violations.borrow_mut().push(format!("large transactions: {text}"));
-    let (mut serial, mut has_project, mut next) = (0, false, Instant::now());
+    let mut serial = 0;
+    let mut has_project = false;
+    let mut next = Instant::now();
     while stage.playing.get() {
         sleep(RETRY_PAUSE).await;
         let [writer, reader] = [(); 2].map(|()| &callers[random.random_range(0..callers.len())]);

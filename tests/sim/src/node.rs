@@ -84,15 +84,19 @@ impl Plan {
         let cluster_id = ClusterId::parse("sim").context("an id")?;
         let ca = ClusterCa::new(&cluster_id, Timestamp(CERTIFICATES_MS))?;
         let ca_pem = ca.credentials().cert_pem;
-        let (mut members, mut tls) = (Vec::new(), Vec::new());
+        let mut members = Vec::new();
+        let mut tls = Vec::new();
         for number in 0..first + spares {
-            let (id, name) = (number as u64 + 1, host(number));
+            let id = number as u64 + 1;
+            let name = host(number);
             let own = ca.issue(&name)?;
-            let (chain, key) = (own.cert_pem.as_bytes(), own.key_pem.as_bytes());
+            let chain = own.cert_pem.as_bytes();
+            let key = own.key_pem.as_bytes();
             let identity =
                 PeerIdentity { cluster_id: cluster_id.to_string(), name: name.clone(), node_id: id };
             tls.push(PeerTls::from_pem(identity, ca_pem.as_bytes(), chain, key)?);
-            let (peer_addr, api_url) = (format!("{name}:{PEER_PORT}"), format!("http://{name}:{HTTP_PORT}"));
+            let peer_addr = format!("{name}:{PEER_PORT}");
+            let api_url = format!("http://{name}:{HTTP_PORT}");
             members.push(NodeMember { id, name, peer_addr, api_url });
         }
         let key = ApiKeyMint.mint();
@@ -247,7 +251,8 @@ impl Machine {
     }
 
     fn config(&self) -> NodeConfig {
-        let (fatal, plan) = (self.fatal.clone(), &self.plan);
+        let fatal = self.fatal.clone();
+        let plan = &self.plan;
         let on_fatal: OnFatal = Arc::new(move |error| {
             fatal.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(format!("{error}"));
         });

@@ -29,7 +29,10 @@ pub async fn play_purges(stage: Rc<Stage>, callers: Vec<SimCaller>, mut random: 
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     stage.busy.set(stage.busy.get() + 1);
-    let (mut newest, mut exists, mut number, mut node) = ([0; KEYS], false, 0_u64, 0);
+    let mut newest = [0; KEYS];
+    let mut exists = false;
+    let mut number = 0_u64;
+    let mut node = 0;
     while stage.playing.get() {
         tokio::time::sleep(Duration::from_millis(random.random_range(PACE_MS))).await;
         number += 1;

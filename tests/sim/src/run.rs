@@ -72,7 +72,8 @@ pub fn run(options: &Options, dir: &Path) -> anyhow::Result<Report> {
         let machine = machine.clone();
         sim.host(machine.host(), move || machine.clone().run());
     }
-    let (stage, recorder) = (Rc::new(Stage::default()), Recorder::new());
+    let stage = Rc::new(Stage::default());
+    let recorder = Recorder::new();
     let callers: Vec<SimCaller> = (0..nodes + SPARES)
         .map(|number| SimCaller { host: host(number), secret: plan.secret.clone() })
         .collect();

@@ -56,11 +56,12 @@ impl SecretLog {
     /// was written to its version, or else ciphertext. `records` are the whole audit chain.
     pub fn check(&mut self, records: &[String]) -> Vec<String> {
         let mut faults = std::mem::take(&mut self.faults);
-        let (mut sealed_keys, mut versions) = (BTreeSet::new(), BTreeMap::new());
+        let mut sealed_keys = BTreeSet::new();
+        let mut versions = BTreeMap::new();
         for record in records.iter().filter(|record| record.contains(PROJECT)) {
             let record: Value = serde_json::from_str(record).expect("an audit record is JSON");
-            let (revision, mut changes) =
-                (&record["revision"], record["changes"].as_array().into_iter().flatten());
+            let revision = &record["revision"];
+            let mut changes = record["changes"].as_array().into_iter().flatten();
             let Some(put) = changes.find(|change| change["action"] == "config.put") else { continue };
             let number: usize =
                 put["message"].as_str().and_then(|text| text.parse().ok()).expect("a write has its number");
@@ -106,7 +107,8 @@ pub async fn play_secrets(stage: Rc<Stage>, callers: Vec<SimCaller>, random: Std
     stage.busy.set(stage.busy.get() + 1);
     let client =
         SecretClient { log: &stage.secrets, callers, random: random.into(), serving: RefCell::default() };
-    let (mut exists, mut key) = (false, 0);
+    let mut exists = false;
+    let mut key = 0;
     while stage.playing.get() {
         if exists {
             key += 1;

@@ -31,7 +31,8 @@ pub fn document(number: u64, bytes: usize) -> String {
 ///
 /// Agents rename each file to its final path, which sets its change time (ctime). So no file watcher is needed.
 pub async fn wait(files: &[PathBuf], number: u64, since_us: u64) -> Result<Vec<u64>> {
-    let (deadline, mut times) = (Instant::now() + DEADLINE, Vec::with_capacity(files.len()));
+    let deadline = Instant::now() + DEADLINE;
+    let mut times = Vec::with_capacity(files.len());
     let mut waiting: Vec<&PathBuf> = files.iter().collect();
     loop {
         let mut later = Vec::new();
@@ -71,7 +72,8 @@ mod tests {
     #[tokio::test]
     async fn a_file_has_the_time_at_which_it_was_moved() -> Result<()> {
         let folder = tempfile::tempdir()?;
-        let (path, other) = (folder.path().join("a"), folder.path().join("b"));
+        let path = folder.path().join("a");
+        let other = folder.path().join("b");
         fs::write(&other, document(7, 10))?;
         sleep(Duration::from_millis(50)).await;
         let since = now_us()?;

@@ -26,7 +26,8 @@ pub struct Fleet {
 impl Fleet {
     /// Starts the agents. Each config is named after the number of agents that subscribe to it.
     pub fn start(settings: &Settings, guardian: &Guardian) -> Result<Self> {
-        let (folder, agents) = (settings.agents_dir.clone(), settings.agents);
+        let folder = settings.agents_dir.clone();
+        let agents = settings.agents;
         let mut fleet = Self { folder, agents, processes: Vec::new() };
         for agent in 0..agents {
             let keys = settings.receivers.iter().filter(|receivers| receives(agent, **receivers, agents));

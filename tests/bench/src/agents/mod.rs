@@ -101,7 +101,8 @@ fn print_header(settings: &Settings) -> Result<()> {
 
 /// The CPU usage of the idle nodes, in CPU seconds per second.
 async fn idle_share(guardian: &Guardian, seconds: f64) -> Result<f64> {
-    let (before, began) = (cpu::total_seconds(guardian.pids())?, Instant::now());
+    let before = cpu::total_seconds(guardian.pids())?;
+    let began = Instant::now();
     sleep(Duration::from_secs_f64(seconds)).await;
     Ok((cpu::total_seconds(guardian.pids())? - before) / began.elapsed().as_secs_f64())
 }
@@ -114,9 +115,11 @@ async fn row(
     receivers: usize,
     idle_share: f64,
 ) -> Result<Histogram<u64>> {
-    let (files, mut writer) = (fleet.files(receivers), guardian.connect(0).await?);
+    let files = fleet.files(receivers);
+    let mut writer = guardian.connect(0).await?;
     let mut latency_us = Histogram::<u64>::new_with_bounds(1, LONGEST_US, 3)?;
-    let (before, began) = (cpu::total_seconds(guardian.pids())?, Instant::now());
+    let before = cpu::total_seconds(guardian.pids())?;
+    let began = Instant::now();
     for number in 1..=settings.changes {
         let sent = now_us()?;
         guardian.put_unbound(&mut writer, &key(receivers), &document(number, PADDING_BYTES)).await?;

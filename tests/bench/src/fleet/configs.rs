@@ -22,7 +22,8 @@ static CONFIGS: LazyLock<Vec<(String, String)>> =
 
 fn rest(config: usize) -> String {
     let length = BYTES - START.len() - DIGITS;
-    let (mut text, mut random) = (String::new(), seed(config));
+    let mut text = String::new();
+    let mut random = seed(config);
     while text.len() < length - 64 {
         random = next(random);
         let _ = write!(text, r#"","field_{:04}":"{random:016x}"#, text.len());

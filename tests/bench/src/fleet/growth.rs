@@ -51,12 +51,14 @@ pub async fn run(settings: &Settings) -> Result<()> {
     ensure!(settings.writes_per_second > 0, "--writes-per-second: at least 1");
     let header = common.header(None)?;
     println!("rollout    stages of {STAGE_PERCENTS:?} %, each with a bake of {} s", settings.bake);
-    let (mut columns, mut faults) = (Vec::new(), Vec::new());
+    let mut columns = Vec::new();
+    let mut faults = Vec::new();
     for (launch, instances) in common.launches()?.iter().zip([common.instances / 10, common.instances]) {
         let figures =
             measure(launch, instances, settings).await.with_context(|| format!("{instances} instances"))?;
         for percent in STAGE_PERCENTS {
-            let (got, cohort) = (figures.get(&reached(percent))?, (instances * percent).div_ceil(100));
+            let got = figures.get(&reached(percent))?;
+            let cohort = (instances * percent).div_ceil(100);
             if got.total_cmp(&count(cohort as u64)).is_ne() {
                 faults.push(format!("the stage of {percent} % reached {got} instances instead of {cohort}"));
             }
@@ -79,7 +81,8 @@ fn reached(percent: usize) -> String {
 
 async fn measure(launch: &Launch, instances: usize, settings: &Settings) -> Result<Figures> {
     let site = launch.guardian().await?;
-    let (nodes, mut crowd) = (site.roles().await?, Crowd::prepare(&site, instances).await?);
+    let nodes = site.roles().await?;
+    let mut crowd = Crowd::prepare(&site, instances).await?;
     let run = Run { site: &site, nodes, workers: crowd.pids(), instances };
     let writer =
         SteadyWriter { cluster: &site.cluster, node: run.nodes[0], per_second: settings.writes_per_second };
@@ -87,7 +90,8 @@ async fn measure(launch: &Launch, instances: usize, settings: &Settings) -> Resu
     sleep(settings.common.settling()).await;
     run.add_memory("empty", &mut figures)?;
 
-    let (clocks, since_us) = (run.begin("connect")?, now_us()?);
+    let clocks = run.begin("connect")?;
+    let since_us = now_us()?;
     let connecting = async {
         crowd.start().await?;
         let arrivals = crowd.arrivals(0).await?;
@@ -117,7 +121,8 @@ async fn measure(launch: &Launch, instances: usize, settings: &Settings) -> Resu
     let (stages_us, stable) = writer.during("rollout", &mut figures, rolling).await?;
     run.end("rollout", &clocks, &mut crowd, &mut figures).await?;
 
-    let (candidates, bake) = (crowd.candidates(CHANGE).await?, f64::from(settings.bake));
+    let candidates = crowd.candidates(CHANGE).await?;
+    let bake = f64::from(settings.bake);
     for (at, (percent, &start_us)) in STAGE_PERCENTS.into_iter().zip(&stages_us).enumerate() {
         ensure!(
             stable.before(start_us).instances() == 0,
@@ -206,7 +211,8 @@ impl Run<'_> {
 
     /// Waits until the change is applied. Returns when each stage began, by the clock of the leader.
     async fn roll_out(&self, bake_seconds: u32) -> Result<Vec<u64>> {
-        let (guardian, leader) = (&self.site.cluster, self.nodes[0]);
+        let guardian = &self.site.cluster;
+        let leader = self.nodes[0];
         let stages = STAGE_PERCENTS.map(|percent| json!({"percent": percent, "bake_seconds": bake_seconds}));
         let plan = json!({"stages": stages}).to_string();
         let plan = plan.bytes().map(|byte| format!("%{byte:02X}")).collect::<Vec<_>>().concat();
@@ -247,6 +253,7 @@ fn recent_us(text: &str) -> Result<u64> {
     let Ok(&[hours, minutes, seconds, ms]) = parts.as_deref() else {
         bail!("{text} is no time with milliseconds")
     };
-    let (of_day_us, now_us) = ((((hours * 60 + minutes) * 60 + seconds) * 1000 + ms) * 1000, now_us()?);
+    let of_day_us = (((hours * 60 + minutes) * 60 + seconds) * 1000 + ms) * 1000;
+    let now_us = now_us()?;
     Ok(now_us - (now_us - of_day_us) % DAY_US)
 }

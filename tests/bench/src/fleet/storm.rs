@@ -46,7 +46,9 @@ pub async fn run(settings: &Settings) -> Result<()> {
         settings.turns > 0 && settings.changes > 0 && settings.writes_per_second > 0,
         "--turns, --changes and --writes-per-second: at least 1"
     );
-    let (mut guardian, mut etcd, mut etcd_version) = (None, None, None);
+    let mut guardian = None;
+    let mut etcd = None;
+    let mut etcd_version = None;
     for launch in common.launches()? {
         if launch.api_key.is_some() {
             guardian = Some(launch.guardian().await.context("guardian")?);
@@ -152,7 +154,8 @@ impl<C: Watchable> Turn<'_, C> {
             all_ms.push(1000.0 * self.change().await?);
             sleep(PACE).await;
         }
-        let (all_ms, changes) = (Spread::new(all_ms), f64::from(self.settings.changes));
+        let all_ms = Spread::new(all_ms);
+        let changes = f64::from(self.settings.changes);
         self.figures.add("change: until all have it, median, ms", all_ms.median);
         self.figures.add("change: until all have it, slowest, ms", all_ms.range.1);
         self.figures

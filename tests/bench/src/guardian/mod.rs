@@ -71,7 +71,8 @@ impl Guardian {
     /// Waits for a cluster of `guardian init`, and creates a project in it.
     pub async fn with_project(urls: &[String], pids: &[u32], api_key: &str) -> Result<Self> {
         let nodes = urls.iter().zip(pids).map(|(url, &pid)| DevNode { url: url.clone(), pid }).collect();
-        let (project, environment) = ("demo".to_owned(), "default".to_owned());
+        let project = "demo".to_owned();
+        let environment = "default".to_owned();
         let guardian = Self::new(Dev { nodes, api_key: api_key.to_owned(), project, environment })?;
         guardian.wait_ready().await?;
         guardian
@@ -82,7 +83,8 @@ impl Guardian {
 
     /// Creates [`API_KEYS`] keys with these permissions, and waits until every node knows them.
     pub async fn create_api_keys(&self, permissions: &[&str]) -> Result<Vec<String>> {
-        let (path, mut keys) = (format!("{}/api-keys", self.project_path()), Vec::new());
+        let path = format!("{}/api-keys", self.project_path());
+        let mut keys = Vec::new();
         for number in 0..API_KEYS {
             let body = json!({"name": format!("bench {number}"), "permissions": permissions});
             let created = self.call(0, Method::POST, &path, Some(body)).await?;
@@ -163,7 +165,8 @@ impl Guardian {
     /// Creates or updates a document without a schema.
     pub async fn put_unbound(&self, client: &mut GuardianClient, key: &str, document: &str) -> Result<()> {
         let path = format!("{}/configs/{key}", self.environment_path());
-        let (change, create) = (client.headers.write.clone(), client.headers.create.clone());
+        let change = client.headers.write.clone();
+        let create = client.headers.create.clone();
         for headers in [change, create] {
             let body = format!("{{\"content\":{document}}}").into();
             let (status, answer) = client.send(Method::PUT, path.parse()?, headers, body).await?;
@@ -234,7 +237,8 @@ impl Headers {
         let mut body = read.clone();
         body.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
         let any = HeaderValue::from_static("*");
-        let (mut write, mut create) = (body.clone(), body.clone());
+        let mut write = body.clone();
+        let mut create = body.clone();
         write.insert(IF_MATCH, any.clone());
         create.insert(IF_NONE_MATCH, any);
         Ok(Self { read, body, write, create })

@@ -41,7 +41,8 @@ pub async fn run(settings: &Settings) -> Result<()> {
     let guardian = Guardian::open(&settings.guardian)?;
     guardian.wait_ready().await?;
     let other = Tenant::create(&guardian, "other", false).await?;
-    let (before, mut exceeded) = (leadership(&guardian).await?, Vec::new());
+    let before = leadership(&guardian).await?;
+    let mut exceeded = Vec::new();
     for (name, is_costly) in [("cheap", false), ("costly", true)] {
         let busy = Tenant::create(&guardian, name, is_costly).await?;
         let results = Results::measure(&guardian, &busy, &other, settings).await?;

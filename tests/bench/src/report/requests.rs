@@ -42,8 +42,10 @@ impl Cell {
     }
 
     fn numbers(&self) -> Numbers {
-        let (latency, seconds) = (&self.total.latency_us, self.total.seconds);
-        let (in_all, operations) = (self.total.in_all, count(self.total.operations.max(1)));
+        let latency = &self.total.latency_us;
+        let seconds = self.total.seconds;
+        let in_all = self.total.in_all;
+        let operations = count(self.total.operations.max(1));
         Numbers {
             ops: latency.len(),
             ops_per_second: Spread::new(self.rounds.clone()).median,
@@ -159,7 +161,8 @@ impl Row {
             print_cpu(name, &numbers.server_cpu_seconds_by_round, &numbers.client_cpu_seconds_by_round);
         }
         for (pair, Ratio { ops_per_second, server_cpu_per_op, p50, p99 }) in &self.ratios {
-            let (pair, cpu) = (pair.replace('_', " "), server_cpu_per_op.median);
+            let pair = pair.replace('_', " ");
+            let cpu = server_cpu_per_op.median;
             println!("  {pair:<19} ops/s {ops_per_second}; srv {cpu:.2}, p50 {p50:.2}, p99 {p99:.2}");
         }
     }

@@ -47,7 +47,8 @@ pub struct EtcdNode {
 impl EtcdNode {
     /// Starts an empty node in `folder` on `port` and the next port.
     pub async fn start(program: &Path, folder: PathBuf, port: u16) -> Result<Self> {
-        let (client, peer) = (format!("http://127.0.0.1:{port}"), format!("http://127.0.0.1:{}", port + 1));
+        let client = format!("http://127.0.0.1:{port}");
+        let peer = format!("http://127.0.0.1:{}", port + 1);
         let arguments = [
             ("--name", "scale"),
             ("--data-dir", &folder.display().to_string()),

@@ -62,7 +62,8 @@ impl GuardianNode {
     pub async fn list(&self, count: usize) -> Result<Read> {
         let mut client = self.guardian.connect(0).await?;
         let base = self.guardian.environment_path();
-        let (mut read, mut token) = (Read::default(), String::new());
+        let mut read = Read::default();
+        let mut token = String::new();
         while read.configs < count {
             let size = PAGE.min(count - read.configs);
             let uri = format!("{base}/configs?include=content&page_size={size}{token}").parse()?;
@@ -168,7 +169,8 @@ impl Creator for GuardianPutter {
             body.push('}');
         }
         body.push_str("]}");
-        let (uri, headers) = (self.transactions.clone(), self.client.headers.body.clone());
+        let uri = self.transactions.clone();
+        let headers = self.client.headers.body.clone();
         let (status, answer) = self.client.send(Method::POST, uri, headers, Bytes::from(body)).await?;
         ensure!(status == StatusCode::OK, "{status} {}", text(&answer));
         Ok(())

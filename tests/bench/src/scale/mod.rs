@@ -66,7 +66,8 @@ pub async fn run(settings: &Settings) -> Result<()> {
 async fn grow(settings: &Settings, report: &mut Report) -> Result<()> {
     let folder = |name: &str| settings.data_dir.join(name);
     let base_configs = settings.sizes[0];
-    let (mut of_etcd, mut of_guardian) = (None, None);
+    let mut of_etcd = None;
+    let mut of_guardian = None;
     if settings.wants(System::Etcd) {
         let grown = EtcdNode::start(&settings.etcd, folder("etcd"), settings.port).await.context("etcd")?;
         let base =
@@ -82,7 +83,8 @@ async fn grow(settings: &Settings, report: &mut Report) -> Result<()> {
         of_guardian = Some(Pair { grown, base, configs: 0, base_configs });
     }
     for &size in &settings.sizes {
-        let (mut etcd, mut guardian) = (None, None);
+        let mut etcd = None;
+        let mut guardian = None;
         if let Some(pair) = &mut of_etcd {
             etcd = Some(fill(settings, pair, size).await.context("etcd")?);
         }

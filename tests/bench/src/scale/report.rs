@@ -55,7 +55,8 @@ impl Growth {
     }
 
     fn puts(&self) -> String {
-        let (base, grown) = (Puts::of(&self.base), Puts::of(&self.grown));
+        let base = Puts::of(&self.base);
+        let grown = Puts::of(&self.grown);
         format!(
             "{} | {:>7.0} | {:>7.0} {:>7.0} {:>6.2} | {:>7.0} {:>7.0} {:>6.2} | {:>7.0} {:>7.0} {:>6.2} | {:>6.0} {:>6.0} {:>6.2}",
             self.name(),
@@ -235,7 +236,8 @@ impl Report {
     }
 
     fn print_header(&self) {
-        let (settings, machine) = (&self.settings, &self.machine);
+        let settings = &self.settings;
+        let machine = &self.machine;
         let typed = || std::env::args().collect::<Vec<_>>().join(" ");
         println!("command    {}", settings.command.clone().unwrap_or_else(typed));
         println!("versions   {}", self.versions.join(", "));

@@ -62,7 +62,8 @@ async fn print_arrivals(plan: Plan) -> Result<()> {
     let plan = Arc::new(plan);
     for watcher in plan.watchers.clone() {
         let plan = Arc::clone(&plan);
-        let (sender, opening) = (sender.clone(), Arc::clone(&opening));
+        let sender = sender.clone();
+        let opening = Arc::clone(&opening);
         tokio::spawn(async move {
             if let Err(error) = follow(watcher, &plan, &opening, &sender).await {
                 let _ = sender.send(Err(error.context(format!("watcher {watcher}")))).await;

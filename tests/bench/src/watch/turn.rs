@@ -49,14 +49,16 @@ async fn measure(
     watchers: usize,
     idle: Duration,
 ) -> Result<WatchTurn> {
-    let (nodes, pids) = (cluster.select_nodes(settings.watch_endpoints).await?, cluster.pids());
+    let nodes = cluster.select_nodes(settings.watch_endpoints).await?;
+    let pids = cluster.pids();
     let addresses = nodes.iter().map(|node| cluster.address(*node)).collect::<Result<Vec<_>>>()?;
     cluster.writer(nodes[0], KEY).await?(value(0)).await?;
     // An etcd follower that has not applied this write would send it as an event.
     cluster.wait_ready().await?;
     let mut turn = WatchTurn::new()?;
 
-    let (servers, started) = (CpuStopwatch::start(pids)?, Instant::now());
+    let servers = CpuStopwatch::start(pids)?;
+    let started = Instant::now();
     let per_process = settings.watchers_per_process.min(watchers.div_ceil(settings.threads));
     let mut audience = Audience::open(&addresses, &protocol, watchers, per_process).await?;
     turn.opening = started.elapsed();
@@ -65,7 +67,8 @@ async fn measure(
     turn.resident_kb = cpu::resident_kb(pids)?;
 
     let mut write = cluster.writer(nodes[0], KEY).await?;
-    let (servers, clients) = (CpuStopwatch::start(pids)?, CpuStopwatch::start(&audience.pids())?);
+    let servers = CpuStopwatch::start(pids)?;
+    let clients = CpuStopwatch::start(&audience.pids())?;
     for number in 1..=settings.changes {
         let sent_us = now_us()?;
         let since = |time_us: u64| time_us.checked_sub(sent_us).context("the clock was set back");

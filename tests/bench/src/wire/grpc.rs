@@ -156,7 +156,9 @@ impl GrpcConnection {
     async fn read_frame(&mut self) -> Result<()> {
         let mut header = self.stream.take(FRAME_HEADER_BYTES).await?;
         let length = u32::try_from(header.get_uint(3))?;
-        let (kind, flags, id) = (header.get_u8(), header.get_u8(), header.get_u32());
+        let kind = header.get_u8();
+        let flags = header.get_u8();
+        let id = header.get_u32();
         let payload = self.stream.take(length as usize).await?;
         match kind {
             DATA => {

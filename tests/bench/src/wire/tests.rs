@@ -53,7 +53,8 @@ async fn a_grpc_call_gives_its_own_message_or_fails() -> Result<()> {
     tokio::spawn(server.serve_connection(TokioIo::new(stream), service_fn(echo)));
     // Together, the responses exceed the default window of 64 KiB.
     for number in 0..300 {
-        let (text, is_known) = (format!("{number:0500}"), number % 5 > 1);
+        let text = format!("{number:0500}");
+        let is_known = number % 5 > 1;
         let answer = client.unary::<String>(if is_known { "/echo" } else { "/other" }, &text).await;
         assert_eq!(answer.ok(), is_known.then_some(text));
     }

@@ -12,14 +12,16 @@ use serde_json::json;
 
 async fn application(may_reveal: bool) -> (Shell, Operator) {
     let shell = shell().await;
-    let (key, operator) = (api_key(&shell, may_reveal), Operator::of(&shell).await);
+    let key = api_key(&shell, may_reveal);
+    let operator = Operator::of(&shell).await;
     shell.write("app.sh", format!("echo $DB_PASSWORD >> seen; {IDLE}"));
     (shell.with("GUARDIAN_TOKEN", &key), operator)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn run_stores_secrets_only_on_request() {
-    let ((shell, operator), link) = (application(true).await, Link::to(cluster().await.url(0)).await);
+    let (shell, operator) = application(true).await;
+    let link = Link::to(cluster().await.url(0)).await;
     let shell = shell.with("GUARDIAN_SERVER", &link.url);
     seal(&operator, "db", "hunter1").await;
     let run = |options: &str| {

@@ -20,7 +20,8 @@ struct Readers {
 impl Readers {
     async fn new() -> Self {
         let shell = Shell::new().await;
-        let (holder, viewer) = (api_key(&shell, true), api_key(&shell, false));
+        let holder = api_key(&shell, true);
+        let viewer = api_key(&shell, false);
         Self { operator: Operator::of(&shell).await, shell, holder, viewer }
     }
 
@@ -42,7 +43,8 @@ impl Readers {
         };
         let answer = request.bearer_auth(key).send().await.expect("an answer");
         assert_eq!(answer.headers()["cache-control"], "private, no-store", "{path}");
-        let (status, body) = (answer.status().as_u16(), answer.text().await.expect("a body"));
+        let status = answer.status().as_u16();
+        let body = answer.text().await.expect("a body");
         assert!(!body.contains(CIPHERTEXT_PREFIX), "{path}: {body}");
         (status, body)
     }

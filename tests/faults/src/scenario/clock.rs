@@ -23,7 +23,8 @@ const STROBE_SECONDS: i64 = 288;
 /// the wall clock: libfaketime does not change the monotonic clock here.
 pub async fn wrong(stage: &mut Stage) -> anyhow::Result<()> {
     let began = Instant::now();
-    let (mut round, mut newest) = (0, String::new());
+    let mut round = 0;
+    let mut newest = String::new();
     while round < NODES || began.elapsed() < stage.time {
         let at = round % NODES;
         stage.cluster.node(at).kill()?;
@@ -63,7 +64,8 @@ fn file(stage: &Stage, at: usize) -> PathBuf {
 }
 
 fn set(stage: &Stage, at: usize, offset: i64) -> anyhow::Result<()> {
-    let (file, fresh) = (file(stage, at), stage.folder.join("clock.new"));
+    let file = file(stage, at);
+    let fresh = stage.folder.join("clock.new");
     fs::write(&fresh, format!("{offset:+}s\n"))?;
     Ok(fs::rename(fresh, file)?)
 }
@@ -94,7 +96,8 @@ async fn proves(stage: &mut Stage, at: usize, offset: i64) -> anyhow::Result<()>
 /// Makes a change through this node. Returns its timestamp, which the leader sets.
 async fn stamp(stage: &Stage, at: usize, round: usize) -> anyhow::Result<String> {
     let path = format!("/api/v1/projects/beside/environments/default/configs/clock.{round}");
-    let (body, header) = (json!({ "content": { "round": round } }), Some(("If-None-Match", "*")));
+    let body = json!({ "content": { "round": round } });
+    let header = Some(("If-None-Match", "*"));
     let (status, answer) = stage.cluster.ask(at, Method::PUT, &path, header, Some(&body)).await?;
     anyhow::ensure!(status == 201, "{status} {answer}");
     Ok(answer["updated_at"].as_str().context("a change without a time")?.to_owned())

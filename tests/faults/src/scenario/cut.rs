@@ -29,7 +29,8 @@ const SILENT: usize = 40;
 /// A node without a majority must refuse requests within 7 s. Before it refuses, the node waits up to 3 s for a leader,
 /// so that requests survive an election.
 pub async fn symmetric(stage: &mut Stage) -> anyhow::Result<()> {
-    let (began, mut slowest) = (Instant::now(), Duration::ZERO);
+    let began = Instant::now();
+    let mut slowest = Duration::ZERO;
     for round in 0.. {
         if round >= 2 && began.elapsed() >= stage.time {
             break;
@@ -70,7 +71,9 @@ async fn refuses(stage: &mut Stage, lone: usize) -> Duration {
         Ok((status, answer)) => format!("{status} {}", answer["code"].as_str().unwrap_or_default()),
         Err(error) => format!("{error:#}"),
     };
-    let (write, fresh, marked) = (code(&write), code(&fresh), code(&marked));
+    let write = code(&write);
+    let fresh = code(&fresh);
+    let marked = code(&marked);
     let refused = |code: &str| matches!(code, "503 no_leader" | "504 outcome_unknown");
     stage.demand(refused(&write), || format!("an isolated node responded to a write with {write}"));
     stage.demand(fresh == "503 no_leader", || format!("an isolated node responded to a read with {fresh}"));
@@ -82,7 +85,8 @@ async fn refuses(stage: &mut Stage, lone: usize) -> Duration {
 
 /// F5: the leader or a follower receives nothing, or cannot send. Pre-vote prevents term inflation.
 pub async fn asymmetric(stage: &mut Stage) -> anyhow::Result<()> {
-    let (began, mut gained) = (Instant::now(), Vec::new());
+    let began = Instant::now();
+    let mut gained = Vec::new();
     let ways =
         [(true, Direction::In), (true, Direction::Out), (false, Direction::In), (false, Direction::Out)];
     for (round, (leads, way)) in ways.iter().copied().cycle().enumerate() {
@@ -91,7 +95,8 @@ pub async fn asymmetric(stage: &mut Stage) -> anyhow::Result<()> {
         }
         let leader = stage.cluster.leader().await?;
         let victim = if leads { leader } else { stage.follower().await? };
-        let (before, cut) = (stage.cluster.term().await, Instant::now());
+        let before = stage.cluster.term().await;
+        let cut = Instant::now();
         network::cut(victim, &others(victim), way).await?;
         stage.injected += 1;
         stage.writes_go_on(5, WRITTEN_WITHIN).await.with_context(|| format!("cut {way:?}"))?;
@@ -116,7 +121,8 @@ pub async fn flapping(stage: &mut Stage) -> anyhow::Result<()> {
         let before = stage.cluster.term().await;
         let leader = stage.cluster.leader().await?;
         let victim = if leads { leader } else { stage.follower().await? };
-        let (began, acked) = (Instant::now(), stage.load.acknowledged());
+        let began = Instant::now();
+        let acked = stage.load.acknowledged();
         while began.elapsed() < stage.time / 2 {
             network::cut(victim, &others(victim), Direction::Both).await?;
             tokio::time::sleep(FLAP).await;

@@ -86,7 +86,9 @@ async fn refused(stage: &mut Stage, tail: &Tail, damaged: usize, what: &str) -> 
 /// truncates them and starts.
 pub async fn torn(stage: &mut Stage) -> anyhow::Result<()> {
     let began = Instant::now();
-    let (mut rounds, mut tries, mut refusals) = (0, 0, 0);
+    let mut rounds = 0;
+    let mut tries = 0;
+    let mut refusals = 0;
     while rounds < CUTS_MIN || began.elapsed() < stage.time {
         tries += 1;
         anyhow::ensure!(tries <= TRIES_MAX, "nothing was left unflushed in {tries} kills");
@@ -158,8 +160,10 @@ async fn unflushed(stage: &mut Stage, at: usize) -> anyhow::Result<Option<(Tail,
 /// No change is lost here, because both other nodes have every entry that the follower loses. If only the leader had
 /// them, and the other two elected a new leader, acknowledged changes would be lost (`tests/cluster/regression.rs`).
 pub async fn forgotten(stage: &mut Stage) -> anyhow::Result<()> {
-    let (began, copy) = (Instant::now(), stage.folder.join("older-copy"));
-    let (mut rounds, mut reported) = (0, 0);
+    let began = Instant::now();
+    let copy = stage.folder.join("older-copy");
+    let mut rounds = 0;
+    let mut reported = 0;
     while rounds < 2 || began.elapsed() < stage.time {
         let at = stage.follower().await?;
         let data = stage.cluster.node(at).data_dir();
@@ -168,7 +172,8 @@ pub async fn forgotten(stage: &mut Stage) -> anyhow::Result<()> {
             testkit::copy_folder(&data, &copy)?;
             stage.cluster.restart(at).await?;
         }
-        let (leader, term) = (stage.cluster.leader().await?, stage.cluster.term().await);
+        let leader = stage.cluster.leader().await?;
+        let term = stage.cluster.term().await;
         let before = regressions(stage);
         let tail = die(stage, at).await?;
         if rounds % 2 == 1 {

@@ -37,7 +37,8 @@ async fn place(stage: &mut Stage, who: BadDisk) -> anyhow::Result<usize> {
 /// F9: from a random moment, every flush of the node fails with EIO. The node must exit with code 70. Its power is cut
 /// too, so that unflushed data is really lost, and it is restarted.
 pub async fn failing(stage: &mut Stage, who: BadDisk) -> anyhow::Result<()> {
-    let (began, mut longest) = (Instant::now(), Duration::ZERO);
+    let began = Instant::now();
+    let mut longest = Duration::ZERO;
     loop {
         let at = place(stage, who).await?;
         let node = stage.cluster.node(at);
@@ -94,7 +95,8 @@ pub async fn slow(stage: &mut Stage, who: BadDisk) -> anyhow::Result<()> {
 /// A random number of bytes is left free, to vary which write runs out of space first: to the log, to a snapshot or to
 /// the database.
 pub async fn full(stage: &mut Stage) -> anyhow::Result<()> {
-    let (began, mut rounds) = (Instant::now(), 0);
+    let began = Instant::now();
+    let mut rounds = 0;
     while rounds == 0 || began.elapsed() < stage.time {
         rounds += 1;
         let key = format!("full-{rounds}");

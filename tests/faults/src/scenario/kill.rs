@@ -26,7 +26,8 @@ const INSIST_WITHIN: Duration = Duration::from_secs(10);
 /// The longest failover time is recorded. Only a time above `FAIL_OVER_WITHIN` is a violation, because the
 /// machine is shared; `scripts/bench failover` measures the failover.
 pub async fn kill_nine(stage: &mut Stage) -> anyhow::Result<()> {
-    let (began, mut longest) = (Instant::now(), Duration::ZERO);
+    let began = Instant::now();
+    let mut longest = Duration::ZERO;
     for round in 0.. {
         if round >= 3 && began.elapsed() >= stage.time {
             break;
@@ -82,7 +83,8 @@ pub async fn rolling(stage: &mut Stage) -> anyhow::Result<()> {
         round += 1;
     }
     stop.store(true, Ordering::SeqCst);
-    let (mut done, mut longest) = (0, Duration::ZERO);
+    let mut done = 0;
+    let mut longest = Duration::ZERO;
     for one in stubborn {
         let (count, slowest, failed) = one.await.context("a retrying client failed")?;
         done += count;
@@ -100,7 +102,10 @@ async fn insist(
     callers: Vec<NodeCaller>,
     stop: Arc<AtomicBool>,
 ) -> (usize, Duration, Vec<String>) {
-    let (mut done, mut slowest, mut failed, mut at) = (0, Duration::ZERO, Vec::new(), number);
+    let mut done = 0;
+    let mut slowest = Duration::ZERO;
+    let mut failed = Vec::new();
+    let mut at = number;
     let path = "/api/v1/projects/beside/environments/default/configs/rolling";
     while !stop.load(Ordering::SeqCst) {
         let began = Instant::now();

@@ -54,7 +54,8 @@ pub async fn empty(stage: &mut Stage) -> anyhow::Result<()> {
 
 /// Removes the member and adds its machine under a new id; returns the duration.
 async fn replace(stage: &Stage, at: usize, lost: &Value) -> anyhow::Result<Duration> {
-    let (began, helper) = (Instant::now(), (at + 1) % NODES);
+    let began = Instant::now();
+    let helper = (at + 1) % NODES;
     let text = |field: &str| lost[field].as_str().unwrap_or_default().to_owned();
     let path = format!("{MEMBERS}/{}", text("id"));
     insist(stage, helper, Method::DELETE, &path, None, &[204, 404]).await?;

@@ -58,7 +58,8 @@ type PendingRequest = tokio::task::JoinHandle<Result<u16, proof::CallError>>;
 
 /// Writes through another node, then sends the read to the paused node.
 async fn queue(stage: &mut Stage, leader: usize, round: usize) -> anyhow::Result<PendingRequest> {
-    let (key, writer) = (format!("paused.{round}"), others(leader)[0]);
+    let key = format!("paused.{round}");
+    let writer = others(leader)[0];
     let mut tries = 0;
     let written = testkit::try_until("a write while the leader is paused", WRITTEN_WITHIN, async || {
         tries += 1;

@@ -33,7 +33,8 @@ pub async fn broken_off(stage: &mut Stage) -> anyhow::Result<()> {
     let away = stage.follower().await?;
     stage.cluster.node(away).kill()?;
     fill(stage, others(away)[0], 0).await?;
-    let (began, mut caught) = (Instant::now(), 0);
+    let began = Instant::now();
+    let mut caught = 0;
     for round in 0.. {
         if round >= KILLS_MIN && began.elapsed() >= stage.time {
             break;
@@ -105,7 +106,8 @@ fn installs(node: &Node) -> usize {
 /// snapshot. Damage to the sender's file while it is down is harmless, because a node deletes that file when
 /// it starts.
 pub async fn flipped(stage: &mut Stage) -> anyhow::Result<()> {
-    let (began, mut received) = (Instant::now(), 0);
+    let began = Instant::now();
+    let mut received = 0;
     for round in 0.. {
         if round == ROUNDS_MAX || round >= ROUNDS_MIN && received > 0 && began.elapsed() >= stage.time {
             break;

@@ -31,7 +31,8 @@ impl<'a> RevisionBounds<'a> {
         let mut ended: Vec<(u64, &Event)> =
             events.iter().filter_map(|event| Some((event.end?, event))).collect();
         ended.sort_unstable_by_key(|(end, _)| *end);
-        let (mut floors, mut highest) = (BTreeMap::new(), first);
+        let mut floors = BTreeMap::new();
+        let mut highest = first;
         for (end, event) in ended {
             if let Some(revision) = shown(event, world).filter(|shown| *shown > highest.revision) {
                 highest = Bound { revision, event: Some(event) };
@@ -39,7 +40,8 @@ impl<'a> RevisionBounds<'a> {
             }
         }
         let last = world.truth.revision;
-        let (mut ceilings, mut lowest) = (BTreeMap::new(), last.saturating_add(1));
+        let mut ceilings = BTreeMap::new();
+        let mut lowest = last.saturating_add(1);
         let mut began: Vec<&Event> = events.iter().collect();
         began.sort_unstable_by_key(|event| event.begin);
         for event in began.into_iter().rev() {

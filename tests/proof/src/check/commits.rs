@@ -184,7 +184,8 @@ impl<'a> Commits<'a> {
             for one in orphans {
                 let is_named = named.get(&one.version).is_some_and(|floor| *floor < one.revision);
                 if !is_named && free.next_if(|floor| *floor < one.revision).is_none() {
-                    let (version, revision) = (one.version, one.revision);
+                    let version = one.version;
+                    let revision = one.revision;
                     let text =
                         format!("{key}: version {version} (revision {revision}) was deleted by no client");
                     findings.add(Rule::Requested, text);
@@ -241,7 +242,8 @@ pub(super) fn check_acknowledged(events: &[Event], world: &World<'_>, findings: 
                 match world.schema_version(name, *version) {
                     None => Some(format!("the truth has no version {version} of {name}")),
                     Some(one) if one.revision != *revision || one.serial != Some(*serial) => {
-                        let (serial, revision) = (one.serial, one.revision);
+                        let serial = one.serial;
+                        let revision = one.revision;
                         Some(format!("version {version} has serial {serial:?} and revision {revision}"))
                     }
                     Some(one) if one.digest != *digest => {
@@ -270,7 +272,8 @@ fn transacted(world: &World<'_>, event: &Event, revision: u64, versions: &[(Stri
         Some(_) => match world.version(key, *version) {
             None => Some(format!("the truth has no version {version} of {key}")),
             Some(one) if one.revision != revision || one.serial() != Some(*serial) => {
-                let (message, revision) = (&one.message, one.revision);
+                let message = &one.message;
+                let revision = one.revision;
                 Some(format!(
                     "{key} version {version} of the truth has the message {message:?} and revision {revision}"
                 ))

@@ -24,7 +24,8 @@ pub(super) fn check(world: &World<'_>, commits: &Commits<'_>, findings: &mut Fin
             let is_next = one.version == at as u64 + 1;
             let grows = at.checked_sub(1).is_none_or(|at| versions[at].revision < one.revision);
             if !is_next || !grows {
-                let (version, revision) = (one.version, one.revision);
+                let version = one.version;
+                let revision = one.revision;
                 let text = format!(
                     "schema {name}: version {version} at revision {revision} is out of order at position {}",
                     at + 1
@@ -42,7 +43,8 @@ fn check_step(named: &str, number: u64, before: Option<&Version>, one: &Version,
         findings.add(Rule::Versions, format!("{named} is at position {number} in the history of its key"));
     }
     if let Some(before) = before.filter(|before| before.revision >= one.revision) {
-        let (later, earlier) = (one.revision, before.revision);
+        let later = one.revision;
+        let earlier = before.revision;
         findings
             .add(Rule::Versions, format!("{named} has revision {later}, but its predecessor has {earlier}"));
     }
@@ -78,7 +80,8 @@ fn check_unique(world: &World<'_>, commits: &Commits<'_>, findings: &mut Finding
     });
     for (revision, what, event) in keys.chain(schemas) {
         if revision <= truth.scene.born || revision > truth.revision {
-            let (born, last) = (truth.scene.born, truth.revision);
+            let born = truth.scene.born;
+            let last = truth.revision;
             let text = format!("{what} has revision {revision}, which is outside of {born} to {last}");
             findings.add(Rule::Versions, text);
         }

@@ -190,7 +190,8 @@ impl StateRange<'_> {
     /// violated the new schema version. Other documents are ignored, because after a conflict the server checks only
     /// the changed documents again.
     fn breaks(&self, name: &str, maximum: u64, failures: &[(String, u64)]) -> bool {
-        let (mut low, mut high) = (self.low, self.high);
+        let mut low = self.low;
+        let mut high = self.high;
         for (key, version) in failures {
             let Some(one) = self.world.version(key, *version) else { return false };
             let follows = self.bindings.of(key, Some(one));

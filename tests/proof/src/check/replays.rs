@@ -83,8 +83,10 @@ impl<'a> Replays<'a> {
 
     /// Describes what is wrong with the response to one attempt, given the changes made with the idempotency key.
     fn attempt(&self, event: &Event, world: &World<'_>, time: &RevisionBounds<'_>) -> Option<String> {
-        let (floor, ceiling) = (time.floor(event), time.ceiling(event));
-        let (own, other) = (self.made(event), self.made_by_another(event));
+        let floor = time.floor(event);
+        let ceiling = time.ceiling(event);
+        let own = self.made(event);
+        let other = self.made_by_another(event);
         let reused = "idempotency_key_reused";
         match &event.outcome {
             Outcome::Refused { code, .. } if code == reused => {

@@ -32,7 +32,8 @@ fn pruned(world: &World<'_>, findings: &mut Findings) {
             let newest = world.newest(key, one.revision).map_or(0, |newest| newest.version);
             let left = (newest + 1).saturating_sub(one.oldest);
             if retention.is_none_or(|least| left < least) {
-                let (revision, oldest) = (one.revision, one.oldest);
+                let revision = one.revision;
+                let oldest = one.oldest;
                 let text = format!(
                     "{key}: revision {revision} retained versions {oldest} to {newest}, but the retention is {retention:?}"
                 );
@@ -56,7 +57,8 @@ fn retained(world: &World<'_>, findings: &mut Findings) {
     let truth = world.truth;
     for (key, versions) in &truth.keys {
         let retained = truth.retained.get(key).map_or(&[][..], Vec::as_slice);
-        let (oldest, newest) = (retained.first().copied(), versions.last().map(|one| one.version));
+        let oldest = retained.first().copied();
+        let newest = versions.last().map(|one| one.version);
         let gapless =
             retained.windows(2).all(|two| two[0] + 1 == two[1]) && retained.last().copied() == newest;
         if !gapless {

@@ -108,7 +108,8 @@ pub(super) fn check(world: &World<'_>, bindings: &Bindings<'_>, findings: &mut F
                 let follows = bindings.of(key, Some(one)) == BoundVersion::Follow(name.clone());
                 let limit = one.content.as_ref().and_then(|content| content.limit);
                 if follows && !is_satisfied(world, &pin, limit) {
-                    let (version, revision) = (schema.version, schema.revision);
+                    let version = schema.version;
+                    let revision = schema.revision;
                     let text = format!(
                         "revision {revision}, which made schema {name} version {version} (maximum {:?}), left \
                          {key} version {} with limit {limit:?}",

@@ -31,7 +31,8 @@ pub fn check_watcher(watcher: &Watcher, truth: &Truth) -> Vec<Violation> {
         checker.record(at, record);
     }
     if checker.through.is_none_or(|through| through < truth.revision) {
-        let (through, end) = (checker.through, truth.revision);
+        let through = checker.through;
+        let end = truth.revision;
         checker.wrong(
             watcher.records.len(),
             format!("it received events up to revision {through:?}, not {end}"),
@@ -59,7 +60,8 @@ impl<'a> Checker<'a> {
             WatchRecord::Opened { node, .. } => Some(node.as_str()),
             _ => None,
         });
-        let (number, node) = (self.watcher.number, node.unwrap_or("no node"));
+        let number = self.watcher.number;
+        let node = node.unwrap_or("no node");
         self.findings.add(Rule::Watch, format!("watcher {number}, event {at} from {node}: {text}"));
     }
 

@@ -133,14 +133,16 @@ impl Choice<'_> {
         // Sometimes a version that may not exist yet.
         let last = newest + u64::from(self.random.random_bool(0.1));
         let to = self.random.random_range(newest.saturating_sub(6).max(1)..=last);
-        let (guard, serial) = (self.guard(known), self.recorder.serial());
+        let guard = self.guard(known);
+        let serial = self.recorder.serial();
         bodiless(Operation::Rollback { key, guard, to, serial })
     }
 
     /// A transaction on different keys, mostly at the versions that the client knows; some are deliberately
     /// outdated.
     fn transact(&mut self) -> Intent {
-        let (count, spoilt) = (self.random.random_range(1..=PARTS_MAX), self.random.random_bool(0.06));
+        let count = self.random.random_range(1..=PARTS_MAX);
+        let spoilt = self.random.random_bool(0.06);
         let only_checks = self.random.random_bool(0.08);
         let mut keys: Vec<Key> = Vec::new();
         for _ in 0..2 * count {
@@ -149,7 +151,8 @@ impl Choice<'_> {
                 keys.push(key);
             }
         }
-        let (serial, mut contents) = (self.recorder.serial(), Vec::new());
+        let serial = self.recorder.serial();
+        let mut contents = Vec::new();
         let mut parts = Vec::new();
         for key in keys {
             let known = self.knowledge.key(&key.name);
@@ -204,7 +207,8 @@ impl Choice<'_> {
 
     fn schema(&mut self) -> Intent {
         let name = self.scene.schemas[self.random.random_range(0..self.scene.schemas.len())].name.clone();
-        let (serial, maximum) = (self.recorder.serial(), MAXIMA[self.random.random_range(0..MAXIMA.len())]);
+        let serial = self.recorder.serial();
+        let maximum = MAXIMA[self.random.random_range(0..MAXIMA.len())];
         let guard = self.random.random_bool(0.4).then(|| self.knowledge.schema(&name));
         let body = schema_body(serial, maximum);
         let digest = digest(&body);

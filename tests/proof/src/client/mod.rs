@@ -80,7 +80,8 @@ impl<C: Caller> Client<C> {
     pub fn new(number: usize, callers: Vec<C>, scene: Scene, recorder: Recorder, random: StdRng) -> Self {
         let knowledge = ClientView::new(&scene);
         let caller = number % callers.len().max(1);
-        let (promised, insists) = (VecDeque::new(), None);
+        let promised = VecDeque::new();
+        let insists = None;
         Self { number, callers, caller, scene, recorder, random, knowledge, promised, insists }
     }
 
@@ -179,7 +180,8 @@ impl<C: Caller> Client<C> {
     /// Reads a list page by page, each possibly from another node. If a later page fails, the earlier ones
     /// still count.
     async fn list(&mut self, number: usize, operation: &Operation, first: Request) -> Outcome {
-        let (mut pages, mut request) = (Vec::new(), first.clone());
+        let mut pages = Vec::new();
+        let mut request = first.clone();
         while pages.len() < PAGES_MAX {
             let result = self.callers[self.caller].call(request).await;
             let answer = match result {

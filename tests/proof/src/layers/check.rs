@@ -11,7 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Checks that no document ever violated its schema, and that every read had the right document.
 pub fn check_layers(history: &LayerHistory, reads: &[LayerRead]) -> Vec<String> {
-    let (mut found, mut broken) = (Vec::new(), BTreeSet::new());
+    let mut found = Vec::new();
+    let mut broken = BTreeSet::new();
     for revision in history.revisions() {
         let concrete = TREE.into_iter().filter(|name| !ABSTRACT.contains(name));
         for (environment, key) in concrete.flat_map(|name| KEYS.map(|key| (name, key))) {
@@ -44,7 +45,8 @@ pub fn check_layer_watcher(watcher: &Watcher, history: &LayerHistory) -> Vec<Str
     let shown = |key: &str, revision: u64| {
         history.shown(environment, key, revision).map(|members| digest(&value(members)))
     };
-    let (mut known, mut found) = (BTreeMap::<String, Option<String>>::new(), Vec::new());
+    let mut known = BTreeMap::<String, Option<String>>::new();
+    let mut found = Vec::new();
     let mut wrong = |at: usize, what: String| found.push(format!("{environment}, event {at}: {what}"));
     for (at, record) in watcher.records.iter().enumerate() {
         let complete = match record {

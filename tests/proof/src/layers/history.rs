@@ -35,7 +35,8 @@ pub struct LayerHistory {
 
 /// Reads the layers up to a revision. Call it after the clients have stopped. Fails if a layer has lost its binding.
 pub async fn layer_history<C: Caller>(caller: &C, revision: u64) -> Result<LayerHistory, String> {
-    let (scene, mut layers) = (layer_scene(), BTreeMap::new());
+    let scene = layer_scene();
+    let mut layers = BTreeMap::new();
     for environment in TREE {
         for key in KEYS {
             let history = scene.configs(environment, &format!("/{key}/history"));
@@ -61,7 +62,8 @@ pub async fn layer_history<C: Caller>(caller: &C, revision: u64) -> Result<Layer
 }
 
 async fn schemas<C: Caller>(caller: &C, revision: u64) -> Result<BTreeMap<u64, bool>, String> {
-    let (path, mut forbids) = (layer_scene().path(&format!("/schemas/{ON}")), BTreeMap::new());
+    let path = layer_scene().path(&format!("/schemas/{ON}"));
+    let mut forbids = BTreeMap::new();
     let newest = get(caller, &path).await?.etag().ok_or("a schema without entity tag")?;
     for version in 1..=newest {
         let one = get(caller, &format!("{path}/versions/{version}")).await?.body;

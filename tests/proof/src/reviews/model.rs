@@ -305,7 +305,8 @@ impl ReviewModel {
 
     /// Updates the state. An action that the model does not know is a violation, because it may change documents.
     fn follow(&mut self, change: &RecordedChange, record: &ChainRecord) -> Result<(), String> {
-        let (revision, number) = (record.revision, change.number());
+        let revision = record.revision;
+        let number = change.number();
         match (change.edit(), change.action.as_str(), self.requests.get_mut(&number)) {
             (Some(ReviewEdit::Layer { environment, key, digest }), ..) => {
                 self.layers.entry(key).or_default().entry(environment).or_default().insert(revision, digest);

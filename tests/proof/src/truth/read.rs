@@ -16,7 +16,8 @@ const PAGE_SIZE: usize = 100;
 
 /// Reads the truth. Clients should have stopped; later writes are omitted.
 pub async fn truth<C: Caller>(caller: &C, scene: &Scene) -> Result<Truth, String> {
-    let (mut list, mut revision) = (Vec::new(), None);
+    let mut list = Vec::new();
+    let mut revision = None;
     for environment in ENVIRONMENTS {
         let at = revision.map_or(String::new(), |at| format!("&revision={at}"));
         let path = scene.configs(environment, &format!("?include=content{at}&"));
@@ -27,7 +28,8 @@ pub async fn truth<C: Caller>(caller: &C, scene: &Scene) -> Result<Truth, String
         }
     }
     let revision = revision.unwrap_or_default();
-    let (mut faults, mut retained) = (Vec::new(), BTreeMap::new());
+    let mut faults = Vec::new();
+    let mut retained = BTreeMap::new();
     let mut keys: BTreeMap<String, Vec<Version>> = BTreeMap::new();
     let named = scene.keys.iter().map(|key| key.name.clone());
     let listed = list.iter().map(|shown| shown.key.clone());
@@ -46,7 +48,9 @@ pub async fn truth<C: Caller>(caller: &C, scene: &Scene) -> Result<Truth, String
         revision: cluster.body["revision"].as_u64().unwrap_or_default(),
         head: head.to_owned(),
     });
-    let (scene, pruned, complete) = (scene.clone(), BTreeMap::new(), false);
+    let scene = scene.clone();
+    let pruned = BTreeMap::new();
+    let complete = false;
     Ok(Truth {
         scene,
         revision,
@@ -140,7 +144,8 @@ async fn schema_history<C: Caller>(
         let (serial, maximum) = schema_parts(&body["schema"]);
         let made = number(&body, "revision")?;
         if made <= revision {
-            let (version, digest) = (number(&body, "version")?, digest(&body["schema"]));
+            let version = number(&body, "version")?;
+            let digest = digest(&body["schema"]);
             versions.push(SchemaVersion { version, revision: made, serial, maximum, digest });
         }
     }
@@ -150,7 +155,9 @@ async fn schema_history<C: Caller>(
 /// All items of a list, and the revision of its first page; `None` if the list does not exist. `path` must end with `?`
 /// or `&`.
 pub(crate) async fn all<C: Caller>(caller: &C, path: &str) -> Result<Option<(u64, Vec<Value>)>, String> {
-    let (mut items, mut first, mut token) = (Vec::new(), None, String::new());
+    let mut items = Vec::new();
+    let mut first = None;
+    let mut token = String::new();
     loop {
         let page = format!("{path}page_size={PAGE_SIZE}&page_token={token}");
         let lost = |lost| format!("GET {page}: {lost}");

@@ -127,8 +127,11 @@ impl Model {
     fn delete_now(&mut self, key: &str) -> u64 {
         let version = self.newest(key, self.revision).map_or(1, |row| row.version + 1);
         let revision = self.next_revision();
-        let (message, held) = (String::new(), Bind::Free);
-        let (from, schema, content) = (None, None, None);
+        let message = String::new();
+        let held = Bind::Free;
+        let from = None;
+        let schema = None;
+        let content = None;
         let row = Row { version, revision, kind: "delete", from, schema, held, message, content };
         self.keys.entry(key.to_owned()).or_default().push(row);
         revision
@@ -149,7 +152,8 @@ impl Model {
         } else if self.has(Bug::VersionSkipped) {
             next += 1;
         }
-        let (existed, lost) = (before.is_some(), self.has(Bug::LostAck));
+        let existed = before.is_some();
+        let lost = self.has(Bug::LostAck);
         let reused = self.has(Bug::RevisionReused);
         let revision = if lost { self.revision + 1 } else { self.next_revision() };
         let kind = match (existed, write.from) {

@@ -142,7 +142,8 @@ impl Model {
             at = at.saturating_sub(5);
         }
         let content = query.get("include") == Some(&"content");
-        let (prefix, after) = (named(environment, prefix), named(environment, after));
+        let prefix = named(environment, prefix);
+        let after = named(environment, after);
         let inside = |key: &&String| key.contains(':') == prefix.contains(':') && key.starts_with(&prefix);
         let keys = self.keys.keys().filter(inside).filter(|key| **key > after);
         let rows = keys.filter_map(|key| Some((key.clone(), self.live(key, at)?.clone())));

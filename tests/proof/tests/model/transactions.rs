@@ -19,7 +19,8 @@ impl Model {
             (writes > 1 && self.has(Bug::TransactionHalf)).then(|| self.random.random_range(0..writes));
         let split = self.has(Bug::TransactionSplit);
         let revision = if writes == 0 { self.revision } else { self.next_revision() };
-        let (mut results, mut number) = (Vec::new(), 0);
+        let mut results = Vec::new();
+        let mut number = 0;
         for operation in &operations {
             let mut version = operation["expected_version"].as_u64().expect("a version");
             if operation["op"] != "check" {

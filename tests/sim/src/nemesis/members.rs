@@ -104,7 +104,8 @@ impl Nemesis {
             }
             return;
         };
-        let (new, old) = (self.machines[spare].host(), self.machines[victim].host());
+        let new = self.machines[spare].host();
+        let old = self.machines[victim].host();
         self.machines[spare].on.store(true, Ordering::Relaxed);
         sim.bounce(new.clone());
         match self.random.random_range(0..10) {

@@ -313,7 +313,8 @@ impl Nemesis {
             5..30 => self.crashes(sim, trace),
             30..62 => self.network(sim, trace),
             62..72 => {
-                let (at, ms) = (self.any(), self.random.random_range(20..800));
+                let at = self.any();
+                let ms = self.random.random_range(20..800);
                 self.machines[at].disks.log.set_flush(Duration::from_millis(ms));
                 self.slow_until.insert(at, trace.now_ms + self.random.random_range(500..4000));
                 trace.count("slow-disk", format_args!("{} up to {ms} ms", self.machines[at].host()));

@@ -18,10 +18,9 @@ impl Nemesis {
         self.network_until = Some(trace.now_ms + self.random.random_range(300..6000));
         let hosts: Vec<String> = self.hosts().collect();
         let one = self.any();
-        let (own, others): (&str, Vec<&str>) = (
-            &hosts[one],
-            hosts.iter().enumerate().filter(|(at, _)| *at != one).map(|(_, host)| host.as_str()).collect(),
-        );
+        let own: &str = &hosts[one];
+        let others: Vec<&str> =
+            hosts.iter().enumerate().filter(|(at, _)| *at != one).map(|(_, host)| host.as_str()).collect();
         match self.random.random_range(0..9) {
             0 => {
                 let minority = hosts.len() / 2;

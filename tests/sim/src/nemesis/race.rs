@@ -81,7 +81,8 @@ impl Nemesis {
         let Focus::Reads { reader, .. } = focus else { return };
         self.repair(sim, trace);
         let latency = self.random.random_range(FAR_MS);
-        let (own, hosts) = (self.machines[reader].host(), self.hosts().collect::<Vec<_>>());
+        let own = self.machines[reader].host();
+        let hosts = self.hosts().collect::<Vec<_>>();
         for other in hosts.iter().filter(|other| **other != own) {
             sim.set_link_max_message_latency(own.as_str(), other.as_str(), Duration::from_millis(latency));
         }

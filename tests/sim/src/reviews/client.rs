@@ -276,7 +276,8 @@ impl Wish {
             ReviewRoute::Emergency => body["emergency"] = json!(label),
             ReviewRoute::Propose { not_before, not_after } => {
                 body["propose"] = json!(true);
-                (body["not_before"], body["not_after"]) = (json!(not_before), json!(not_after));
+                body["not_before"] = json!(not_before);
+                body["not_after"] = json!(not_after);
             }
         }
         body

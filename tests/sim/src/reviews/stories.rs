@@ -130,8 +130,8 @@ impl ReviewClient<'_> {
 
     /// Two approved requests change one key, in one environment or in two. Each makes the other stale.
     async fn compete(&self) -> Option<()> {
-        let (key, line) =
-            (self.layer().1, self.pick(&[["prod", "prod"], ["base", "prod"], ["solo", "solo"]]));
+        let key = self.layer().1;
+        let line = self.pick(&[["prod", "prod"], ["base", "prod"], ["solo", "solo"]]);
         let approved = async |environment| {
             let wish = Wish::Put(vec![(environment, key.clone())]);
             let request = self.propose(self.pick(&SENDERS), &wish, UNSCHEDULED).await?;

@@ -69,7 +69,9 @@ impl RolloutJudge<'_> {
         revision: u64,
         cohorts_at: u64,
     ) -> ServedConfigs {
-        let (epoch, stable, mut due) = (self.model.at(revision), LayerEdits::new(), ServedConfigs::default());
+        let epoch = self.model.at(revision);
+        let stable = LayerEdits::new();
+        let mut due = ServedConfigs::default();
         let is_read = |key: &&str| match source {
             SightSource::Get(only) => only == *key,
             SightSource::Watch | SightSource::WatchEvent { .. } | SightSource::List => {
@@ -187,7 +189,8 @@ impl RolloutJudge<'_> {
         }
         let applied = request.end.filter(|end| end.is_applied).map(|end| end.revision);
         let Some(passed) = request.stages.get(ordinal).map(|next| next[0]).or(applied) else { return Ok(()) };
-        let (stage, passed_ms) = (intent.stages[index], self.time_of(passed));
+        let stage = intent.stages[index];
+        let passed_ms = self.time_of(passed);
         let cohort: Vec<_> =
             self.log.instances.iter().filter(|one| self.is_in_cohort(number, passed - 1, one)).collect();
         let has_run = |one: &SimReader, seconds: u64| {

@@ -69,7 +69,8 @@ fn enlist(client: &FleetClient, reader: SimReader) -> Rc<SimReader> {
 async fn run(client: &FleetClient, reader: &Rc<SimReader>) {
     loop {
         let process = SimProcess::new(client, reader);
-        let (watcher, getter) = (client.fork(), client.fork());
+        let watcher = client.fork();
+        let getter = client.fork();
         let copy = WatchedCopy::new(&watcher, reader);
         tokio::select! {
             biased;
@@ -148,7 +149,8 @@ impl<'a> SimProcess<'a> {
 
     fn receive(&self, revision: u64, served: &ServedConfigs) {
         self.revision.set(revision);
-        let (board, mut candidates) = (&self.client.board, self.candidates.borrow_mut());
+        let board = &self.client.board;
+        let mut candidates = self.candidates.borrow_mut();
         candidates.retain(|number, _| served.requests.contains(number));
         for (document, number) in served.documents.values() {
             let Some(number) = number.filter(|number| !candidates.contains_key(number)) else { continue };
@@ -173,9 +175,11 @@ impl<'a> SimProcess<'a> {
 
     /// Reports periodically, on each change of a verdict, and when the faults have ended.
     async fn report(&self) {
-        let (client, board) = (self.client, &self.client.board);
+        let client = self.client;
+        let board = &self.client.board;
         loop {
-            let (verdicts, is_settled) = (self.verdicts(), board.is_settled());
+            let verdicts = self.verdicts();
+            let is_settled = board.is_settled();
             let mut pause_ms = client.within(REPORT_MS);
             if let Some(verdicts) = &verdicts {
                 if client.chance(25) {

@@ -29,7 +29,8 @@ impl ProjectEpoch {
 
     fn check_document(&self, slot: LayerSlot, edits: &LayerEdits) -> Result<(), String> {
         let Some(document) = self.document(slot, edits) else { return Ok(()) };
-        let (limit, key) = (document["limit"].as_u64().unwrap_or(u64::MAX), slot.key);
+        let limit = document["limit"].as_u64().unwrap_or(u64::MAX);
+        let key = slot.key;
         if self.maxima.get(key).is_some_and(|maximum| limit > *maximum) {
             return Err(format!("{document} breaks the schema of {key}"));
         }
@@ -101,7 +102,8 @@ impl<'a> RolloutModel<'a> {
             is_by_system: record["actor"] == "system",
             changes: changes.filter(|change| resource(change).next() == Some(PROJECT)).collect(),
         };
-        let (mut epoch, mut edits) = (self.at(entry.revision).clone(), LayerEdits::new());
+        let mut epoch = self.at(entry.revision).clone();
+        let mut edits = LayerEdits::new();
         let mut verdicts = Vec::new();
         for change in &entry.changes {
             verdicts.push(self.follow_content(&entry, change, &mut epoch, &mut edits));

@@ -145,7 +145,8 @@ impl FleetClient {
 
     /// Proposes and applies a change. Returns its number if its rollout has started.
     async fn start(&self, slot: LayerSlot, flaw: Option<Flaw>, is_calm: bool) -> Option<u64> {
-        let (label, is_high) = (self.label(), !is_calm && self.chance(50));
+        let label = self.label();
+        let is_high = !is_calm && self.chance(50);
         let content = document(&label, if is_high { HIGH } else { LOW }, flaw);
         let mut edits: LayerEdits = [(slot, Some(content.clone()))].into();
         if self.chance(60) {

@@ -46,7 +46,8 @@ impl<'a> WatchedCopy<'a> {
     }
 
     async fn session(&mut self, on_revision: &impl Fn(u64, &ServedConfigs)) -> Option<()> {
-        let (client, board) = (self.client, &self.client.board);
+        let client = self.client;
+        let board = &self.client.board;
         let was_settled = board.is_settled();
         let stay = if was_settled { FOREVER } else { Duration::from_millis(client.within(STAY_MS)) };
         let mut stream = EventStream::open(client.caller(), &self.request()).await?;
@@ -56,7 +57,8 @@ impl<'a> WatchedCopy<'a> {
         if !self.served.requests.is_empty() {
             board.cases.count(RolloutCase::ResumedWithCandidate);
         }
-        let (end, mut next) = (Instant::now() + stay, self.served.clone());
+        let end = Instant::now() + stay;
+        let mut next = self.served.clone();
         while board.is_settled() == was_settled && !self.is_complete() {
             let event = timeout_at(end, stream.next()).await.ok()??;
             let Some(revision) = hear(&event, &mut next) else { continue };
@@ -65,7 +67,8 @@ impl<'a> WatchedCopy<'a> {
                 _ => SightSource::WatchEvent { applied: board.applied_by(client.machine()) },
             };
             if self.revision != Some(revision) || self.served != next {
-                (self.revision, self.served) = (Some(revision), next.clone());
+                self.revision = Some(revision);
+                self.served.clone_from(&next);
                 board.saw(self.reader, source, revision, next.clone());
                 on_revision(revision, &next);
             }

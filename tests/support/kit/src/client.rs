@@ -181,7 +181,8 @@ impl Call {
     pub async fn try_watch(self) -> Result<EventStream, TransportError> {
         let Self { method, path, request, .. } = self;
         let response = request.timeout(WATCH_TIMEOUT).send().await?;
-        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let status = response.status().as_u16();
+        let headers = response.headers().clone();
         if status == 200 {
             let kind = headers.get("content-type");
             assert!(
@@ -200,7 +201,8 @@ impl Call {
     pub async fn try_send(self) -> Result<Answer, TransportError> {
         let Self { method, path, request, documented } = self;
         let response = request.send().await?;
-        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let status = response.status().as_u16();
+        let headers = response.headers().clone();
         let body = response.bytes().await?.to_vec();
         let answer = Answer { request: format!("{method} {path}"), status, headers, body };
         leaks::answer(method.as_str(), &answer);

@@ -356,7 +356,8 @@ impl Member {
     }
 
     fn address(&self) -> MemberAddress {
-        let (peer, url) = (format!("127.0.0.1:{}", self.peer), format!("http://127.0.0.1:{}", self.http));
+        let peer = format!("127.0.0.1:{}", self.peer);
+        let url = format!("http://127.0.0.1:{}", self.http);
         MemberAddress { name: self.name.clone(), peer, url }
     }
 }

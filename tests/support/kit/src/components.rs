@@ -8,7 +8,8 @@ pub(crate) const DRY_RUN: &str = "#/components/schemas/DryRun";
 
 /// A schema with only the components that it refers to, because a validator copies and indexes its whole document.
 pub(crate) fn standalone(schema: &Value, components: &Value) -> Value {
-    let (mut used, mut open) = (Map::new(), vec![schema]);
+    let mut used = Map::new();
+    let mut open = vec![schema];
     while let Some(value) = open.pop() {
         match value {
             Value::Object(members) => open.extend(members.values()),

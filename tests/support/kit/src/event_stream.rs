@@ -93,7 +93,7 @@ fn parse(text: &str) -> StreamEvent {
         line.map(str::to_owned)
     };
     let id = field("id").map(|id| id.parse().expect("an id is a revision"));
-    let (event, text) =
-        (field("event").expect("an event has a name"), field("data").expect("an event has data"));
+    let event = field("event").expect("an event has a name");
+    let text = field("data").expect("an event has data");
     StreamEvent { event, id, text }
 }

@@ -12,11 +12,13 @@ pub struct Metrics {
 impl Metrics {
     /// Parses the text format; panics with the first invalid line.
     pub fn parse(text: &str) -> Self {
-        let (mut samples, mut families) = (BTreeMap::new(), BTreeSet::new());
+        let mut samples = BTreeMap::new();
+        let mut families = BTreeSet::new();
         for line in text.lines().filter(|line| !line.is_empty()) {
             if let Some(comment) = line.strip_prefix('#') {
                 let mut words = comment.split_whitespace();
-                let (kind, name) = (words.next(), words.next());
+                let kind = words.next();
+                let name = words.next();
                 assert!(matches!(kind, Some("HELP" | "TYPE")), "neither HELP nor TYPE: {line}");
                 families.extend(name.map(str::to_owned));
                 continue;

@@ -99,7 +99,8 @@ impl Project {
 
     /// Every item of a list, page after page.
     pub async fn all(&self, path: &str) -> Vec<Value> {
-        let (mut items, mut token) = (Vec::new(), String::new());
+        let mut items = Vec::new();
+        let mut token = String::new();
         let separator = if path.contains('?') { '&' } else { '?' };
         loop {
             let page = format!("{path}{separator}page_size=1000&page_token={token}");

@@ -42,7 +42,8 @@ impl Pooler {
 
     /// `None` if another process has taken the port.
     fn try_start(server: &Server, mode: &str) -> Option<Self> {
-        let ((folder, owner), port) = (programs::folder(), free_port());
+        let (folder, owner) = programs::folder();
+        let port = free_port();
         let settings = format!(
             "[databases]\n* = host=127.0.0.1 port={}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\n\
              unix_socket_dir =\nauth_type = scram-sha-256\nauth_file = {}/users\npool_mode = {mode}\n",

@@ -90,9 +90,11 @@ impl Reporter {
 
     pub async fn run(self: Rc<Self>) {
         self.news.notified().await;
-        let (mut link, mut failures) = (None, 0);
+        let mut link = None;
+        let mut failures = 0;
         loop {
-            let (wanted, candidate) = (self.wanted.get(), self.candidate.get());
+            let wanted = self.wanted.get();
+            let candidate = self.candidate.get();
             let sent = self.send(&mut link, failures, &self.report()).await;
             // The application gets a candidate after the report that names it as pending.
             if let Some((id, None)) = candidate.filter(|_| candidate == self.candidate.get()) {
@@ -180,7 +182,9 @@ impl Reporter {
 
 /// Sends a request, and reads the head of a successful response. Returns the time in the header `name`, or zero.
 pub async fn exchange(stream: &mut BufferedStream, request: &str, name: &str) -> Result<Duration> {
-    let (mut ms, mut seconds, mut is_later) = (None, None, false);
+    let mut ms = None;
+    let mut seconds = None;
+    let mut is_later = false;
     let header = |line: &[u8]| {
         ms = field(line, name).and_then(|value| value.parse().ok()).or(ms);
         seconds = field(line, "retry-after:").and_then(|value| value.parse().ok()).or(seconds);

@@ -65,7 +65,8 @@ pub struct LayerResults {
 impl<C: Caller> LayerClient<C> {
     /// A client of these nodes. `number` distinguishes its documents from those of the others.
     pub fn new(number: u64, callers: Vec<C>, random: StdRng) -> Self {
-        let (scene, serial) = (layer_scene(), number * 1_000_000);
+        let scene = layer_scene();
+        let serial = number * 1_000_000;
         let results = LayerResults::default();
         Self { number, callers, caller: 0, scene, random, serial, revision: 1, results }
     }
@@ -79,7 +80,8 @@ impl<C: Caller> LayerClient<C> {
         if self.random.random_bool(SWITCHES) {
             self.caller = self.random.random_range(0..self.callers.len());
         }
-        let (environment, key) = (self.pick(TREE), self.pick(KEYS));
+        let environment = self.pick(TREE);
+        let key = self.pick(KEYS);
         let request = match self.random.random_range(0..100) {
             0..40 => self.put(environment, key),
             40..50 => {

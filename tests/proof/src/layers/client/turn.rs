@@ -63,8 +63,10 @@ const RACES: [Race; 4] = [
 impl<C: Caller> LayerClient<C> {
     /// Performs the operation of a turn, if this client has one.
     pub async fn turn(&mut self, turn: u64) -> Step {
-        let (round, turn) = (turn / TURNS, turn % TURNS);
-        let (part, key) = ((self.number + round) % PARTS, KEYS[usize::from(round % 2 == 1)]);
+        let round = turn / TURNS;
+        let turn = turn % TURNS;
+        let part = (self.number + round) % PARTS;
+        let key = KEYS[usize::from(round % 2 == 1)];
         if round % CYCLE >= RACES_PER_CYCLE {
             let is_first = round % CYCLE == RACES_PER_CYCLE && part == 0;
             return if is_first { self.last_change(turn, key).await } else { Step::Served };
