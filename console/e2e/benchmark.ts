@@ -2,7 +2,8 @@
 import type { Page } from '@playwright/test';
 import { button, confirm, expect, field, link, openAs, test } from './kit/test';
 
-const [KEYS, BATCH] = [10_000, 1000];
+const KEYS = 10_000;
+const BATCH = 1000;
 const ENVIRONMENTS = ['default', 'dev', 'test', 'staging', 'canary', 'prod'];
 
 const report = (name: string, value: string | number) => console.log(`${name.padEnd(64)}${value}`);
@@ -66,7 +67,8 @@ test('benchmark', async ({ own, page }) => {
   });
   await timed('one request for the first rows', () => own.text('GET', `${project}/matrix?page_size=200`));
   for (const turn of [1, 2, 3]) {
-    const [still, moving] = [await frames(page, 0), await frames(page, 72)];
+    const still = await frames(page, 0);
+    const moving = await frames(page, 72);
     report(
       `turn ${turn}: frame while scrolling against at rest, median and p95`,
       moving.map((ms, at) => `${ms.toFixed(1)} / ${still[at]?.toFixed(1)} ms`).join(', '),

@@ -142,7 +142,8 @@ class User {
   }
 
   async write(place: Place, texts = [...NUMBERS, ...WORDS, ...LINES]): Promise<void> {
-    const [{ value, pointer }, { keyboard }] = [place, this.page];
+    const { value, pointer } = place;
+    const { keyboard } = this.page;
     if (isContainer(value) || value.kind === 'null') return;
     if (value.kind === 'boolean') {
       value.typed = this.pick(['true', 'false']);
@@ -202,7 +203,8 @@ class User {
 
   async edit(): Promise<void> {
     const all = places(this.document);
-    const [place, action] = [this.pick(all), this.pick(['write', 'write', 'write', 'retype', 'remove', 'renew'])];
+    const place = this.pick(all);
+    const action = this.pick(['write', 'write', 'write', 'retype', 'remove', 'renew']);
     const parent = all.find(({ value }) => value === place.parent);
     if (!parent || (action === 'write' && isContainer(place.value))) return this.add(place, this.pick(NAMES));
     if (action === 'write') return this.write(place);
@@ -228,7 +230,8 @@ test('random edits in the form save what was meant', { tag: '@firefox' }, async 
   await page.context().grantPermissions(['clipboard-write']);
   await openAs(page, demo, 'admin@localhost', '/projects/typed');
   for (let seed = SEED; seed < SEED + CASES; seed += 1) {
-    const [user, environment] = [new User(page, seed), seed % 2 ? 'above' : 'default'];
+    const user = new User(page, seed);
+    const environment = seed % 2 ? 'above' : 'default';
     const config = (name: string): string => `/projects/typed/environments/${name}/configs/case-${seed}`;
     user.document = user.invent(2, 'object');
     const first = meant(user.document) ?? '';
@@ -255,7 +258,8 @@ test('random edits in the form save what was meant', { tag: '@firefox' }, async 
       await button(page, 'Review').click();
       await confirm(page, `Save to ${environment}`, 'Random edits');
       // A layer cannot move a field of its base.
-      const [saved, isSorted] = [read(await demo.text('GET', `${config(environment)}/content`)), !!user.base];
+      const saved = read(await demo.text('GET', `${config(environment)}/content`));
+      const isSorted = !!user.base;
       expect(meant(saved, isSorted)).toBe(meant(user.document, isSorted));
     } catch (cause) {
       throw new Error([`GUARDIAN_SEED=${seed}, in ${environment}: ${first}`, ...user.steps].join('\n'), { cause });

@@ -226,7 +226,8 @@ test('watch the leader die, and another take over', async ({ own, page, clicks }
   // A busy machine can cause an election at any time, so both sides are read anew.
   let first = own.served;
   const showsLeader = async () => {
-    const [leader, rows] = [await own.leader(), await leaders.allInnerTexts()];
+    const leader = await own.leader();
+    const rows = await leaders.allInnerTexts();
     first = leader ?? first;
     return leader !== undefined && rows.length === 1 && rows.join().includes(leader.name);
   };

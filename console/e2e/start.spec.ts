@@ -10,7 +10,8 @@ import { button, confirm, expect, expectAccessible, field, link, openAs, test } 
 const shown = (scope: Page | Locator, name: string) => scope.getByRole('group', { name, exact: true }).innerText();
 
 test('a new project leads to an application that reports', async ({ page, demo }) => {
-  const [dialog, step] = [page.getByRole('dialog'), page.locator('[aria-current=step] h2')];
+  const dialog = page.getByRole('dialog');
+  const step = page.locator('[aria-current=step] h2');
   await openAs(page, demo, 'admin@localhost', '/');
   await button(page, 'New project').click();
   await field(dialog, 'Name').fill('My Shop');
@@ -85,7 +86,8 @@ test('a new project leads to an application that reports', async ({ page, demo }
 });
 
 test('a project with only its default has a next step, and a secret outlasts Back', async ({ page, demo }) => {
-  const [dialog, root] = [page.getByRole('dialog'), '/projects/untouched'];
+  const dialog = page.getByRole('dialog');
+  const root = '/projects/untouched';
   await demo.api('POST', '/projects', { name: 'untouched' });
   await openAs(page, demo, 'admin@localhost', root);
   const card = page.getByRole('region', { name: 'Next step' });

@@ -41,7 +41,9 @@ export class Instances {
   }
 
   private player(environment: string, key: string, number: number): () => Promise<void> {
-    const [id, zone, values] = [`web-${number}`, number % 2 === 1 ? 'a' : 'b', [] as number[]];
+    const id = `web-${number}`;
+    const zone = number % 2 === 1 ? 'a' : 'b';
+    const values = [] as number[];
     const headers = {
       Authorization: `Bearer ${key}`,
       'Content-Type': 'application/json',

@@ -177,7 +177,8 @@ function createRule(project: string): void {
       </>
     ),
     action: async (values) => {
-      const [{ text }, keys] = [values, values.text('keys').trim()];
+      const { text } = values;
+      const keys = values.text('keys').trim();
       const fault = keys && parse(keys).fault;
       if (fault) throw new Error(`The public keys are not JSON. ${fault.message}`);
       const body = {

@@ -95,7 +95,8 @@ function GroupUsers({ group, refusal }: { group: string; refusal?: string }): Re
 }
 
 export function Groups(): ReactElement {
-  const [{ get, link }, refusal] = [useQueryString(), useRefusals()('platform:group:write')];
+  const { get, link } = useQueryString();
+  const refusal = useRefusals()('platform:group:write');
   return (
     <>
       <Section

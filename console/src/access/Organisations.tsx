@@ -87,7 +87,8 @@ function Projects({ organisation, refusal }: { organisation: string; refusal?: s
 }
 
 export function Organisations(): ReactElement {
-  const [{ get, link }, refusal] = [useQueryString(), useRefusals()('platform:organisation:write')];
+  const { get, link } = useQueryString();
+  const refusal = useRefusals()('platform:organisation:write');
   const organisation = get('organisation');
   return (
     <>

@@ -11,7 +11,8 @@ import { Confirmed } from './confirm';
 import { PermissionFields, PermissionList, permissionsOf } from './PermissionFields';
 
 export function Roles(): ReactElement {
-  const [list, refusal] = [usePaged(request('get', '/roles')), useRefusals()('platform:role:write')];
+  const list = usePaged(request('get', '/roles'));
+  const refusal = useRefusals()('platform:role:write');
   const all = [...new Set(list.items.flatMap(({ permissions }) => permissions))].sort();
   const edit = (role?: Schemas['AccessRole']): void =>
     ask({

@@ -17,7 +17,8 @@ interface Props {
 }
 
 export function ScopeFields({ project, limits = {}, isCredential }: Props): ReactElement {
-  const [list, existing] = [useEnvironmentList(project), useEnvironments(project)];
+  const list = useEnvironmentList(project);
+  const existing = useEnvironments(project);
   const [picked, setPicked] = useState<string[] | 'all'>();
   const chosen = picked ?? limits.environments ?? 'all';
   const named = chosen === 'all' ? [] : chosen;
@@ -71,7 +72,8 @@ export function ScopeFields({ project, limits = {}, isCredential }: Props): Reac
 }
 
 export function scopeOf({ text, all }: FormValues): { environments?: string[]; key_prefixes?: string[] } {
-  const [environments, key_prefixes] = [text('everywhere') ? undefined : all('environments'), listed(text('prefixes'))];
+  const environments = text('everywhere') ? undefined : all('environments');
+  const key_prefixes = listed(text('prefixes'));
   if (environments?.length === 0) throw new Error('Choose at least one environment, or all of them.');
   const odd = key_prefixes?.find((prefix) => /[^\w.:@+~/-]/.test(prefix));
   if (odd) throw new Error(`No key starts with "${odd}". A prefix has letters, digits and . _ : @ + ~ - /, and no *.`);

@@ -46,9 +46,11 @@ function Choice(props: { name: string; about: string; isChosen: boolean; onChoos
 }
 
 function Access({ project }: { project: string }): ReactElement {
-  const [[preset, setPreset], [isCustom, setCustom]] = [useState<Preset>('A service'), useState(false)];
+  const [preset, setPreset] = useState<Preset>('A service');
+  const [isCustom, setCustom] = useState(false);
   const [wantsSecrets, setWantsSecrets] = useState(false);
-  const [environments, isPublic] = [useEnvironments(project), preset === 'A browser'];
+  const environments = useEnvironments(project);
+  const isPublic = preset === 'A browser';
   const permissions: Permission[] = PRESETS[preset][1];
   // A pipeline reads the bases too, which a key does only if its scope names them.
   const namesAll = preset === 'A pipeline' && environments.some((one) => one.abstract);

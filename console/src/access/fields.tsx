@@ -56,7 +56,8 @@ export const USERS = request('get', '/users', { query: { page_size: 1000 } });
 
 /** A user by e-mail address, with suggestions if the caller may list users. */
 export function UserField({ label, hint }: { label: string; hint?: string }): ReactElement {
-  const [id, users] = [useId(), useAll(useRefusals()('platform:user:read') ? undefined : USERS)];
+  const id = useId();
+  const users = useAll(useRefusals()('platform:user:read') ? undefined : USERS);
   return (
     <>
       <Field label={label} name="subject" list={id} required hint={hint} />

@@ -51,7 +51,8 @@ function resume(project: string): void {
 }
 
 export function SuspensionButton({ project }: { project: string }): ReactNode {
-  const [found, refusal] = [useProject(project), useRefusals()('platform:quota:write')];
+  const found = useProject(project);
+  const refusal = useRefusals()('platform:quota:write');
   if (!found) return null;
   return (
     <Button refusal={refusal} onClick={() => (found.suspension ? resume : suspend)(project)}>

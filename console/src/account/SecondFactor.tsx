@@ -153,10 +153,8 @@ function replaceCodes(): void {
 }
 
 export function SecondFactor(): ReactElement {
-  const [methods, me] = [
-    useRead(request('get', '/auth/security-keys')),
-    useRead(request('get', '/auth/me')).data?.body,
-  ];
+  const methods = useRead(request('get', '/auth/security-keys'));
+  const me = useRead(request('get', '/auth/me')).data?.body;
   const { totp, security_keys: keys = [], security_keys_available: hasKeys = true } = methods.data?.body ?? {};
   const isOn = totp || keys.length > 0;
   const actions = (

@@ -56,7 +56,8 @@ function returnToTime(project: string, environments: Schemas['Environment'][], c
       </>
     ),
     action: async ({ text }) => {
-      const [environment, time] = [text('environment'), new Date(text('time'))];
+      const environment = text('environment');
+      const time = new Date(text('time'));
       const body = {
         to_revision: await revisionAt(project, environment, time),
         prefix: checkedPrefix(text('prefix')) || undefined,
@@ -115,11 +116,14 @@ function Entry({
 export default function ActivityPage({ project }: { project: string }): ReactElement {
   const { get, set } = useQueryString();
   const [typed, setTyped] = useState(get('prefix'));
-  const [environment, prefix] = [get('env'), useDebounced(get('prefix'), 150)];
-  const [actor, { fault: dateFault, ...times }] = [get('actor'), period(get('from'), get('to'))];
+  const environment = get('env');
+  const prefix = useDebounced(get('prefix'), 150);
+  const actor = get('actor');
+  const { fault: dateFault, ...times } = period(get('from'), get('to'));
   const call = request('get', ACTIVITY, { path: { project }, query: { environment, prefix, actor, ...times } });
   const fault = dateFault ?? prefixFault(prefix);
-  const [list, environments] = [usePaged(fault ? undefined : call), useEnvironments(project)];
+  const list = usePaged(fault ? undefined : call);
+  const environments = useEnvironments(project);
   const authors = useAuthors(project, list.items, actor);
   // The command `log` has no such filters.
   const isNarrowed = !!(actor || get('from') || get('to'));

@@ -5,7 +5,8 @@ import { author } from '../ui/format';
 
 /** Pairs of actor and name: those of recent and of shown changes, and the members and keys that the caller may list. */
 export function useAuthors(project: string, shown: Schemas['ActivityItem'][], chosen: string): [string, string][] {
-  const [refusals, options] = [useRefusals({ project }), { path: { project }, query: { page_size: 200 } }];
+  const refusals = useRefusals({ project });
+  const options = { path: { project }, query: { page_size: 200 } };
   const recent = useRead(
     refusals('config:document:read') ? undefined : request('get', '/projects/{project}/activity', options),
   );

@@ -12,7 +12,8 @@ function start(day: string, days: number): string | undefined {
 
 /** Both days belong to the period. An empty one leaves its end open. */
 export function period(first: string, last: string): { from?: string; until?: string; fault?: string } {
-  const [from, until] = [start(first, 0), start(last, 1)];
+  const from = start(first, 0);
+  const until = start(last, 1);
   const wrong = first && !from ? first : last && !until && last;
   if (wrong) return { fault: `${wrong} is not a date. Choose the day again.` };
   return first && last && last < first ? { fault: 'The last day is before the first day.' } : { from, until };

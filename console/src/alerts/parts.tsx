@@ -41,7 +41,8 @@ export function AlertSteps({ project, alert }: AlertProps): ReactNode {
 }
 
 export function Acknowledge({ project, alert }: AlertProps): ReactElement {
-  const [actor, refusals] = [useActor(), useRefusals({ project, environment: alert.environment ?? undefined })];
+  const actor = useActor();
+  const refusals = useRefusals({ project, environment: alert.environment ?? undefined });
   const sending = useMutation({
     mutationFn: () => send(request('post', `${ALERTS}/{alert}/acknowledge`, { path: { project, alert: alert.id } })),
     onSuccess: () => announce('The alert is acknowledged.'),

@@ -14,7 +14,8 @@ const REREAD_MS = 500;
 /** A function that reads the project's queries again. Calls during a reading cause one more. */
 function rereader(project: string): () => Promise<void> {
   const own = new RegExp(`^/projects/${project}($|[/?](?!audit))`);
-  let [isDue, isReading] = [false, false];
+  let isDue = false;
+  let isReading = false;
   return async () => {
     isDue = true;
     if (isReading) return;

@@ -162,7 +162,8 @@ function useIsSuspended(project = ''): boolean {
 }
 
 export function useRefusals(target: Target = {}): Refusals {
-  const [call, isSuspended] = [request('get', '/auth/actions', { query: target }), useIsSuspended(target.project)];
+  const call = request('get', '/auth/actions', { query: target });
+  const isSuspended = useIsSuspended(target.project);
   // The server's answer changes when a suspension begins or ends.
   const actions = useQuery({ queryKey: isSuspended ? [call.url, 'suspended'] : [call.url], queryFn: () => send(call) });
   return (permission, use) => {
@@ -197,7 +198,8 @@ export function useGrants(project: string): Grant[] {
 
 /** Why the caller may change no config of a project or environment. Writers of only some keys find out for each one. */
 export function useWriteRefusal(project: string, environment?: string): string | undefined {
-  const [grants, refusal] = [useGrants(project), useReviewRefusals({ project, environment })('config:document:write')];
+  const grants = useGrants(project);
+  const refusal = useReviewRefusals({ project, environment })('config:document:write');
   const isPartial = grants.some(
     (grant) =>
       grant.permissions.some((one) => one === 'config:document:write' || one === 'change:request:propose') &&

@@ -59,7 +59,8 @@ function Origin({ place, change, whole }: { place: ConfigPlace; change: Change; 
 function undoRequest(place: ConfigPlace, change: Change, whole: ChangeRequest): void {
   const call = request('post', `${CHANGE}/undo`, { path: { project: place.project, change: whole.id } });
   const texts = { title: `Undo request #${whole.id}`, submit: 'Undo the change', done: `#${whole.id} is undone.` };
-  const [note, message] = [<Origin key="origin" place={place} change={change} whole={whole} />, undoMessage(change)];
+  const note = <Origin key="origin" place={place} change={change} whole={whole} />;
+  const message = undoMessage(change);
   if (whole.guard?.state !== 'watching') return review({ ...texts, note, message, call: () => call });
   ask({
     ...texts,
@@ -75,7 +76,8 @@ function undoRequest(place: ConfigPlace, change: Change, whole: ChangeRequest): 
 }
 
 async function openUndo(place: ConfigPlace, change: Change): Promise<void> {
-  const [{ project }, id] = [place, change.review?.change_request];
+  const { project } = place;
+  const id = change.review?.change_request;
   if (change.kind === 'base')
     throw new Error(`${change.environment} got another base. Set its earlier base again on the page Settings.`);
   // Whoever may not read or undo the whole request may still undo its change to this config. The review shows which.

@@ -75,11 +75,14 @@ export interface Trouble {
 }
 
 export function useTrouble(project: string): Trouble {
-  const [environments, alerts] = [useEnvironmentList(project), useAlerts(project, POLL_MS)];
-  const [inbox, actor] = [useInbox(), useActor()];
+  const environments = useEnvironmentList(project);
+  const alerts = useAlerts(project, POLL_MS);
+  const inbox = useInbox();
+  const actor = useActor();
   const fleets = useFleets(project, watched(environments.data ?? [], alerts.rejecting));
   const open = useAll(request('get', CHANGES, { path: { project }, query: { state: 'open' } }), POLL_MS);
-  const [changes, waiting] = [open.data ?? [], inbox.data?.body.items ?? []];
+  const changes = open.data ?? [];
+  const waiting = inbox.data?.body.items ?? [];
   const unknown = {
     'the environments': environments.error?.message,
     'the requests and rollouts': open.error?.message,

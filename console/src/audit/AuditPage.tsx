@@ -59,7 +59,8 @@ export default function AuditPage({ project }: { project?: string }): ReactEleme
       set(values);
     },
   });
-  const [verdict, error] = [verification.data?.body, verification.error ?? exporting.error ?? filtering.error];
+  const verdict = verification.data?.body;
+  const error = verification.error ?? exporting.error ?? filtering.error;
   return (
     <>
       <PageHead

@@ -24,8 +24,9 @@ import { Discussion } from './Discussion';
 import { Sequel } from './Sequel';
 import './changes.css';
 
-/** The event stream reports only changes to what a request builds on, and none to the request itself. */
-const [BRIEF_POLL_MS, ROLLING_POLL_MS] = [2000, 1000];
+// The event stream reports only changes to what a request builds on, and none to the request itself.
+const BRIEF_POLL_MS = 2000;
+const ROLLING_POLL_MS = 1000;
 
 /** The differences cost a dry run, so the request is read in full only when its brief form has changed. */
 function useChange(
@@ -88,7 +89,8 @@ function useRevision({
 }
 
 function Stale({ change }: { change: ChangeRequest }): ReactElement {
-  const [revision, { project, targets, target_count }] = [useRevision(change), change];
+  const revision = useRevision(change);
+  const { project, targets, target_count } = change;
   const prefix = target_count === 1 && targets[0]?.kind === 'config' ? targets[0].name : undefined;
   return (
     <Notice tone="warn">
@@ -113,7 +115,8 @@ interface DifferencesProps {
 
 function Differences({ change, gaps, onWhole }: DifferencesProps): ReactElement {
   const { effects = [], impact, targets } = change;
-  const [isLive, changed] = [isEffective(change), environmentsOf(effects)];
+  const isLive = isEffective(change);
+  const changed = environmentsOf(effects);
   const isCertain = isLive && gaps.length === 0 && changed.length > 0;
   const same = isCertain ? impact.environments.filter((name) => !changed.includes(name)) : [];
   const summary = isLive ? 'What each environment gets once the request is applied.' : 'What the request writes.';
@@ -161,7 +164,8 @@ function facts(change: ChangeRequest): Record<string, ReactNode> {
 }
 
 function Request({ change }: { change: ChangeRequest }): ReactElement {
-  const [revision, { project, id, effects }] = [useRevision(change), change];
+  const revision = useRevision(change);
+  const { project, id, effects } = change;
   const isOwn = useActor() === change.created_by;
   const [isUnfolded, setUnfolded] = useState(false);
   const [missing, folded] = useMemo(() => [gapsOf(effects ?? []), foldedCount(effects ?? [])] as const, [effects]);

@@ -24,7 +24,9 @@ const STATES: [string, string][] = [
 
 export default function ChangesPage({ project }: { project: string }): ReactElement {
   const { get, set } = useQueryString();
-  const [state, environment, environments] = [get('state') || 'open', get('env'), useEnvironments(project)];
+  const state = get('state') || 'open';
+  const environment = get('env');
+  const environments = useEnvironments(project);
   const call = withQuery(request('get', CHANGES, { path: { project } }), {
     state: state === 'all' ? '' : state,
     environment,

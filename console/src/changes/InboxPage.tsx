@@ -7,7 +7,8 @@ import { Empty, Loaded } from '../ui/states';
 import { ChangeList } from './ChangeList';
 
 export default function InboxPage(): ReactElement {
-  const [inbox, isUser] = [useInbox(), useActor().startsWith('user:')];
+  const inbox = useInbox();
+  const isUser = useActor().startsWith('user:');
   return (
     <>
       <PageHead title="Inbox" summary="The change requests that wait for your approval, in all projects." />

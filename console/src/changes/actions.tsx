@@ -59,7 +59,8 @@ function apply(change: ChangeRequest): void {
 export function Advancing({ change, isPartial }: { change: ChangeRequest; isPartial: boolean }): ReactElement {
   const [isAcknowledged, setAcknowledged] = useState(false);
   const actor = useActor();
-  const [notApprove, notApply] = [approvalRefusal(change, actor), applyRefusal(change)];
+  const notApprove = approvalRefusal(change, actor);
+  const notApply = applyRefusal(change);
   const approval = useMutation({
     mutationFn: () =>
       send(request('post', `${CHANGE}/approvals`, { path: pathOf(change), body: { digest: change.digest } })),

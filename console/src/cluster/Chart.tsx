@@ -14,7 +14,8 @@ interface Props {
 export const SPAN_S = 120;
 
 export function Chart({ title, times, lines }: Props): ReactElement {
-  const [parent, plot] = [useRef<HTMLDivElement>(null), useRef<UPlot>(null)];
+  const parent = useRef<HTMLDivElement>(null);
+  const plot = useRef<UPlot>(null);
   const count = Object.keys(lines).length;
   useEffect(() => {
     const element = parent.current;
@@ -62,7 +63,8 @@ export function Chart({ title, times, lines }: Props): ReactElement {
     plot.current = chart;
     const sizes = new ResizeObserver(() => chart.setSize({ width: element.clientWidth, height: 150 }));
     sizes.observe(element);
-    const [scheme, redraw] = [matchMedia('(prefers-color-scheme: dark)'), (): void => chart.redraw(false, true)];
+    const scheme = matchMedia('(prefers-color-scheme: dark)');
+    const redraw = (): void => chart.redraw(false, true);
     scheme.addEventListener('change', redraw);
     return () => {
       sizes.disconnect();

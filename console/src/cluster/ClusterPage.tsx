@@ -99,7 +99,8 @@ export default function ClusterPage(): ReactElement {
   const refusals = useRefusals();
   // A caller who may not read the cluster is refused once, not every second.
   const cluster = useRead(CLUSTER, refusals('cluster:member:read') ? undefined : 1000);
-  const [refusal, state] = [refusals('cluster:member:write'), cluster.data?.body];
+  const refusal = refusals('cluster:member:write');
+  const state = cluster.data?.body;
   return (
     <>
       <PageHead title="Cluster" summary="A change is acknowledged when a majority of the members has it on disk.">

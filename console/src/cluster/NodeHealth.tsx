@@ -25,10 +25,8 @@ function usePoints(samples: Sample[] | undefined): Point[] {
   const [points, setPoints] = useState<Point[]>([]);
   useEffect(() => {
     if (!samples) return;
-    const [process, now] = [
-      String(total(samples, 'process_start_time_seconds')),
-      trafficOf(samples, Date.now() / 1000),
-    ];
+    const process = String(total(samples, 'process_start_time_seconds'));
+    const now = trafficOf(samples, Date.now() / 1000);
     const earlier = last.current.get(process);
     last.current.set(process, now);
     const point = earlier && between(earlier, now);
@@ -83,10 +81,8 @@ function facts(samples: Sample[]): Record<string, ReactNode> {
 export function NodeHealth({ name }: { name?: string }): ReactElement {
   const metrics = useQuery({ queryKey: ['metrics'], queryFn: readMetrics, refetchInterval: EVERY_MS, gcTime: 0 });
   const points = usePoints(metrics.data);
-  const [times, line] = [
-    points.map(({ time }) => time),
-    (key: keyof Point): (number | null)[] => points.map((point) => point[key]),
-  ];
+  const times = points.map(({ time }) => time);
+  const line = (key: keyof Point): (number | null)[] => points.map((point) => point[key]);
   return (
     <Section
       title={name ? `This node: ${name}` : 'This node'}

@@ -39,7 +39,8 @@ function rotate({ current_root_key, unreported }: KeyState): void {
     ),
     action: async ({ text }) => {
       const call = request('post', '/cluster/secret-key/rotate', { body: { skip_unreported: text('skip') !== '' } });
-      let [last, count] = [(await send(call)).body, 0];
+      let last = (await send(call)).body;
+      let count = 0;
       for (; last.more; last = (await send(call)).body) count += last.rewrapped;
       tell(
         `Wrapped ${counted(count + last.rewrapped, 'seed')} again`,

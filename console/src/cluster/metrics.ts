@@ -55,7 +55,9 @@ export function between(earlier: Traffic, later: Traffic): Point {
   const quantile = (share: number): number | null => {
     if (all <= 0) return null;
     const at = counts.findIndex((count) => count >= share * all);
-    const [low, high, below] = [later.buckets[at - 1]?.[0] ?? 0, later.buckets[at]?.[0] ?? 0, counts[at - 1] ?? 0];
+    const low = later.buckets[at - 1]?.[0] ?? 0;
+    const high = later.buckets[at]?.[0] ?? 0;
+    const below = counts[at - 1] ?? 0;
     return (
       1000 * (high === Infinity ? low : low + ((high - low) * (share * all - below)) / ((counts[at] ?? all) - below))
     );

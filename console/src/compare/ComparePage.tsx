@@ -111,10 +111,13 @@ function Differences({
 
 export default function ComparePage({ project }: { project: string }): ReactElement {
   const { get, set } = useQueryString();
-  const [list, environments] = [useEnvironmentList(project), useEnvironments(project)];
+  const list = useEnvironmentList(project);
+  const environments = useEnvironments(project);
   const [typed, setTyped] = useState(get('prefix'));
   const [usualFrom, usualTo] = usualPair(environments);
-  const [from, to, prefix] = [get('from') || usualFrom, get('to') || usualTo, useDebounced(get('prefix'), 150)];
+  const from = get('from') || usualFrom;
+  const to = get('to') || usualTo;
+  const prefix = useDebounced(get('prefix'), 150);
   const options = environments.map(({ name }) => name);
   return (
     <>

@@ -19,7 +19,8 @@ export function outcomeOf({ keys, to, keep = [] }: Promotion, effects: Schemas['
       .filter(({ kind, action, name }) => kind === 'config' && action !== 'unchanged' && name.split('/')[1] === to)
       .map(({ name }) => name.split('/').slice(2).join('/')),
   );
-  const [decided, rest] = [new Set(keep.map(({ key }) => key)), keys.filter((key) => !written.has(key))];
+  const decided = new Set(keep.map(({ key }) => key));
+  const rest = keys.filter((key) => !written.has(key));
   return {
     changed: keys.filter((key) => written.has(key)),
     kept: rest.filter((key) => decided.has(key)),

@@ -25,7 +25,8 @@ interface UnchangedProps {
 /** Names the chosen keys that stay as they are, says why, and offers the next stronger way to promote them. */
 function Unchanged({ body, outcome: { changed, kept, idle }, onAgain }: UnchangedProps): ReactElement {
   const { from, to } = body;
-  const [isCopy, isAgain] = [body.strategy === 'copy', body.after_revision === 0];
+  const isCopy = body.strategy === 'copy';
+  const isAgain = body.after_revision === 0;
   const why = isCopy
     ? `Both environments set the same values themselves. What still differs is secret, or comes from a base.`
     : isAgain

@@ -128,7 +128,9 @@ function Content({ place, source }: { place: ConfigPlace; source: ConfigSource }
 }
 
 export default function ConfigPage({ place }: { place: ConfigPlace }): ReactElement {
-  const [source, environments, { get }] = [useSource(place), useEnvironments(place.project), useQueryString()];
+  const source = useSource(place);
+  const environments = useEnvironments(place.project);
+  const { get } = useQueryString();
   const others = environments.filter(({ name }) => name !== place.environment);
   const elsewhere = others.length > 0 && (
     <span className="row">

@@ -60,7 +60,8 @@ export function Contracts({ place, document }: { place: ConfigPlace; document?: 
     path: { project, environment },
     query: { key },
   });
-  const [contracts, refusals] = [useAll(call, POLL_MS), useRefusals(place)];
+  const contracts = useAll(call, POLL_MS);
+  const refusals = useRefusals(place);
   return (
     <Section
       title="Contracts"

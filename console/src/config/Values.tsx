@@ -37,7 +37,8 @@ export function Values({ place, source }: { place: ConfigPlace; source: ConfigSo
     write: useReviewRefusals(place)('config:document:write'),
     reveal: useRefusals(place)('config:secret:read'),
   };
-  const [secrets, marked] = [source.effective?.meta.secrets ?? [], useQueryString().get('at')];
+  const secrets = source.effective?.meta.secrets ?? [];
+  const marked = useQueryString().get('at');
   const [rows, setRows] = useState(ROWS_STEP);
   return (
     <Loaded query={blame}>

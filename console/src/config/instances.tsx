@@ -13,7 +13,8 @@ import { counted } from '../ui/format';
 
 /** The instances of the config's environment, and of those that inherit from it. */
 function useReach({ project, environment }: ConfigPlace): FleetCounts[] {
-  const [list, { rejecting }] = [useEnvironmentList(project), useAlerts(project, POLL_MS)];
+  const list = useEnvironmentList(project);
+  const { rejecting } = useAlerts(project, POLL_MS);
   const all = list.data ?? [];
   const heirs = all.filter(({ name }) => chainOf(name, all).indexOf(environment) > 0);
   const isOnlyBase = list.isPending || all.some(({ name, abstract }) => name === environment && abstract);

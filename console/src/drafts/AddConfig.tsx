@@ -15,10 +15,14 @@ const SUGGESTIONS_MAX = 50;
 export const togetherHref = (place: ConfigPlace): string => configHref(place, { together: 1 }, 'edit');
 
 export function AddConfig({ project }: { project: string }): ReactElement {
-  const [[, navigate], { get, set }, id] = [useLocation(), useQueryString(), useId()];
-  const [[typed, setTyped], [error, setError]] = [useState(''), useState<Error>()];
+  const [, navigate] = useLocation();
+  const { get, set } = useQueryString();
+  const id = useId();
+  const [typed, setTyped] = useState('');
+  const [error, setError] = useState<Error>();
   const names = useEnvironments(project).map(({ name }) => name);
-  const [environment = '', key] = [names.includes(get('env')) ? get('env') : names[0], typed.trim()];
+  const environment = (names.includes(get('env')) ? get('env') : names[0]) ?? '';
+  const key = typed.trim();
   const query = { prefix: useDebounced(key, 200), page_size: SUGGESTIONS_MAX };
   // The matrix has only what the caller may read, so typing is never refused.
   const known = useRead(request('get', '/projects/{project}/matrix', { path: { project }, query }));

@@ -82,7 +82,8 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
   const [left, setLeft] = useState<string[]>([]);
   const message = useDraft<string>(`message ${project}`);
   const chosen = rows.filter(({ id, isChanged }) => isChanged && !left.includes(id));
-  const [parts, blocked] = [chosen.flatMap(({ part }) => part ?? []), chosen.find(({ obstacle }) => obstacle)];
+  const parts = chosen.flatMap(({ part }) => part ?? []);
+  const blocked = chosen.find(({ obstacle }) => obstacle);
   const refusal = blocked
     ? `Edit ${nameOf(blocked)} first, or leave it out.`
     : chosen.length === 0
@@ -100,7 +101,8 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
     gcTime: 0,
   });
   const problem = verdict.error instanceof ApiError ? verdict.error.problem?.body : undefined;
-  const [violations, culprit] = [problem?.errors ?? [], chosen[problem?.operation ?? -1]];
+  const violations = problem?.errors ?? [];
+  const culprit = chosen[problem?.operation ?? -1];
   const configs = counted(chosen.length, 'config');
   const startReview = (): void => {
     if (!call) return;

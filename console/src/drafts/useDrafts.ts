@@ -44,7 +44,8 @@ function lossOf({ draft, isLost }: Found<Draft>): string | undefined {
 function list(project: string, actor: string): Listed[] {
   return draftIds(`${project}/`).map((id) => {
     const [, environment = '', ...key] = id.split('/');
-    const [place, found] = [{ project, environment, key: key.join('/') }, findDraft<Draft>(id, actor)];
+    const place = { project, environment, key: key.join('/') };
+    const found = findDraft<Draft>(id, actor);
     const { draft } = found;
     const hasSecrets = draft?.found?.length || draft?.seal?.length;
     const risk = found.isUnstored
@@ -67,7 +68,8 @@ function list(project: string, actor: string): Listed[] {
 }
 
 export function useDrafts(project: string): { rows: Row[]; remove: (places: ConfigPlace[]) => void } {
-  const [actor, environments] = [useActor(), useEnvironmentList(project)];
+  const actor = useActor();
+  const environments = useEnvironmentList(project);
   const [listed, setListed] = useState(() => list(project, actor));
   const states = useQueries({
     queries: listed.map(({ place }) => {
@@ -84,7 +86,8 @@ export function useDrafts(project: string): { rows: Row[]; remove: (places: Conf
     }),
   });
   const rows = listed.map((one, at): Row => {
-    const [{ place, draft, fault }, { data, error } = {}] = [one, states[at]];
+    const { place, draft, fault } = one;
+    const { data, error } = states[at] ?? {};
     if (error) return { ...one, obstacle: `The config cannot be read: ${sentence(error.message)}` };
     if (!draft || !data) return one;
     const part = { place, draft, named: [...data.sealed, ...(draft.seal ?? [])] };

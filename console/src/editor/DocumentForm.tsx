@@ -58,7 +58,8 @@ function PasteOffer({ fields, onText }: Pick<Props, 'fields' | 'onText'>): React
 
 export function DocumentForm(props: Props): ReactElement {
   const { fields, origin, secrets, saved = '', shape, violations, focus, onChange, onSeal, onSubmit } = props;
-  const [element, { text, merged }] = [useRef<HTMLFormElement>(null), fields];
+  const element = useRef<HTMLFormElement>(null);
+  const { text, merged } = fields;
   const shown = merged ? overlay(merged.base, text) : text;
   const { tree } = parse(shown);
   const [added, setAdded] = useState<{ pointer: string }>();

@@ -58,11 +58,13 @@ interface Props {
 }
 
 export function Editor({ place, source, base, schemas, refusal, isProposal, replaces }: Props): ReactElement {
-  const [[, navigate], { get }] = [useLocation(), useQueryString()];
+  const [, navigate] = useLocation();
+  const { get } = useQueryString();
   const state = useConfigDraft(place, { source, base, schemas });
   const { draft, fresh, isKept, shape, named, secrecy, setDraft, setChecked } = state;
   const message = useDraft<string>(messageId(place));
-  const [hasDraft, latest] = [draft !== fresh, fresh.origin];
+  const hasDraft = draft !== fresh;
+  const latest = fresh.origin;
   const isLarge =
     Math.max(draft.origin.text.length, source.effective?.text.length ?? 0, draft.text.length / 4) > LIVE_BYTES_MAX;
   const settled = useDebounced(draft.text, 300);
@@ -109,7 +111,8 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       ? 'Correct what the schema refuses first.'
       : !hasDraft && source.effective && 'Change something first.');
   // The user came from the page of drafts, which reviews this one with the others.
-  const [isTogether, drafts] = [get('together') !== '', draftsHref(place)];
+  const isTogether = get('together') !== '';
+  const drafts = draftsHref(place);
   const leave = (): void => {
     discard(place);
     navigate(isTogether ? drafts : configHref(place));

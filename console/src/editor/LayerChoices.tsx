@@ -18,7 +18,8 @@ interface Props extends Pick<ConfigDraft, 'draft' | 'fresh' | 'setDraft'> {
 const UNBIND = '-';
 
 export function LayerChoices({ draft, fresh, setDraft, source, hasBase, schemas }: Props): ReactElement {
-  const [bound, flaw] = [source.effective?.meta.schema ?? undefined, unfinished(draft.entries)];
+  const bound = source.effective?.meta.schema ?? undefined;
+  const flaw = unfinished(draft.entries);
   const startOf = (mode: Draft['mode']): string =>
     mode === draft.origin.mode
       ? pretty(draft.origin.text)

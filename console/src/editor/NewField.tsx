@@ -11,14 +11,18 @@ import { isInArray, type FieldProps } from './form';
 const KINDS: Kind[] = ['auto', 'string', 'number', 'boolean', 'object', 'array'];
 
 export function NewField({ form, path, shape, taken }: FieldProps & { taken: string[] }): ReactElement {
-  const [id, [kind, setKind]] = [useId(), useState<Kind | 'secret'>('auto')];
+  const id = useId();
+  const [kind, setKind] = useState<Kind | 'secret'>('auto');
   const name = form.fields.entries[newNameKey(path)]?.typed ?? '';
-  const [known, where] = [shapeAt(shape, [name]), valueName(pointerOf(path))];
+  const known = shapeAt(shape, [name]);
+  const where = valueName(pointerOf(path));
   const isFirst = path.length === 0 && taken.length === 0;
   const refusal = !name ? 'Type a name first.' : taken.includes(name) && 'This field exists already.';
   const add = (): void => {
     if (refusal) return;
-    const [fields, at, chosen] = [named(form.fields, path, ''), [...path, name], known.type ? 'auto' : kind];
+    const fields = named(form.fields, path, '');
+    const at = [...path, name];
+    const chosen = known.type ? 'auto' : kind;
     if (chosen === 'secret') form.seal(fields, at, '""');
     else form.create(fields, at, known, chosen);
     setKind('auto');

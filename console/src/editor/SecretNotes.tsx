@@ -12,7 +12,8 @@ export function SecretNotes({ draft, source }: { draft: Draft; source: ConfigSou
   const isShown = (pointer: string): boolean =>
     [draft.text, source.effective?.text ?? ''].some((text) => textAt(text, stepsOf(pointer)) !== undefined);
   const all = lostSecrets(draft);
-  const [lost, gone] = [all.filter(isShown), all.filter((pointer) => !isShown(pointer))];
+  const lost = all.filter(isShown);
+  const gone = all.filter((pointer) => !isShown(pointer));
   const foreign = draft.mode === draft.origin.mode ? [] : [...sealedValues(draft.text)];
   const inherited = foreign.filter(([, ciphertext]) => !own.includes(ciphertext)).map(([pointer]) => pointer);
   return (

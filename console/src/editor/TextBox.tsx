@@ -37,15 +37,18 @@ function signFor(text: string): string {
 }
 
 export function TextBox({ value, isHidden, isCode, onValue, ...rest }: TextBoxProps): ReactElement {
-  const [element, caret] = [useRef<Box>(null), useRef<number>(undefined)];
-  const [sign, lines] = [signFor(value), value.split('\n').length];
+  const element = useRef<Box>(null);
+  const caret = useRef<number>(undefined);
+  const sign = signFor(value);
+  const lines = value.split('\n').length;
   // A password field stays a text area once it was one, and so keeps the focus.
   const [isArea, setArea] = useState(!isHidden);
   if (!isArea && lines > 1) setArea(true);
 
   /** Replaces the selection. The sign has the length of what it stands for. */
   const insert = (text: string): void => {
-    const [from, to] = [element.current?.selectionStart ?? 0, element.current?.selectionEnd ?? 0];
+    const from = element.current?.selectionStart ?? 0;
+    const to = element.current?.selectionEnd ?? 0;
     caret.current = from + text.length;
     onValue(value.slice(0, from) + text + value.slice(to));
   };

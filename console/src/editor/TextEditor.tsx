@@ -55,7 +55,9 @@ function diagnostics(text: string, { yaml, fault, violations = [] }: Props): Dia
 }
 
 export default function TextEditor(props: Props): ReactElement {
-  const [parent, view, latest] = [useRef<HTMLDivElement>(null), useRef<EditorView>(null), useRef(props)];
+  const parent = useRef<HTMLDivElement>(null);
+  const view = useRef<EditorView>(null);
+  const latest = useRef(props);
   // Texts that were typed here. They come back as props, possibly after further keys, and must not undo those.
   const typed = useRef(new Set<string>());
   const { json, yaml, fault, violations } = props;
@@ -95,7 +97,8 @@ export default function TextEditor(props: Props): ReactElement {
     return () => editor.destroy();
   }, [parent, view, latest]);
   useEffect(() => {
-    const [editor, text] = [view.current, yaml === true ? toYaml(json) : (yaml ?? json)];
+    const editor = view.current;
+    const text = yaml === true ? toYaml(json) : (yaml ?? json);
     const isShown = editor?.state.doc.toString() === text;
     if (!editor || (!isShown && typed.current.has(text))) return;
     typed.current.clear();

@@ -17,7 +17,8 @@ const KINDS: Kind[] = ['auto', 'string', 'number', 'boolean', 'null', 'object', 
 
 export function Children({ form, path, shape, node }: FieldProps & { node: Node }): ReactElement {
   if (node.type === 'array') {
-    const [items, item] = [node.children ?? [], shapeAt(shape, [0])];
+    const items = node.children ?? [];
+    const item = shapeAt(shape, [0]);
     const last = items.at(-1)?.type;
     const kind = !last || last === 'null' || last === 'property' ? 'auto' : last;
     return (
@@ -80,7 +81,8 @@ interface ActionProps extends FieldProps {
 }
 
 function Actions({ form, path, node, isRequired, isContainer, isSecret }: ActionProps): ReactElement {
-  const [{ fields }, pointer] = [form, pointerOf(path)];
+  const { fields } = form;
+  const pointer = pointerOf(path);
   const isLayered = form.layerTree && path.length > 0 && !isInArray(path);
   const isOwn = isLayered && nodeAt(form.layerTree, path) !== undefined;
   const isSealable = node.type !== 'object' && !isSecret && !isInArray(path) && (isOwn || !isLayered);
@@ -119,8 +121,11 @@ function Actions({ form, path, node, isRequired, isContainer, isSecret }: Action
 
 export function ValueField(props: FieldProps): ReactElement {
   const { form, path, shape, node } = props;
-  const [id, pointer, name] = [useId(), pointerOf(path), nameOf(path)];
-  const [text, isSecret] = [node ? textOf(form.text, node) : '""', form.isSecret(path, shape)];
+  const id = useId();
+  const pointer = pointerOf(path);
+  const name = nameOf(path);
+  const text = node ? textOf(form.text, node) : '""';
+  const isSecret = form.isSecret(path, shape);
   const typed = form.fields.entries[pointer];
   const isContainer = node?.children !== undefined && !isSecret && !shape.isOpaque && !shape.choices && isOpen(typed);
   const entry = typed ?? (isSecret ? secretEntry(text, shape) : entryOf(text, shape));

@@ -22,8 +22,10 @@ interface DraftState<T> extends Found<T> {
   isKept: boolean;
 }
 
-/** The prefixes in the storage: of a draft, and of the mark that it has later edits. */
-const [STORED, UNSTORED] = ['draft ', 'unstored '];
+/** The prefix of a draft in the storage. */
+const STORED = 'draft ';
+/** The prefix of the mark that a draft has later edits. */
+const UNSTORED = 'unstored ';
 
 /** A draft in memory may have secrets, so only its author gets it. */
 const held = new Map<string, { actor: string; draft: unknown }>();
@@ -39,7 +41,8 @@ function write(name: string, text?: string): boolean {
 }
 
 export function findDraft<T>(id: string, actor: string): Found<T> {
-  const [stored, isMarked] = [sessionStorage.getItem(STORED + id), sessionStorage.getItem(UNSTORED + id) !== null];
+  const stored = sessionStorage.getItem(STORED + id);
+  const isMarked = sessionStorage.getItem(UNSTORED + id) !== null;
   // Signing out empties the storage.
   if (held.get(id)?.actor !== actor || (stored === null && !isMarked)) held.delete(id);
   const own = held.get(id);

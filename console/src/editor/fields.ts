@@ -55,7 +55,8 @@ export function put(fields: Fields, path: Path, value: string, isSecret = false)
 
 /** Takes what is typed into a field, or the type that is chosen for it. */
 export function enter(fields: Fields, path: Path, entry: Entry, isSecret = false): Fields {
-  const [pointer, { text, fault }] = [pointerOf(path), jsonOf(entry)];
+  const pointer = pointerOf(path);
+  const { text, fault } = jsonOf(entry);
   const next =
     text === undefined ? { ...fields, entries: without(fields.entries, path) } : put(fields, path, text, isSecret);
   return {
@@ -66,7 +67,8 @@ export function enter(fields: Fields, path: Path, entry: Entry, isSecret = false
 
 /** Removes a field or an item. What was typed into later items moves up with them. */
 export function remove(fields: Fields, path: Path): Fields {
-  const [{ text, merged }, removed] = [fields, path.at(-1)];
+  const { text, merged } = fields;
+  const removed = path.at(-1);
   const start = `${pointerOf(path.slice(0, -1))}/`;
   const moved = (pointer: string): string =>
     typeof removed === 'number' && pointer.startsWith(start)

@@ -22,7 +22,8 @@ export function fieldsOf(text = ''): Map<string, string> {
 /** The merge patch that turns `below` into exactly `value`; nothing if that has a null that `below` lacks. */
 function patchOf(below: string | undefined, value: string): string | undefined {
   if (!value.startsWith('{')) return value === 'null' ? undefined : value;
-  const [old, wanted] = [fieldsOf(below), fieldsOf(value)];
+  const old = fieldsOf(below);
+  const wanted = fieldsOf(value);
   let patch = value;
   for (const [name, field] of wanted) {
     const own = patchOf(old.get(name), field);

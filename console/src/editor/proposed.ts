@@ -29,7 +29,8 @@ function repeated(
   // The null of an effective document is that of the base, so the layer does not need it.
   if (!before?.startsWith('{') || !after.startsWith('{'))
     return setMerged(base, layer, path, after) ?? editMerged(base, layer, path, after);
-  const [old, next] = [fieldsOf(before), fieldsOf(after)];
+  const old = fieldsOf(before);
+  const next = fieldsOf(after);
   return [...new Set([...old.keys(), ...next.keys()])].reduce(
     (text, name) => repeated(base, text, [old.get(name), next.get(name)], [...path, name]),
     layer,

@@ -85,7 +85,8 @@ interface RuleProps {
 }
 
 function RuleFields({ rule, name, variants, onChange, children }: RuleProps): ReactElement {
-  const [{ conditions, written, result }, adding] = [rule, useRef<HTMLButtonElement>(null)];
+  const { conditions, written, result } = rule;
+  const adding = useRef<HTMLButtonElement>(null);
   const set = (next: Condition[]): void => onChange({ ...rule, conditions: next });
   const remove = (at: number): void => {
     set(conditions.toSpliced(at, 1));
@@ -159,7 +160,8 @@ function Undecided({ form, onChange }: FieldsProps): ReactElement {
 }
 
 export function Builder({ form, onChange }: FieldsProps): ReactElement {
-  const [{ variants, rules, fallback }, adding] = [form, useRef<HTMLButtonElement>(null)];
+  const { variants, rules, fallback } = form;
+  const adding = useRef<HTMLButtonElement>(null);
   const add = (condition: Condition): void => {
     const id = Math.max(-1, ...rules.map((rule) => rule.id)) + 1;
     onChange({ rules: [...rules, { id, conditions: [condition], result: { choice: '' } }] });

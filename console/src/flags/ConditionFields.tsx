@@ -31,7 +31,8 @@ interface Props {
 
 export function ConditionFields({ condition, label, onChange, onRemove }: Props): ReactElement {
   const { attribute, operator, type, value } = condition;
-  const [{ takes }, values] = [OPERATORS[operator], valuesOf(condition)];
+  const { takes } = OPERATORS[operator];
+  const values = valuesOf(condition);
   const change = (next: Partial<Condition>): void => onChange({ ...condition, isLenient: undefined, ...next });
   // A field that is still empty is not marked. The form says that it is missing.
   const faults = [attribute && attributeFault(condition), value && valueFault(condition)];

@@ -19,7 +19,8 @@ import { CODE, idOf, type Variant } from './rules';
 import { stateOf } from './words';
 
 function Variants({ form, onChange, killed }: FieldsProps & { killed?: string }): ReactElement {
-  const [{ variants, undecided }, adding] = [form, useRef<HTMLButtonElement>(null)];
+  const { variants, undecided } = form;
+  const adding = useRef<HTMLButtonElement>(null);
   const input = (variant: Variant, at: number, part: 'name' | 'value', label: string): ReactElement => (
     <input
       className="code"

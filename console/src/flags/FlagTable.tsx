@@ -65,7 +65,8 @@ interface Props {
 
 export function FlagTable({ project, names, prefix, empty }: Props): ReactElement {
   const [count, setCount] = useState(PAGE_SIZE);
-  const [list, pending] = [useFlags(project, names, prefix, count), usePending(project)];
+  const list = useFlags(project, names, prefix, count);
+  const pending = usePending(project);
   const row = (key: string, columns: FlagColumn[]): ReactElement => {
     const having = columns.filter(({ flags }) => flags.has(key)).map(({ environment }) => environment);
     return (
@@ -76,7 +77,8 @@ export function FlagTable({ project, names, prefix, empty }: Props): ReactElemen
           </Link>
         </th>
         {columns.map((column) => {
-          const [{ environment }, flag] = [column, column.flags.get(key)];
+          const { environment } = column;
+          const flag = column.flags.get(key);
           return (
             <td key={environment}>
               <span className="on-phone">

@@ -52,10 +52,12 @@ function useObstacle(project: string): string | undefined {
 
 function List({ place, names }: { place: Place; names: string[] }): ReactElement {
   const { project } = place;
-  const [[, navigate], { get, set }] = [useLocation(), useQueryString()];
+  const [, navigate] = useLocation();
+  const { get, set } = useQueryString();
   const [typed, setTyped] = useState(get('prefix'));
   const prefix = useDebounced(get('prefix'), 150);
-  const [obstacle, refusal] = [useObstacle(project), useWriteRefusal(project)];
+  const obstacle = useObstacle(project);
+  const refusal = useWriteRefusal(project);
   const only = get('env');
   const connect = <Connect key={only} place={place} names={names} />;
   const empty = prefix ? (
@@ -148,7 +150,8 @@ function Promotions({ place, names }: { place: ConfigPlace; names: string[] }): 
 
 function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactElement {
   const { project, environment, key } = place;
-  const [source, refusal] = [useSource(place), useReviewRefusals(place)('config:document:write')];
+  const source = useSource(place);
+  const refusal = useReviewRefusals(place)('config:document:write');
   const flag = isBuiltIn(source.data?.effective?.meta.schema) ? source.data?.effective : undefined;
   const links = (
     <span className="row">
@@ -217,9 +220,12 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
 }
 
 export default function FlagsPage({ project }: { project: string }): ReactElement {
-  const [list, environments, { get }] = [useEnvironmentList(project), useEnvironments(project), useQueryString()];
+  const list = useEnvironmentList(project);
+  const environments = useEnvironments(project);
+  const { get } = useQueryString();
   const names = environments.map(({ name }) => name);
-  const [environment, key] = [get('env') || (names.find(isProduction) ?? names.at(-1)), get('key')];
+  const environment = get('env') || (names.find(isProduction) ?? names.at(-1));
+  const key = get('key');
   if (!environment || list.isPending) {
     return (
       <>

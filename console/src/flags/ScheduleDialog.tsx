@@ -36,7 +36,9 @@ interface FieldsProps {
 }
 
 function Fields({ document, schedule, onChange }: FieldsProps): ReactElement {
-  const [{ variants }, { steps }, adding] = [definitionOf(document), schedule, useRef<HTMLButtonElement>(null)];
+  const { variants } = definitionOf(document);
+  const { steps } = schedule;
+  const adding = useRef<HTMLButtonElement>(null);
   const choice = (label: string, part: 'variant' | 'rest' | 'keyless'): ReactElement => (
     <Select
       label={label}

@@ -71,8 +71,10 @@ export async function reviewEdits(
 }
 
 async function reviewOn(place: ConfigPlace): Promise<void> {
-  const [{ key, environment }, source] = [place, await readSource(place)];
-  const [{ own }, { text }] = [source, flagOf(place, source)];
+  const { key, environment } = place;
+  const source = await readSource(place);
+  const { own } = source;
+  const { text } = flagOf(place, source);
   const change = {
     title: `Turn ${key} on in ${environment}`,
     submit: 'Turn on',
@@ -97,8 +99,10 @@ async function reviewOn(place: ConfigPlace): Promise<void> {
 
 /** A flag that cannot be killed is disabled. */
 async function reviewKill(place: ConfigPlace): Promise<void> {
-  const [{ key, environment }, source] = [place, await readSource(place)];
-  const [{ own }, { text, meta }] = [source, flagOf(place, source)];
+  const { key, environment } = place;
+  const source = await readSource(place);
+  const { own } = source;
+  const { text, meta } = flagOf(place, source);
   const variant = killOf(text)?.variant ?? offVariantOf(text);
   if (!variant || meta.secrets?.length) {
     return reviewEdits(place, source, [switched(false)], {
@@ -146,7 +150,8 @@ function useSwitching({ place, on }: Props): UseMutationResult<void, Error, void
 
 /** Shows the saved state. A click opens the review of the other one. */
 export function Switch(props: Props): ReactElement {
-  const [{ place, on, refusal }, opening] = [props, useSwitching(props)];
+  const { place, on, refusal } = props;
+  const opening = useSwitching(props);
   return (
     <Button
       role="switch"
@@ -163,7 +168,8 @@ export function Switch(props: Props): ReactElement {
 
 /** The switch as a button that says what it does. */
 export function SwitchButton(props: Props): ReactElement {
-  const [{ on, refusal }, opening] = [props, useSwitching(props)];
+  const { on, refusal } = props;
+  const opening = useSwitching(props);
   return (
     <Button
       tone={on ? 'danger' : undefined}

@@ -64,7 +64,9 @@ export function attributeFault({ attribute }: Condition): string | undefined {
 }
 
 export function valueFault(condition: Condition): string | undefined {
-  const [{ takes }, type, values] = [OPERATORS[condition.operator], typeOf(condition), valuesOf(condition)];
+  const { takes } = OPERATORS[condition.operator];
+  const type = typeOf(condition);
+  const values = valuesOf(condition);
   if (values.length === 0) return 'Enter a value.';
   if (values.some((value) => /[\r\n]/.test(value)))
     return 'The value has several lines. For a list, choose “is one of”.';
@@ -83,7 +85,8 @@ export function valueFault(condition: Condition): string | undefined {
 
 /** JsonLogic compares null, false and a blank text as 0, and true as 1. */
 function numberText({ attribute, operator, value, isLenient }: Condition): string {
-  const [limit, subject] = [Number(value), JSON.stringify({ var: attribute })];
+  const limit = Number(value);
+  const subject = JSON.stringify({ var: attribute });
   const isPassed = (number: number): boolean => (operator.startsWith('<') ? number < limit : number > limit);
   const test = `{"${operator}":[${subject},${value}]}`;
   if (isLenient && isPassed(0)) return `{"${operator}":[${JSON.stringify({ var: [attribute, 'missing'] })},${value}]}`;

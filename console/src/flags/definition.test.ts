@@ -147,7 +147,9 @@ function heir(base: string, layer: string, revision = 1): ConfigSource {
 }
 
 test.each([`{"targeting":${split(25)}}`, '{"targeting":null}'])('a kill and its end reach the layer %s', (own) => {
-  const [on, off, environment] = [flag(), flag(killed()), 'base'];
+  const on = flag();
+  const off = flag(killed());
+  const environment = 'base';
   const { layer = own } = consequenceOf({ environment, before: on, after: off }, heir(on, own));
   expect(outlineOf(overlay(off, layer))).toContain('Killed: Everyone gets off.');
   const revival = { environment, before: off, after: on, revision: 1 };

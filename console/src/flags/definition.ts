@@ -106,11 +106,13 @@ export function editsOf(document: string, form: Definition): Edit[] {
   const valuesOf = ({ variants }: Definition): Map<string, string> =>
     new Map(variants.map(({ name, value }) => [name, compact(value)]));
   const saved = definitionOf(document);
-  const [before, after] = [valuesOf(saved), valuesOf(form)];
+  const before = valuesOf(saved);
+  const after = valuesOf(form);
   const edits = [...new Set([...after.keys(), ...before.keys()])]
     .filter((name) => before.get(name) !== after.get(name))
     .map((name): Edit => [['variants', name], after.get(name)]);
-  const [old, next] = [choosing(saved), choosing(form)];
+  const old = choosing(saved);
+  const next = choosing(form);
   const isDefaultLost = !after.has(nodeAt(parse(document).tree, ['defaultVariant'])?.value) && edits.length > 0;
   if (old.targeting === next.targeting && old.defaultVariant === next.defaultVariant && !isDefaultLost) return edits;
   // Rules rely on their default variant, so a layer must not inherit another one later.
@@ -121,7 +123,8 @@ export function editsOf(document: string, form: Definition): Edit[] {
 
 /** The edits of a form, for a flag that may be killed: it stays killed, and keeps the new rules. */
 export function keepingKill(document: string, form: Definition): Edit[] {
-  const [kill, edits] = [killOf(document), editsOf(document, form)];
+  const kill = killOf(document);
+  const edits = editsOf(document, form);
   if (!kill) return edits;
   const variant = nameOf(form.variants, idOf(definitionOf(document).variants, kill.variant) ?? '') ?? kill.variant;
   const own = edits.find(([[name]]) => name === 'targeting');
@@ -133,7 +136,8 @@ export function keepingKill(document: string, form: Definition): Edit[] {
 /** A form that began with `origin`, carried over to the document `theirs`. The rules count as one value. */
 export function merged(origin: string, form: Definition, theirs: string): { form: Definition; replacesRules: boolean } {
   const edits = editsOf(origin, form).filter(([path, text]) => textAt(origin, path) !== text);
-  const [old, own] = [branchesOf(targetingOf(origin)), branchesOf(targetingOf(edited(origin, edits)))];
+  const old = branchesOf(targetingOf(origin));
+  const own = branchesOf(targetingOf(edited(origin, edits)));
   const other = branchesOf(targetingOf(theirs));
   const isMine = (part: 'pairs' | 'last'): boolean => String(own[part]) !== String(old[part]);
   const isLost = (part: 'pairs' | 'last'): boolean =>

@@ -38,7 +38,8 @@ export function consequenceOf(base: BaseChange, { effective, own }: ConfigSource
     return { miss: 'replaces the whole flag' };
   }
   if (!own) return {};
-  const [kill, ownKill] = [killOf(base.after), killOf(own.text)];
+  const kill = killOf(base.after);
+  const ownKill = killOf(own.text);
   const isKilling = kill && (!killOf(base.before) || !isEnabled(base.before));
   const isOff = textAt(own.text, ['state']) === '"DISABLED"';
   const off = isKilling && isOff ? 'is off, so its applications use the default in their code' : undefined;

@@ -18,7 +18,8 @@ interface Selection {
 
 /** The keys that are flags in any environment, from the server's index of bindings. */
 async function readBoundKeys(project: string, prefix: string): Promise<string[]> {
-  const [path, keys] = [{ project, schema: FLAG_SCHEMA.name }, new Set<string>()];
+  const path = { project, schema: FLAG_SCHEMA.name };
+  const keys = new Set<string>();
   const call = request('get', '/projects/{project}/schemas/{schema}/configs', { path, query: { page_size: 1000 } });
   for await (const page of pagesOf(call)) for (const { key } of page.body.items) keys.add(key);
   return [...keys].filter((key) => key.startsWith(prefix)).sort();

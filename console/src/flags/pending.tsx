@@ -125,7 +125,8 @@ function Step({
 export function ComingChanges({ place, actions }: { place: ConfigPlace; actions: ReactNode }): ReactElement {
   const pending = usePending(place.project);
   const changes = pending.of(place.environment, place.key);
-  const [live, stopped] = [changes.filter(({ stale }) => !stale), changes.filter(({ stale }) => stale)];
+  const live = changes.filter(({ stale }) => !stale);
+  const stopped = changes.filter(({ stale }) => stale);
   const list = (some: ChangeRequest[]): ReactNode =>
     some.length > 0 && (
       <ol className="stack">

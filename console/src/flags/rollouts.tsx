@@ -26,7 +26,8 @@ export function SlowKill(props: Props): ReactNode {
 }
 
 export function StagedSteps(props: Props): ReactNode {
-  const [demands, { instances, untested = [] }] = [demandsOf(props), props.impact?.readers ?? {}];
+  const demands = demandsOf(props);
+  const { instances, untested = [] } = props.impact?.readers ?? {};
   if (demands.length === 0) return null;
   const outcomes = demands.map(({ min_plan }) => min_plan?.untested);
   const aborts =

@@ -129,7 +129,8 @@ test.each([1, 2, 3, 4, 5])('seed %i: rules are read as they were built, and the 
   const pick = picker(seed);
   const start = '{"state":"ENABLED","variants":{"on":true,"off":false},"defaultVariant":"off"';
   const base = `${start},"targeting":{"fractional":[{"var":"c"},["on",1]]}}`;
-  let [document, layer] = [base, '{}'];
+  let document = base;
+  let layer = '{}';
   for (let round = 0; round < 60; round += 1) {
     const saved = definitionOf(document);
     const { pairs } = branchesOf(targetingOf(document));
@@ -141,9 +142,11 @@ test.each([1, 2, 3, 4, 5])('seed %i: rules are read as they were built, and the 
     const form = { ...saved, rules };
     expect(faultOf(form)).toBeUndefined();
     const edits = editsOf(document, form);
-    [document, layer] = [edited(document, edits), editedLayer(base, layer, edits)];
+    document = edited(document, edits);
+    layer = editedLayer(base, layer, edits);
 
-    const [read, after] = [definitionOf(document), branchesOf(targetingOf(document)).pairs];
+    const read = definitionOf(document);
+    const after = branchesOf(targetingOf(document)).pairs;
     expect(read.rules.map(meaning)).toEqual(rules.map(meaning));
     expect(read.fallback.written).toBe(targetingOf(base));
     expect(overlay(base, layer)).toBe(document);

@@ -12,8 +12,9 @@ export interface Variant {
   value: string;
 }
 
-/** The choices of a result other than a variant: percentages, and the default in the application's code. */
-export const [SPLIT, CODE] = ['split', 'code'];
+// The choices of a result other than a variant: percentages, and the default in the application's code.
+export const SPLIT = 'split';
+export const CODE = 'code';
 
 export interface Result {
   /** The id of a variant, `SPLIT` or `CODE`. */
@@ -82,7 +83,8 @@ export function resultFault(result: Result, variants: Variant[]): string | undef
 
 function bucketsOf(result: Result, variants: Variant[]): Bucket[] {
   const { buckets = [] } = result;
-  const [ids, share] = [variants.map(({ id }) => id), (id: string): number => Number(percentOf(result, id))];
+  const ids = variants.map(({ id }) => id);
+  const share = (id: string): number => Number(percentOf(result, id));
   if (ids.every((id) => share(id) === shareOf(buckets, id))) return buckets.filter(([id]) => ids.includes(id));
   const added = ids.filter((id) => buckets.length === 0 || share(id) > 0);
   const order = new Set([...buckets.map(([id]) => id).filter((id) => ids.includes(id)), ...added]);
@@ -114,7 +116,8 @@ export function resultOf(text: string, variants: Variant[]): Result {
 export function rulesOf(pairs: string[], variants: Variant[]): Rule[] {
   return pairs.flatMap((test, at) => {
     if (at % 2 === 1) return [];
-    const [conditions, result] = [conditionsOf(test), resultOf(pairs[at + 1] ?? 'null', variants)];
+    const conditions = conditionsOf(test);
+    const result = resultOf(pairs[at + 1] ?? 'null', variants);
     return [conditions ? { id: at, conditions, result } : { id: at, conditions: [], written: test, result }];
   });
 }

@@ -52,9 +52,11 @@ export async function planSchedule(place: ConfigPlace, schedule: Schedule): Prom
   let source: ConfigSource = first;
   const steps: PlannedStep[] = [];
   for (const [at, step] of schedule.steps.entries()) {
-    const [{ meta, text }, time] = [flagOf(place, source), times[at] ?? ''];
+    const { meta, text } = flagOf(place, source);
+    const time = times[at] ?? '';
     const edits = stepEdits(text, schedule, step);
-    const [after, write] = [edited(text, edits), writeOf(place, source, edits, below)];
+    const after = edited(text, edits);
+    const write = writeOf(place, source, edits, below);
     if (after === text) throw new Error(`Step ${at + 1} changes nothing: the flag has these percentages by then.`);
     const { result } = await dryRun(callOf(place, write, time, first.revision), true);
     steps.push({ time, after, write, from: source.own?.text, result });

@@ -24,7 +24,8 @@ export interface Schedule {
 export function scheduleFault({ variant, rest, steps }: Schedule, now: number): string | undefined {
   if (variant === rest) return 'Choose two different variants.';
   for (const [at, { time, percent }] of steps.entries()) {
-    const [name, before] = [`Step ${at + 1}`, steps[at - 1]];
+    const name = `Step ${at + 1}`;
+    const before = steps[at - 1];
     if (!utcTime(time)) return `${name} needs a day and a time.`;
     if (Date.parse(time) <= now) return `${name} is in the past.`;
     if (before && Date.parse(time) <= Date.parse(before.time)) return `${name} must be later than step ${at}.`;

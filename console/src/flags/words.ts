@@ -67,7 +67,8 @@ export function stepTitleOf(after: string): string {
 
 /** The state and what users get, now and once the flag is on, with the contexts that percentages cannot place. */
 export function outlineOf(document: string): string {
-  const [state, form] = [stateOf(document), definitionOf(document)];
+  const state = stateOf(document);
+  const form = definitionOf(document);
   const now = `${state}: ${servingOf(document)}.`;
   if (hasSecrets(document)) return now;
   const later = state === 'On' ? '' : ` Once it is on: ${targetingText(form)}.`;

@@ -28,7 +28,8 @@ export async function readBelow(place: ConfigPlace): Promise<string | undefined>
 
 /** Without `below`, the effective document stands in for that of the base. */
 export function writeOf(place: ConfigPlace, source: ConfigSource, edits: Edit[], below?: string): Write {
-  const [{ own, precondition }, { text }] = [source, flagOf(place, source)];
+  const { own, precondition } = source;
+  const { text } = flagOf(place, source);
   const mode = own && own.meta.mode !== 'merge' ? 'replace' : 'merge';
   const layer = mode === 'merge' ? editedLayer(below ?? text, own?.text ?? '{}', edits) : edited(text, edits);
   return { environment: place.environment, layer, mode, precondition };
@@ -57,7 +58,8 @@ export async function readHeirs(place: ConfigPlace, base: BaseChange): Promise<{
   const call = request('get', '/projects/{project}/environments', { path: place, query: { page_size: 1000 } });
   for await (const page of pagesOf(call)) all.push(...page.body.items);
   const heirs = all.filter(({ name }) => chainOf(all, name).includes(place.environment, 1));
-  const [writes, misses]: [Write[], string[]] = [[], []];
+  const writes: Write[] = [];
+  const misses: string[] = [];
   const follow = async (environment: string): Promise<void> => {
     const source = await readSource({ ...place, environment }).catch((error: unknown) =>
       hasCode(error, 'forbidden') ? undefined : Promise.reject(error),

@@ -35,7 +35,8 @@ function Tiles({ counts }: { counts: Counts }): ReactElement {
   return (
     <nav className="tiles" aria-label="Instances by state">
       {Object.entries(STATES).map(([state, { name, meaning, icon, tone }]) => {
-        const [count, isChosen] = [counts[state as keyof Counts], get('state') === state];
+        const count = counts[state as keyof Counts];
+        const isChosen = get('state') === state;
         return (
           <Link
             key={state}
@@ -119,7 +120,8 @@ function Instances({
   items: Instance[];
 }): ReactNode {
   const { get, link } = useQueryString();
-  const [key, refusal] = [get('key'), useRefusals({ project, environment })('project:enrolment:write')];
+  const key = get('key');
+  const refusal = useRefusals({ project, environment })('project:enrolment:write');
   const reads = (instance: Instance): ReactNode => (
     <Reads project={project} environment={environment} instance={instance} />
   );
@@ -175,11 +177,14 @@ function Instances({
 function Fleet({ project, names }: { project: string; names: string[] }): ReactElement {
   const { get, set, link } = useQueryString();
   const environment = get('env') || (names.find(isProduction) ?? names[0] ?? '');
-  const [state, labels, key] = [get('state'), get('labels'), get('key')];
+  const state = get('state');
+  const labels = get('labels');
+  const key = get('key');
   const label = Object.entries(labelsOf(labels)).map((pair) => pair.join('='));
   const call = withQuery(request('get', INSTANCES, { path: { project, environment } }), { state, label, key });
   const list = usePaged(call, { keep: true, pollMs: FLEET_POLL_MS });
-  const [first, isFiltered] = [list.query.data?.pages[0], !!(state || labels || key)];
+  const first = list.query.data?.pages[0];
+  const isFiltered = !!(state || labels || key);
   return (
     <>
       <PageHead

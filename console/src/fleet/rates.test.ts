@@ -25,7 +25,8 @@ test('a rate has only the events of the window', () => {
 });
 
 test('a restart, a further page and an older report add no events', () => {
-  const [restarted, paged] = [instance('a', 500, 0, 'second'), instance('b', 9000, 9000)];
+  const restarted = instance('a', 500, 0, 'second');
+  const paged = instance('b', 9000, 9000);
   expect(counts([0, instance('a', 100, 0)], [2, instance('a', 110, 2)], [4, restarted, paged])).toEqual([[10, 2]]);
   expect(counts([0, instance('a', 100, 5)], [2, instance('a', 90, 4)])).toEqual([[0, 0]]);
 });

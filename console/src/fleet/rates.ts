@@ -34,11 +34,13 @@ export function ratesOf(polls: Poll[]): Rate[] {
   const rates = new Map<string, Rate>();
   for (const [first, last] of spans.values()) {
     for (const [signal, after] of Object.entries(last.signals ?? {})) {
-      const [service, before] = [last.labels.service ?? '', first.signals?.[signal]];
+      const service = last.labels.service ?? '';
+      const before = first.signals?.[signal];
       const name = `${service}\n${signal}`;
       const rate = rates.get(name) ?? { service, signal, total: 0, bad: 0 };
       rates.set(name, rate);
-      const [total, bad] = [after.total - (before?.total ?? 0), after.bad - (before?.bad ?? 0)];
+      const total = after.total - (before?.total ?? 0);
+      const bad = after.bad - (before?.bad ?? 0);
       // Another node may answer with an older report.
       if (total < 0 || bad < 0) continue;
       rate.total += total;

@@ -41,7 +41,8 @@ export function useFleets(project: string, environments: string[]): FleetCounts[
     }),
   });
   return fleets.map(({ data, error, isLoading }, at) => {
-    const [environment, counts] = [environments[at] ?? '', data?.body.by_key];
+    const environment = environments[at] ?? '';
+    const counts = data?.body.by_key;
     const gaps = [
       error?.message,
       data && !counts && 'This server does not count them by key.',

@@ -41,7 +41,8 @@ function join(
 export function overlay(base: string | undefined, layer: string): string {
   const apply = (below: Value | undefined, patch: Value | undefined): string | undefined => {
     if (patch?.node.type !== 'object') return written(patch ?? below);
-    const [old, patches] = [byName(below), byName(patch)];
+    const old = byName(below);
+    const patches = byName(patch);
     return join(old, patches, (name) => {
       const own = child(patch, patches.get(name));
       return own?.node.type === 'null' ? undefined : apply(child(below, old.get(name)), own);
@@ -64,11 +65,15 @@ export function threeWay(
 ): { text?: string; conflicts: Conflict[] } {
   const conflicts: Conflict[] = [];
   const merge = (path: Path, origin?: Value, mine?: Value, theirs?: Value): string | undefined => {
-    const [before, own, other] = [written(origin), written(mine), written(theirs)];
+    const before = written(origin);
+    const own = written(mine);
+    const other = written(theirs);
     if (own === before || own === other) return other;
     if (other === before) return own;
     if (mine?.node.type === 'object' && theirs?.node.type === 'object') {
-      const [o, m, t] = [byName(origin), byName(mine), byName(theirs)];
+      const o = byName(origin);
+      const m = byName(mine);
+      const t = byName(theirs);
       return join(t, m, (name) =>
         merge([...path, name], child(origin, o.get(name)), child(mine, m.get(name)), child(theirs, t.get(name))),
       );

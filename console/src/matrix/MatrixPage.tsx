@@ -54,7 +54,8 @@ function NewConfig({ project, environments }: { project: string; environments: s
 }
 
 function NewEnvironment({ project }: { project: string }): ReactElement {
-  const [environments, refusals] = [useEnvironments(project), useRefusals({ project })];
+  const environments = useEnvironments(project);
+  const refusals = useRefusals({ project });
   const create = (): void =>
     void openLazily(async () => (await import('./environments')).askForEnvironment(project, environments));
   return (
@@ -67,11 +68,13 @@ function NewEnvironment({ project }: { project: string }): ReactElement {
 export function MatrixPage({ project }: { project: string }): ReactElement {
   const { get, set } = useQueryString();
   const [typed, setTyped] = useState(get('prefix'));
-  const [prefix, differences] = [useDebounced(get('prefix'), 150), get('differences') !== ''];
+  const prefix = useDebounced(get('prefix'), 150);
+  const differences = get('differences') !== '';
   const query = { prefix, differences: differences || undefined, page_size: PAGE_SIZE };
   const call = request('get', '/projects/{project}/matrix', { path: { project }, query });
   const { query: matrix, items } = usePaged(call, { keep: true });
-  const [trouble, noWriter] = [useTrouble(project), useWriteRefusal(project)];
+  const trouble = useTrouble(project);
+  const noWriter = useWriteRefusal(project);
   const first = matrix.data?.pages[0];
   const { hasNextPage, isFetching, error, fetchNextPage } = matrix;
   const [lastShown, setLastShown] = useState(0);

@@ -47,7 +47,8 @@ test('a layer over an unknown base is not taken for the whole document', () => {
 });
 
 test('secrets are masked, also if they are cut', () => {
-  const [whole, cut] = ['"guardian:secret:v1:abc"', '"guardian:secret:v1:ab…'];
+  const whole = '"guardian:secret:v1:abc"';
+  const cut = '"guardian:secret:v1:ab…';
   expect(shown(base(`{"pin":${cut}`), differs(['/pin', whole]))).toEqual(['pin=••••••••', 'pin=••••••••']);
   expect(shown(base(`{"pin":${whole}}`), base(whole))[0]).toBe('pin=••••••••');
 });

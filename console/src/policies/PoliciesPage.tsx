@@ -130,7 +130,8 @@ function Actions({ project, name, policy }: Row & { project: string }): ReactEle
 }
 
 export default function PoliciesPage({ project }: { project: string }): ReactElement {
-  const [policies, environments] = [usePolicies(project), useEnvironments(project)];
+  const policies = usePolicies(project);
+  const environments = useEnvironments(project);
   return (
     <>
       <PageHead

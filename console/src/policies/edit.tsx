@@ -79,7 +79,8 @@ function FreezeFields({ freezes }: { freezes: Schemas['Freeze'][] }): ReactEleme
 }
 
 function MinPlanFields({ first }: { first?: Plan | null }): ReactElement {
-  const [[plan, setPlan], [isDemanded, setDemanded]] = [useState(first ?? FIRST_PLAN), useState(!!first)];
+  const [plan, setPlan] = useState(first ?? FIRST_PLAN);
+  const [isDemanded, setDemanded] = useState(!!first);
   return (
     <fieldset>
       <legend>Rollouts</legend>
@@ -98,7 +99,8 @@ function MinPlanFields({ first }: { first?: Plan | null }): ReactElement {
 function freezesOf({ all }: FormValues): Schemas['Freeze'][] {
   // A time that was not edited keeps its seconds: a shorter freeze would loosen the policy.
   const time = (name: string, at: number): string => {
-    const [exact = '', typed = ''] = [all(`exact-${name}`)[at], all(name)[at]];
+    const exact = all(`exact-${name}`)[at] ?? '';
+    const typed = all(name)[at] ?? '';
     return localTime(exact) === typed ? exact : (utcTime(typed) ?? typed);
   };
   return all('reason').map((reason, at) => ({ from: time('from', at), until: time('until', at), reason }));

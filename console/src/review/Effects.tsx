@@ -165,7 +165,8 @@ export function Effects({
     [result, diff],
   );
   if (isNothing(result)) return <Notice>Nothing would change.</Notice>;
-  const [listed, gaps] = [environmentsOf(effects), gapsOf(shown)];
+  const listed = environmentsOf(effects);
+  const gaps = gapsOf(shown);
   // The policies of all these environments apply, also where no value changes.
   const reached = [...new Set([...listed, ...(impact?.environments ?? [])])];
   const changed = environmentsOf(effects.filter(({ text }) => text !== ''));

@@ -110,7 +110,8 @@ function useEntered(
 
 function Review({ opener, ...change }: Change & { opener?: number }): ReactElement {
   const { title, submit, done, call, note, replaces, plan, onDone, onConflict } = change;
-  const [[key], [, navigate]] = [useState(randomKey), useLocation()];
+  const [key] = useState(randomKey);
+  const [, navigate] = useLocation();
   const [{ message = change.message ?? '', choice: chosen = FIRST_CHOICE }, enter] = useEntered(change, opener);
   const [hasAllWays, setAllWays] = useState(chosen !== FIRST_CHOICE);
   const [bypass, setBypass] = useState<Bypass>({ waive: [] });

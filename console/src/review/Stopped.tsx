@@ -8,7 +8,8 @@ import { Notice } from '../ui/states';
 import { stopsOf } from './stops';
 
 export function Stopped({ warnings = [], isScheduled }: { warnings?: string[]; isScheduled?: boolean }): ReactElement {
-  const [project, { stops, total, others }] = [useProjectName(), stopsOf(warnings)];
+  const project = useProjectName();
+  const { stops, total, others } = stopsOf(warnings);
   return (
     <>
       {total > 0 && (

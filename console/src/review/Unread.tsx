@@ -8,7 +8,9 @@ import { Notice } from '../ui/states';
 import type { Way } from './ways';
 
 export function Unread({ impact, way }: { impact?: Schemas['Impact']; way: Way }): ReactNode {
-  const [project, { plan, demanding, offered }, readers] = [useProjectName(), way, impact?.readers];
+  const project = useProjectName();
+  const { plan, demanding, offered } = way;
+  const readers = impact?.readers;
   if (!project || !plan || !readers || demanding.length === 0 || plan.untested === 'allow') return null;
   const isRefused = plan.untested === 'refuse' && !!readers.untested?.length;
   if (readers.instances > 0 && !isRefused) return null;

@@ -40,7 +40,8 @@ test('an open request is whole only if its dry run has passed', () => {
 });
 
 test('a value that becomes secret may also have been replaced', () => {
-  const [before, after] = [{ host: 'a' }, { host: 'guardian:secret:v1:x' }];
+  const before = { host: 'a' };
+  const after = { host: 'guardian:secret:v1:x' };
   const sealing = effect({ before, after, text: '-  "host": "(hidden)"\n+  "host": "(secret)"' });
   const open = { state: 'open', stale: false, checks: [{ name: 'valid', passed: true, detail: '' }] };
   expect(requestGaps({ ...open, effects: [sealing] })).toEqual([

@@ -41,7 +41,8 @@ export function grouped(effects: Effect[], remarkOf?: (effect: Effect) => string
   for (const effect of effects.filter(({ action }) => action !== 'unchanged')) {
     const [, first = effect.name, ...rest] = effect.name.split('/');
     const isConfig = effect.kind === 'config';
-    const [name, gap] = [isConfig ? rest.join('/') : first, gapOf(effect)];
+    const name = isConfig ? rest.join('/') : first;
+    const gap = gapOf(effect);
     const remark = remarkOf?.(effect);
     const id = [effect.kind, effect.action, name, gap, remark, effect.text?.replace(/^--- .*\n\+\+\+ .*\n/, '')].join(
       '\n',

@@ -12,7 +12,8 @@ const effect = (more: Partial<Schemas['Effect']>): Schemas['Effect'] => ({
 });
 
 test('fields are named where a hunk hides their parents', () => {
-  const [text, patch] = ['@@ -90,7 +90,7 @@\n', [{ op: 'replace', path: '/routes/r~11/auth' }]];
+  const text = '@@ -90,7 +90,7 @@\n';
+  const patch = [{ op: 'replace', path: '/routes/r~11/auth' }];
   expect(changedFields(effect({ text, patch }))).toEqual(['/routes/r~11/auth']);
   expect(changedFields(effect({ text: '@@ -1,7 +1,7 @@\n', patch }))).toEqual([]);
   expect(changedFields(effect({ text, patch: [{ op: 'add', path: '/port' }] }))).toEqual([]);

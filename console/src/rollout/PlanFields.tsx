@@ -20,7 +20,8 @@ import {
 } from './plan';
 import './plan.css';
 
-const [STAGES_MAX, CHECKS_MAX] = [10, 5];
+const STAGES_MAX = 10;
+const CHECKS_MAX = 5;
 
 interface Props<T> {
   value: T;

@@ -8,8 +8,10 @@ export type MetricCheck = Schemas['MetricCheck'];
 export type Labels = Record<string, string>;
 
 export const FIRST_PLAN: Plan = { stages: [5, 25, 100].map((percent) => ({ percent, bake_seconds: 300 })) };
-/** The server's defaults. */
-export const [FAILURES, TIMEOUT_SECONDS, INTERVAL_SECONDS] = [1, 600, 10];
+// The server's defaults.
+export const FAILURES = 1;
+export const TIMEOUT_SECONDS = 600;
+export const INTERVAL_SECONDS = 10;
 export const UNAVAILABLE_PERCENT = 25;
 
 const UNITS = { d: 86_400, h: 3600, m: 60, s: 1 };
@@ -50,7 +52,8 @@ export const isEveryone = ({ percent, selector, environments }: Stage): boolean 
 
 /** The instances of a stage, such as "5% of zone=a in prod". */
 export function cohortText(stage: Stage): string {
-  const [percent, labels] = [stage.percent ?? 100, labelsText(stage.selector)];
+  const percent = stage.percent ?? 100;
+  const labels = labelsText(stage.selector);
   if (isEveryone(stage)) return 'Everyone';
   const where = stage.environments?.length ? ` in ${stage.environments.join(', ')}` : '';
   return `${percent === 100 ? 'All' : `${percent}%`}${labels && ` of ${labels}`}${where}`;

@@ -12,9 +12,11 @@ import { BUILT_IN_REFUSAL, isBuiltIn } from './builtIn';
 const SCHEMA = '/projects/{project}/schemas/{schema}';
 
 export function DeleteSchema(path: { project: string; schema: string }): ReactElement {
-  const [{ project, schema }, [, navigate]] = [path, useLocation()];
+  const { project, schema } = path;
+  const [, navigate] = useLocation();
   const read = useRead(request('get', SCHEMA, { path }));
-  const [found, denial] = [read.data?.body, useRefusals({ project })('config:schema:delete')];
+  const found = read.data?.body;
+  const denial = useRefusals({ project })('config:schema:delete');
   const bound = found?.bound_documents;
   const obstacle = !found
     ? (read.error?.message ?? CHECKING)

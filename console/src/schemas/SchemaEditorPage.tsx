@@ -56,7 +56,8 @@ export default function SchemaEditorPage({ project, name }: { project: string; n
   const [, navigate] = useLocation();
   const path = { project, schema: name };
   const current = useRead(name ? request('get', SCHEMA, { path }) : undefined);
-  const [environments, refusal] = [useEnvironments(project), useReviewRefusals({ project })('config:schema:write')];
+  const environments = useEnvironments(project);
+  const refusal = useReviewRefusals({ project })('config:schema:write');
   const { draft: stored, setDraft } = useDraft<Draft>(`${project} schema ${name}`);
   const { mode = 'strict', version } = current.data?.body ?? {};
   const draft = stored ?? {

@@ -120,10 +120,8 @@ function bind({ project, schema }: Props['path'], environments: Schemas['Environ
       </>
     ),
     action: async ({ text }) => {
-      const [path, body] = [
-        { project, environment: text('environment') },
-        { prefixes: [checkedPrefix(text('prefix'))], schema: { name: schema } },
-      ];
+      const path = { project, environment: text('environment') };
+      const body = { prefixes: [checkedPrefix(text('prefix'))], schema: { name: schema } };
       const call = request('post', '/projects/{project}/environments/{environment}/bindings', { path, body });
       review({
         title: `Bind configs to ${schema}`,
@@ -144,7 +142,8 @@ function bind({ project, schema }: Props['path'], environments: Schemas['Environ
 
 function Schema({ path }: Props): ReactElement {
   const { project, schema } = path;
-  const [refusals, environments] = [useReviewRefusals({ project }), useEnvironments(project)];
+  const refusals = useReviewRefusals({ project });
+  const environments = useEnvironments(project);
   const isFixed = isBuiltIn(
     useRead(schema === FLAG_SCHEMA.name ? request('get', SCHEMA, { path }) : undefined).data?.body,
   );

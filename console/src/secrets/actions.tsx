@@ -48,7 +48,8 @@ function reviewWrite({ place, source, pointer }: Target, { verb, value, ...chang
 /** `exposed` is the JSON text of a value that was made secret a moment ago. */
 function Replacement({ exposed, ...target }: Target & { exposed?: string }): ReactElement {
   const { place, source, pointer, owner } = target;
-  const [id, [typed, setTyped]] = [useId(), useState<Entry>()];
+  const id = useId();
+  const [typed, setTyped] = useState<Entry>();
   const root = useShape(place.project, source.effective?.meta.schema ?? undefined);
   const shape = shapeAt(root.data ?? ANY, stepsOf(pointer));
   const entry = { kind: typed?.kind ?? secretEntry(exposed, shape).kind, typed: typed?.typed ?? '' };
@@ -92,7 +93,8 @@ function Replacement({ exposed, ...target }: Target & { exposed?: string }): Rea
 /** Offers the next step too, unless the change is only proposed. */
 function seal(target: Target): void {
   const { place, source, pointer } = target;
-  const [exposed, here] = [textAt(source.effective?.text ?? '', stepsOf(pointer)), location.href];
+  const exposed = textAt(source.effective?.text ?? '', stepsOf(pointer));
+  const here = location.href;
   const offer = (latest: ConfigSource): void => {
     if (location.href === here && latest.effective?.meta.secrets?.includes(pointer))
       showDialog(<Replacement {...target} exposed={exposed} />);

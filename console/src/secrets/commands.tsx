@@ -23,7 +23,8 @@ export function writeCommands(place: ConfigPlace, source: ConfigSource, secrecy:
       return <p className="muted">A change with secrets can be copied once the server accepts it.</p>;
     const pointers = [...secrecy.pointers, ...(result ? sealedBy(result, place) : [])];
     if (pointers.length === 0 && !secrecy.hasSecrets) return <Commands call={call} />;
-    const [body = '', origin] = [call.body, writableLayer(source)];
+    const body = call.body ?? '';
+    const origin = writableLayer(source);
     const layer = textAt(body, ['content']) ?? '';
     const typed = plainSecrets(layer, pointers, secrecy.shape);
     const [first] = typed;

@@ -65,8 +65,10 @@ function EnvironmentRow({ one, all }: { one: Schemas['Environment']; all: Schema
 }
 
 export default function SettingsPage({ project }: { project: string }): ReactElement {
-  const [[, navigate], refusals] = [useLocation(), useRefusals({ project })];
-  const [list, environments] = [useEnvironmentList(project), useEnvironments(project)];
+  const [, navigate] = useLocation();
+  const refusals = useRefusals({ project });
+  const list = useEnvironmentList(project);
+  const environments = useEnvironments(project);
   const found = useProjects().data?.find(({ name }) => name === project);
   const unread = !list.data && (list.error?.message ?? CHECKING);
   return (

@@ -46,8 +46,10 @@ export function changeInheritance(shown: Environment, all: Environment[]): void 
       </>
     ),
     action: async ({ text }) => {
-      const [base, isAbstract] = [text('base'), text('abstract') !== ''];
-      const [isRebased, isSwitched] = [base !== (shown.base ?? ''), isAbstract !== !!shown.abstract];
+      const base = text('base');
+      const isAbstract = text('abstract') !== '';
+      const isRebased = base !== (shown.base ?? '');
+      const isSwitched = isAbstract !== !!shown.abstract;
       if (!isRebased && !isSwitched) throw new Error('Nothing is changed yet.');
       const { tag, body: present } = await send(request('get', ENVIRONMENT, { path }));
       // Only what was edited is sent: setting the same base again decides anew whether it passes on its secrets.

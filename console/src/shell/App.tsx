@@ -52,7 +52,8 @@ function NotFound(): ReactElement {
 function ProjectPages({ project }: { project: string }): ReactElement {
   const { get } = useQueryString();
   const place = { project, environment: get('env'), key: get('key') };
-  const [root, id] = [`/projects/${project}`, `${place.environment}/${place.key}`];
+  const root = `/projects/${project}`;
+  const id = `${place.environment}/${place.key}`;
   return (
     <Switch>
       <Route path={root}>
@@ -125,7 +126,8 @@ function ProjectPages({ project }: { project: string }): ReactElement {
 }
 
 function Pages({ mustEnrol }: { mustEnrol: boolean }): ReactElement {
-  const [[path], project] = [useLocation(), useProjectName()];
+  const [path] = useLocation();
+  const project = useProjectName();
   useEffect(() => closeDialog, [path]);
   return (
     <Frame project={project}>

@@ -23,7 +23,9 @@ function switchTheme(): void {
 
 export function Frame({ project, children }: { project?: string; children: ReactNode }): ReactElement {
   const [path, navigate] = useLocation();
-  const [session, isLive, projects] = [useSession(), useLive(project), useProjects().data];
+  const session = useSession();
+  const isLive = useLive(project);
+  const projects = useProjects().data;
   const policies = usePolicies(project).data ?? [];
   const main = useRef<HTMLElement>(null);
   // The pages of the last project stay at hand on the pages of the platform.

@@ -13,7 +13,8 @@ const CHECKED_STEP = 24;
 
 export function ProjectsPage(): ReactElement {
   const [, navigate] = useLocation();
-  const [projects, refusal] = [useProjects(), useRefusals()('project:project:create')];
+  const projects = useProjects();
+  const refusal = useRefusals()('project:project:create');
   const [checked, setChecked] = useState(CHECKED_STEP);
   return (
     <>

@@ -39,7 +39,8 @@ const isAt = (here: string, { path, also }: Destination): boolean =>
   here === path || !!also?.some((start) => here.startsWith(start));
 
 function Links({ title, pages, project }: { title: string; pages: Destination[]; project?: string }): ReactElement {
-  const [[here], refusals] = [useLocation(), useRefusals({ project })];
+  const [here] = useLocation();
+  const refusals = useRefusals({ project });
   return (
     <nav aria-label={title}>
       <span>{title}</span>

@@ -29,7 +29,8 @@ export async function leaveFor(provider: string): Promise<void> {
 export async function arrive(): Promise<Arrival> {
   const fragment = takeFragment();
   const get = (name: string): string | undefined => fragment.get(name) ?? undefined;
-  const [code, returnTo] = [get('code'), sessionStorage.getItem(RETURN_TO)];
+  const code = get('code');
+  const returnTo = sessionStorage.getItem(RETURN_TO);
   // An invitation or a reset token survives a reload of its form, in the tab's entry of the history.
   const carried = history.state as Arrival | null;
   const arrival: Arrival = {

@@ -96,8 +96,10 @@ function Lines({ project, apiKey, tool, environments }: Props & { tool: Tool; en
 
 export function Connect({ project, apiKey }: Props): ReactNode {
   const tools = toolsFor(apiKey?.permissions ?? ['config:document:read']);
-  const [[tool, setTool], group] = [useState(tools[0]), useId()];
-  const [list, scope] = [useEnvironmentList(project), apiKey?.environments];
+  const [tool, setTool] = useState(tools[0]);
+  const group = useId();
+  const list = useEnvironmentList(project);
+  const scope = apiKey?.environments;
   // A key reads a base only if its scope names it, and an application rarely wants one.
   const environments = useEnvironments(project)
     .filter(({ name, abstract }) => scope?.includes(name) ?? !abstract)

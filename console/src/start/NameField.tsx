@@ -13,7 +13,8 @@ export function NameField({ hint, fixed }: Props): ReactElement {
   const input = useRef<HTMLInputElement>(null);
   const [name, setName] = useState(fixed ?? '');
   const [wasRefused, setRefused] = useState(false);
-  const [fault, suggestion] = [name && nameFault(name), suggestedName(name)];
+  const fault = name && nameFault(name);
+  const suggestion = suggestedName(name);
   useEffect(() => input.current?.setCustomValidity(fault ?? ''), [fault]);
   // While the user types, a last hyphen is no fault yet.
   const isShown = !!fault && (wasRefused || !!nameFault(`${name}a`));

@@ -8,7 +8,8 @@ import './start.css';
 
 function Card({ name: project, usage, mark }: Schemas['Project'] & { mark: string }): ReactNode {
   const [isOver, setOver] = useState(localStorage.getItem(mark) !== null);
-  const [environments, refusals] = [useEnvironmentList(project).data, useRefusals({ project })];
+  const environments = useEnvironmentList(project).data;
+  const refusals = useRefusals({ project });
   const mayConnect = !refusals(STEPS.connect.needs);
   const hasConfig = !!usage?.documents;
   const reporting = useReporting(project, !isOver && hasConfig && mayConnect && environments ? 'once' : 'off').data;

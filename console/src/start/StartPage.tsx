@@ -48,15 +48,18 @@ function Instances({ project, environment, counts, first }: Reporting & { projec
 }
 
 function Steps({ name: project, usage }: Schemas['Project']): ReactElement {
-  const [environments, refusals] = [useEnvironments(project), useRefusals({ project })];
-  const [reporting, noWriter] = [useReporting(project, 'poll'), useWriteRefusal(project)];
+  const environments = useEnvironments(project);
+  const refusals = useRefusals({ project });
+  const reporting = useReporting(project, 'poll');
+  const noWriter = useWriteRefusal(project);
   const keys =
     useAll(
       refusals('project:key:read') ? undefined : request('get', '/projects/{project}/api-keys', { path: { project } }),
     ).data ?? [];
   const fit = keys.filter(isFit);
   const done = doneSteps(environments, usage, reporting.data ?? []);
-  const [next, root] = [nextStep(done), `/projects/${project}`];
+  const next = nextStep(done);
+  const root = `/projects/${project}`;
   const tone = (step: Step): 'primary' | undefined => (step === next ? 'primary' : undefined);
   const hasEmptyDefault = !done.config && environments.some(({ name }) => name === DEFAULT);
   const contents: Record<Step, ReactNode> = {

@@ -17,7 +17,8 @@ export function suggestedName(text: string): string {
 
 /** Refuses a name that has no field of its own. */
 export function checkName(name: string): void {
-  const [fault, suggestion] = [nameFault(name), suggestedName(name)];
+  const fault = nameFault(name);
+  const suggestion = suggestedName(name);
   if (fault) throw new Error(`"${name}" is not possible. ${fault}${suggestion && ` Try ${suggestion}.`}`);
 }
 

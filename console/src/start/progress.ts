@@ -27,7 +27,8 @@ export function doneSteps(
   usage: Schemas['Project']['usage'],
   reporting: Reporting[],
 ): Record<Step, boolean> {
-  const [config, connect] = [!!usage?.documents, reporting.length > 0];
+  const config = !!usage?.documents;
+  const connect = reporting.length > 0;
   return {
     environments: config || environments.some((one) => one.name !== DEFAULT && !one.abstract),
     config,

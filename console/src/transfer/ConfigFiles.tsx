@@ -63,7 +63,9 @@ function useFileStates({ project, environment, files }: Props): FileState[] {
 
 export function ConfigFiles(props: Props): ReactElement {
   const { project, environment, files, setFiles } = props;
-  const [[, navigate], states, denial] = [useLocation(), useFileStates(props), useWriteRefusal(project, environment)];
+  const [, navigate] = useLocation();
+  const states = useFileStates(props);
+  const denial = useWriteRefusal(project, environment);
   const operations = states.flatMap((state) => state.plan?.operation ?? []);
   const transaction = (): ApiRequest =>
     request('post', '/projects/{project}/transactions', { path: { project }, body: { operations } });

@@ -21,10 +21,12 @@ async function download({ call, name }: { call: ApiRequest; name: string }): Pro
 }
 
 export function Export({ project }: { project: string }): ReactElement {
-  const [{ get, set }, environments] = [useQueryString(), useEnvironments(project)];
+  const { get, set } = useQueryString();
+  const environments = useEnvironments(project);
   const environment = get('env');
   const base = environments.find(({ name }) => name === environment)?.base;
-  const [isOwn, refusals] = [!!base && get('layer') !== 'effective', useRefusals({ project, environment })];
+  const isOwn = !!base && get('layer') !== 'effective';
+  const refusals = useRefusals({ project, environment });
   const [wantsPlaintext, setWantsPlaintext] = useState(false);
   const secretRefusal = refusals('config:secret:read');
   const reveal = (wantsPlaintext && !secretRefusal) || undefined;

@@ -73,9 +73,11 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
   const [, navigate] = useLocation();
   const [mode, setMode] = useState('merge');
   const [changesBases, setChangesBases] = useState(false);
-  const [[message, setMessage], [typed, setTyped]] = [useState(`Import ${name}`), useState('')];
+  const [message, setMessage] = useState(`Import ${name}`);
+  const [typed, setTyped] = useState('');
   const { project: origin, environment, revision } = file.header;
-  const [id, denial] = [useId(), useWriteRefusal(project, environment)];
+  const id = useId();
+  const denial = useWriteRefusal(project, environment);
   const query = { mode, bases: changesBases ? 'change' : undefined };
   const headers = { 'Content-Type': 'application/x-ndjson' };
   const call: ApiRequest = {
@@ -90,7 +92,8 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
     gcTime: 0,
   });
   const verdict = trial.error ? undefined : trial.data;
-  const [report, effects] = [verdict?.result as Schemas['ImportReport'] | undefined, verdict?.result.effects ?? []];
+  const report = verdict?.result as Schemas['ImportReport'] | undefined;
+  const effects = verdict?.result.effects ?? [];
   const deletes = !!report && [report.environments, report.schemas, report.configs].some(({ deleted }) => deleted > 0);
   const isGated = !!verdict && mustPropose(verdict);
   const importing = useMutation({

@@ -61,7 +61,9 @@ function DropZone({ isBusy, onFiles }: { isBusy: boolean; onFiles: (files: File[
 }
 
 function Import({ project }: { project: string }): ReactElement {
-  const [{ get, set }, list, environments] = [useQueryString(), useEnvironmentList(project), useEnvironments(project)];
+  const { get, set } = useQueryString();
+  const list = useEnvironmentList(project);
+  const environments = useEnvironments(project);
   const [files, setFiles] = useState<ChosenFile[]>([]);
   const adding = useMutation({
     mutationFn: async (added: File[]) => {

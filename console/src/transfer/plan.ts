@@ -36,10 +36,12 @@ export function plan(environment: string, json: string, choices: Choices, source
   const merges = choices.merges && base !== undefined;
   const ciphertexts = sealedValues(own?.text ?? '');
   const secrets: Plan['secrets'] = { kept: [], replaced: [], removed: [] };
-  let [content, canKeep] = [json, false];
+  let content = json;
+  let canKeep = false;
   for (const [pointer, stored] of sealedValues(effective?.text ?? '')) {
     const path = stepsOf(pointer);
-    const [given, fits] = [textAt(json, path), hasRoom(json, path)];
+    const given = textAt(json, path);
+    const fits = hasRoom(json, path);
     // Ciphertext is valid only in its own layer. That of a base stays only if the layer merges and leaves it alone.
     const ciphertext = ciphertexts.get(pointer);
     const isUntouched = ciphertext ? given === stored : merges && fits && given === undefined;

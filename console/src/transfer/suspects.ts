@@ -22,7 +22,9 @@ export interface Findings {
 }
 
 export function inspect(key: string, json: string): Findings {
-  const [fields, suspects, encrypted] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const fields = new Set<string>();
+  const suspects = new Set<string>();
+  const encrypted = new Set<string>();
   const visit = (node: Node, name: string, path: string[], isListed: boolean): void => {
     if (node.type === 'object') {
       const all = members(json, node);
@@ -38,7 +40,8 @@ export function inspect(key: string, json: string): Findings {
       return;
     }
     if (node.type === 'null' || isSealed(textOf(json, node))) return;
-    const [pointer, value] = [pointerOf(path), String(node.value)];
+    const pointer = pointerOf(path);
+    const value = String(node.value);
     fields.add(pointer);
     if (node.type === 'array') node.children?.forEach((item) => visit(item, name, path, true));
     else if (ENCRYPTED.test(value)) encrypted.add(pointer);

@@ -36,8 +36,10 @@ function pairs(lines: string[]): [string?, string?][] {
     const waiting = rows[open];
     if (kindOf(line) === 'removed') rows.push([line, undefined]);
     else if (kindOf(line) !== 'added') open = rows.push([line, line]);
-    else if (waiting) [waiting[1], open] = [line, open + 1];
-    else open = rows.push([undefined, line]);
+    else if (waiting) {
+      waiting[1] = line;
+      open += 1;
+    } else open = rows.push([undefined, line]);
   }
   return rows;
 }

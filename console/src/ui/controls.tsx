@@ -15,13 +15,13 @@ interface ButtonProps extends ComponentProps<'button'> {
 
 export function Button({ tone, icon, refusal, to, children, onClick, ...rest }: ButtonProps): ReactElement {
   const id = useId();
-  const [className, content] = [
-    `button ${tone ?? ''}`,
+  const className = `button ${tone ?? ''}`;
+  const content = (
     <>
       {icon && <Icon name={icon} />}
       {children}
-    </>,
-  ];
+    </>
+  );
   if (to && !refusal) {
     return (
       <Link className={className} href={to} aria-label={rest['aria-label']}>

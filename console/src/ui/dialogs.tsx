@@ -45,8 +45,10 @@ function slot(): Slot {
 let lastId = 0;
 const only = (content: ReactNode): Layer[] => (content ? [{ id: (lastId += 1), content }] : []);
 
-const [dialog, toast] = [slot(), slot()];
-export const [DialogOutlet, ToastOutlet] = [dialog.Outlet, toast.Outlet];
+const dialog = slot();
+const toast = slot();
+export const DialogOutlet = dialog.Outlet;
+export const ToastOutlet = toast.Outlet;
 export const showDialog = (content: ReactNode): void => dialog.set(only(content));
 export const closeDialog = (): void => dialog.set([]);
 
@@ -114,7 +116,8 @@ export function Dialog({
   onDismiss?: () => void;
   children: ReactNode;
 }): ReactElement {
-  const [element, id] = [useRef<HTMLDialogElement>(null), useId()];
+  const element = useRef<HTMLDialogElement>(null);
+  const id = useId();
   useEffect(() => {
     const opener = document.activeElement;
     element.current?.showModal();

@@ -77,7 +77,8 @@ export function Failures({
 /** A failure, with the server's reason and the id of the request. */
 export function Failure({ error, retry }: { error: Error; retry?: () => unknown }): ReactElement {
   const problem = error instanceof ApiError ? error.problem?.body : undefined;
-  const [project, rolling] = [useProjectName(), problem?.code === 'rollout_in_progress' && problem.change_request];
+  const project = useProjectName();
+  const rolling = problem?.code === 'rollout_in_progress' && problem.change_request;
   // Some reasons continue the name of their field.
   const subject = problem?.field && /^(is|has|must|may|needs) /.test(error.message) ? `${problem.field} ` : '';
   return (

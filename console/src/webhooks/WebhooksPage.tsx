@@ -117,7 +117,8 @@ function Details({ project, webhook, refusals }: Props): ReactElement {
   const refusal = refusals(WRITE, 'change');
   const [, navigate] = useLocation();
   const { id, reason, failing_since, previous_secret_expires_at: previous } = webhook;
-  const [path, isDisabled] = [{ project, webhook: id }, webhook.state === 'disabled'];
+  const path = { project, webhook: id };
+  const isDisabled = webhook.state === 'disabled';
   const switching = useMutation({
     mutationFn: (enabled: boolean) => send(request('patch', WEBHOOK, { path, body: { enabled } })),
     onSuccess: (_, enabled) => announce(`The webhook is ${enabled ? 'enabled' : 'disabled'}.`),
@@ -222,7 +223,8 @@ function List({ project, refusal }: { project: string; refusal?: string }): Reac
 }
 
 export default function WebhooksPage({ project }: { project: string }): ReactElement {
-  const [id, refusals] = [Number(useQueryString().get('id')), useRefusals({ project })];
+  const id = Number(useQueryString().get('id'));
+  const refusals = useRefusals({ project });
   return id ? (
     <One key={id} project={project} id={id} refusals={refusals} />
   ) : (

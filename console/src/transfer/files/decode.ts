@@ -50,7 +50,8 @@ export function decode(bytes: Uint8Array, mayBeLatin1 = false): string {
   if (CONTAINERS.test(start)) throw new FileFault('The file is compressed, or an office document. It is not text.');
   const encoding = ENCODINGS.find(([, pattern]) => new RegExp(`^(${pattern})`).test(start))?.[0] ?? 'utf-8';
   const text = unicode(bytes, encoding, mayBeLatin1).replace(/^\ufeff+/, '');
-  const [zero, conflict] = [text.indexOf('\0'), text.search(/^<{7} /m)];
+  const zero = text.indexOf('\0');
+  const conflict = text.search(/^<{7} /m);
   if (zero >= 0)
     throw new FileFault('A zero byte shows that the file is binary, or mixes encodings.', lineAt(text, zero));
   if (text.startsWith('{\\rtf')) throw new FileFault('The file is rich text (RTF). Save it as plain text.');

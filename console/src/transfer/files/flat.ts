@@ -69,13 +69,16 @@ function envValue(
     throw new FileFault('Text follows the closing quote. Put the whole value in one pair of quotes.', line);
   if (quote === "'") return { value: inner, length: whole.length, hasVariable: false };
   const value = inner.replace(/\\([nrt\\"$`])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
-  const [hasVariable, isEscaped] = [VARIABLE.test(inner.replace(/\\./gs, ' ')), hasEscape(inner, /\\[nrt]/)];
+  const hasVariable = VARIABLE.test(inner.replace(/\\./gs, ' '));
+  const isEscaped = hasEscape(inner, /\\[nrt]/);
   return { value: isEscaped && keeps.backslashes ? inner : value, length: whole.length, hasVariable, isEscaped };
 }
 
 export function readEnv(source: string, keeps: Keeps): Flat {
   const entries: Entry[] = [];
-  for (let [rest, line] = [source.replace(/\r\n?/g, '\n'), 1]; rest;) {
+  let rest = source.replace(/\r\n?/g, '\n');
+  let line = 1;
+  while (rest) {
     const [first = ''] = rest.split('\n', 1);
     let end = first.length;
     if (!/^[ \t]*(#|$)/.test(first)) {

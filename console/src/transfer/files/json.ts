@@ -24,7 +24,8 @@ export function readJson(text: string): string {
     if (node.type !== 'object') return textOf(text, node);
     const offsets = new Map<string, number>();
     for (const { offset, children: [key] = [] } of children) {
-      const [name, earlier] = [String(key?.value), offsets.get(String(key?.value))];
+      const name = String(key?.value);
+      const earlier = offsets.get(String(key?.value));
       if (earlier !== undefined) throw repeated(name, lineAt(text, earlier), lineAt(text, offset));
       offsets.set(name, offset);
     }

@@ -7,8 +7,10 @@ import { VariableFault, readEnv, readProperties, type Flat, type Keeps } from '.
 import { readJson } from './json';
 
 const MIB = 1024 * 1024;
-/** The server's limits of an export and of a whole transaction. */
-const [EXPORT_BYTES_MAX, CONFIG_BYTES_MAX] = [256 * MIB, 8 * MIB];
+/** The server's limit of an export. */
+const EXPORT_BYTES_MAX = 256 * MIB;
+/** The server's limit of a whole transaction. */
+const CONFIG_BYTES_MAX = 8 * MIB;
 const EXPORT_START = /^\s*\{\s*"export"\s*:\s*\{[^\n]*"format"[^\n]*\n\s*\{\s*"(environment|schema|config|end)"/;
 
 export interface ExportFile {
@@ -28,7 +30,8 @@ export interface Reading extends Partial<Flat> {
 
 function readExport(text: string): ExportFile {
   const configs: ExportFile['configs'] = new Map();
-  let [first, last]: (Schemas['ExportLine'] | undefined)[] = [];
+  let first: Schemas['ExportLine'] | undefined;
+  let last: Schemas['ExportLine'] | undefined;
   for (const [at, line] of text.split('\n').entries()) {
     if (!line.trim()) continue;
     try {

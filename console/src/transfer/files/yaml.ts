@@ -29,7 +29,8 @@ function plain(text: string): string | undefined {
   if (/^(|~|null|Null|NULL)$/.test(text)) return 'null';
   if (/^(true|True|TRUE|false|False|FALSE)$/.test(text)) return text.toLowerCase();
   if (/^(\.(nan|NaN|NAN)|[+-]?\.(inf|Inf|INF))$/.test(text)) return undefined;
-  const [sign, unsigned] = [text.startsWith('-') ? '-' : '', text.replace(/^[+-]/, '')];
+  const sign = text.startsWith('-') ? '-' : '';
+  const unsigned = text.replace(/^[+-]/, '');
   if (/^0(x[0-9a-fA-F]+|o[0-7]+|b[01]+)$/.test(unsigned))
     return BigInt(unsigned) < 2n ** 128n ? sign + BigInt(unsigned) : undefined;
   const [isNumber, whole = '', fraction, exponent = ''] =
@@ -75,7 +76,8 @@ class Converter {
   }
 
   scalar(node: Scalar, tag?: string): Value {
-    const [text, form] = [node.source ?? '', tag && TYPED_TAGS[tag]];
+    const text = node.source ?? '';
+    const form = tag && TYPED_TAGS[tag];
     if (!form && (tag || node.type !== 'PLAIN')) return { json: JSON.stringify(text) };
     const json = plain(text) ?? this.refuse(node, NOT_FINITE);
     return form && !form.test(json) ? this.refuse(node, `The value does not fit its tag !!${tag}.`) : { json };
@@ -96,7 +98,8 @@ class Converter {
 
   /** The mapping's own fields win over those of its merge key, and earlier included mappings over later ones. */
   mapping(node: YAMLMap): Value {
-    const [own, merging] = [new Map<string, unknown>(), new Map<string, unknown>()];
+    const own = new Map<string, unknown>();
+    const merging = new Map<string, unknown>();
     const pairs = node.items.map(({ key, value }) => {
       const name = this.name(key);
       const merges = isScalar(key) && (key.tag ? key.tag === `${STANDARD}merge` : isPlain(key) && name === '<<');
@@ -122,7 +125,8 @@ class Converter {
 export function readYaml(source: string): string {
   const text = source.replace(/\r\n?/g, '\n');
   const options = { schema: 'failsafe', resolveKnownTags: false, merge: false, uniqueKeys: false, prettyErrors: false };
-  const [documents, converter] = [parseAllDocuments(text, options), new Converter(text)];
+  const documents = parseAllDocuments(text, options);
+  const converter = new Converter(text);
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error) {
     // Some messages of the library end with a piece of the text.
