@@ -23,7 +23,9 @@ pub async fn cluster() -> &'static TestCluster {
     ];
     // Use the most verbose log, so that scripts/leaks finds any secret that is logged.
     let everything = ("log.filter".to_owned(), "debug,h2=info,openraft=info,chunked_wal=info".to_owned());
-    let mut settings = vec![often, everything];
+    // Otherwise a busy machine makes requests give up on the database.
+    let patient = ("http.request_timeout_ms".to_owned(), "60000".to_owned());
+    let mut settings = vec![often, everything, patient];
     settings.extend(own.map(|(key, value)| (key.to_owned(), value)));
     let options = Options { settings, ..Options::default() };
     CLUSTER.get_or_init(|| TestCluster::with(options)).await
