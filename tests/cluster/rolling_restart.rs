@@ -82,12 +82,15 @@ async fn a_rolling_restart_fails_no_request() {
     let start = |_| tokio::spawn(work(project.clone(), cluster.clients(), done.clone(), stop.clone()));
     let clients: Vec<_> = (0..CLIENTS).map(start).collect();
     let more = async |count: usize| {
-        let goal = done.load(Ordering::SeqCst) + count;
-        until("the clients continue", SOON, async || {
-            let failed = clients.iter().any(tokio::task::JoinHandle::is_finished);
-            (done.load(Ordering::SeqCst) >= goal || failed).then_some(())
-        })
-        .await;
+        // The deadline is for each request, so that the throughput of the machine does not matter.
+        let before = done.load(Ordering::SeqCst);
+        for goal in before + 1..=before + count {
+            until("the clients continue", SOON, async || {
+                let failed = clients.iter().any(tokio::task::JoinHandle::is_finished);
+                (done.load(Ordering::SeqCst) >= goal || failed).then_some(())
+            })
+            .await;
+        }
     };
     more(50).await;
     let mut waiting: Vec<usize> = (0..cluster.size()).collect();
