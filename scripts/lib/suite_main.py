@@ -27,6 +27,8 @@ def main(suite: str, logs: Path) -> int:
 
     report = Report(logs / "times.tsv")
     os.environ["GUARDIAN_TEST_TIMES"] = str(report.times_file)
+    print(f"scripts/test: running {len(jobs)} jobs; each prints a line when it ends, which can take minutes")
+    print(f"scripts/test: their output grows in {logs}", flush=True)
     began = time.monotonic()
     run_queue(jobs, cores, logs, report.add)
     report.print_summary()
