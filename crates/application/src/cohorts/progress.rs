@@ -164,5 +164,11 @@ impl Cohorts {
                 progress.findings.checks = note.checks;
             }
         }
+
+        // This node can know of a rejection before the leader has judged it.
+        if progress.findings.counts.rejected >= moment.plan.abort_after_failures {
+            sentences::REJECTED.clone_into(&mut progress.detail);
+            progress.earliest_abort_at = Some(moment.wall_time);
+        }
     }
 }

@@ -2,6 +2,7 @@
 //! state, and then commits the actions.
 
 use super::actions::ControllerAction;
+use super::reporting::log_end;
 use super::service::Rollouts;
 use super::watched::WatchedRollout;
 use crate::error::Error;
@@ -116,7 +117,12 @@ impl RolloutJob {
             self.watched.clear();
         }
         self.watched.retain(|(id, _), _| {
-            state.change(id).is_some_and(|request| request.is_rolling() || request.is_guarded())
+            let Some(request) = state.change(id) else { return false };
+            let goes_on = request.is_rolling() || request.is_guarded();
+            if !goes_on {
+                log_end(request);
+            }
+            goes_on
         });
     }
 

@@ -2,7 +2,7 @@
 
 use super::actions::evidence;
 use crate::cohorts::{RolloutPhase, StageNote, retained, sentences};
-use domain::{MetricValue, StageFindings, State, Timestamp};
+use domain::{ChangeRequest, MetricValue, StageFindings, State, Timestamp};
 use rollout_rules::{HoldReason, RolloutDecision, RolloutMoment, StageTimes, StageVerdict, SteadyTime};
 use serde_json::{Value, json};
 
@@ -80,6 +80,17 @@ impl VerdictReporter {
             signals: decision.memory.signal_results(),
         })
     }
+}
+
+/// Without this line, the last verdict would seem to hold after a person has ended the rollout.
+pub(super) fn log_end(request: &ChangeRequest) {
+    tracing::info!(
+        project = %request.id.project,
+        change = request.id.number,
+        state = request.end.as_ref().map(|end| end.ending.name()),
+        guard_state = request.guard().map(|guard| guard.state.name()),
+        "a rollout has ended"
+    );
 }
 
 fn detail(verdict: &StageVerdict, moment: &RolloutMoment<'_>) -> String {

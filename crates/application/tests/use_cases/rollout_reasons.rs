@@ -1,7 +1,7 @@
 //! What a rollout says about itself, in codes, times and sentences, on a clock that the test advances.
 
 use crate::fleet_time::{Campus, first, plan};
-use crate::world::World;
+use crate::world::{World, environment};
 use application::RolloutProgress;
 use application::fleet::{CandidateVerdict, InstanceHealth};
 use application::ports::{Clock as _, Freshness};
@@ -191,4 +191,18 @@ async fn format_4_undoes_without_a_code() {
 
     assert!(campus.request().is_undone());
     assert_eq!(shown(&campus).await.reason_code, None);
+}
+
+#[tokio::test]
+async fn a_rejection_shows_before_the_leader_has_judged_it() {
+    let mut campus = rolling(plan(300), STOP_CODE_FORMAT_VERSION).await;
+    campus.answer(&["a1"], &CandidateVerdict::Rejected("no".to_owned()));
+
+    let test = &campus.world.test;
+    let report = campus.live["a1"].clone();
+    test.application.fleet.report(&test.admin, &environment("default"), report).await.expect("accepted");
+
+    let progress = shown(&campus).await;
+    assert_eq!(progress.detail, "The cohort has reported a failure, and the leader judges it now.");
+    assert_eq!(progress.earliest_abort_at, Some(test.clock.now()));
 }

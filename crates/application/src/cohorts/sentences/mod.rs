@@ -9,6 +9,6 @@ mod words;
 
 pub(crate) use abort::abort_reason;
 pub(super) use ending::ending;
-pub(crate) use hold::{JUST_STEPPED, NO_LEADER, PASSED, hold};
+pub(crate) use hold::{JUST_STEPPED, NO_LEADER, PASSED, REJECTED, hold};
 pub(super) use words::standing_cause;
 pub(crate) use words::{as_message, cut};
