@@ -31,9 +31,13 @@ pub async fn start(clock: Option<&ProcessClock>) -> TestCluster {
     TestCluster::with(options).await
 }
 
+pub async fn shared_node() -> &'static TestCluster {
+    NODE.get_or_init(|| start(None)).await
+}
+
 /// A client of the shared node with the administrator key.
 pub async fn admin() -> TestClient {
-    NODE.get_or_init(|| start(None)).await.client(0)
+    shared_node().await.client(0)
 }
 
 /// The real time in this many hours, as the API writes it.

@@ -1,7 +1,6 @@
 //! What a rollout accepts as evidence, what it does without any, and who may see it.
 
-use crate::change_fixture::{READ, each};
-use crate::fixture::cluster;
+use crate::change_fixture::{READ, each, shared_node};
 use crate::fleet_fixture::{Farm, FarmHost, INSTANCES, assert_mentions, with, zone_first, zone_held};
 use crate::protection_paths::put;
 use serde_json::{Value, json};
@@ -16,7 +15,7 @@ async fn launch(farm: &Farm, operations: &[Value], terms: Value) -> Value {
 
 /// The line that the leader has logged about the failure of this request.
 async fn logged_failure(request: &Value) -> Value {
-    let cluster = cluster().await;
+    let cluster = shared_node().await;
     until("the leader logs the failure", EVENTUALLY, async || {
         let logs: Vec<_> = (0..cluster.size()).map(|node| cluster.node(node).log_text()).collect();
         logs.iter()
