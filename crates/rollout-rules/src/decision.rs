@@ -6,7 +6,7 @@ use crate::judging::{CheckMemory, StageEvidence, StageTimes, judge_stage, refuse
 use crate::memory::RolloutMemory;
 use crate::observations::{CheckQuery, Observations};
 use crate::planted::RolloutFault;
-use crate::survey::{FleetSurvey, Participant};
+use crate::survey::{ClassifiedInstance, FleetSurvey};
 use crate::time::SteadyTime;
 use crate::verdict::{Blocker, HoldReason, StageVerdict};
 use domain::Sickness;
@@ -71,7 +71,8 @@ fn due_queries(
     bake_end: Option<SteadyTime>,
     checks: &mut [CheckMemory],
 ) -> Vec<CheckQuery> {
-    let runs_change = |instance: &Participant| instance.is_in_cohort() && instance.is_ready_with_change();
+    let runs_change =
+        |instance: &ClassifiedInstance| instance.is_in_cohort() && instance.is_ready_with_change();
     if bake_end.is_none() && !evidence.survey.instances().any(runs_change) {
         return Vec::new();
     }
@@ -103,7 +104,7 @@ fn choose_step(
     let step =
         if has_reports { memory.stage.steps.choose(evidence, has_passed, uses_thresholds) } else { None };
     let Some(step) = step else {
-        let needs_node = has_passed && survey.instances().any(Participant::is_cut_off);
+        let needs_node = has_passed && survey.instances().any(ClassifiedInstance::is_cut_off);
         return if needs_node { hold(HoldReason::NextStepNeedsNode) } else { (verdict, None) };
     };
 

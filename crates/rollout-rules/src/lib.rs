@@ -40,7 +40,8 @@
 //!
 //! `judging/signals` is the model.
 //!
-//! 1. Add what instances report to [`InstanceVitals`]. A fact about a single instance becomes a field of [`Participant`].
+//! 1. Add what instances report to [`InstanceVitals`]. A fact about a single instance becomes a field of
+//!    [`ClassifiedInstance`].
 //! 2. Add a module to `judging`. What it remembers, such as since when the cohort has been worse, is a type with private
 //!    fields. It is a field of `GroupMemory`, whose `begin_stage` resets it.
 //!    The value from before the change belongs in [`domain::GroupBaseline`], which a new leader gets too. Measure it in
@@ -77,7 +78,7 @@ pub use observations::{
 };
 pub use planted::RolloutFault;
 pub use survey::{
-    EnvironmentPace, FleetSurvey, Participant, RolloutForecast, ServiceGroup, StandingCause, count,
+    ClassifiedInstance, EnvironmentPace, FleetSurvey, RolloutForecast, ServiceGroup, StandingCause, count,
 };
 pub use time::{ClockOffset, SteadyTime};
 pub use verdict::{

@@ -3,7 +3,9 @@
 use crate::judging::{GroupJudgement, GroupVerdict};
 use crate::observations::RolloutMoment;
 use crate::planted::RolloutFault;
-use crate::survey::{CohortPlaces, PaceRoom, Participant, ServiceGroup, count, serves_earlier_configs};
+use crate::survey::{
+    ClassifiedInstance, CohortPlaces, PaceRoom, ServiceGroup, count, serves_earlier_configs,
+};
 use domain::{GroupBaseline, Rollout};
 use std::cmp::Reverse;
 
@@ -11,8 +13,8 @@ use std::cmp::Reverse;
 pub(super) struct GroupWave<'a> {
     pub(super) group: &'a ServiceGroup,
     pub(super) baseline: GroupBaseline,
-    pub(super) admitted: Vec<&'a Participant>,
-    pub(super) removed: Vec<&'a Participant>,
+    pub(super) admitted: Vec<&'a ClassifiedInstance>,
+    pub(super) removed: Vec<&'a ClassifiedInstance>,
     /// The size of its part of the cohort, once that is complete.
     pub(super) expected: usize,
     /// Whether it is worth a command at once.
@@ -115,7 +117,7 @@ fn next_baseline(
 
 /// Rule `admission_order`: instances without another candidate go first, so that a failure has one cause. The newest
 /// process replaces an instance, because a deploy will not stop it again, but a failing liveness probe will.
-fn admission_order(instance: &Participant, is_replacing: bool, rollout: &Rollout) -> impl Ord + use<> {
+fn admission_order(instance: &ClassifiedInstance, is_replacing: bool, rollout: &Rollout) -> impl Ord + use<> {
     let has_other_candidate = !instance.report().changes.is_empty();
     let recency = if instance.is_healthy_by_itself() {
         is_replacing.then_some(instance.process().began)

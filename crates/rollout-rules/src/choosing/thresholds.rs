@@ -3,7 +3,7 @@
 
 use crate::judging::{GroupVerdict, StageEvidence};
 use crate::observations::RolloutMoment;
-use crate::survey::{Participant, count};
+use crate::survey::{ClassifiedInstance, count};
 use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{CohortPlacement, Rollout};
 use std::collections::BTreeSet;
@@ -24,13 +24,13 @@ pub(super) fn placement(evidence: &StageEvidence<'_>, stage_index: usize) -> Coh
     let rollout = evidence.moment.rollout;
     let stage = &evidence.moment.plan.stages[stage_index];
     let present = || evidence.survey.instances().filter(|instance| instance.history.is_present());
-    let rank_of = |instance: &Participant| {
+    let rank_of = |instance: &ClassifiedInstance| {
         stage
             .selects(&instance.report().identity.labels)
             .then(|| Rollout::rank(rollout.revision, instance.name()))
     };
 
-    let has_healthy = present().any(Participant::is_healthy_by_itself);
+    let has_healthy = present().any(ClassifiedInstance::is_healthy_by_itself);
     let ranks = present()
         .filter(|instance| instance.is_healthy_by_itself() || !has_healthy)
         .filter_map(rank_of)

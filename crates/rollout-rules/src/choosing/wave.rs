@@ -3,7 +3,7 @@
 use super::group_wave::GroupWave;
 use crate::judging::{StageEvidence, add_earlier_rates, own_earlier_rates};
 use crate::observations::RolloutMoment;
-use crate::survey::{PaceRoom, Participant, count, has_recovered};
+use crate::survey::{ClassifiedInstance, PaceRoom, count, has_recovered};
 use crate::time::SteadyTime;
 use domain::{CohortSeat, CohortTag, CohortWave, Sickness};
 use std::collections::BTreeSet;
@@ -99,7 +99,7 @@ fn may_open(evidence: &StageEvidence<'_>, parts: &[GroupWave<'_>], pace: &[PaceR
 
 /// Whether the wave must record the health of an instance that it has not chosen. In an open cohort, an instance without
 /// such a record counts as healthy.
-fn needs_record(instance: &Participant, wave: &CohortWave, moment: &RolloutMoment<'_>) -> bool {
+fn needs_record(instance: &ClassifiedInstance, wave: &CohortWave, moment: &RolloutMoment<'_>) -> bool {
     let unhealthy = instance.membership.unhealthy;
 
     // One that was removed in this stage may be a victim of the change, so it must not return as already unhealthy.
@@ -125,6 +125,6 @@ fn unknown_instances(evidence: &StageEvidence<'_>) -> BTreeSet<CohortTag> {
         return BTreeSet::new();
     }
 
-    let known: BTreeSet<_> = survey.instances().map(Participant::tag).collect();
+    let known: BTreeSet<_> = survey.instances().map(ClassifiedInstance::tag).collect();
     cohort.members.keys().filter(|tag| !known.contains(tag)).copied().collect()
 }

@@ -3,7 +3,7 @@
 use super::restarts::UnusualCrashes;
 use crate::observations::EndKind;
 use crate::planted::RolloutFault;
-use crate::survey::{CohortRole, Participant, ServiceGroup, names_of};
+use crate::survey::{ClassifiedInstance, CohortRole, ServiceGroup, names_of};
 use crate::verdict::{AbortReason, FailedInstances, Obstacle};
 use std::collections::BTreeSet;
 
@@ -12,10 +12,10 @@ use std::collections::BTreeSet;
 pub(super) struct GroupFailures<'a> {
     /// It can be lower than the lists suggest: the usual restart rate explains a number of crashes, not certain ones.
     pub(super) count: usize,
-    rejected: Vec<&'a Participant>,
-    duplicate: Vec<&'a Participant>,
-    crashed: Vec<&'a Participant>,
-    lost: Vec<&'a Participant>,
+    rejected: Vec<&'a ClassifiedInstance>,
+    duplicate: Vec<&'a ClassifiedInstance>,
+    crashed: Vec<&'a ClassifiedInstance>,
+    lost: Vec<&'a ClassifiedInstance>,
 }
 
 impl<'a> GroupFailures<'a> {

@@ -3,7 +3,7 @@
 use super::failed_instances::GroupFailures;
 use super::restarts::UnusualEnds;
 use crate::observations::RolloutMoment;
-use crate::survey::{CohortPlaces, CohortRole, Participant, ServiceGroup};
+use crate::survey::{ClassifiedInstance, CohortPlaces, CohortRole, ServiceGroup};
 use crate::time::seconds;
 use domain::{ChurnCounts, GroupBaseline};
 use std::time::Duration;
@@ -19,7 +19,7 @@ pub(super) struct GroupFacts<'a> {
     pub(super) group: &'a ServiceGroup,
     pub(super) places: CohortPlaces<'a>,
     /// The instances that the stage must hear from.
-    pub(super) testers: Vec<&'a Participant>,
+    pub(super) testers: Vec<&'a ClassifiedInstance>,
     pub(super) unusual: UnusualEnds<'a>,
     pub(super) failures: GroupFailures<'a>,
     pub(super) bake_time: Duration,

@@ -6,7 +6,7 @@ use super::group_facts::GroupFacts;
 use super::group_verdict::GroupVerdict;
 use super::signals::SignalMemory;
 use crate::planted::RolloutFault;
-use crate::survey::{Participant, awaited};
+use crate::survey::{ClassifiedInstance, awaited};
 use crate::time::SteadyTime;
 use crate::verdict::Obstacle;
 use std::time::Duration;
@@ -48,7 +48,7 @@ pub(super) fn reports_after_guard(facts: &GroupFacts<'_>) -> GroupVerdict {
 
 /// Rule `health_after_bake`: each instance has reported good health from after the end of the bake.
 fn health_after_bake(facts: &GroupFacts<'_>, bake_end: SteadyTime) -> Option<GroupVerdict> {
-    let has_reported = |tester: &Participant| {
+    let has_reported = |tester: &ClassifiedInstance| {
         tester.healthy_until.is_some_and(|until| until >= bake_end || is_applying_enough(facts))
     };
     let mut missing: Vec<_> = facts.testers.iter().copied().filter(|tester| !has_reported(tester)).collect();
@@ -60,7 +60,7 @@ fn health_after_bake(facts: &GroupFacts<'_>, bake_end: SteadyTime) -> Option<Gro
         });
     }
 
-    let is_on_time = |tester: &&Participant| {
+    let is_on_time = |tester: &&ClassifiedInstance| {
         let reports_early = !tester.report().vitals.proven_ms.is_empty();
         facts.moment.now.since(bake_end)
             < if reports_early { REPORT_DELAY } else { OLDER_CLIENT_REPORT_DELAY }
@@ -91,7 +91,7 @@ fn recent_shutdown(facts: &GroupFacts<'_>, bake: &BakeMemory, bake_end: SteadyTi
 /// needs time would otherwise hide behind the usual restarts.
 fn whole_bake(facts: &GroupFacts<'_>, bake_end: SteadyTime) -> Option<GroupVerdict> {
     let GroupFacts { moment, group, testers, .. } = facts;
-    let has_baked = |instance: &Participant| {
+    let has_baked = |instance: &ClassifiedInstance| {
         instance.runs().any(|(process, run)| {
             process.end.is_none_or(|end| end.at >= moment.stage_began)
                 && run.and_then(|run| run.healthy_for).is_some_and(|time| time >= facts.whole_run)

@@ -2,9 +2,9 @@
 
 use super::forecast::add_cohort_sizes;
 use super::grouping::service_groups;
+use super::instance::ClassifiedInstance;
 use super::membership::{CohortMembership, InstanceMemory};
 use super::pace::{EnvironmentPace, PaceRoom};
-use super::participant::Participant;
 use super::service_group::ServiceGroup;
 use super::untested::{KeyCoverage, untested_keys};
 use crate::observations::{EnvironmentReports, RolloutMoment};
@@ -59,14 +59,16 @@ impl FleetSurvey {
         survey
     }
 
-    pub fn instances(&self) -> impl Iterator<Item = &Participant> {
+    pub fn instances(&self) -> impl Iterator<Item = &ClassifiedInstance> {
         self.groups.iter().flat_map(|group| &group.instances)
     }
 
     /// The instances that a metric check asks about.
     pub fn measured_instances(&self) -> impl Iterator<Item = &InstanceName> {
         let representatives = self.groups.iter().flat_map(ServiceGroup::representatives);
-        representatives.filter(|instance| instance.is_in_cohort() && !instance.is_gone).map(Participant::name)
+        representatives
+            .filter(|instance| instance.is_in_cohort() && !instance.is_gone)
+            .map(ClassifiedInstance::name)
     }
 
     /// An estimate of the size of the cohort in each stage.
@@ -86,7 +88,7 @@ impl FleetSurvey {
         moment: &RolloutMoment<'_>,
         memory: &InstanceMemory,
         has_led_for: Duration,
-    ) -> Vec<Participant> {
+    ) -> Vec<ClassifiedInstance> {
         if RolloutFault::PaceOfOneRollout.is_planted() {
             environment.paced.rolling.retain(|request| request.id == moment.request.id);
         }
@@ -101,7 +103,13 @@ impl FleetSurvey {
                 own_pace.service += first_service;
                 let missing_change = environment.missing_changes.get(&instance.tag).copied();
                 let membership = CohortMembership::of(&instance, own_pace, missing_change, moment, memory);
-                readers.push(Participant::classify(instance, membership, own_pace, moment, has_led_for));
+                readers.push(ClassifiedInstance::classify(
+                    instance,
+                    membership,
+                    own_pace,
+                    moment,
+                    has_led_for,
+                ));
             }
         }
         readers
@@ -111,7 +119,7 @@ impl FleetSurvey {
         &mut self,
         environment: &EnvironmentName,
         changed: &BTreeSet<&ConfigKey>,
-        readers: Vec<Participant>,
+        readers: Vec<ClassifiedInstance>,
         moment: &RolloutMoment<'_>,
     ) {
         let histories: Vec<_> = readers.iter().map(|reader| &reader.history).collect();

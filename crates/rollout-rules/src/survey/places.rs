@@ -1,7 +1,7 @@
 //! The places of one service group in the cohort of a stage: which are taken, which are to be freed, and who could fill
 //! them.
 
-use super::participant::{CohortRole, Participant};
+use super::instance::{ClassifiedInstance, CohortRole};
 use super::service_group::ServiceGroup;
 use crate::observations::RolloutMoment;
 use crate::planted::RolloutFault;
@@ -24,9 +24,9 @@ pub(crate) struct CohortPlaces<'a> {
     pub(crate) taken: usize,
     pub(crate) vacant: usize,
     /// The instances that lose their place.
-    pub(crate) freed: Vec<&'a Participant>,
+    pub(crate) freed: Vec<&'a ClassifiedInstance>,
     /// The selected instances that could be admitted now.
-    pub(crate) eligible: Vec<&'a Participant>,
+    pub(crate) eligible: Vec<&'a ClassifiedInstance>,
     /// Whether further ones will be eligible, once they have caught up or are heard again.
     pub(crate) expects_more: bool,
     /// Whether there are new processes, and none of them is eligible yet.
@@ -79,7 +79,7 @@ impl<'a> CohortPlaces<'a> {
 
     fn find_eligible(&mut self, group: &'a ServiceGroup, stage: &'a PlanStage, moment: &RolloutMoment<'_>) {
         let takes_all = stage.percent == 100;
-        let is_new = |instance: &Participant| {
+        let is_new = |instance: &ClassifiedInstance| {
             let began = instance.process().began;
             began > moment.stage_began && moment.now.since(began) < SUCCESSOR_AGE_MAX
         };
@@ -131,7 +131,7 @@ impl<'a> CohortPlaces<'a> {
 ///
 /// `shortest_silence` is that of the instances that could replace it.
 fn keeps_place(
-    instance: &Participant,
+    instance: &ClassifiedInstance,
     group: &ServiceGroup,
     shortest_silence: Option<Duration>,
     moment: &RolloutMoment<'_>,

@@ -1,7 +1,7 @@
 //! A service group: the instances of one service in one environment that read the same changed keys.
 
 use super::grouping::GroupOutline;
-use super::participant::{CohortRole, Participant};
+use super::instance::{ClassifiedInstance, CohortRole};
 use crate::observations::{OVERDUE, RolloutMoment};
 use crate::planted::RolloutFault;
 use crate::time::SteadyTime;
@@ -15,7 +15,7 @@ pub struct ServiceGroup {
     /// The first few.
     pub keys: Vec<ConfigKey>,
     /// Sorted by id, with those that left in the last hour.
-    pub instances: Vec<Participant>,
+    pub instances: Vec<ClassifiedInstance>,
     /// Whether it has instances, and all of them were already unhealthy.
     pub is_all_unhealthy: bool,
     /// Whether any process has reported the candidate.
@@ -32,7 +32,7 @@ impl ServiceGroup {
     pub(super) fn new(
         outline: GroupOutline,
         environment: EnvironmentName,
-        mut instances: Vec<Participant>,
+        mut instances: Vec<ClassifiedInstance>,
         moment: &RolloutMoment<'_>,
     ) -> Self {
         let has_healthy = instances.iter().any(|instance| {
@@ -80,25 +80,25 @@ impl ServiceGroup {
     pub(crate) fn selected_by<'a>(
         &'a self,
         stage: &'a PlanStage,
-    ) -> impl Iterator<Item = &'a Participant> + Clone {
+    ) -> impl Iterator<Item = &'a ClassifiedInstance> + Clone {
         let reached = if stage.reaches(&self.environment) { &self.instances[..] } else { &[] };
         reached.iter().filter(|instance| stage.selects(&instance.report().identity.labels))
     }
 
-    pub(crate) fn in_cohort(&self) -> impl Iterator<Item = &Participant> {
+    pub(crate) fn in_cohort(&self) -> impl Iterator<Item = &ClassifiedInstance> {
         self.instances.iter().filter(|instance| instance.is_in_cohort())
     }
 
-    pub(crate) fn outside_cohort(&self) -> impl Iterator<Item = &Participant> {
+    pub(crate) fn outside_cohort(&self) -> impl Iterator<Item = &ClassifiedInstance> {
         self.instances.iter().filter(|instance| !instance.is_in_cohort())
     }
 
-    pub(crate) fn with_role(&self, role: CohortRole) -> Vec<&Participant> {
+    pub(crate) fn with_role(&self, role: CohortRole) -> Vec<&ClassifiedInstance> {
         self.instances.iter().filter(|instance| instance.role() == role).collect()
     }
 
     /// The instances that show how the service behaves: the healthy ones, or all if none is healthy.
-    pub(crate) fn representatives(&self) -> impl Iterator<Item = &Participant> {
+    pub(crate) fn representatives(&self) -> impl Iterator<Item = &ClassifiedInstance> {
         self.instances.iter().filter(|instance| instance.is_healthy_by_itself() || self.is_all_unhealthy)
     }
 

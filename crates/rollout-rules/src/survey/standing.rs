@@ -1,6 +1,6 @@
 //! How an instance is shown in the progress of a rollout. No decision depends on this.
 
-use super::participant::{CohortRole, Participant};
+use super::instance::{ClassifiedInstance, CohortRole};
 use crate::observations::{EndKind, OVERDUE, RolloutMoment};
 use domain::{CohortStanding, Sickness};
 
@@ -11,7 +11,7 @@ pub enum StandingCause<'a> {
     Symptom(Sickness),
 }
 
-impl Participant {
+impl ClassifiedInstance {
     /// `None` if it has left without a failure.
     pub fn standing(
         &self,

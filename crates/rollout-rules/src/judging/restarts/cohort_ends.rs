@@ -2,7 +2,7 @@
 
 use crate::observations::{EndKind, ProcessSpan, RolloutMoment};
 use crate::planted::RolloutFault;
-use crate::survey::{CandidateRun, Participant, ServiceGroup};
+use crate::survey::{CandidateRun, ClassifiedInstance, ServiceGroup};
 use crate::time::SteadyTime;
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ const COUNTED_BAKES: u32 = 2;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CohortEnd<'a> {
-    pub(crate) instance: &'a Participant,
+    pub(crate) instance: &'a ClassifiedInstance,
     pub(crate) kind: EndKind,
     pub(crate) process_began: SteadyTime,
     pub(crate) at: SteadyTime,
@@ -28,7 +28,7 @@ pub(super) struct CohortEnds<'a> {
     pub(super) crashes: Vec<CohortEnd<'a>>,
     pub(super) shutdowns: Vec<CohortEnd<'a>>,
     /// The instances that may have crashed.
-    pub(super) overdue: Vec<&'a Participant>,
+    pub(super) overdue: Vec<&'a ClassifiedInstance>,
 }
 
 impl<'a> CohortEnds<'a> {

@@ -3,7 +3,7 @@
 use super::cohort_ends::{CohortEnd, CohortEnds};
 use super::usual_rate::PoissonMean;
 use crate::observations::{EndKind, LOST_AFTER, OVERDUE};
-use crate::survey::{Participant, ServiceGroup, names_of};
+use crate::survey::{ClassifiedInstance, ServiceGroup, names_of};
 use crate::time::SteadyTime;
 use crate::verdict::Obstacle;
 
@@ -14,7 +14,7 @@ pub(crate) struct UnusualCrashes<'a> {
     /// How many of them count as failed instances.
     pub(crate) unexplained: usize,
     /// The instances that may have crashed, if the number would be unusual with them.
-    overdue: Vec<&'a Participant>,
+    overdue: Vec<&'a ClassifiedInstance>,
     is_outage: bool,
 }
 

@@ -3,7 +3,7 @@
 use super::rates::{InstanceEvents, error_rate};
 use super::windows::SignalWindows;
 use crate::observations::{InstanceReport, OVERDUE, RolloutMoment};
-use crate::survey::{Participant, ServiceGroup};
+use crate::survey::{ClassifiedInstance, ServiceGroup};
 use crate::time::SteadyTime;
 use crate::verdict::{AbortReason, Obstacle};
 use domain::{CohortTag, EventCounts, LabelName, SignalCounts, SignalResult, SignalVerdict};
@@ -87,7 +87,7 @@ impl SignalMemory {
     }
 
     /// Adds the new events of one instance to the open windows. Returns whether it had a new report that counts.
-    fn count(&mut self, instance: &Participant, moment: &RolloutMoment<'_>) -> bool {
+    fn count(&mut self, instance: &ClassifiedInstance, moment: &RolloutMoment<'_>) -> bool {
         let runs_change = instance.is_in_cohort() && instance.is_ready_with_change();
         let is_counted = if instance.is_in_cohort() {
             runs_change && instance.is_judged
@@ -119,7 +119,7 @@ impl SignalMemory {
 
     /// Rule `counted_events`: events count only if they belong to one config. Those between the reports before and after
     /// an instance's switch are left out. Returns `None` without a new report.
-    fn take_new_events(&mut self, instance: &Participant, runs_change: bool) -> Option<SignalCounts> {
+    fn take_new_events(&mut self, instance: &ClassifiedInstance, runs_change: bool) -> Option<SignalCounts> {
         let report = &instance.history.latest.report;
         if instance.is_gone && instance.silent_for() > OVERDUE {
             self.readings.remove(&instance.tag());

@@ -2,7 +2,7 @@
 
 use super::counting::{SIGNALS_MAX, events_between};
 use super::rates::{EventSum, InstanceEvents, RELIABLE_EVENTS, error_rate};
-use crate::survey::{Participant, ServiceGroup};
+use crate::survey::{ClassifiedInstance, ServiceGroup};
 use domain::{EventCounts, LabelName, SignalCounts};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -38,7 +38,7 @@ pub(crate) fn add_earlier_rates(earlier: &mut SignalCounts, group: &ServiceGroup
 
 /// Rule `noisy_instance`: an instance that had more errors than its service group before its admission is compared with
 /// its own earlier rate. Returns the signals in which that is so.
-pub(crate) fn own_earlier_rates(instance: &Participant, of_group: &SignalCounts) -> SignalCounts {
+pub(crate) fn own_earlier_rates(instance: &ClassifiedInstance, of_group: &SignalCounts) -> SignalCounts {
     let mut own = recent_events(instance);
     own.retain(|name, counts| {
         let group_rate = of_group.get(name).copied().map_or(0.0, error_rate);
@@ -47,7 +47,7 @@ pub(crate) fn own_earlier_rates(instance: &Participant, of_group: &SignalCounts)
     own
 }
 
-fn shows_stable_rate(instance: &Participant) -> bool {
+fn shows_stable_rate(instance: &ClassifiedInstance) -> bool {
     let has_ended_with_a_candidate = instance.is_gone && !instance.report().changes.is_empty();
     !instance.is_in_cohort()
         && instance.trial.is_none()
@@ -56,7 +56,7 @@ fn shows_stable_rate(instance: &Participant) -> bool {
 }
 
 /// The events of the last minutes.
-fn recent_events(instance: &Participant) -> SignalCounts {
+fn recent_events(instance: &ClassifiedInstance) -> SignalCounts {
     let counters = &instance.report().vitals.signals;
     match &instance.history.earlier_counters {
         Some(earlier) => events_between(earlier, counters),

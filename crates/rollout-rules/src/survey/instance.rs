@@ -20,7 +20,7 @@ const UNHEARD_NODE_WAIT: Duration = Duration::from_mins(5);
 
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
-pub struct Participant {
+pub struct ClassifiedInstance {
     pub(crate) history: InstanceHistory,
     pub(crate) membership: CohortMembership,
     pub(crate) pace: InstancePace,
@@ -59,7 +59,7 @@ pub(crate) enum CohortRole {
     Tester,
 }
 
-impl Participant {
+impl ClassifiedInstance {
     pub(super) fn classify(
         history: InstanceHistory,
         membership: CohortMembership,
@@ -163,7 +163,7 @@ impl Participant {
     }
 }
 
-pub(crate) fn names_of(instances: &[&Participant]) -> NameSample<InstanceName> {
+pub(crate) fn names_of(instances: &[&ClassifiedInstance]) -> NameSample<InstanceName> {
     // Instances in different environments may have the same name.
     let tags: BTreeSet<_> = instances.iter().map(|instance| instance.tag()).collect();
     NameSample {
@@ -172,7 +172,7 @@ pub(crate) fn names_of(instances: &[&Participant]) -> NameSample<InstanceName> {
     }
 }
 
-pub(crate) fn awaited(instances: &[&Participant]) -> AwaitedInstances {
+pub(crate) fn awaited(instances: &[&ClassifiedInstance]) -> AwaitedInstances {
     let healthy = instances.iter().filter(|instance| instance.is_healthy_by_itself());
     AwaitedInstances { names: names_of(instances), healthy: healthy.map(|instance| instance.tag()).collect() }
 }
