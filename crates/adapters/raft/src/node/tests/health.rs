@@ -15,7 +15,14 @@ async fn the_lag_includes_entries_that_a_follower_has_not_received() {
     trio.set_candidate(Some(leader));
     let follower = trio.node((leader + 1) % 3);
     let raft = &follower.shared.raft;
+
+    // The metrics can be published after the node is ready.
     let deadline = Instant::now() + DEADLINE;
+    while raft.metrics().borrow_watched().last_applied.is_none() {
+        assert!(Instant::now() < deadline, "the node has applied no entry");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+
     // Fake a heartbeat from a leader that is far ahead. Send it in a loop, because an election invalidates the vote in
     // the heartbeat.
     while follower.health().lag <= READY_LAG_ENTRIES_MAX {
