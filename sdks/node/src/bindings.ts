@@ -40,7 +40,7 @@ export class Bindings {
   /** Counts the changes that the application has seen, including refused ones. */
   generation = 0;
   readonly cells = new Set<Cell>();
-  /** They get the changed keys after each swap. */
+  /** The flag providers. They get the changed keys after each swap. */
   readonly observers = new Set<(keys: string[]) => void>();
   readonly #subscriptions = new Set<Subscription>();
 
@@ -49,6 +49,15 @@ export class Bindings {
   async read(schema: Schema<unknown>, json: string | undefined): Promise<unknown> {
     if (json === undefined) throw new Error(`the config is missing in ${this.origin}`);
     return within(APPLICATION_MS, () => validate(schema, json));
+  }
+
+  isBound(key: string): boolean {
+    return [...this.cells].some((cell) => cell.key === key);
+  }
+
+  /** The keys whose version in these configs the application has as a value. */
+  boundKeysIn(configs: Configs): string[] {
+    return [...this.cells].filter(({ key, json }) => json === configs.get(key)?.json).map(({ key }) => key);
   }
 
   subscribe(cell: Cell, callback: Callback<unknown>): () => void {

@@ -1,16 +1,30 @@
-/** The file with the stable configs that were accepted last, for a start during an outage. It holds one full state. */
+/**
+ * The file with the stable configs that were accepted last, for a start during an outage. It holds one full state. A
+ * process accepts any config that it has not bound yet, so the file also keeps the version of each key that was bound
+ * last, by any of the processes that share it.
+ */
 
 import { createHash, randomUUID } from 'node:crypto';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { isObject, parseJson } from './json.js';
 import { codeOf, type Log, messageOf } from './log.js';
 import type { Settings } from './settings.js';
-import { changedKeys, type Configs, EMPTY_STATE, FLAG_SCHEMA, type State, StateBuilder } from './state.js';
+import {
+  allowsFallback,
+  changedKeys,
+  type Config,
+  type Configs,
+  EMPTY_STATE,
+  FLAG_SCHEMA,
+  type State,
+  StateBuilder,
+} from './state.js';
 import { SerialTask } from './time.js';
 
+const WRITE_ATTEMPTS_MAX = 3;
 const WITHHELD = 'the cache has no configs with secret values, unless the option cacheSecrets is set';
 
 export class Cache {
@@ -18,6 +32,7 @@ export class Cache {
   readonly #task = new SerialTask(() => this.#write());
   #configs: Configs | undefined;
   #revision = 0;
+  #boundKeys: readonly string[] = [];
 
   constructor(
     private readonly settings: Settings,
@@ -34,16 +49,22 @@ export class Cache {
     const text = await readFile(path, 'utf8').catch((error: unknown) => {
       throw new Error(`there is no cache at ${path} (${String(codeOf(error))})`);
     });
-    const file = parseFile(text);
+    const file = parseFile(text, 'put');
     if (!file) throw new Error(`the cache ${path} is damaged`);
     if (!isDeepStrictEqual(file.owner, this.#owner))
       throw new Error(`the cache ${path} belongs to another environment`);
     return file.state;
   }
 
-  /** Writes in the background, if the configs differ from the last ones. */
-  save(configs: Configs, revision: number): void {
-    if (this.#configs && changedKeys(this.#configs, configs).length === 0) return;
+  async lastBound(key: string): Promise<Config | undefined> {
+    return (await this.#readBound()).get(key);
+  }
+
+  /** Writes in the background, if anything differs from the last time. */
+  save(configs: Configs, revision: number, boundKeys: readonly string[]): void {
+    const hasSameConfigs = this.#configs && changedKeys(this.#configs, configs).length === 0;
+    if (hasSameConfigs && isDeepStrictEqual(this.#boundKeys, boundKeys)) return;
+    this.#boundKeys = boundKeys;
     this.#configs = configs;
     this.#revision = revision;
     void this.#task.request();
@@ -59,7 +80,13 @@ export class Cache {
       const path = this.#path();
       await mkdir(dirname(path), { recursive: true, mode: 0o700 });
       temporary = `${path}.${randomUUID()}.tmp`;
-      await writeFile(temporary, this.#text(), { mode: 0o600, flag: 'wx', flush: true });
+      for (let attempt = 1; ; attempt++) {
+        const before = await stampOf(path);
+        await writeFile(temporary, this.#text(await this.#readBound()), { mode: 0o600, flag: 'wx', flush: true });
+        // Another process may have saved newer bound versions meanwhile.
+        if (attempt === WRITE_ATTEMPTS_MAX || before === (await stampOf(path))) break;
+        await rm(temporary);
+      }
       await rename(temporary, path);
     } catch (error) {
       this.log.warnOnce('cache', `cannot write the cache: ${messageOf(error)}`);
@@ -67,15 +94,30 @@ export class Cache {
     }
   }
 
+  /** Parses only the first line, which ends before the state. In an older file of one line, all configs count. */
+  async #readBound(): Promise<Configs> {
+    const text = await readFile(this.#path(), 'utf8').catch(() => '');
+    const end = text.indexOf('\n,');
+    const file = end < 0 ? parseFile(text, 'put') : parseFile(`${text.slice(0, end)}}`, 'bound');
+    if (!file || !isDeepStrictEqual(file.owner, this.#owner)) return new Map();
+    return new Map([...file.state.stable].filter(([, config]) => allowsFallback(config)));
+  }
+
   /** The documents are JSON already. Parsing all of them for each change would block the event loop. */
-  #text(): string {
+  #text(earlierBound: Configs): string {
+    const bound = [];
     const put = [];
     const errors = [];
-    for (const [key, { json, secrets, isFlag }] of this.#configs ?? []) {
+    for (const [key, config] of this.#configs ?? []) {
+      const lastBound = this.#boundKeys.includes(key) ? config : earlierBound.get(key);
+      if (lastBound && allowsFallback(config)) bound.push(withMember({ key }, 'content', lastBound.json));
+
+      const { json, secrets, isFlag } = config;
       if (secrets.length > 0 && !this.settings.cacheSecrets) errors.push({ key, detail: WITHHELD });
       else put.push(withMember({ key, secrets, schema: isFlag ? FLAG_SCHEMA : null }, 'content', json));
     }
-    return withMember({ owner: this.#owner, revision: this.#revision, errors }, 'put', `[${put.join()}]`);
+    const head = withMember({ owner: this.#owner, revision: this.#revision, errors }, 'bound', `[${bound.join()}]`);
+    return `${head.slice(0, -1)}\n,"put":[${put.join()}]}`;
   }
 
   /** Throws if the user has no home folder. */
@@ -91,12 +133,18 @@ function withMember(members: object, name: string, json: string): string {
   return `${JSON.stringify(members).slice(0, -1)},"${name}":${json}}`;
 }
 
-function parseFile(text: string): { owner: unknown; state: State } | undefined {
+/** A text that changes when the file is replaced. */
+async function stampOf(path: string): Promise<string | undefined> {
+  const file = await stat(path).catch(() => undefined);
+  return file && `${file.ino}:${file.mtimeMs}`;
+}
+
+function parseFile(text: string, member: 'put' | 'bound'): { owner: unknown; state: State } | undefined {
   try {
     const file = parseJson(text);
-    if (!isObject(file) || !file.owner || !file.put) return undefined;
+    if (!isObject(file) || !file.owner || !file[member]) return undefined;
     const builder = new StateBuilder(EMPTY_STATE, true);
-    builder.add({ put: file.put, errors: file.errors });
+    builder.add({ put: file[member], errors: file.errors });
     return { owner: file.owner, state: builder.build(file.revision) };
   } catch {
     return undefined;

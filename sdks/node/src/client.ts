@@ -6,7 +6,7 @@ import type { Connection } from './connection.js';
 import type { Binding, Guardian, Snapshot, Status } from './guardian.js';
 import type { Instance } from './instance.js';
 import { GuardianError, messageOf } from './log.js';
-import { measure, type Middleware, type MiddlewareOptions } from './middleware.js';
+import { type Middleware, type MiddlewareOptions, RequestTimer } from './middleware.js';
 import { rejectedKeys } from './report.js';
 import { contract, type Frozen, isStandard, type Schema } from './schema.js';
 import { keepAlive } from './time.js';
@@ -29,18 +29,18 @@ export class Client implements Guardian {
   }
 
   async bind<T>(key: string, schema: Schema<T>): Promise<Binding<Frozen<T>>> {
-    if (!isStandard(schema) && typeof schema !== 'function') {
-      throw new TypeError(`${key}: expected a Standard Schema or a function`);
-    }
-    const { keys = [], prefixes = [] } = this.#connection?.settings ?? {};
-    if (keys.length + prefixes.length > 0 && !keys.includes(key) && !prefixes.some((each) => key.startsWith(each))) {
-      throw new GuardianError(`${key}: the key is outside the selection; add it to the option keys or prefixes`);
-    }
+    this.#checkRead(key, schema);
     await this.refresh();
     const cell = await keepAlive(this.#instance.bind(key, schema));
     const binding = new CellBinding<Frozen<T>>(cell, this.#instance.bindings);
     this.#bound.push(binding);
     return binding;
+  }
+
+  async atStart<T>(key: string, schema: Schema<T>): Promise<Frozen<T>> {
+    this.#checkRead(key, schema);
+    await this.refresh();
+    return (await keepAlive(this.#instance.atStart(key, schema))) as Frozen<T>;
   }
 
   snapshot(): Snapshot {
@@ -72,9 +72,16 @@ export class Client implements Guardian {
     this.#instance.signals.observe(name, ok);
   }
 
+  async job<T>(run: () => T | PromiseLike<T>): Promise<T> {
+    const renewal = this.#connection?.refresh();
+    if (renewal) await renewal;
+    return this.#instance.work.job(run);
+  }
+
   middleware({ slowMs = 1000 }: MiddlewareOptions = {}): Middleware {
-    return (_request, response, next) => {
-      const handle = () => measure(this, response, slowMs, next);
+    this.#instance.work.isUsed = true;
+    return (request, response, next) => {
+      const handle = () => new RequestTimer(this.#instance, request, response, slowMs).run(next);
       const renewal = this.#connection?.refresh();
       return renewal ? renewal.then(handle) : handle();
     };
@@ -94,6 +101,16 @@ export class Client implements Guardian {
 
   async close(): Promise<void> {
     await this.#connection?.close();
+  }
+
+  #checkRead(key: string, schema: Schema<unknown>): void {
+    if (!isStandard(schema) && typeof schema !== 'function') {
+      throw new TypeError(`${key}: expected a Standard Schema or a function`);
+    }
+    const { keys = [], prefixes = [] } = this.#connection?.settings ?? {};
+    if (keys.length + prefixes.length > 0 && !keys.includes(key) && !prefixes.some((each) => key.startsWith(each))) {
+      throw new GuardianError(`${key}: the key is outside the selection; add it to the option keys or prefixes`);
+    }
   }
 }
 

@@ -31,9 +31,11 @@ export abstract class Connection {
     this.stream = new StateStream(settings, this.transport, instance.log, instanceId);
     this.#cache = new Cache(settings, instance.log);
     instance.bindings.origin = `environment ${settings.environment} of project ${settings.project}`;
-    instance.listener.accepted = (configs, revision) => {
-      if (!this.isFromCache) this.#cache.save(configs, revision);
+    instance.listener.accepted = (configs, revision, boundKeys) => {
+      if (!this.isFromCache) this.#cache.save(configs, revision, boundKeys);
     };
+    instance.listener.lastBound = (key) =>
+      within(CACHE_READ_MS, () => this.#cache.lastBound(key)).catch(() => undefined);
   }
 
   /** Gives the instance its first state, from a node or from the cache. */

@@ -7,11 +7,20 @@ import type { Frozen, Schema } from './schema.js';
 /** A client, from `openGuardian` or `fakeGuardian`. It never keeps the process alive. */
 export interface Guardian {
   /**
-   * Binds a key to a type for the life of the client. From now on, a change that the schema refuses is rejected.
+   * Binds a key to a type for the life of the client. From now on, a change that the schema refuses is rejected. If
+   * it refuses the stable config, the cached version is used, unless the config is a flag or has secret values.
    *
-   * @throws {GuardianError} if the stable config is missing, or the schema refuses it.
+   * @throws {GuardianError} if the stable config is missing, or the schema refuses it and no cached version is usable.
    */
   bind<T>(key: string, schema: Schema<T>): Promise<Binding<Frozen<T>>>;
+
+  /**
+   * Reads a value that the application uses only at its start, such as the size of a pool. It is never a candidate.
+   * Later changes are validated as for `bind`, and the fleet then shows that the instance needs a restart.
+   *
+   * @throws {GuardianError} as `bind` does.
+   */
+  atStart<T>(key: string, schema: Schema<T>): Promise<Frozen<T>>;
 
   /** The current values of all bindings. Reads without an `await` between them are of one revision anyway. */
   snapshot(): Snapshot;
@@ -28,7 +37,10 @@ export interface Guardian {
   /** Counts an event of one of up to 8 signals. A rollout aborts if its candidate raises the share of bad events. */
   observe(name: string, ok: boolean): void;
 
-  /** Middleware for Express and Connect. It calls `refresh`, and counts the signals `http` and `http_slow`. */
+  /** Calls `refresh`, runs a job, and counts it as work and in the signal `job`. An error is bad, and is thrown on. */
+  job<T>(run: () => T | PromiseLike<T>): Promise<T>;
+
+  /** Middleware for Express and Connect. It calls `refresh`, and counts work and the signals `http` and `http_slow`. */
   middleware(options?: MiddlewareOptions): Middleware;
 
   /** Puts the middleware around a handler of `node:http`. An exception counts as bad, and is thrown on. */
@@ -40,7 +52,10 @@ export interface Guardian {
   /** With `maxAgeMs`, renews older values; otherwise it does nothing. It never fails: the old values then stay. */
   refresh(): Promise<void>;
 
-  /** Says goodbye within 2 s. It may be repeated, and the values stay readable. */
+  /**
+   * Reports the last counts and the shutdown within 2 s, or a crash if `process.exitCode` is set to a failure. It may
+   * be repeated, and the values stay readable.
+   */
   close(): Promise<void>;
 }
 

@@ -4,8 +4,20 @@ import { Bindings, type Cell, type Reasons } from './bindings.js';
 import { debug, GuardianError, type Log, messageOf, oneLine } from './log.js';
 import type { Schema } from './schema.js';
 import { Signals } from './signals.js';
-import { type Candidate, changedKeys, type Changes, type Configs, EMPTY_STATE, overlay, type State } from './state.js';
+import {
+  allowsFallback,
+  type Candidate,
+  changedKeys,
+  type Changes,
+  type Config,
+  type Configs,
+  EMPTY_STATE,
+  overlay,
+  type State,
+} from './state.js';
 import { SerialTask } from './time.js';
+import { KeyUsage } from './usage.js';
+import { WorkMeter } from './work.js';
 
 export interface RunningCandidate {
   readonly changes: Changes;
@@ -13,9 +25,11 @@ export interface RunningCandidate {
 }
 
 export interface InstanceListener {
-  /** The application has accepted other stable configs. */
-  accepted?(configs: Configs, revision: number): void;
-  /** A candidate is pending. The application gets it when this resolves. */
+  /** The application has accepted other stable configs, or has bound more of them. */
+  accepted?(configs: Configs, revision: number, boundKeys: string[]): void;
+  /** The cached version of a key that was bound last. */
+  lastBound?(key: string): Promise<Config | undefined>;
+  /** A candidate is pending, or a bind has failed. The application learns of it when this resolves. */
   announce?(): Promise<void>;
   /** The values or the verdicts may have changed. */
   changed?(): void;
@@ -25,6 +39,10 @@ export class Instance {
   listener: InstanceListener = {};
   readonly bindings: Bindings;
   readonly signals: Signals;
+  readonly work: WorkMeter;
+  readonly usage = new KeyUsage();
+  readonly startedAt = performance.now();
+  readonly cpuAtStart = process.cpuUsage();
   /** The revision of the last state that was taken, with or without success. */
   appliedRevision: number | undefined;
   /** By id, the oldest first. */
@@ -49,6 +67,12 @@ export class Instance {
   constructor(readonly log: Log) {
     this.bindings = new Bindings(log);
     this.signals = new Signals(log);
+    this.work = new WorkMeter(this.signals);
+  }
+
+  /** The revision of the stable configs that the application runs. */
+  get acceptedRevision(): number {
+    return this.#acceptedRevision;
   }
 
   /** Resolves when this state or a newer one has been tried. */
@@ -76,17 +100,48 @@ export class Instance {
         const cell = { key, schema, json, value: await this.bindings.read(schema, json) };
         if (json !== current()) continue;
         this.bindings.cells.add(cell);
+        this.#save();
+        if (this.usage.forgetFailedBind(key) || this.#candidateOf(key) !== undefined) this.listener.changed?.();
         return cell;
       } catch (error) {
         if (json !== current()) continue;
-        const unsent = json === undefined ? this.#state.errors.get(key) : undefined;
-        const reason = this.log.reason(`${key}: ${unsent ?? messageOf(error)}`);
+        const reason = this.#reasonOfFailedRead(key, json, error);
         const id = this.#candidateOf(key);
-        if (id === undefined || this.#isClosed) throw new GuardianError(reason);
-        this.rejectCandidate(id, reason);
-        await this.#task.done();
+        if (this.#isClosed) throw new GuardianError(reason);
+        if (id === undefined) {
+          await this.#fallBack(key, schema, json, reason);
+        } else {
+          this.rejectCandidate(id, reason);
+          await this.#task.done();
+        }
       }
     }
+  }
+
+  /** The value of a stable config. A binding that nobody reads validates its later versions. */
+  async atStart(key: string, schema: Schema<unknown>): Promise<unknown> {
+    const json = this.#accepted.get(key)?.json;
+    let value: unknown;
+    try {
+      value = await this.bindings.read(schema, json);
+    } catch (error) {
+      const reason = this.#reasonOfFailedRead(key, json, error);
+      if (json === this.#accepted.get(key)?.json) await this.#fallBack(key, schema, json, reason);
+      return this.atStart(key, schema);
+    }
+
+    await this.bind(key, schema);
+    this.usage.noteStartValue(key, json);
+    if (json !== this.#state.stable.get(key)?.json) this.listener.changed?.();
+    return value;
+  }
+
+  /** The config for a flag provider. Flags move on during a refusal, so that a kill switch arrives. */
+  configToEvaluate(key: string): Config | undefined {
+    const configs = this.#refused && this.#isStableFlag(key) ? this.#refused.stable : this.bindings.configs;
+    const config = configs.get(key);
+    this.usage.noteEvaluation(key, config !== undefined);
+    return config;
   }
 
   reject(text: string): void {
@@ -121,8 +176,71 @@ export class Instance {
     return reasons;
   }
 
+  /** The keys whose newest stable version the application lacks because it refuses another key. */
+  heldBackKeys(): string[] {
+    if (!this.#refused) return [];
+    const { stable, reasons } = this.#refused;
+    const hasProvider = this.bindings.observers.size > 0;
+    const delivered = hasProvider ? this.#newerFlags() : undefined;
+    return changedKeys(this.#accepted, stable).filter(
+      (key) => !reasons.has(key) && !delivered?.has(key) && this.#candidateOf(key) === undefined,
+    );
+  }
+
+  /** The keys of candidates that the application has neither bound nor evaluated. */
+  unusedKeys(): string[] {
+    const keys = new Set([...this.#state.candidates.values()].flatMap(({ changes }) => [...changes.keys()]));
+    return [...keys].filter((key) => !this.bindings.isBound(key) && !this.usage.wasEvaluated(key));
+  }
+
+  keysNeedingRestart(): string[] {
+    return this.usage.outdatedStartKeys(this.#state.stable);
+  }
+
   close(): void {
     this.#isClosed = true;
+  }
+
+  #reasonOfFailedRead(key: string, json: string | undefined, error: unknown): string {
+    const unsent = json === undefined ? this.#state.errors.get(key) : undefined;
+    return this.log.reason(`${key}: ${unsent ?? messageOf(error)}`);
+  }
+
+  /**
+   * Puts the cached version in the place of a stable config that a schema refuses. The instance is then like one that
+   * was running when that config arrived. Without a usable version, this reports the reason, and throws it.
+   */
+  async #fallBack(
+    key: string,
+    schema: Schema<unknown>,
+    refusedJson: string | undefined,
+    reason: string,
+  ): Promise<void> {
+    const before = this.#accepted.get(key);
+    const cached = await this.#validCachedVersion(key, schema);
+    if (this.#accepted.get(key) !== before) return;
+    if (!cached || cached.json === refusedJson) {
+      const { listener } = this;
+      await this.usage.noteFailedBind(key, reason, async () => listener.announce?.());
+      throw new GuardianError(reason);
+    }
+
+    const layers = [new Map([[key, cached]])];
+    this.#refused ??= { stable: this.#accepted, reasons: new Map() };
+    this.#refused.reasons.set(key, reason);
+    this.#accepted = overlay(this.#accepted, layers);
+    if (this.#candidateOf(key) === undefined) this.bindings.configs = overlay(this.bindings.configs, layers);
+    this.log.warn(`uses the cached version of a config that it rejects: ${reason}`);
+    this.#reconsider();
+  }
+
+  async #validCachedVersion(key: string, schema: Schema<unknown>): Promise<Config | undefined> {
+    if (!allowsFallback(this.#state.stable.get(key))) return undefined;
+    const cached = await this.listener.lastBound?.(key);
+    return this.bindings.read(schema, cached?.json).then(
+      () => cached,
+      () => undefined,
+    );
   }
 
   #reconsider(): void {
@@ -156,9 +274,11 @@ export class Instance {
     const ended = [...this.running.keys()].filter((id) => !this.#wants(id));
     const layers = this.#layersExcept(ended);
     const keys = changedKeys(this.#accepted, stable);
-    if (this.#refused && changedKeys(this.#refused.stable, stable).length > 0) this.#refused = undefined;
+    // A refusal stays during the next trial, or a report of that time would claim the held-back keys.
+    const refused = this.#refused;
 
-    if (!this.#refused) {
+    if (!refused || changedKeys(refused.stable, stable).length > 0) {
+      const lastStable = refused?.stable ?? this.#accepted;
       const previous = this.lastChange;
       // It is set first, because a callback may call `reject`.
       if (keys.length > 0) this.lastChange = { keys };
@@ -167,12 +287,15 @@ export class Instance {
         ? this.bindings.attempt(configs, revision)
         : this.bindings.restore(configs, revision));
       if (reasons.size === 0) {
+        this.#refused = undefined;
         this.#accept(state, layers);
       } else {
         this.lastChange = previous;
         this.#refused = { stable, reasons };
         this.log.warn(`rejected revision ${revision}: ${[...reasons.values()].join('; ')}`);
+        this.#save();
       }
+      if (refused || this.#refused) this.#announceFlags(lastStable, stable);
     }
     if (this.#refused && ended.length > 0) {
       await this.bindings.restore(overlay(this.#accepted, layers), this.#acceptedRevision);
@@ -206,7 +329,33 @@ export class Instance {
     const untried = layers.map((layer) => new Map([...layer.keys()].map((key) => [key, previous.get(key)])));
     this.#accepted = overlay(stable, untried);
     this.#acceptedRevision = revision;
-    this.listener.accepted?.(this.#accepted, revision);
+    this.#save();
+  }
+
+  /** The cache gets the newest flags, so that a killed one stays off after a start during an outage. */
+  #save(): void {
+    if (this.#isClosed) return;
+    const configs = this.#refused ? overlay(this.#accepted, [this.#newerFlags()]) : this.#accepted;
+    this.listener.accepted?.(configs, this.#acceptedRevision, this.bindings.boundKeysIn(configs));
+  }
+
+  /** The changes of unbound flags among the refused stable configs. */
+  #newerFlags(): Changes {
+    const stable = this.#refused?.stable ?? this.#accepted;
+    const keys = changedKeys(this.#accepted, stable).filter(
+      (key) => this.#isStableFlag(key) && !this.bindings.isBound(key),
+    );
+    return new Map(keys.map((key) => [key, stable.get(key)]));
+  }
+
+  #isStableFlag(key: string): boolean {
+    const config = this.#refused?.stable.get(key) ?? this.#accepted.get(key);
+    return config?.isFlag === true && this.#candidateOf(key) === undefined;
+  }
+
+  #announceFlags(before: Configs, after: Configs): void {
+    const keys = changedKeys(before, after).filter((key) => (after.get(key) ?? before.get(key))?.isFlag);
+    if (keys.length > 0) for (const observer of this.bindings.observers) observer(keys);
   }
 
   #wants(id: number): boolean {

@@ -1,8 +1,9 @@
-/** The usual link to the cluster: an open stream, reports, and a goodbye when the process runs out of work. */
+/** The usual link to the cluster: an open stream, reports, and a goodbye or a crash at the end. */
 
 import { Connection } from './connection.js';
 import { HealthMonitor } from './health.js';
 import type { Instance } from './instance.js';
+import { crashOf, hasWorkers, watchProcess } from './lifecycle.js';
 import { reportOf } from './report.js';
 import { Reporter } from './reporter.js';
 import type { GuardianOptions, Settings } from './settings.js';
@@ -12,15 +13,10 @@ import { atMost, keepAlive, patient } from './time.js';
 
 const ANNOUNCE_MS = patient(1000);
 
-/** All clients share one listener, because Node warns of more than ten. */
-const connections = new Set<LiveConnection>();
-
-function closeAll(): void {
-  for (const connection of connections) void connection.close();
-}
-
 export class LiveConnection extends Connection {
   readonly #reporter: Reporter;
+  readonly #stopWatching: () => void;
+  #departure: Promise<void> | undefined;
   #closed: Promise<void> | undefined;
 
   constructor(
@@ -33,7 +29,10 @@ export class LiveConnection extends Connection {
     this.#reporter = new Reporter(settings, this.transport, instance.log, {
       instanceId: slot.instanceId,
       report: () => reportOf(instance, this.health),
-      checkHealth: () => this.health?.check(),
+      prepareRoutineReport: () => {
+        instance.usage.forgetReportedFailures();
+        return this.health?.check();
+      },
     });
     this.health = health && new HealthMonitor(instance, health, () => void this.#reporter.report());
     instance.listener.announce = () => atMost(ANNOUNCE_MS, this.#reporter.report());
@@ -41,7 +40,12 @@ export class LiveConnection extends Connection {
       this.health?.checkChange();
       void this.#reporter.report();
     };
-    if (connections.add(this).size === 1) process.on('beforeExit', closeAll);
+    this.#stopWatching = watchProcess({
+      drained: () => void this.close(),
+      exiting: (crash) => this.#reporter.closeBlocking(crash && instance.log.reason(crash)),
+      forked: () => this.#becomeSupervisor(),
+    });
+    if (hasWorkers()) this.#becomeSupervisor();
   }
 
   refresh(): undefined {
@@ -54,7 +58,7 @@ export class LiveConnection extends Connection {
 
   protected connect(start: StreamListener): void {
     const listener: StreamListener = {
-      connected: (node) => this.#reporter.moveTo(node),
+      connected: (node, reportVersion) => this.#reporter.moveTo(node, reportVersion),
       state: (state) => {
         void this.deliver(state);
         start.state(state);
@@ -67,11 +71,22 @@ export class LiveConnection extends Connection {
     void this.stream.follow(listener, this.reading.signal);
   }
 
-  protected async leave(): Promise<void> {
-    connections.delete(this);
-    if (connections.size === 0) process.off('beforeExit', closeAll);
+  protected leave(): Promise<void> {
+    return (this.#departure ??= this.#leaveFleet());
+  }
+
+  /** The primary of a cluster serves no request, so it would pass any candidate. It keeps getting stable configs. */
+  #becomeSupervisor(): void {
+    this.stream.dropInstanceId();
+    this.instance.dropCandidates();
+    void this.leave();
+  }
+
+  async #leaveFleet(): Promise<void> {
+    const crash = crashOf(process.exitCode);
     this.health?.close();
-    await this.#reporter.close();
+    await this.#reporter.close(crash && this.instance.log.reason(crash));
+    this.#stopWatching();
     this.slot.release();
   }
 }

@@ -3,8 +3,10 @@
 import type { Reasons } from './bindings.js';
 import type { HealthMonitor } from './health.js';
 import type { Instance } from './instance.js';
+import { withinSignalLimit } from './signals.js';
 
 const ITEMS_MAX = 16;
+const UNUSED_KEYS_MAX = 100;
 
 export type Report = ReturnType<typeof reportOf>;
 
@@ -21,14 +23,39 @@ export function reportOf(instance: Instance, health?: HealthMonitor) {
     if (provenAt === undefined) pending.add(id);
     else changes.push({ id, state: 'applied', proven_ms: Math.floor(provenAt - candidate.takenAt) });
   }
+
+  const rejected = new Map([...rejectedKeys(instance, health), ...instance.usage.failedBinds()]);
+  const heldBack = instance.heldBackKeys();
+  const work = instance.work.read();
+  const { user, system } = process.cpuUsage(instance.cpuAtStart);
   return {
     applied_revision: instance.appliedRevision ?? 0,
-    rejected: [...rejectedKeys(instance, health)].slice(0, ITEMS_MAX).map(([key, reason]) => ({ key, reason })),
-    changes: changes.slice(0, ITEMS_MAX),
-    pending: [...pending].slice(0, ITEMS_MAX),
+    rejected: listOf([...rejected].map(([key, reason]) => ({ key, reason }))),
+    changes: listOf(changes),
+    pending: listOf([...pending]),
     health: health?.condition ?? { state: 'ok' },
-    signals: Object.fromEntries(instance.signals.counts),
+    signals: instance.signals.read(),
+    measures: {
+      uptime_ms: Math.floor(performance.now() - instance.startedAt),
+      cpu_ms: Math.floor((user + system) / 1000),
+      work,
+    },
+    held_back: listOf(heldBack.sort()),
+    held_back_since: heldBack.length > ITEMS_MAX ? instance.acceptedRevision : undefined,
+    unused: listOf(instance.unusedKeys().sort(), UNUSED_KEYS_MAX),
+    needs_restart: listOf(instance.keysNeedingRestart().sort()),
   };
+}
+
+/** The report for a node that has not announced version 2, and refuses unknown members. */
+export function asVersion1({ applied_revision, rejected, changes, pending, health, signals }: Report): object {
+  return { applied_revision, rejected, changes, pending, health, signals: withinSignalLimit(signals) };
+}
+
+/** A sum that grows whenever a counter of work or of a signal does. */
+export function eventCount({ signals, measures: { work } }: Report): number {
+  const workEvents = work ? work.started + work.finished + work.failed : 0;
+  return Object.values(signals).reduce((sum, { total }) => sum + total, workEvents);
 }
 
 export function rejectedKeys(instance: Instance, health?: HealthMonitor): Reasons {
@@ -37,4 +64,9 @@ export function rejectedKeys(instance: Instance, health?: HealthMonitor): Reason
     for (const key of instance.lastChange.keys) if (!reasons.has(key)) reasons.set(key, health.condition.reason);
   }
   return reasons;
+}
+
+/** An empty list is left out. */
+function listOf<T>(items: T[], max = ITEMS_MAX): T[] | undefined {
+  return items.length > 0 ? items.slice(0, max) : undefined;
 }

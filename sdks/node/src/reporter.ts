@@ -2,10 +2,10 @@
 
 import { randomUUID } from 'node:crypto';
 import { type Log, messageOf } from './log.js';
-import type { Report } from './report.js';
+import { asVersion1, eventCount, type Report } from './report.js';
 import { SDK, type Settings } from './settings.js';
 import { atMost, backoffMs, patient, SerialTask, within } from './time.js';
-import { readBody, Refusal, type Transport } from './transport.js';
+import { readBody, Refusal, reportVersionOf, type Transport } from './transport.js';
 
 const INTERVAL_MS = 15_000;
 const INTERVAL_MIN_MS = 100;
@@ -17,7 +17,8 @@ export const CLOSE_MS = patient(1900);
 export interface ReportSource {
   readonly instanceId: string;
   report(): Report;
-  checkHealth(): Promise<void> | undefined;
+  /** Called before each report that is due by time, and not because of a change. */
+  prepareRoutineReport(): Promise<void> | undefined;
 }
 
 export class Reporter {
@@ -29,6 +30,11 @@ export class Reporter {
   #apiKey: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #failures = 0;
+  /** From the latest stream or reply. */
+  #version = 1;
+  #reportedEvents = 0;
+  #crash: string | undefined;
+  #isClosing = false;
   #isClosed = false;
 
   constructor(
@@ -44,25 +50,52 @@ export class Reporter {
   }
 
   /** Follows the stream, which may have left a node that hangs. */
-  moveTo(node: string): void {
+  moveTo(node: string, reportVersion: number): void {
+    this.#version = reportVersion;
     if (node !== this.#nodes[0]) this.#request?.abort();
     if (this.#request) void this.report();
     this.#nodes = [node, ...this.settings.servers.filter((other) => other !== node)];
   }
 
-  async close(): Promise<void> {
+  /** With the reason of a crash, the last report has it, and no goodbye follows. */
+  async close(crash: string | undefined): Promise<void> {
     const deadline = performance.now() + CLOSE_MS;
+    this.#isClosing = true;
+    this.#crash = crash;
+    if (this.#needsLastReport()) void this.report();
     // A report that is waiting may have the rejection for which the application exits.
     await atMost(LAST_REPORT_MS, this.#task.done());
     this.#isClosed = true;
     clearTimeout(this.#timer);
     if (!this.#request) return;
     this.#request.abort();
+    if (crash) return;
+
     const nodes = this.#nodes;
     for (const node of nodes) {
       const leftMs = deadline - performance.now();
       if (await this.#sayGoodbye(node, node === nodes.at(-1) ? leftMs : leftMs / 2)) return;
     }
+  }
+
+  /** Does what `close` does, without the event loop. A shutdown that has begun cleanly does not become a crash. */
+  closeBlocking(crash: string | undefined): void {
+    const deadline = performance.now() + CLOSE_MS;
+    if (!this.#isClosing) this.#crash = crash;
+    if (!this.#isClosed && this.#needsLastReport()) {
+      const reportDeadline = this.#crash ? deadline : performance.now() + LAST_REPORT_MS;
+      for (const node of this.#nodes) if (this.#putBlocking(node, reportDeadline) === 204) break;
+    }
+    if (this.#crash) return;
+
+    const call = { method: 'DELETE', headers: this.#ownerHeaders() } as const;
+    for (const node of this.#nodes) {
+      if (this.transport.sendBlocking(node, this.#goodbyePath(), call, deadline) === 204) break;
+    }
+  }
+
+  #needsLastReport(): boolean {
+    return (this.#crash !== undefined && this.#version >= 2) || eventCount(this.source.report()) > this.#reportedEvents;
   }
 
   async #send(): Promise<void> {
@@ -95,29 +128,61 @@ export class Reporter {
   }
 
   /** Returns the time after which the node wants the next report. */
-  async #put(node: string, signal: AbortSignal): Promise<number> {
+  async #put(node: string, signal: AbortSignal, version = this.#version): Promise<number> {
+    const report = this.source.report();
+    try {
+      const body = this.#body(report, version);
+      const response = await this.transport.send(node, this.#path(), { method: 'PUT', body, signal });
+      await readBody(response);
+      if (response.statusCode !== 204) throw new Refusal(response, {});
+
+      this.#version = reportVersionOf(response);
+      this.#reportedEvents = eventCount(report);
+      return Number(response.headers['guardian-report-after-ms'] ?? INTERVAL_MS);
+    } catch (error) {
+      // Behind a load balancer, a report may reach an older node than the stream did.
+      if (version >= 2 && error instanceof Refusal && meansInvalid(error.status)) return this.#put(node, signal, 1);
+      throw error;
+    }
+  }
+
+  #putBlocking(node: string, deadline: number, version = this.#version): number | undefined {
+    const body = this.#body(this.source.report(), version);
+    const call = { method: 'PUT', headers: this.#ownerHeaders(), body } as const;
+    const status = this.transport.sendBlocking(node, this.#path(), call, deadline);
+    return version >= 2 && meansInvalid(status) ? this.#putBlocking(node, deadline, 1) : status;
+  }
+
+  #body(report: Report, version: number): object {
     const { labels, keys, prefixes, consumers } = this.settings;
-    const body = { boot_id: this.#bootId, sdk: SDK, labels, keys, prefixes, consumers, ...this.source.report() };
-    const response = await this.transport.send(node, `instances/${this.source.instanceId}`, {
-      method: 'PUT',
-      body,
-      signal,
-    });
-    await readBody(response);
-    if (response.statusCode !== 204) throw new Refusal(response, {});
-    return Number(response.headers['guardian-report-after-ms'] ?? INTERVAL_MS);
+    const selection = Object.entries({ keys, prefixes, consumers }).filter(([, items]) => items.length > 0);
+    const members = version >= 2 ? { ...report, crash: this.#crash } : asVersion1(report);
+    return { boot_id: this.#bootId, sdk: SDK, labels, ...Object.fromEntries(selection), ...members };
+  }
+
+  #path(): string {
+    return `instances/${this.source.instanceId}`;
+  }
+
+  #goodbyePath(): string {
+    return `${this.#path()}?boot_id=${this.#bootId}`;
+  }
+
+  /** Names the API key under which the instance has reported, which may have been replaced since. */
+  #ownerHeaders(): Record<string, string> {
+    return this.#apiKey ? { Authorization: `Bearer ${this.#apiKey}` } : {};
   }
 
   #schedule(ms: number): void {
     if (this.#isClosed) return;
-    const report = () => atMost(CHECK_WAIT_MS, this.source.checkHealth()).then(() => this.report());
+    const report = () => atMost(CHECK_WAIT_MS, this.source.prepareRoutineReport()).then(() => this.report());
     this.#timer = setTimeout(() => void report(), ms).unref();
   }
 
   /** Returns false if another node should be tried. */
   async #sayGoodbye(node: string, limitMs: number): Promise<boolean> {
-    const path = `instances/${this.source.instanceId}?boot_id=${this.#bootId}`;
-    const headers: Record<string, string> = this.#apiKey ? { Authorization: `Bearer ${this.#apiKey}` } : {};
+    const path = this.#goodbyePath();
+    const headers = this.#ownerHeaders();
     try {
       await within(limitMs, (signal) =>
         this.transport.send(node, path, { method: 'DELETE', headers, signal }).then(readBody),
@@ -127,4 +192,8 @@ export class Reporter {
       return error instanceof Refusal && error.retry === 'never';
     }
   }
+}
+
+function meansInvalid(status: number | undefined): boolean {
+  return status === 400 || status === 422;
 }

@@ -4,22 +4,41 @@ import type { Log } from './log.js';
 import { LABEL_NAME } from './settings.js';
 
 const SIGNALS_MAX = 8;
+/** The signals of the job timer and the flag provider, which do not count towards the limit. */
+const EXTRA_SIGNALS = ['job', 'flags'];
+
+export type SignalCounts = Record<string, { total: number; bad: number }>;
+
+/** A report of version 1 has the extra signals only if all signals together are within the limit. */
+export function withinSignalLimit(counts: SignalCounts): SignalCounts {
+  if (Object.keys(counts).length <= SIGNALS_MAX) return counts;
+  return Object.fromEntries(Object.entries(counts).filter(([name]) => !EXTRA_SIGNALS.includes(name)));
+}
 
 export class Signals {
-  readonly counts = new Map<string, { total: number; bad: number }>();
+  readonly #counts = new Map<string, SignalCounts[string]>();
 
   constructor(private readonly log: Log) {}
 
   observe(name: string, ok: boolean): void {
-    const count = this.counts.get(name);
+    const count = this.#counts.get(name);
     if (count) {
       count.total++;
       if (!ok) count.bad++;
-    } else if (this.counts.size < SIGNALS_MAX && LABEL_NAME.test(name)) {
-      this.counts.set(name, { total: 1, bad: ok ? 0 : 1 });
+    } else if (this.#hasRoomFor(name) && LABEL_NAME.test(name)) {
+      this.#counts.set(name, { total: 1, bad: ok ? 0 : 1 });
     } else {
       const rule = `an instance has at most ${SIGNALS_MAX} signals, whose names match ${LABEL_NAME.source}`;
       this.log.warnOnce('signal', `the signal "${name}" is dropped: ${rule}`);
     }
+  }
+
+  read(): SignalCounts {
+    return Object.fromEntries([...this.#counts].map(([name, count]) => [name, { ...count }]));
+  }
+
+  #hasRoomFor(name: string): boolean {
+    const extras = EXTRA_SIGNALS.filter((extra) => this.#counts.has(extra));
+    return EXTRA_SIGNALS.includes(name) || this.#counts.size - extras.length < SIGNALS_MAX;
   }
 }

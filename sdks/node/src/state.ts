@@ -46,6 +46,11 @@ export function changedKeys(before: Changes, after: Changes): string[] {
   return changed.concat([...before.keys()].filter((key) => !after.has(key)));
 }
 
+/** Whether an earlier version may stand in for this one. No deleted key, killed flag or old password may return. */
+export function allowsFallback(config: Config | undefined): boolean {
+  return config !== undefined && !config.isFlag && config.secrets.length === 0;
+}
+
 function isSame(a?: Config, b?: Config): boolean {
   return a === b || (a?.json === b?.json && a?.isFlag === b?.isFlag && a?.secrets.join() === b?.secrets.join());
 }

@@ -6,7 +6,7 @@ import { debug, type Log, messageOf } from './log.js';
 import type { Settings } from './settings.js';
 import { EMPTY_STATE, integer, type State, StateBuilder } from './state.js';
 import { backoffMs, patient, pause, TIMER_MAX_MS } from './time.js';
-import { Refusal, type Transport } from './transport.js';
+import { Refusal, reportVersionOf, type Transport } from './transport.js';
 
 /** A node that is behind waits for 5 s before it says so. */
 const RESPONSE_MS = patient(7000);
@@ -16,7 +16,7 @@ const STEADY_MS = 2000;
 
 export interface StreamListener {
   /** A node has sent its first state or heartbeat. */
-  connected?(node: string): void;
+  connected?(node: string, reportVersion: number): void;
   /** A state is complete, or a heartbeat has advanced its revision. */
   state(state: State): void;
   /** An attempt has failed. `isFinal` means that trying again will not help. */
@@ -43,7 +43,7 @@ export class StateStream {
     private readonly settings: Settings,
     private readonly transport: Transport,
     private readonly log: Log,
-    private readonly instanceId?: string,
+    private instanceId?: string,
   ) {
     for (const [at, node] of settings.servers.entries()) {
       this.#nodes.splice(Math.floor(Math.random() * (at + 1)), 0, node);
@@ -79,6 +79,14 @@ export class StateStream {
       listener.failed(isFinal);
       await pause((refusal?.retryAfterMs ?? 0) + backoffMs(failures++), signal);
     }
+  }
+
+  /** Connects again as a plain reader, which gets no candidates. */
+  dropInstanceId(): void {
+    if (!this.instanceId) return;
+    this.instanceId = undefined;
+    this.lastId = undefined;
+    this.#connection?.abort(new Error('the client connects again without an instance id'));
   }
 
   /** Returns whether the failure is final. */
@@ -119,7 +127,7 @@ export class StateStream {
           const state = name === 'state' ? this.#addPart(body) : this.#advance(body);
           if (!state) continue;
           this.#remember(state, id);
-          if (!isConnected) listener.connected?.(this.node);
+          if (!isConnected) listener.connected?.(this.node, reportVersionOf(response));
           isConnected = true;
           listener.state(state);
           if (body.leaderless !== true) {

@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import { sendBlocking } from './blocking-request.js';
 import { isObject } from './json.js';
 import { codeOf, GuardianError, messageOf } from './log.js';
 import { type CredentialSource, SDK, type Settings } from './settings.js';
@@ -60,10 +61,8 @@ export class Transport {
 
   /** Sends a request for a path below the environment. The caller must consume the response. */
   async send(node: string, path: string, call: Call): Promise<IncomingMessage> {
-    const { project, environment } = this.#settings;
-    const base = `${node}/api/v1/projects/${encodeURIComponent(project)}/environments/${encodeURIComponent(environment)}`;
     const attempt = (token: string) =>
-      this.#request(`${base}/${path}`, { ...call, headers: { Authorization: `Bearer ${token}`, ...call.headers } });
+      this.#request(this.#url(node, path), { ...call, headers: { Authorization: `Bearer ${token}`, ...call.headers } });
     if (this.#apiKey) return attempt(this.#apiKey);
 
     const access = this.#access;
@@ -76,9 +75,22 @@ export class Transport {
     }
   }
 
+  /** Like `send`, for a process that is exiting. It renews no token, and returns only the status of a response. */
+  sendBlocking(node: string, path: string, call: Omit<Call, 'signal'>, deadline: number): number | undefined {
+    const headers = { Authorization: `Bearer ${this.#apiKey ?? this.#access?.token}`, ...headersOf(call) };
+    const body = JSON.stringify(call.body);
+    return sendBlocking({ url: this.#url(node, path), method: call.method, headers, body }, deadline);
+  }
+
   close(): void {
     this.#http.destroy();
     this.#https.destroy();
+  }
+
+  #url(node: string, path: string): string {
+    const project = encodeURIComponent(this.#settings.project);
+    const environment = encodeURIComponent(this.#settings.environment);
+    return `${node}/api/v1/projects/${project}/environments/${environment}/${path}`;
   }
 
   async #exchange(node: string, signal: AbortSignal): Promise<string> {
@@ -95,11 +107,7 @@ export class Transport {
   async #request(url: string, call: Call): Promise<IncomingMessage> {
     const { method, body, signal } = call;
     signal.throwIfAborted();
-    const headers = {
-      'Guardian-Client': SDK,
-      ...(body ? { 'Content-Type': 'application/json' } : {}),
-      ...call.headers,
-    };
+    const headers = headersOf(call);
     const request = url.startsWith('https:')
       ? https.request(url, { method, headers, agent: this.#https })
       : http.request(url, { method, headers, agent: this.#http });
@@ -138,6 +146,15 @@ export async function readBody(response: IncomingMessage): Promise<Record<string
   } catch {
     return {};
   }
+}
+
+/** The newest form of a report that the node of this response accepts. */
+export function reportVersionOf(response: IncomingMessage): number {
+  return Number(response.headers['guardian-report-version']) || 1;
+}
+
+function headersOf({ body, headers }: Omit<Call, 'signal'>): Record<string, string> {
+  return { 'Guardian-Client': SDK, ...(body ? { 'Content-Type': 'application/json' } : {}), ...headers };
 }
 
 async function readToken(source: CredentialSource): Promise<string> {

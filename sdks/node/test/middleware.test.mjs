@@ -3,16 +3,19 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get } from 'node:http';
+import { pipeline, Readable } from 'node:stream';
 import { test } from 'node:test';
 import express from 'express';
 import { fakeGuardian, openGuardian } from 'guardian-config-sdk';
+import { Client } from '../dist/client.js';
 import { gate, serve, standIn, until } from './support.mjs';
 
 async function observed() {
   const guardian = await fakeGuardian();
   const events = { http: [], http_slow: [] };
-  guardian.observe = (name, ok) => events[name].push(ok);
-  return { guardian, events };
+  const { signals, work } = Client.instanceOf(guardian);
+  signals.observe = (name, ok) => events[name].push(ok);
+  return { guardian, events, work };
 }
 
 test('in Express, only server errors are bad', async (t) => {
@@ -54,6 +57,54 @@ test('a stream flows, and only the time until its start counts', async (t) => {
   released.open();
   await until(() => events.http.length > 0);
   assert.deepEqual(events, { http: [true], http_slow: [false] });
+});
+
+/** Each acts on a response that has started. */
+const ENDS = {
+  'an exception': { isGood: false, act: ({ next }) => next(new Error('thrown')) },
+  'a source that fails': { isGood: false, act: ({ source }) => source.destroy(new Error('lost')) },
+  'a caller that closes': { isGood: true, act: ({ call }) => call.destroy() },
+  'a caller that resets': { isGood: true, act: ({ call }) => call.socket.resetAndDestroy() },
+  'a shutdown': { isGood: true, act: ({ server }) => server.close().closeAllConnections() },
+};
+
+for (const [name, { isGood, act }] of Object.entries(ENDS)) {
+  test(`in Express, a stream that is ended by ${name} is ${isGood ? 'good' : 'bad'}`, async (t) => {
+    const { guardian, events, work } = await observed();
+    const source = new Readable({ read: () => undefined });
+    const entered = gate();
+    const app = express().set('env', 'test').use(guardian.middleware());
+    app.get('/', (_, response, next) => {
+      pipeline(source, response, () => undefined);
+      source.push('x');
+      entered.open(next);
+    });
+    const { url, server } = await serve(t, app);
+    const call = get(url).on('error', () => undefined);
+    await once(call, 'response');
+
+    act({ call, server, source, next: await entered });
+    await until(() => events.http.length > 0);
+    assert.deepEqual(events.http, [isGood]);
+    assert.equal(work.read().finished, 1);
+    assert.equal(work.read().failed, isGood ? 0 : 1);
+  });
+}
+
+test('a request whose caller left during an earlier middleware is neither open nor finished', async (t) => {
+  const { guardian, events, work } = await observed();
+  const answered = gate();
+  const app = express().use((_, response, next) => {
+    response.on('close', () => next());
+    call.destroy();
+  });
+  app.use(guardian.middleware(), (_, response) => answered.open(response.end()));
+  const call = get((await serve(t, app)).url).on('error', () => undefined);
+
+  await answered;
+  const { started, finished, oldest_open_ms } = work.read();
+  assert.deepEqual({ started, finished, oldest_open_ms }, { started: 1, finished: 0, oldest_open_ms: 0 });
+  assert.deepEqual(events.http, []);
 });
 
 test('a handler can switch protocols', async (t) => {

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { getEventListeners } from 'node:events';
+import cluster from 'node:cluster';
+import { getEventListeners, once } from 'node:events';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import { inspect, promisify } from 'node:util';
@@ -27,6 +28,42 @@ test('the workers of a cluster have their own slots, exit by themselves, and say
   await until(() => goodbyes.length >= 3);
   assert.deepEqual(goodbyes.map((path) => /:(\w+)\?boot_id=/.exec(path)[1]).sort(), ['0', '1', '2']);
 });
+
+test('the primary of a cluster leaves the fleet at its first fork, and still gets configs', async (t) => {
+  const { options, goodbyes, server } = await standIn(t);
+  const streams = [];
+  server.on('request', ({ method, headers }) => method === 'GET' && streams.push('guardian-instance' in headers));
+  const guardian = await openGuardian(options);
+  t.after(() => guardian.close());
+  const count = await guardian.bind('count', Number);
+
+  cluster.setupPrimary({ execArgv: ['--version'], silent: true });
+  await once(cluster.fork(), 'exit');
+  await until(() => goodbyes.length === 1 && count.get() === 2);
+  assert.deepEqual(streams, [true, false]);
+});
+
+const ENDS = [
+  { code: 'throw new Error("lost")', status: 1, crash: 'uncaught error: lost' },
+  { code: 'process.exit(3)', status: 3, crash: 'the process exited with status 3' },
+  { code: 'process.exitCode = 4', status: 4, crash: 'the process exited with status 4' },
+  { code: 'process.exit(143)', status: 143 },
+  { code: 'process.on("uncaughtException", () => {}); throw new Error("handled")', status: 0 },
+];
+
+for (const { code, status, crash } of ENDS) {
+  test(`${code} reports the last job and a ${crash ? 'crash' : 'shutdown'}`, async (t) => {
+    const { options, goodbyes, reports } = await standIn(t);
+    const program = `require('guardian-config-sdk').openGuardian(${JSON.stringify(options)})
+      .then((guardian) => guardian.job(() => {})).then(() => { ${code} })`;
+    const result = await node('--eval', program).catch((error) => error);
+
+    assert.equal(result.code ?? 0, status);
+    assert.equal(reports.at(-1).crash, crash);
+    assert.equal(reports.at(-1).measures.work.finished, 1);
+    assert.equal(goodbyes.length, crash ? 0 : 1);
+  });
+}
 
 test('a signal cancels the start', async (t) => {
   const controller = new AbortController();

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export const folder = mkdtempSync(join(tmpdir(), 'guardian-node-'));
@@ -36,15 +37,18 @@ export async function serve(t, handler) {
 /** Each stream has one config, `count`, whose document is the number of streams so far. */
 export async function standIn(t) {
   const goodbyes = [];
+  const reports = [];
   let streams = 0;
-  const { server, url } = await serve(t, (request, response) => {
+  const { server, url } = await serve(t, async (request, response) => {
+    response.setHeader('Guardian-Report-Version', '2');
+    if (request.method === 'PUT') reports.push(await json(request).catch(() => ({})));
     if (request.method === 'DELETE') goodbyes.push(request.url);
     if (request.method !== 'GET') return response.writeHead(204).end();
     const state = { revision: ++streams, full: true, put: [{ key: 'count', content: streams }] };
     response.writeHead(200, { 'Content-Type': 'text/event-stream' });
     response.write(`event: state\ndata: ${JSON.stringify(state)}\nid: ${streams}\n\n`);
   });
-  return { server, goodbyes, options: optionsFor(url) };
+  return { server, goodbyes, reports, options: optionsFor(url) };
 }
 
 export function optionsFor(url) {

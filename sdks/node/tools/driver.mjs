@@ -1,6 +1,8 @@
 // The driver for the conformance suite (sdks/conformance/README.md).
 
+import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { setImmediate } from 'node:timers';
 import { fakeGuardian, openGuardian } from 'guardian-config-sdk';
 import { z } from 'zod';
 // Only for the driver's own lines, whose documents may have large integers.
@@ -55,14 +57,47 @@ class Application {
       this.#calls.push([key, String(max)]);
       if (note.startsWith('refuse')) throw new Error(note);
       if (note === 'throw') throw new TypeError('thrown');
-      if (note === 'hang') await new Promise((resolve) => this.#hanging.push(resolve));
-      if (note === 'crash') process.exit(1);
+      if (note === 'hang') await this.#hang();
+      if (note === 'crash') process.kill(process.pid, 'SIGKILL');
     });
   }
 
   async get({ key }) {
     await this.#guardian.refresh();
     return show(this.#bindings.get(key).get());
+  }
+
+  async at_start({ key }) {
+    return show(await this.#guardian.atStart(key, Limits));
+  }
+
+  async job({ outcome, count = 1 }) {
+    const jobs = { ok: () => undefined, fail: () => Promise.reject(new Error('failed')), hang: () => this.#hang() };
+    const runs = Array.from({ length: count }, () => this.#guardian.job(jobs[outcome]));
+    if (outcome !== 'hang') await Promise.allSettled(runs);
+  }
+
+  async serve({ slow_after_ms }) {
+    const { default: express } = await import('express');
+    const app = express().use(this.#guardian.middleware({ slowMs: slow_after_ms }));
+    app.get('/status/:status', (request, response) => response.sendStatus(Number(request.params.status)));
+    app.get('/throw', () => Promise.reject(new Error('thrown')));
+    app.get('/hang', (_, response) => this.#hang().then(() => response.end()));
+    app.get('/cut', async (_, response) => {
+      await new Promise((resolve) => response.write('x', resolve));
+      throw new Error('thrown');
+    });
+
+    const server = app.listen(0, '127.0.0.1').unref();
+    server.on('connection', (socket) => socket.unref());
+    await once(server, 'listening');
+    return server.address().port;
+  }
+
+  die({ message }) {
+    setImmediate(() => {
+      throw new Error(message);
+    });
   }
 
   async snapshot() {
@@ -115,6 +150,10 @@ class Application {
     const { GuardianProvider } = await import('guardian-config-sdk/openfeature');
     await OpenFeature.setProviderAndWait(domain, new GuardianProvider(this.#guardian));
     return OpenFeature.getClient(domain);
+  }
+
+  #hang() {
+    return new Promise((resolve) => this.#hanging.push(resolve));
   }
 
   #check() {

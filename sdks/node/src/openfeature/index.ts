@@ -63,14 +63,20 @@ export class GuardianProvider implements Provider {
   }
 
   async #resolve<T>(type: string, key: string, fallback: T, context: EvaluationContext): Promise<ResolutionDetails<T>> {
+    await this.#guardian.refresh();
+    const details = this.#evaluate(type, key, fallback, context);
+    this.#instance.signals.observe('flags', details.errorCode === undefined);
+    return details;
+  }
+
+  #evaluate<T>(type: string, key: string, fallback: T, context: EvaluationContext): ResolutionDetails<T> {
     const failure = (errorCode: ErrorCode, cause: string) => ({
       value: fallback,
       reason: 'ERROR',
       errorCode,
       errorMessage: `${key}: ${cause}`,
     });
-    await this.#guardian.refresh();
-    const config = this.#instance.bindings.configs.get(key);
+    const config = this.#instance.configToEvaluate(key);
     if (!config) {
       const cause = this.#instance.rejectedKeys().get(key);
       return cause ? failure(ErrorCode.GENERAL, cause) : failure(ErrorCode.FLAG_NOT_FOUND, 'there is no such flag');
