@@ -1,7 +1,9 @@
 """Slots, goodbyes, crashes, forks and the exit."""
-from harness.checks import equal, eventually
+import secrets
+
+from harness.checks import contains, equal, eventually, lacks
 from harness.script import Script
-from harness.states import limits
+from harness.states import Secret, limits
 from harness.trial import Trial, case
 
 
@@ -43,6 +45,48 @@ def a_crash_leaves_the_candidate_pending_and_frees_the_slot(t: Trial) -> None:
     script.hears(pending=[7])
     equal("goodbyes", len(script.goodbyes), 0)
     takes_slot(t, "0")
+
+
+@case()
+def an_uncaught_error_is_a_crash_without_a_goodbye(t: Trial) -> None:
+    secret = secrets.token_hex(12)
+    script = t.script({"a": limits(1), "db": Secret(limits(1, secret))})
+    old = t.script()
+    old.report_version = 1
+    driver = t.own_driver()
+    t.open(old)
+    old.hears()
+    app = t.open(script).bind("a")
+    script.offer({7: {"a": limits(2)}})
+    script.hears(applied=[7])
+
+    app.dies(f"no shards for {secret}\n" + "long " * 200)
+    script.hears(applied=[7])
+    report = script.report()
+    # Go cannot read the value of a panic without recovering it, so it names the place.
+    contains("the crash", report.get("crash", ""), "main.go:" if t.language == "go" else "no shards for ***")
+    lacks("the crash", report["crash"], secret[:9])
+    equal("stopping", report.get("stopping", False), False)
+    equal("goodbyes", len(script.goodbyes + old.goodbyes), 0)
+    equal("reports that the old node refused", len(old.refused_reports), 0)
+    contains("what the runtime printed", driver.logged(), f"no shards for {secret}")
+
+
+@case(needs="fork")
+def a_forked_child_counts_its_own_work(t: Trial) -> None:
+    script = t.script()
+    script.report_after_ms = 200
+    t.own_driver()
+    app = t.open(script).bind("a")
+    app.call("job", outcome="fail", count=5)
+    script.hears_work(started=5, finished=5, failed=5)
+    app.call("fork")
+    app.call("job", outcome="ok", count=2)
+
+    def started() -> list[object]:
+        return [it.get("measures", {}).get("work", {}).get("started") for it in script.instances().values()]
+
+    eventually("a report with only the child's work", lambda: 2 in started())
 
 
 @case(awaits_sdk_limit=True)

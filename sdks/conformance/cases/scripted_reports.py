@@ -75,6 +75,8 @@ def reasons_and_logs_mask_secrets(t: Trial) -> None:
 def the_words_of_parsers_and_callbacks_are_masked(t: Trial) -> None:
     first, second, third = (secrets.token_hex(12) for _ in range(3))
     script = t.script({"a": limits(1), "b": Secret(limits(first), "/max")})
+    # A routine report ends the rejection of the failed bind.
+    script.report_after_ms = 200
     app = t.open(script).bind("a")
     said = app.fails("bind", key="b")
     script.publish({"b": None}, {7: {"a": Secret(limits(2, f"refuse {second}"))}})

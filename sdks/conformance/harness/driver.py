@@ -123,6 +123,13 @@ class Client:
     def max(self, key: str) -> int:
         return int(self.call("get", key=key)["max"])
 
+    def at_start(self, key: str) -> int:
+        return int(self.call("at_start", key=key)["max"])
+
+    def dies(self, message: str) -> None:
+        self.call("die", message=message)
+        eventually("the process has ended with a failure", lambda: bool(self.driver.process.poll()))
+
     def note(self, key: str) -> str:
         return str(self.call("get", key=key)["note"])
 

@@ -63,8 +63,11 @@ class LiveCluster(Cluster):
         return sorted(self.nodes, key=lambda node: node.name not in leaders)
 
     def back_up(self) -> None:
-        self._run("cluster", "backup", "--to", self.home / "saved.backup",
-                  GUARDIAN_SERVER=",".join(self.urls), GUARDIAN_TOKEN=self.key)
+        self.command("cluster", "backup", "--to", self.home / "saved.backup")
+
+    def command(self, *arguments: str | Path, **variables: str) -> None:
+        """Runs the command line as the administrator, and checks that it succeeds."""
+        self._run(*arguments, GUARDIAN_SERVER=",".join(self.urls), GUARDIAN_TOKEN=self.key, **variables)
 
     def restore(self) -> None:
         """Replaces the stopped cluster by a new one from its backup, at the same addresses."""
@@ -102,6 +105,9 @@ class Project(Source):
 
     def call(self, method: str, path: str, body: object = None, headers: Headers = None) -> Any:
         return self.cluster.call(method, f"{self.environment}/{path}", body, headers)
+
+    def command(self, *arguments: str) -> None:
+        self.cluster.command(*arguments, GUARDIAN_PROJECT=self.name)
 
     def put(self, key: str, document: object, **members: object) -> None:
         self.revision = self.call("PUT", f"configs/{key}?overwrite=true", {"content": document, **members})["revision"]

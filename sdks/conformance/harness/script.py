@@ -6,23 +6,24 @@ import socket
 import ssl
 import threading
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from .checks import eventually
-from .source import Source, reasons
+from .reports import fits_version_1, report_faults
+from .source import Source
 from .states import Configs, event_id, heartbeat, state
 from .wire import Listener, Request, requests
 
 Action = Callable[[Request], object]
-REPORT_MEMBERS = {"boot_id", "applied_revision", "keys", "prefixes", "labels", "rejected", "changes", "consumers",
-                  "sdk", "pending", "health", "stopping", "signals"}
 
 
 class Script(Source):
     def __init__(self, configs: Configs, nodes: int, tls: ssl.SSLContext | None = None) -> None:
         self.name, self.token, self.revision = f"shop-{secrets.token_hex(4)}", f"gdn_{secrets.token_hex(16)}", 10
         self.report_after_ms = 60000
+        # With 1, the nodes announce no version, and refuse the members of version 2.
+        self.report_version = 2
         # How the nodes answer. `next_streams` go before `on_stream`, each once.
         self.next_streams: deque[Action] = deque()
         self.on_stream: Action = self.follow
@@ -31,6 +32,7 @@ class Script(Source):
         # What they have received.
         self.streams: list[Request] = []
         self.reports: list[Request] = []
+        self.refused_reports: list[Request] = []
         self.goodbyes: list[Request] = []
         self.exchanges: list[Request] = []
         self.faults: set[str] = set()
@@ -84,7 +86,7 @@ class Script(Source):
 
     def follow(self, request: Request) -> None:
         """Serves a stream as a real node does."""
-        request.begin_stream()
+        request.begin_stream(headers=self._version_header())
         last_id, sent = request.last_id or "", None
 
         def is_interrupted() -> bool:
@@ -110,7 +112,20 @@ class Script(Source):
                 self._changed.wait_for(has_work, 10)
 
     def acknowledge(self, request: Request) -> None:
-        request.respond(204, {"Guardian-Report-After-Ms": self.report_after_ms})
+        request.respond(204, {"Guardian-Report-After-Ms": self.report_after_ms} | self._version_header())
+
+    def _version_header(self) -> dict[str, int]:
+        return {"Guardian-Report-Version": self.report_version} if self.report_version > 1 else {}
+
+    def _take_report(self, request: Request) -> None:
+        report = json.loads(request.body)
+        self.faults.update(report_faults(report))
+        if self.report_version > 1 or fits_version_1(report):
+            self.reports.append(request)
+            self.on_report(request)
+        else:
+            self.refused_reports.append(request)
+            request.refuse(422, "unknown_field", "never")
 
     def _serve(self, connection: socket.socket) -> None:
         for request in requests(connection):
@@ -123,9 +138,7 @@ class Script(Source):
                 self.streams.append(request)
                 (self.next_streams.popleft() if self.next_streams else self.on_stream)(request)
             elif request.method == "PUT":
-                self.faults.update(report_faults(json.loads(request.body)))
-                self.reports.append(request)
-                self.on_report(request)
+                self._take_report(request)
             elif request.method == "DELETE":
                 self.goodbyes.append(request)
                 self.on_report(request)
@@ -134,15 +147,3 @@ class Script(Source):
                 token = {"access_token": f"access-{len(self.exchanges)}", "expires_in": 900,
                          "expires_at": "2100-01-01T00:00:00.000Z"}
                 request.respond(200, {"Content-Type": "application/json"}, json.dumps(token).encode())
-
-
-def report_faults(report: dict[str, Any]) -> Iterator[str]:
-    """What a report must not have."""
-    for name in report.keys() - REPORT_MEMBERS:
-        yield f"a report has the unknown member {name}"
-    for name, limit in {"rejected": 16, "changes": 16, "pending": 16, "signals": 8, "boot_id": 64}.items():
-        if len(report.get(name, [])) > limit:
-            yield f"`{name}` of a report is longer than {limit}"
-    for reason in (*reasons(report).values(), report.get("health", {}).get("reason") or ""):
-        if re.search("[\x00-\x1f\ud800-\udfff]", reason) or len(reason.encode()) > 500:
-            yield f"a reason is not one line of at most 500 bytes: {reason!r:.100}"

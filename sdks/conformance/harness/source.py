@@ -40,6 +40,26 @@ class Source(ABC):
     def hears_health(self, state: str) -> None:
         eventually("the reported health", lambda: self.report().get("health", {}).get("state"), state)
 
+    def hears_keys(self, member: str, *keys: str) -> None:
+        eventually(f"`{member}` of the report", lambda: self.report().get(member, []), list(keys))
+
+    def hears_signal(self, name: str, total: int, bad: int) -> None:
+        eventually(f"the signal {name}", lambda: self.report().get("signals", {}).get(name, {"total": 0, "bad": 0}),
+                   {"total": total, "bad": bad})
+
+    def hears_work(self, **expected: int) -> None:
+        """Waits for exactly these counters, with all others at zero. `timed` is the sum of the durations' buckets."""
+        def counters() -> object:
+            if not (work := self.work()):
+                return None
+            work["timed"] = sum(work.pop("durations"))
+            return {name: count for name, count in work.items() if count and name != "oldest_open_ms"}
+
+        eventually("the reported work", counters, expected)
+
+    def work(self) -> dict[str, Any]:
+        return dict(self.report().get("measures", {}).get("work", {}))
+
     def reason(self, rejected: int | str) -> str:
         return reasons(self.report()).get(rejected, "")
 

@@ -5,7 +5,7 @@ from typing import Any
 
 from .wire import event
 
-# By key: a document, a `Secret`, an `Unreadable`, or None for a deletion.
+# By key: a document, a `Secret`, a `Flag`, an `Unreadable`, or None for a deletion.
 Configs = Mapping[str, object]
 
 
@@ -17,6 +17,11 @@ def limits(maximum: object, note: str = "") -> dict[str, object]:
 class Secret:
     document: object
     pointer: str = "/note"
+
+
+@dataclass
+class Flag:
+    document: object
 
 
 @dataclass
@@ -39,6 +44,8 @@ def items(configs: Configs, revision: int) -> dict[str, list[object]]:
                    "updated_at": "2026-01-01T00:00:00.000Z", "updated_by": "api-key:admin", "content": config}
             if isinstance(config, Secret):
                 put |= {"content": config.document, "secrets": [config.pointer]}
+            elif isinstance(config, Flag):
+                put |= {"content": config.document, "schema": {"name": "guardian.flag", "version": 0}}
             lists["put"].append(put)
     return lists
 

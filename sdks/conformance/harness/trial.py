@@ -20,6 +20,8 @@ LACKING = {
     "contract": ("rust",),
     "max_age": ("rust",),
     "example": ("rust",),
+    # A servlet filter does not learn that the caller has left.
+    "disconnect": ("java",),
 }
 
 

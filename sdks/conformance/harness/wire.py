@@ -88,10 +88,10 @@ class Request:
                    "instance": "01a2cbc33ae373f29de9596626585dc8", "code": code}
         self.respond(status, headers, json.dumps(problem).encode())
 
-    def begin_stream(self, heartbeat_ms: int = 15000) -> None:
+    def begin_stream(self, heartbeat_ms: int = 15000, headers: Mapping[str, object] | None = None) -> None:
         self.respond(200, {"Content-Type": "text/event-stream; charset=utf-8", "Transfer-Encoding": "chunked",
                            "Guardian-Heartbeat-Ms": heartbeat_ms, "Guardian-Report-After-Ms": 15000,
-                           "Guardian-Cluster-Id": "scripted", "Guardian-Environment-Revision": 1})
+                           "Guardian-Cluster-Id": "scripted", "Guardian-Environment-Revision": 1, **(headers or {})})
 
     def write(self, chunk: bytes) -> None:
         """An empty chunk ends the response."""

@@ -1,0 +1,121 @@
+"""What the application really has: keys that are held back, unused or read only at the start, and flags."""
+from flags.answers import Question, ask_provider, flag
+from harness.checks import contains, equal, eventually, until_passes
+from harness.driver import Client
+from harness.states import Flag, limits
+from harness.trial import Trial, case
+from harness.wire import Request
+
+ON = Flag(flag(defaultVariant="on"))
+OFF = Flag(flag(metadata={"why": "carts are lost"}))
+
+
+def variant(app: Client, key: str, kind: str = "boolean") -> str:
+    answer = ask_provider(app, [Question(key, kind, {})])[0]
+    return answer.error or answer.variant
+
+
+@case()
+def a_refusal_names_the_keys_that_it_holds_back(t: Trial) -> None:
+    script = t.script({"a": limits(1), "b": limits(1), "gone": 1, "same": 1, "cart": ON})
+    app = t.open(script).bind("a", "b")
+    script.publish({"a": limits(-1)})
+    script.hears(rejected=["a"])
+    script.hears_keys("held_back")
+    script.publish({"b": limits(2), "gone": None, "new": 1, "cart": OFF})
+    script.hears_keys("held_back", "b", "cart", "gone", "new")
+    equal("held_back_since", script.report().get("held_back_since"), None)
+    equal("the value", app.max("b"), 1)
+
+    many = {f"a{number:02}": 1 for number in range(20)}
+    script.publish(many)
+    script.hears_keys("held_back", *list(many)[:16])
+    equal("held_back_since", script.report().get("held_back_since"), 10)
+    script.publish({"a": limits(2)})
+    script.hears()
+    script.hears_keys("held_back")
+    equal("held_back_since", script.report().get("held_back_since"), None)
+
+
+@case()
+def keys_of_a_candidate_are_unused_until_they_are_bound(t: Trial) -> None:
+    script = t.script()
+    script.report_after_ms = 200
+    app = t.open(script).bind("a")
+    script.offer({7: {"a": limits(2), "b": limits(2), "typo": 1}})
+    script.hears(applied=[7])
+    script.hears_keys("unused", "b", "typo")
+    app.bind("b")
+    script.hears_keys("unused", "typo")
+    many = {f"k{number:03}": 1 for number in range(101)}
+    script.offer({8: many})
+    script.hears_keys("unused", *list(many)[:100])
+    script.offer({})
+    script.hears_keys("unused")
+
+
+@case()
+def a_value_for_the_start_is_stable_and_needs_a_restart(t: Trial) -> None:
+    script = t.script()
+    script.report_after_ms = 200
+    script.offer({7: {"a": limits(2)}})
+    app = t.open(script)
+    equal("the value beside a candidate", app.at_start("a"), 1)
+    script.hears(applied=[7])
+    script.hears_keys("unused")
+    script.hears_keys("needs_restart")
+    script.publish({"a": limits(2), "b": limits(2)}, {})
+    script.hears()
+    equal("needs_restart with that revision", script.report().get("needs_restart"), ["a"])
+    script.publish({"a": limits(1)})
+    script.hears_keys("needs_restart")
+
+
+@case()
+def a_value_for_the_start_validates_changes(t: Trial) -> None:
+    script = t.script()
+    script.offer({7: {"a": limits(-1)}})
+    equal("the value", t.open(script).at_start("a"), 1)
+    script.hears(rejected=[7])
+    script.offer({8: {"a": limits(-2)}})
+    script.hears(rejected=[8])
+    contains("the reason", script.reason(8), "must not be negative")
+    script.publish({"a": limits(-3)}, {})
+    script.hears(rejected=["a"])
+
+
+@case(needs="flags")
+def flags_move_on_during_a_refusal(t: Trial) -> None:
+    script = t.script({"a": limits(1), "b": limits(1), "cart": ON, "old": ON, "staged": Flag(flag())})
+    app = t.open(script).bind("a", "b")
+    equal("the flag", variant(app, "cart"), "on")
+    script.offer({7: {"staged": ON}})
+    script.hears(applied=[7])
+    script.publish({"a": limits(-1)})
+    script.hears(applied=[7], rejected=["a"])
+    script.publish({"b": limits(2), "cart": OFF, "old": None})
+    script.hears(applied=[7], rejected=["a"])
+    equal("the flags", [variant(app, key) for key in ("cart", "old", "staged")], ["off", "FLAG_NOT_FOUND", "on"])
+    script.hears_keys("held_back", "b")
+
+    until_passes(lambda: contains("the cache", t.cached(), "carts are lost"))
+    app.call("close")
+    script.on_stream = Request.drop
+    equal("the killed flag after a start from the cache", variant(t.open(script, timeout_ms=300), "cart"), "off")
+
+
+@case(needs="flags")
+def an_evaluation_is_counted_and_uses_its_flag(t: Trial) -> None:
+    script = t.script({"cart": OFF, "other": OFF})
+    script.report_after_ms = 200
+    app = t.open(script)
+    for number in range(8):
+        app.call("observe", name=f"own{number}", ok=True, count=1)
+    equal("the results", [variant(app, "cart"), variant(app, "cart", "string"), variant(app, "typo")],
+          ["off", "TYPE_MISMATCH", "FLAG_NOT_FOUND"])
+    script.hears_signal("flags", total=3, bad=2)
+    script.offer({7: {"cart": ON, "other": ON}})
+    script.hears(applied=[7])
+    count = len(script.reports)
+    eventually("a report after the provider's change event", lambda: len(script.reports) > count)
+    script.hears_keys("unused", "other")

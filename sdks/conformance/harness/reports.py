@@ -1,0 +1,63 @@
+"""The form of a report, which scripted nodes check in every case."""
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from .source import reasons
+
+FIRST_MEMBERS = {"boot_id", "applied_revision", "keys", "prefixes", "labels", "rejected", "changes", "consumers",
+                 "sdk", "pending", "health", "stopping", "signals"}
+KEY_LISTS = {"held_back", "unused", "needs_restart"}
+MEMBERS = FIRST_MEMBERS | KEY_LISTS | {"measures", "held_back_since", "crash"}
+LENGTHS_MAX = {"rejected": 16, "changes": 16, "pending": 16, "boot_id": 64, "held_back": 16, "unused": 100,
+               "needs_restart": 16}
+SIGNALS_MAX = 8
+WORK_COUNTERS = ("started", "finished", "failed", "client_errors", "throttled")
+DURATION_BUCKETS = 30
+
+
+def fits_version_1(report: dict[str, Any]) -> bool:
+    return report.keys() <= FIRST_MEMBERS and len(report.get("signals", {})) <= SIGNALS_MAX
+
+
+def report_faults(report: dict[str, Any]) -> Iterator[str]:
+    """What a report must not have."""
+    for name in report.keys() - MEMBERS:
+        yield f"a report has the unknown member {name}"
+    for name, limit in LENGTHS_MAX.items():
+        if len(report.get(name, [])) > limit:
+            yield f"`{name}` of a report is longer than {limit}"
+    if len(report.get("signals", {}).keys() - {"job", "flags"}) > SIGNALS_MAX:
+        yield f"a report has more than {SIGNALS_MAX} signals beside `job` and `flags`"
+    for name in report.keys() & KEY_LISTS:
+        if not report[name] or report[name] != sorted(set(report[name])):
+            yield f"`{name}` of a report is empty or not sorted"
+    for reason in (*reasons(report).values(), report.get("health", {}).get("reason") or "", report.get("crash", "")):
+        if re.search("[\x00-\x1f\ud800-\udfff]", reason) or len(reason.encode()) > 500:
+            yield f"a reason is not one line of at most 500 bytes: {reason!r:.100}"
+    if "measures" in report:
+        yield from measure_faults(report["measures"])
+
+
+def measure_faults(measures: dict[str, Any]) -> Iterator[str]:
+    if measures.keys() - {"cpu_ms", "work"} != {"uptime_ms"}:
+        yield f"`measures` has the members {sorted(measures)}"
+    if not is_count(measures.get("uptime_ms")) or not is_count(measures.get("cpu_ms", 0)):
+        yield "a time in `measures` is no whole number"
+    if "work" not in measures:
+        return
+
+    work = dict(measures["work"])
+    durations = work.pop("durations", [])
+    if work.keys() != {*WORK_COUNTERS, "oldest_open_ms"} or len(durations) != DURATION_BUCKETS:
+        yield f"`work` has the members {sorted(work)} and {len(durations)} durations"
+    elif not all(map(is_count, [*work.values(), *durations])):
+        yield "a counter in `work` is no whole number"
+    elif work["failed"] > work["finished"]:
+        yield "more work has failed than has finished"
+    elif not sum(durations) + work["client_errors"] + work["throttled"] <= work["finished"] <= work["started"]:
+        yield f"`work` is not one consistent reading: {measures['work']}"
+
+
+def is_count(value: object) -> bool:
+    return isinstance(value, int) and value >= 0
