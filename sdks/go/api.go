@@ -195,6 +195,11 @@ func headerDuration(response *http.Response, name string, unit time.Duration) ti
 	return time.Duration(count) * unit
 }
 
+func announcesVersion2(response *http.Response) bool {
+	version, _ := strconv.Atoi(response.Header.Get("Guardian-Report-Version"))
+	return version >= 2
+}
+
 // retryPause returns the pause after err, which followed so many other failures.
 func retryPause(failures int, err error) time.Duration {
 	pause := min(minPause<<min(failures, 10), maxPause)

@@ -1,4 +1,4 @@
-// The file from which a client starts while the cluster is down.
+// The file from which a client starts while the cluster is down, or while a stable config is invalid.
 
 package guardian
 
@@ -8,9 +8,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 )
 
 var errNoCacheDir = errors.New("there is no cache folder: set GUARDIAN_CACHE_DIR")
@@ -21,8 +23,9 @@ type cache struct {
 	path     string // empty if there is no folder
 
 	// Only the worker uses these.
-	written configSet
-	warned  bool
+	written      configSet
+	writtenBound configSet
+	warned       bool
 }
 
 type cacheOwner struct {
@@ -39,6 +42,8 @@ type cacheFile struct {
 	Revision uint64    `json:"revision"`
 	Configs  configSet `json:"configs"`
 	Withheld []string  `json:"withheld,omitempty"` // the keys of configs with secret values
+	// Bound has the last version of each config that fitted a binding. A process writes Configs before it binds them.
+	Bound configSet `json:"bound"`
 }
 
 func newCache(s *settings) *cache {
@@ -59,7 +64,7 @@ func defaultCacheDir() string {
 	return ""
 }
 
-func (c *cache) read() (*state, error) {
+func (c *cache) load() (*cacheFile, error) {
 	if c.path == "" {
 		return nil, errNoCacheDir
 	}
@@ -78,6 +83,27 @@ func (c *cache) read() (*state, error) {
 	if !reflect.DeepEqual(file.cacheOwner, c.owner) {
 		return nil, fmt.Errorf("the cache %s belongs to another environment or selection", c.path)
 	}
+	return &file, nil
+}
+
+// lastBound returns the versions on which a bind may fall back. It reads the file, which other processes write too.
+func (c *cache) lastBound() configSet {
+	file, err := c.load()
+	if err != nil {
+		return nil
+	}
+	if file.Bound == nil { // An earlier release wrote the file.
+		file.Bound = file.Configs
+	}
+	maps.DeleteFunc(file.Bound, func(_ string, cached *config) bool { return !cached.valid() || !mayFallBack(cached) })
+	return file.Bound
+}
+
+func (c *cache) read() (*state, error) {
+	file, err := c.load()
+	if err != nil {
+		return nil, err
+	}
 	s := &state{revision: file.Revision, stable: file.Configs, errors: map[string]string{}, fromCache: true}
 	for _, key := range file.Withheld {
 		s.errors[key] = "it has secret values, which the cache keeps only with the option CacheSecrets"
@@ -85,11 +111,18 @@ func (c *cache) read() (*state, error) {
 	return s, nil
 }
 
-func (c *cache) write(s *state) {
-	if c.written != nil && c.written.equal(s.stable) {
+func (c *cache) write(s *state, bound configSet) {
+	isExcluded := func(key string, _ *config) bool { return !mayFallBack(s.stable[key]) }
+	maps.DeleteFunc(bound, isExcluded)
+	if c.written != nil && c.written.equal(s.stable) && c.writtenBound.with(bound).equal(c.writtenBound) {
 		return
 	}
-	file := cacheFile{cacheOwner: c.owner, Revision: s.revision, Configs: configSet{}}
+
+	file := cacheFile{cacheOwner: c.owner, Revision: s.revision, Configs: configSet{}, Bound: c.lastBound().with(bound)}
+	maps.DeleteFunc(file.Bound, isExcluded)
+	if s.fromCache {
+		file.Withheld = slices.Collect(maps.Keys(s.errors))
+	}
 	for key, stable := range s.stable {
 		if len(stable.Secrets) == 0 || c.settings.cacheSecrets {
 			file.Configs[key] = stable
@@ -99,6 +132,7 @@ func (c *cache) write(s *state) {
 	}
 	if err := c.replace(&file); err == nil {
 		c.written = s.stable
+		c.writtenBound = file.Bound
 	} else if !c.warned {
 		c.warned = true
 		c.settings.log().Warn("guardian: cannot write the cache", "path", c.path, "error", err)

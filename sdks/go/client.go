@@ -35,6 +35,8 @@ type Client struct {
 	settings settings
 	mask     mask
 	signals  signals
+	meter    *meter
+	usage    usage
 
 	ctx        context.Context // ends at Close
 	cancel     context.CancelFunc
@@ -51,6 +53,7 @@ type Client struct {
 	ledger        ledger
 	health        health
 	reports       reportQueue
+	closingPanic  *panicTrace // the panic during which Close was called, if any
 }
 
 // Open connects to the cluster, and returns when it has the configs. Options win over the GUARDIAN_* variables.
@@ -69,9 +72,16 @@ func Open(ctx context.Context, options ...Option) (*Client, error) {
 
 // Close says goodbye to the cluster and ends the client's goroutines, within two seconds. It does not wait for a
 // callback, so a callback may call it. Values stay readable. Close may be repeated, and always returns nil.
+//
+// If Close is deferred and the main goroutine panics, it reports a crash with the place of the panic, and no goodbye.
+// The panic goes on unchanged. On another goroutine, it says goodbye later if the process survives the panic.
 func (c *Client) Close() error {
 	c.closeOnce.Do(func() {
-		c.update(c.cancel)
+		trace := tracePanic()
+		c.update(func() {
+			c.closingPanic = trace
+			c.cancel()
+		})
 		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 		defer cancel()
 		go func() {
@@ -90,9 +100,11 @@ func (c *Client) Close() error {
 }
 
 func newClient(options []Option) *Client {
-	c := &Client{settings: newSettings(options), updated: make(chan struct{})}
+	c := &Client{settings: newSettings(options), meter: newMeter(), updated: make(chan struct{})}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
-	c.snapshot.Store(&Snapshot{client: c})
+	c.snapshot.Store(&Snapshot{client: c, flags: &Snapshot{client: c}})
+	c.usage.atStart = map[string]document{}
+	c.reports.failedBinds = map[string]failedBind{}
 	return c
 }
 

@@ -5,6 +5,7 @@ package guardian
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"time"
 )
 
@@ -61,6 +62,12 @@ func refusalOf(err error) ServerError {
 		return *refusal
 	}
 	return ServerError{}
+}
+
+// isInvalid reports whether a node has refused the content of a request.
+func isInvalid(err error) bool {
+	status := refusalOf(err).StatusCode
+	return status == http.StatusBadRequest || status == http.StatusUnprocessableEntity
 }
 
 // isFinal reports whether neither waiting nor another node is expected to help.

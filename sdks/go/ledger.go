@@ -82,6 +82,24 @@ func (c *Client) rejectedKeysLocked() map[string]string {
 	return reasons
 }
 
+func (c *Client) acceptedConfig(key string) *config {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.ledger.accepted.stable[key]
+}
+
+// boundConfigsLocked returns the accepted stable configs that a binding runs.
+func (c *Client) boundConfigsLocked() configSet {
+	bound := configSet{}
+	values := c.snapshot.Load().values
+	for i, b := range c.bindings {
+		if stable := c.ledger.accepted.stable[b.key]; stable.has(values[i].source) {
+			bound[b.key] = stable
+		}
+	}
+	return bound
+}
+
 type ledger struct {
 	// Only the worker writes these, so it may read them without the lock.
 	revision   uint64
@@ -89,7 +107,9 @@ type ledger struct {
 	accepted   state          // the last one whose stable configs the application took
 	refusals   []*ConfigError // of the stable configs of state
 	lastChange []string       // the keys of the last stable change
+	heldBack   []string       // as of revision
 
+	fallbacks  []*fallback  // those that the worker has not yet adopted
 	objection  string       // the reason of a Reject of lastChange
 	candidates []*candidate // the oldest first
 }

@@ -1,4 +1,4 @@
-// Signals from the responses of a net/http server.
+// Work and signals from the responses of a net/http server.
 
 package guardian
 
@@ -7,35 +7,96 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"time"
 )
 
-// Middleware counts each request in two signals. In "http", a status from 500 on or a panic is bad. In "http_slow", a
-// response is bad if it starts later than [SlowAfter]. Flushing, hijacking and [http.ResponseController] keep working.
+// probeAgents has the beginnings of the User-Agent of probes and scrapers. Their requests would prove an idle canary.
+var probeAgents = []string{
+	"kube-probe/", "Prometheus/", "ELB-HealthChecker/", "GoogleHC/", "Consul Health Check", "Envoy/HC",
+	"Amazon-Route53-Health-Check-Service", "Blackbox Exporter/", "Blackbox-Exporter/", "vm_promscrape",
+	"Datadog Agent/", "guardian-health/",
+}
+
+// probesByInitial spares a request most comparisons.
+var probesByInitial = func() (table [256][]string) {
+	for _, agent := range probeAgents {
+		table[agent[0]] = append(table[agent[0]], agent)
+	}
+	return table
+}()
+
+// Middleware counts requests, their statuses and their durations, so that a rollout stops if its candidate makes them
+// fail, hang or take much longer. Flushing, hijacking and [http.ResponseController] keep working.
+//
+// It also counts two signals. In "http", a status from 500 on or a panic is bad. In "http_slow", a request is bad if its
+// response has not started after [SlowAfter]. A request whose caller leaves before the response is not finished, and
+// not in "http". Of well-known probes and scrapers, only failures count.
 func (c *Client) Middleware(next http.Handler) http.Handler {
+	c.meter.expectRequests()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		observer := &responseObserver{ResponseWriter: w, client: c, began: time.Now()}
+		observer := &responseObserver{ResponseWriter: w, client: c, task: task{caller: r.Context()}, isProbe: isProbe(r)}
+		if !observer.isProbe {
+			c.meter.begin(&observer.task)
+		}
 		returned := false
-		defer func() {
-			observer.start(http.StatusOK)
-			c.Observe("http", returned && observer.status < http.StatusInternalServerError)
-		}()
+		defer func() { observer.finish(returned) }()
 		next.ServeHTTP(observer, r)
 		returned = true
 	})
 }
 
+func isProbe(r *http.Request) bool {
+	agents := r.Header["User-Agent"]
+	if len(agents) == 0 || agents[0] == "" {
+		return false
+	}
+	agent := agents[0]
+	return hasAnyPrefix(agent, probesByInitial[agent[0]]...)
+}
+
 type responseObserver struct {
 	http.ResponseWriter
-	client *Client
-	began  time.Time
-	status int // zero until the response starts
+	client  *Client
+	task    task
+	status  int // zero until the response starts
+	isProbe bool
 }
 
 func (o *responseObserver) start(status int) {
-	if o.status == 0 {
-		o.status = status
-		o.client.Observe("http_slow", time.Since(o.began) <= o.client.settings.slowAfter)
+	if o.status != 0 {
+		return
+	}
+	o.status = status
+	if o.isProbe {
+		return
+	}
+
+	if o.task.callerLeft() {
+		o.status = statusAbandoned
+	}
+	isSlow := o.client.meter.end(&o.task, o.status) > o.client.settings.slowAfter
+	if !o.task.countedSlow && (isSlow || o.status != statusAbandoned) {
+		o.client.Observe(slowSignal, !isSlow)
+	}
+}
+
+// finish counts the end of the handler, which has returned or panicked.
+func (o *responseObserver) finish(returned bool) {
+	if returned {
+		o.start(http.StatusOK)
+	} else {
+		o.start(http.StatusInternalServerError)
+	}
+
+	failed := o.status >= http.StatusInternalServerError
+	// A reverse proxy panics when its caller leaves a stream, which is no failure.
+	cutOff := !returned && !failed && !o.task.callerLeft()
+	if cutOff && !o.isProbe {
+		o.client.meter.failAfterStart()
+	}
+	if failed || cutOff {
+		o.client.Observe(httpSignal, false)
+	} else if !o.isProbe && o.status != statusAbandoned {
+		o.client.Observe(httpSignal, true)
 	}
 }
 

@@ -8,7 +8,10 @@ import (
 	"time"
 )
 
-const maxReportItems = 16
+const (
+	maxReportItems = 16
+	maxUnusedKeys  = 100
+)
 
 type report struct {
 	BootID    string                  `json:"boot_id"`
@@ -23,6 +26,17 @@ type report struct {
 	Pending   []uint64                `json:"pending"`
 	Health    verdict                 `json:"health"`
 	Signals   map[string]signalCounts `json:"signals,omitempty"`
+	reportVersion2
+}
+
+// reportVersion2 has the members that a node refuses unless it announces that version.
+type reportVersion2 struct {
+	Measures      *measures `json:"measures,omitempty"`
+	HeldBack      []string  `json:"held_back,omitempty"`
+	HeldBackSince uint64    `json:"held_back_since,omitempty"`
+	Unused        []string  `json:"unused,omitempty"`
+	NeedsRestart  []string  `json:"needs_restart,omitempty"`
+	Crash         string    `json:"crash,omitempty"`
 }
 
 type rejectedKey struct {
@@ -52,12 +66,18 @@ func (c *Client) reportLocked() *report {
 		Consumers: c.settings.consumers,
 		Pending:   []uint64{},
 		Health:    verdict{State: "ok"},
-		Signals:   c.signals.counts(),
+
+		reportVersion2: c.reportVersion2Locked(),
 	}
 	if c.settings.check != nil {
 		r.Health = verdict{State: c.health.state(), Reason: c.health.reason}
 	}
 	rejected := c.rejectedKeysLocked()
+	for key, failure := range c.reports.failedBinds {
+		if rejected[key] == "" && time.Now().Before(failure.until) {
+			rejected[key] = failure.reason
+		}
+	}
 	for _, key := range firstItems(slices.Sorted(maps.Keys(rejected))) {
 		r.Rejected = append(r.Rejected, rejectedKey{Key: key, Reason: rejected[key]})
 	}
@@ -78,6 +98,55 @@ func (c *Client) reportLocked() *report {
 	}
 	r.Changes, r.Pending = firstItems(r.Changes), firstItems(r.Pending)
 	return r
+}
+
+func (c *Client) reportVersion2Locked() reportVersion2 {
+	unused := c.unusedKeysLocked()
+	r := reportVersion2{
+		HeldBack:     firstItems(c.ledger.heldBack),
+		Unused:       unused[:min(len(unused), maxUnusedKeys)],
+		NeedsRestart: firstItems(c.keysNeedingRestartLocked()),
+	}
+	if len(c.ledger.heldBack) > maxReportItems {
+		r.HeldBackSince = c.ledger.accepted.revision
+	}
+	if trace := c.closingPanic; trace != nil && trace.inMain {
+		r.Crash = oneLine("panic in " + trace.function + ", at " + trace.place)
+	}
+	return r
+}
+
+// readCounters puts the measures and the signals into a report. It may log, so it runs without the client's lock.
+func (c *Client) readCounters(r *report) {
+	reading, newlySlow := c.meter.read(c.settings.slowAfter)
+	for range newlySlow {
+		c.Observe(slowSignal, false)
+	}
+	r.Measures = reading
+	r.Signals = c.signals.counts()
+}
+
+// events returns a number that grows whenever a counter of work or of a signal does.
+func (r *report) events() (sum uint64) {
+	if work := r.Measures.Work; work != nil {
+		sum = work.Started + work.Finished + work.Failed
+	}
+	for _, counts := range r.Signals {
+		sum += counts.Total
+	}
+	return sum
+}
+
+func (r *report) inVersion1() *report {
+	older := *r
+	older.reportVersion2 = reportVersion2{}
+	older.Signals = maps.Clone(r.Signals)
+	for _, name := range []string{flagsSignal, jobSignal} {
+		if len(older.Signals) > maxSignals {
+			delete(older.Signals, name)
+		}
+	}
+	return &older
 }
 
 func firstItems[T any](items []T) []T { return items[:min(len(items), maxReportItems)] }

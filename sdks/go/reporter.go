@@ -21,6 +21,8 @@ var (
 	// From Close on, a report that is under way has the first of these times, and the goodbye ends by the second.
 	lastReportTimeout = patient(1200 * time.Millisecond)
 	goodbyeTimeout    = closeTimeout - 100*time.Millisecond
+	// A process that still lives this long after a panic has recovered it.
+	survivalTime = 3 * time.Second
 )
 
 type reportQueue struct {
@@ -28,6 +30,8 @@ type reportQueue struct {
 	wanted, answered uint64 // wanted grows with each news
 	node             int    // that of the stream
 	abandon          context.CancelFunc
+	acceptsVersion2  bool // by the latest stream or response
+	failedBinds      map[string]failedBind
 }
 
 // moveTo follows the stream. A report to the node that it has left may hang, and is given up.
@@ -46,6 +50,7 @@ type reporter struct {
 	failures int
 	key      string // the API key of the last attempt, if it is from a file
 	refusal  string // the code that was logged last
+	events   uint64 // those of the last report that arrived
 }
 
 func newReporter(c *Client) *reporter { return &reporter{Client: c} }
@@ -72,20 +77,42 @@ func (r *reporter) run() {
 			r.failures++
 		}
 	}
-	// A rejection just before Close must not look like a clean stop.
-	if status := r.Status(); len(status.RejectedCandidates) > 0 && r.hasUnsentNews() {
-		_, err := r.send(reportCtx)
-		r.logRefusal(err)
+
+	if r.owesReport() {
+		r.sendLast(reportCtx)
 	}
-	if r.sent > 0 {
+	// Close has set closingPanic before it ended the context.
+	switch {
+	case r.sent == 0:
+	case r.closingPanic == nil:
 		r.sayGoodbye(goodbyeCtx)
+	case !r.closingPanic.inMain:
+		time.AfterFunc(survivalTime, r.sayLateGoodbye)
 	}
 }
 
-func (r *reporter) hasUnsentNews() bool {
+// owesReport reports whether a closed client knows something by which a rollout is judged: a crash, a rejection, or the
+// last work of a short-lived process.
+func (r *reporter) owesReport() bool {
+	var counters report
+	r.readCounters(&counters)
+	hasRejected := len(r.Status().RejectedCandidates) > 0
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.reports.wanted > r.reports.answered
+	hasNews := r.reports.wanted > r.reports.answered
+	return r.reports.enabled && (r.closingPanic != nil || hasRejected && hasNews || counters.events() > r.events)
+}
+
+func (r *reporter) sendLast(ctx context.Context) {
+	for range r.settings.servers {
+		_, err := r.send(ctx)
+		r.logRefusal(err)
+		if err == nil || isFinal(err) || ctx.Err() != nil {
+			return
+		}
+		r.failures++
+	}
 }
 
 // send returns the time after which the node wants the next report. After failures, it tries the other nodes in turn.
@@ -93,16 +120,36 @@ func (r *reporter) send(ctx context.Context) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 	var body *report
+	var inVersion2 bool
 	r.update(func() {
 		body, r.sent = r.reportLocked(), r.reports.wanted
 		r.node, r.reports.abandon = r.reports.node+r.failures, cancel
+		inVersion2 = r.reports.acceptsVersion2
 	})
+	r.readCounters(body)
 	r.retireKey(ctx)
+
+	interval, err := r.put(ctx, body, inVersion2)
+	if inVersion2 && isInvalid(err) { // The report has reached an older node than the stream.
+		r.update(func() { r.reports.acceptsVersion2 = false })
+		interval, err = r.put(ctx, body, false)
+	}
+	if err == nil {
+		r.events = body.events()
+	}
+	return interval, err
+}
+
+func (r *reporter) put(ctx context.Context, body *report, inVersion2 bool) (time.Duration, error) {
+	if !inVersion2 {
+		body = body.inVersion1()
+	}
 	response, err := r.api.sendAuthorized(ctx, r.node, request{method: http.MethodPut, url: r.url(), body: body})
 	if err != nil {
 		return 0, err
 	}
 	response.Body.Close()
+	r.update(func() { r.reports.acceptsVersion2 = announcesVersion2(response) })
 	return headerDuration(response, "Guardian-Report-After-Ms", time.Millisecond), nil
 }
 
@@ -112,7 +159,15 @@ func (r *reporter) awaitNews(interval time.Duration) {
 		interval = reportInterval - rand.N(reportInterval/5)
 	}
 	hasNews := func() bool { return r.reports.wanted > r.sent }
-	if r.awaitFor(max(interval, minReportInterval), hasNews) || r.settings.check == nil {
+	if r.awaitFor(max(interval, minReportInterval), hasNews) || r.ctx.Err() != nil {
+		return
+	}
+	r.update(func() {
+		if !hasNews() {
+			r.reports.expireFailedBinds()
+		}
+	})
+	if r.settings.check == nil {
 		return
 	}
 	due := time.Now()
@@ -147,6 +202,13 @@ func (r *reporter) sayGoodbye(ctx context.Context) {
 		r.settings.log().Debug("guardian: the goodbye failed", "error", err)
 		r.node++
 	}
+}
+
+func (r *reporter) sayLateGoodbye() {
+	ctx, cancel := context.WithTimeout(context.Background(), goodbyeTimeout)
+	defer cancel()
+	r.sayGoodbye(ctx)
+	r.api.transport.CloseIdleConnections()
 }
 
 func (r *reporter) url() string { return r.api.environmentURL(r.node) + "/instances/" + r.instance.id }

@@ -4,13 +4,20 @@ package guardian
 
 import "sync/atomic"
 
-const maxSignals = 8
+const (
+	maxSignals = 8
+
+	httpSignal  = "http"
+	slowSignal  = "http_slow"
+	jobSignal   = "job"
+	flagsSignal = "flags"
+)
 
 // Observe counts one event of a signal. A rollout aborts if its candidate raises the share of events that are not ok.
 // Observe takes no lock and does no I/O.
 //
 // A name has up to 63 lower-case letters, digits and "._-", and begins with a letter. Other names, and those after the
-// eighth, are dropped with one warning.
+// eighth, are dropped with one warning. The signals "job" and "flags" are not among these eight.
 func (c *Client) Observe(name string, ok bool) {
 	switch counter := c.signals.counter(name); {
 	case counter == nil:
@@ -25,8 +32,9 @@ func (c *Client) Observe(name string, ok bool) {
 }
 
 type signals struct {
-	slots  [maxSignals]atomic.Pointer[signalCounter]
-	warned atomic.Bool
+	slots      [maxSignals]atomic.Pointer[signalCounter]
+	job, flags signalCounter
+	warned     atomic.Bool
 }
 
 // A signalCounter has no total, so that no report can see more bad events than events.
@@ -41,6 +49,12 @@ type signalCounts struct {
 }
 
 func (s *signals) counter(name string) *signalCounter {
+	switch name {
+	case jobSignal:
+		return &s.job
+	case flagsSignal:
+		return &s.flags
+	}
 	for i := range s.slots {
 		slot := &s.slots[i]
 		if slot.Load() == nil {
@@ -60,9 +74,17 @@ func (s *signals) counts() map[string]signalCounts {
 	counts := map[string]signalCounts{}
 	for i := range s.slots {
 		if counter := s.slots[i].Load(); counter != nil {
-			bad := counter.bad.Load()
-			counts[counter.name] = signalCounts{Total: counter.good.Load() + bad, Bad: bad}
+			counter.addTo(counts, counter.name)
 		}
 	}
+	s.job.addTo(counts, jobSignal)
+	s.flags.addTo(counts, flagsSignal)
 	return counts
+}
+
+func (c *signalCounter) addTo(counts map[string]signalCounts, name string) {
+	bad := c.bad.Load()
+	if total := c.good.Load() + bad; total > 0 {
+		counts[name] = signalCounts{Total: total, Bad: bad}
+	}
 }

@@ -18,7 +18,8 @@ type Snapshot struct {
 	configs    configSet
 	errors     map[string]string
 	revision   uint64
-	generation uint64 // grows when the configs differ
+	generation uint64    // grows when the configs differ
+	flags      *Snapshot // what flag providers see
 }
 
 // A Config is a config that is not parsed, for adapters to other libraries. Applications use [Bind].
@@ -45,11 +46,15 @@ func (c *Client) Snapshot() *Snapshot {
 // Next waits until the configs have changed after a snapshot, and returns the newest one. The error is that of ctx, or
 // [ErrClosed]. Unlike [Value.OnChange], it sees only changes that the application has accepted.
 func (c *Client) Next(ctx context.Context, after *Snapshot) (*Snapshot, error) {
+	return c.awaitChange(ctx, after, c.snapshot.Load)
+}
+
+func (c *Client) awaitChange(ctx context.Context, after *Snapshot, load func() *Snapshot) (*Snapshot, error) {
 	seen := after.generation
-	if ctx.Err() != nil || !c.await(ctx, func() bool { return c.snapshot.Load().generation != seen }) {
+	if ctx.Err() != nil || !c.await(ctx, func() bool { return load().generation != seen }) {
 		return nil, cmp.Or(ctx.Err(), ErrClosed)
 	}
-	return c.snapshot.Load(), nil
+	return load(), nil
 }
 
 // Revision returns the revision of the cluster at which the client got these configs.
@@ -58,13 +63,25 @@ func (s *Snapshot) Revision() uint64 { return s.revision }
 // Keys returns the keys of all configs, sorted.
 func (s *Snapshot) Keys() []string { return slices.Sorted(maps.Keys(s.configs)) }
 
+// ChangedKeys returns the keys whose [Config] differs from that in another snapshot, sorted.
+func (s *Snapshot) ChangedKeys(other *Snapshot) []string {
+	keys := s.configs.differingKeys(other.configs)
+	slices.Sort(keys)
+	return slices.DeleteFunc(keys, func(key string) bool {
+		own, others := s.configs[key], other.configs[key]
+		return own != nil && others.has(own.Content) && own.isFlag() == others.isFlag()
+	})
+}
+
 // Config returns one config. The error is [ErrNotFound], or says why the client cannot get a config that exists.
+// From now on, rollouts take the key as one that the application uses.
 func (s *Snapshot) Config(key string) (Config, error) {
 	found := s.configs[key]
+	s.client.usage.noteRead(key, found != nil)
 	if found == nil {
 		return Config{}, fmt.Errorf("%s: %w", key, s.explainAbsence(key))
 	}
-	return Config{JSON: string(found.Content), IsFlag: found.Schema == flagSchema}, nil
+	return Config{JSON: string(found.Content), IsFlag: found.isFlag()}, nil
 }
 
 // swapLocked closes the shortcuts during the swap, so that no reader gets an old value after a new one.

@@ -39,6 +39,10 @@ var flagSchema = schemaRef{Name: "guardian.flag"}
 
 func (c *config) valid() bool { return c != nil && c.Key != "" && c.Content != "" }
 
+func (c *config) isFlag() bool { return c != nil && c.Schema == flagSchema }
+
+func (c *config) has(content document) bool { return c != nil && c.Content == content }
+
 func (c *config) equal(other *config) bool {
 	return c == other || c != nil && other != nil &&
 		c.Content == other.Content && c.Schema == other.Schema && slices.Equal(c.Secrets, other.Secrets)

@@ -79,7 +79,10 @@ func (s *stream) connect(ctx context.Context) error {
 		return fmt.Errorf("the response is %q, not an event stream", kind)
 	}
 	s.openedAt = time.Now()
-	s.update(func() { s.reports.moveTo(s.node) })
+	s.update(func() {
+		s.reports.acceptsVersion2 = announcesVersion2(response)
+		s.reports.moveTo(s.node)
+	})
 	events := newEventReader(response.Body, watchdog)
 	events.expectHeartbeat(headerDuration(response, "Guardian-Heartbeat-Ms", time.Millisecond))
 	return s.read(events)

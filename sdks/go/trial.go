@@ -6,9 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
-	"runtime"
-	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -36,10 +33,11 @@ type callback struct {
 }
 
 type trial struct {
-	configs   configSet
-	revision  uint64
-	candidate *candidate // the one on trial, if any
-	forced    bool       // failures do not stop it, and a binding that fails keeps its value
+	configs     configSet
+	revision    uint64
+	candidate   *candidate // the one on trial, if any
+	forced      bool       // failures do not stop it, and a binding that fails keeps its value
+	flagConfigs configSet  // for flag providers; nil if they get configs
 
 	values   []boundValue
 	visited  int // the number of callbacks that were considered
@@ -82,7 +80,7 @@ func (c *Client) try(t *trial) []*ConfigError {
 
 func (c *Client) parseChange(ctx context.Context, t *trial, b binding, old boundValue) boundValue {
 	next := t.configs[b.key]
-	if next != nil && next.Content == old.source {
+	if next.has(old.source) {
 		return old
 	}
 	parsed, err := b.parseConfig(ctx, next)
@@ -126,6 +124,7 @@ func (c *Client) offer(ctx context.Context, t *trial, cb *callback) {
 // commit swaps the snapshot. It returns false if the trial has missed a registration, or its candidate was rejected.
 func (c *Client) commit(t *trial) (done bool) {
 	differs := !t.configs.equal(c.snapshot.Load().configs)
+	flags := c.flagsAfter(t)
 	c.update(func() {
 		if t.candidate != nil && t.candidate.reason != "" {
 			t.failures = append(t.failures, &ConfigError{reason: t.candidate.reason})
@@ -137,6 +136,7 @@ func (c *Client) commit(t *trial) (done bool) {
 		next := *c.snapshot.Load()
 		next.configs, next.revision, next.values = t.configs, t.revision, t.values
 		next.errors = c.ledger.state.errors
+		next.flags = flags
 		if differs {
 			next.generation++
 			c.health.wanted = true
@@ -199,7 +199,7 @@ func callGuarded(ctx context.Context, f func() error) (late <-chan error, err er
 		err := errors.New("the call ended its goroutine")
 		defer func() {
 			if cause := recover(); cause != nil {
-				err = fmt.Errorf("panic: %v, at %s", cause, panicPlace())
+				err = fmt.Errorf("panic: %v, at %s", cause, tracePanic().place)
 			}
 			result <- err
 		}()
@@ -210,18 +210,5 @@ func callGuarded(ctx context.Context, f func() error) (late <-chan error, err er
 		return nil, err
 	case <-ctx.Done():
 		return result, context.Cause(ctx)
-	}
-}
-
-// panicPlace returns the file and line of a panic, to the deferred function that has recovered it.
-func panicPlace() string {
-	const skipped = 3 // Callers, this function and the deferred one
-	var callers [16]uintptr
-	frames := runtime.CallersFrames(callers[:runtime.Callers(skipped, callers[:])])
-	for {
-		frame, more := frames.Next()
-		if !more || !strings.HasPrefix(frame.Function, "runtime.") && !strings.HasPrefix(frame.Function, "internal/") {
-			return fmt.Sprintf("%s:%d", path.Base(frame.File), frame.Line)
-		}
 	}
 }

@@ -25,8 +25,11 @@ type Value[T any] struct {
 // Unknown members are ignored, and missing ones are zero. An integer that a float would round is an error, and a number
 // in an interface is a [encoding/json.Number]. The document null fits only an interface or [encoding/json.RawMessage].
 //
-// If a candidate does not fit, Bind rejects it and uses the stable config. If that does not fit, the error is a
-// [*ConfigError]. A binding lasts as long as the client, so bind once and not for each request.
+// If a candidate does not fit, Bind rejects it and uses the stable config. If that does not fit, Bind reports it
+// as rejected, and uses the last version that was bound, from the cache. Without one, and for a flag, a deleted config
+// or one with secret values, the error is a [*ConfigError].
+//
+// A binding lasts as long as the client, so bind once and not for each request.
 func Bind[T any](c *Client, key string) (*Value[T], error) {
 	v := &Value[T]{client: c, key: key}
 	v.lookUp = func() *T { return c.Snapshot().values[v.index].value.(*T) }
@@ -82,7 +85,7 @@ func (c *Client) bind(b binding) (int, error) {
 		source := snapshot.configs[b.key]
 		parsed, err := b.parseConfig(context.Background(), source)
 		if err == nil {
-			if index, ok := c.register(b, source, parsed); ok {
+			if index, ok := c.register(b, source, parsed, c.fallbackBelowCandidate(b, source)); ok {
 				return index, nil
 			}
 			continue
@@ -91,24 +94,48 @@ func (c *Client) bind(b binding) (int, error) {
 			err = snapshot.explainAbsence(b.key)
 		}
 		failure := c.configError(b.key, err)
-		if !c.leaveCandidate(source, failure) {
+		if c.leaveCandidate(source, failure) {
+			continue
+		}
+
+		found := c.findFallback(b, source)
+		if found == nil {
+			c.reportFailedBind(failure)
 			return 0, failure
+		}
+		if index, ok := c.register(b, source, found.parsed, found); ok {
+			c.logFailures("guardian: a stable config is invalid; using its cached version", []*ConfigError{failure})
+			return index, nil
 		}
 	}
 }
 
-// register adds a binding, unless its config has changed since it was parsed.
-func (c *Client) register(b binding, source *config, parsed boundValue) (index int, ok bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	next := *c.snapshot.Load()
-	if !source.equal(next.configs[b.key]) {
-		return 0, false
-	}
-	c.bindings = append(c.bindings, b)
-	next.values = append(slices.Clip(next.values), parsed)
-	c.swapLocked(&next)
-	return len(c.bindings) - 1, true
+// register adds a binding, unless its config has changed since it was parsed. The fallback may be nil.
+func (c *Client) register(b binding, source *config, parsed boundValue, found *fallback) (index int, ok bool) {
+	c.update(func() {
+		next := *c.snapshot.Load()
+		if !source.equal(next.configs[b.key]) {
+			return
+		}
+		c.bindings = append(c.bindings, b)
+		next.values = append(slices.Clip(next.values), parsed)
+		c.swapLocked(&next)
+		index = len(c.bindings) - 1
+		ok = true
+
+		if found != nil {
+			c.ledger.fallbacks = append(c.ledger.fallbacks, found)
+			c.reconsiderLocked()
+		}
+		_, hasFailed := c.reports.failedBinds[b.key]
+		_, hasCandidate := c.ledger.overlay()[b.key]
+		if hasFailed || hasCandidate {
+			delete(c.reports.failedBinds, b.key)
+			c.reports.wanted++
+		}
+		c.reviewUsageLocked()
+	})
+	return index, ok
 }
 
 // leaveCandidate rejects the candidate from which source comes, if any. It reports whether the config is now another.

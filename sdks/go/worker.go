@@ -10,13 +10,14 @@ import (
 	"time"
 )
 
-// pendingWait bounds the wait for the report that announces a candidate.
-var pendingWait = patient(time.Second)
+// reportWait bounds the wait for the report of a pending candidate or a failed bind.
+var reportWait = patient(time.Second)
 
 type worklist struct {
 	state        *state // the newest; those between two passes are skipped
 	revision     uint64 // that of state, or of a later heartbeat
 	dirty        bool   // whether there is more news than a heartbeat
+	usageGrew    bool   // whether there is a new binding or provider
 	wanted, done uint64 // the worker runs while they differ
 }
 
@@ -34,6 +35,14 @@ func (c *Client) submitLocked(s *state) {
 func (c *Client) reconsiderLocked() {
 	c.work.dirty = true
 	c.wakeLocked()
+}
+
+// reviewUsageLocked brings the cache and the held-back keys up to date. A fake needs neither.
+func (c *Client) reviewUsageLocked() {
+	if c.cache != nil {
+		c.work.usageGrew = true
+		c.wakeLocked()
+	}
 }
 
 func (c *Client) wakeLocked() {
@@ -54,19 +63,29 @@ func (c *Client) awaitWork(ctx context.Context) bool {
 func (c *Client) runWorker() {
 	for more := true; more; {
 		var work worklist
-		c.update(func() { work, c.work.dirty = c.work, false })
+		c.update(func() {
+			work = c.work
+			c.work.dirty, c.work.usageGrew = false, false
+		})
 		if work.dirty {
 			c.take(work.state)
 		}
-		if c.ctx.Err() != nil {
+		closed := c.ctx.Err() != nil
+		if work.dirty || work.usageGrew || closed {
+			c.saveCache()
+		}
+		if closed {
 			return
 		}
 		c.update(func() {
+			heldBack := c.heldBackKeysLocked()
 			c.ledger.revision = work.revision
 			c.reports.enabled = !work.state.fromCache
-			if work.dirty { // The revision of a heartbeat waits for the next report.
+			// The revision of a heartbeat waits for the next report.
+			if work.dirty || !slices.Equal(heldBack, c.ledger.heldBack) {
 				c.reports.wanted++
 			}
+			c.ledger.heldBack = heldBack
 			c.work.done = work.wanted
 			more = c.work.done < c.work.wanted
 		})
@@ -85,9 +104,22 @@ func (c *Client) take(s *state) {
 	for _, id := range slices.Sorted(maps.Keys(s.candidates)) {
 		c.takeCandidate(s, id)
 	}
-	if accepted := &c.ledger.accepted; c.cache != nil && accepted.stable != nil && !accepted.fromCache {
-		c.cache.write(accepted)
+}
+
+func (c *Client) saveCache() {
+	accepted := c.ledger.accepted
+	if c.cache == nil || accepted.stable == nil || c.ledger.state.fromCache {
+		return
 	}
+	c.mu.Lock()
+	flags := c.deliveredFlagsLocked()
+	bound := c.boundConfigsLocked()
+	c.mu.Unlock()
+	if accepted.fromCache && len(flags) == 0 {
+		return
+	}
+	accepted.stable = accepted.stable.with(flags)
+	c.cache.write(&accepted, bound)
 }
 
 // takeStable runs the stable configs of s with the candidates that go on, or else the last accepted ones.
@@ -96,10 +128,12 @@ func (c *Client) takeStable(s *state) {
 	changed := l.state.stable.differingKeys(s.stable)
 	var overlay configSet
 	var wasHealthy bool
+	var hasNews bool
 	c.update(func() {
 		if len(changed) > 0 {
 			l.lastChange, l.objection, c.health.objection = changed, "", ""
 		}
+		hasNews = l.adoptFallbacks() || len(changed) > 0
 		l.state = *s
 		if l.retireCandidates() {
 			c.health.candidatesMovedAt = time.Now()
@@ -108,12 +142,12 @@ func (c *Client) takeStable(s *state) {
 	})
 	before := c.snapshot.Load()
 	refusals := l.refusals
-	if len(changed) > 0 || len(uncovered(refusals, overlay)) == 0 {
+	if hasNews || len(uncovered(refusals, overlay)) == 0 {
 		failures := c.try(&trial{configs: s.stable.with(overlay), revision: s.revision})
 		if c.ctx.Err() != nil {
 			return
 		}
-		if len(changed) > 0 || len(failures) > 0 {
+		if hasNews || len(failures) > 0 {
 			refusals = failures
 		}
 		c.logFailures("guardian: refused a change", failures)
@@ -123,6 +157,7 @@ func (c *Client) takeStable(s *state) {
 	}
 	if len(uncovered(refusals, overlay)) > 0 {
 		back := &trial{configs: l.accepted.stable.with(overlay), revision: l.accepted.revision, forced: true}
+		back.flagConfigs = l.accepted.stable.with(l.changedFlags()).with(overlay)
 		c.logFailures("guardian: a failure while returning to the accepted configs", c.try(back))
 	}
 	c.update(func() {
@@ -191,7 +226,7 @@ func (c *Client) announce(s *state, id uint64) *candidate {
 		c.reports.wanted++
 		report = c.reports.wanted
 	})
-	c.awaitFor(pendingWait, func() bool { return c.reports.answered >= report })
+	c.awaitFor(reportWait, func() bool { return c.reports.answered >= report })
 	if c.newestState().candidates[id] == nil {
 		return nil // it has ended meanwhile
 	}

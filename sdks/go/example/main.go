@@ -32,23 +32,17 @@ func (l Limits) Validate() error {
 }
 
 func main() {
-	if err := run(); err != nil {
-		log.Fatal(err)
-	}
-}
-
-func run() error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
 	g, err := guardian.Open(ctx, guardian.Service("checkout-go"), guardian.Prefix("checkout."))
 	if err != nil {
-		return err
+		log.Fatal(err)
 	}
 	defer g.Close()
 	limits, err := guardian.Bind[Limits](g, "checkout.limits")
 	if err != nil {
-		return err
+		log.Panic(err) // unlike log.Fatal, this lets Close report a crash
 	}
 
 	mux := http.NewServeMux()
@@ -61,7 +55,9 @@ func run() error {
 		w.Header().Set("Content-Type", "application/json")
 		json.NewEncoder(w).Encode(current)
 	})
-	return serve(ctx, g.Middleware(mux))
+	if err := serve(ctx, g.Middleware(mux)); err != nil {
+		log.Panic(err)
+	}
 }
 
 // callBackend pretends a request that needs 20 ms.
@@ -87,6 +83,9 @@ func serve(ctx context.Context, handler http.Handler) error {
 	case <-ctx.Done():
 		draining, cancel := context.WithTimeout(context.Background(), patience)
 		defer cancel()
-		return server.Shutdown(draining)
+		if err := server.Shutdown(draining); err != nil {
+			log.Println("some requests did not finish:", err)
+		}
+		return nil
 	}
 }

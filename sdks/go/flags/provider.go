@@ -4,13 +4,14 @@
 //
 // It reads the client's snapshot, so flags cost no request, survive an outage and take part in rollouts. The results
 // are those of the server's OFREP endpoint. A config that is no flag is a static flag whose value is its document.
+//
+// Flags stay current while the application refuses another config. A failed evaluation is a bad event of the signal "flags".
 package flags
 
 import (
 	"context"
 	"errors"
 	"maps"
-	"slices"
 	"sync"
 
 	of "github.com/open-feature/go-sdk/openfeature"
@@ -22,7 +23,7 @@ const providerName = "guardian"
 
 // A Provider evaluates the flags of one client. Its shutdown does not close the client.
 type Provider struct {
-	client *guardian.Client
+	source *guardian.FlagSource
 	parsed sync.Map // a *flag for each key that was evaluated
 	events chan of.Event
 
@@ -40,7 +41,7 @@ var _ interface {
 // NewProvider returns a provider for the flags in the selection of the client.
 func NewProvider(client *guardian.Client) *Provider {
 	registerOperators()
-	return &Provider{client: client, events: make(chan of.Event, 1)}
+	return &Provider{source: client.Flags(), events: make(chan of.Event, 1)}
 }
 
 // Metadata returns the name "guardian".
@@ -58,7 +59,7 @@ func (p *Provider) Init(of.EvaluationContext) error {
 	defer p.mu.Unlock()
 	if p.stop == nil {
 		ctx, stop := context.WithCancel(context.Background())
-		snapshot := p.client.Snapshot()
+		snapshot := p.source.Snapshot()
 		p.stop = stop
 		p.watching.Go(func() { p.watch(ctx, snapshot) })
 	}
@@ -105,6 +106,7 @@ func (p *Provider) ObjectEvaluation(_ context.Context, key string, fallback any,
 func evaluate[T any](p *Provider, key string, fallback T, user of.FlattenedContext, convert func(any) (T, bool)) of.GenericResolutionDetail[T] {
 	result := of.GenericResolutionDetail[T]{Value: fallback}
 	fail := func(cause of.ResolutionError) of.GenericResolutionDetail[T] {
+		p.source.Observe(false)
 		result.Reason, result.ResolutionError = of.ErrorReason, cause
 		return result
 	}
@@ -131,12 +133,13 @@ func evaluate[T any](p *Provider, key string, fallback T, user of.FlattenedConte
 		result.Value, result.Variant = value, *variant
 	}
 	result.Reason = reason
+	p.source.Observe(true)
 	return result
 }
 
-// flag returns the flag of the running snapshot. It parses a document only when that has changed.
+// flag returns the newest flag. It parses a document only when that has changed.
 func (p *Provider) flag(key string) (*flag, error) {
-	config, err := p.client.Snapshot().Config(key)
+	config, err := p.source.Snapshot().Config(key)
 	if err != nil {
 		return nil, err
 	}
@@ -152,12 +155,12 @@ func (p *Provider) flag(key string) (*flag, error) {
 
 func (p *Provider) watch(ctx context.Context, seen *guardian.Snapshot) {
 	for {
-		next, err := p.client.Next(ctx, seen)
+		next, err := p.source.Next(ctx, seen)
 		if err != nil {
 			return
 		}
 		event := of.Event{ProviderName: providerName, EventType: of.ProviderConfigChange}
-		event.FlagChanges, seen = changedKeys(seen, next), next
+		event.FlagChanges, seen = next.ChangedKeys(seen), next
 		for _, key := range event.FlagChanges {
 			p.parsed.Delete(key)
 		}
@@ -166,14 +169,4 @@ func (p *Provider) watch(ctx context.Context, seen *guardian.Snapshot) {
 		case <-ctx.Done():
 		}
 	}
-}
-
-func changedKeys(before, after *guardian.Snapshot) []string {
-	keys := append(before.Keys(), after.Keys()...)
-	slices.Sort(keys)
-	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool {
-		old, _ := before.Config(key)
-		next, _ := after.Config(key)
-		return old == next
-	})
 }

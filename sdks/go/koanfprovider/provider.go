@@ -1,6 +1,8 @@
 // Package koanfprovider gives a config of Guardian to github.com/knadh/koanf/v2, without importing it.
 //
 //	err := k.Load(koanfprovider.New(g, "checkout.limits"), nil)
+//
+// The cluster takes a loaded config as live, so call [Provider.Watch]. For one that is read once, use [guardian.AtStart].
 package koanfprovider
 
 import (

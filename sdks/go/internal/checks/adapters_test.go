@@ -62,6 +62,22 @@ func TestFlagsAnnounceChangesAndKeepIntegersExact(t *testing.T) {
 	})
 }
 
+func TestAFlagThatABindingRefusesStillReachesTheProvider(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fake := newFake(t, 1)
+		_, err := guardian.Bind[int](fake.Client, "a")
+		check(t, err)
+		provider := flags.NewProvider(fake.Client)
+		check(t, provider.Init(openfeature.EvaluationContext{}))
+		defer provider.Shutdown()
+
+		err = fake.Set("a", guardian.Config{IsFlag: true, JSON: `{"variants": {"on": true}, "defaultVariant": "on"}`})
+		equal(t, err != nil, true)
+		equal(t, (<-provider.EventChannel()).FlagChanges, []string{"a"})
+		equal(t, provider.BooleanEvaluation(t.Context(), "a", false, nil).Value, true)
+	})
+}
+
 func TestGoroutinesShareARuleWithGoValuesAsContext(t *testing.T) {
 	provider := flags.NewProvider(newFake(t, guardian.Config{IsFlag: true, JSON: `{
 		"state": "ENABLED", "variants": {"on": true}, "targeting": {"if": [

@@ -1,9 +1,13 @@
 // Bench compares a read of a bound value with that of a field behind an atomic pointer, in alternating turns.
+// It also measures the middleware around an empty handler.
 package main
 
 import (
+	"context"
 	"fmt"
 	"log"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -39,6 +43,27 @@ func main() {
 	allocations := testing.AllocsPerRun(1000, func() { bound.Get() })
 	fmt.Printf("go: a read makes %.0f allocations and takes %.2f ns, %.1f times a plain field (%.2f ns)\n",
 		allocations, median(boundTimes), median(boundTimes)/median(plainTimes), median(plainTimes))
+	measureMiddleware(fake.Client)
+}
+
+func measureMiddleware(client *guardian.Client) {
+	const requests = 2000
+	handler := client.Middleware(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) }))
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	request := httptest.NewRequestWithContext(ctx, http.MethodGet, "/", nil)
+	request.Header.Set("User-Agent", "Go-http-client/1.1")
+	response := httptest.NewRecorder()
+
+	var times []float64
+	for range turns {
+		began := time.Now()
+		for range requests {
+			handler.ServeHTTP(response, request)
+		}
+		times = append(times, float64(time.Since(began))/requests)
+	}
+	fmt.Printf("go: the middleware takes %.0f ns for a request\n", median(times))
 }
 
 //go:noinline

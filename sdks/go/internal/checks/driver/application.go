@@ -35,6 +35,7 @@ type application struct {
 	client      *guardian.Client
 	fake        *guardian.Fake
 	hasProvider bool
+	slowAfter   time.Duration
 
 	mu       sync.Mutex // for what callbacks and the health check use
 	values   map[string]*guardian.Value[limits]
@@ -55,6 +56,7 @@ func (a *application) execute(c *command) (value any, err error) {
 	}
 	switch c.Op {
 	case "open":
+		a.slowAfter = time.Duration(c.SlowAfterMS) * time.Millisecond
 		a.client, err = guardian.Open(context.Background(), a.options(c)...)
 	case "fake":
 		documents := map[string]any{}
@@ -73,6 +75,15 @@ func (a *application) execute(c *command) (value any, err error) {
 			return nil, errors.New("the key is not bound")
 		}
 		value = a.values[c.Key].Get().describe()
+	case "at_start":
+		var read limits
+		read, err = guardian.AtStart[limits](a.client, c.Key)
+		value = read.describe()
+	case "job":
+		a.runJobs(c)
+	case "serve":
+		value, err = a.serve(c)
+	case "die": // main panics after the answer
 	case "snapshot":
 		snapshot, values := a.client.Snapshot(), map[string]any{}
 		for key, bound := range a.values {
@@ -118,6 +129,9 @@ func (a *application) options(c *command) []guardian.Option {
 	if c.Service != "" {
 		options = append(options, guardian.Service(c.Service))
 	}
+	if a.slowAfter > 0 {
+		options = append(options, guardian.SlowAfter(a.slowAfter))
+	}
 	if c.CacheSecrets {
 		options = append(options, guardian.CacheSecrets())
 	}
@@ -134,8 +148,8 @@ func (a *application) bind(key string) error {
 	}
 	a.locked(func() { a.values[key] = bound })
 	bound.OnChange(func(next limits) error {
-		var released chan struct{}
-		a.locked(func() { a.calls, released = append(a.calls, [2]string{key, fmt.Sprint(next.Max)}), a.released })
+		released := a.nextRelease()
+		a.locked(func() { a.calls = append(a.calls, [2]string{key, fmt.Sprint(next.Max)}) })
 		switch {
 		case strings.HasPrefix(next.Note, "refuse"):
 			return errors.New(next.Note)

@@ -13,6 +13,7 @@ import (
 type command struct {
 	ID                                   json.RawMessage
 	Op, Client, Key, Reason, Name, Error string
+	Outcome, Message                     string
 	OK                                   bool
 	Count                                int
 	Document                             json.RawMessage
@@ -25,6 +26,7 @@ type command struct {
 	Health                               bool
 	TimeoutMS                            int64  `json:"timeout_ms"`
 	MaxAgeMS                             int64  `json:"max_age_ms"`
+	SlowAfterMS                          int64  `json:"slow_after_ms"`
 	CacheDir                             string `json:"cache_dir"`
 	CacheSecrets                         bool   `json:"cache_secrets"`
 }
@@ -60,5 +62,18 @@ func main() {
 				log.Fatal(err)
 			}
 		})
+		if c.Op == "die" {
+			running.Wait()
+			die(applications, c.Message)
+		}
 	}
+}
+
+func die(applications map[string]*application, message string) {
+	for _, app := range applications {
+		if app.client != nil {
+			defer app.client.Close()
+		}
+	}
+	panic(message)
 }

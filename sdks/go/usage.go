@@ -1,0 +1,77 @@
+// Which keys the application uses, and of which it lacks the newest version.
+
+package guardian
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+)
+
+// maxMissingKeys bounds the memory for reads of configs that do not exist, whose keys may come from user input.
+const maxMissingKeys = 10_000
+
+type usage struct {
+	read    sync.Map // the keys that were read without a binding
+	missing atomic.Int64
+
+	// The client's lock guards these.
+	hasProvider bool
+	atStart     map[string]document // what AtStart has read first
+}
+
+func (u *usage) noteRead(key string, exists bool) {
+	if !u.wasRead(key) && (exists || u.missing.Add(1) <= maxMissingKeys) {
+		u.read.Store(key, nil)
+	}
+}
+
+func (u *usage) wasRead(key string) bool {
+	_, found := u.read.Load(key)
+	return found
+}
+
+func (c *Client) isBoundLocked(key string) bool {
+	return slices.ContainsFunc(c.bindings, func(b binding) bool { return b.key == key })
+}
+
+func (c *Client) unusedKeysLocked() []string {
+	keys := slices.Sorted(maps.Keys(c.ledger.overlay()))
+	return slices.DeleteFunc(keys, func(key string) bool { return c.usage.wasRead(key) || c.isBoundLocked(key) })
+}
+
+func (c *Client) keysNeedingRestartLocked() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.usage.atStart)), func(key string) bool {
+		return c.ledger.state.stable[key].has(c.usage.atStart[key])
+	})
+}
+
+// deliveredFlagsLocked returns the changes that reach the application in spite of a refusal.
+func (c *Client) deliveredFlagsLocked() configSet {
+	if !c.usage.hasProvider || len(c.ledger.refusals) == 0 {
+		return nil
+	}
+	changes := c.ledger.changedFlags()
+	for _, b := range c.bindings {
+		delete(changes, b.key)
+	}
+	return changes
+}
+
+// heldBackKeysLocked returns the keys whose change waits for the repair of another key.
+func (c *Client) heldBackKeysLocked() []string {
+	l := &c.ledger
+	overlay := l.overlay()
+	refusals := uncovered(l.refusals, overlay)
+	if len(refusals) == 0 {
+		return nil
+	}
+
+	running := l.accepted.stable.with(c.deliveredFlagsLocked()).with(overlay)
+	keys := running.differingKeys(l.state.stable.with(overlay))
+	slices.Sort(keys)
+	return slices.DeleteFunc(keys, func(key string) bool {
+		return slices.ContainsFunc(refusals, func(refusal *ConfigError) bool { return refusal.Key == key })
+	})
+}
