@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import guardian.config.Contracts;
 import guardian.config.FakeGuardian;
 import guardian.config.Guardian;
+import guardian.config.GuardianFilter;
 import guardian.config.Live;
 import guardian.config.Snapshot;
 import java.io.BufferedReader;
@@ -17,11 +18,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.logging.Logger;
@@ -63,6 +66,12 @@ public final class Driver {
       JsonNode command = JSON.readTree(line);
       Driver client =
           clients.computeIfAbsent(command.path("client").asText(), name -> new Driver());
+      if (command.path("op").asText().equals("die")) {
+        System.out.println(
+            JSON.createObjectNode().putNull("value").set("id", command.get("id")).toString());
+        pool.shutdown();
+        throw new IllegalStateException(command.path("message").asText());
+      }
       pool.execute(() -> client.answer(command));
     }
     pool.shutdown();
@@ -72,15 +81,17 @@ public final class Driver {
     ObjectNode answer = JSON.createObjectNode().set("id", command.get("id"));
     try {
       answer.set("value", JSON.valueToTree(query(command, command.path("key").asText())));
-    } catch (IOException | RuntimeException e) {
+    } catch (Exception e) {
       answer.put("error", String.valueOf(e.getMessage()));
     }
     System.out.writeBytes((answer + "\n").getBytes(UTF_8));
   }
 
-  private Object query(JsonNode command, String key) throws IOException {
+  private Object query(JsonNode command, String key) throws Exception {
     return switch (command.path("op").asText()) {
       case "get" -> bound.get(key).get().shown();
+      case "at_start" -> guardian.atStart(key, Limits.class).shown();
+      case "serve" -> serve(duration(command.path("slow_after_ms")));
       case "snapshot" -> snapshot();
       case "calls" -> List.copyOf(calls);
       case "contract" -> JSON.readTree(Contracts.of(Limits.class));
@@ -91,7 +102,7 @@ public final class Driver {
     };
   }
 
-  private void act(JsonNode command, String key) {
+  private void act(JsonNode command, String key) throws InterruptedException {
     switch (command.path("op").asText()) {
       case "open" -> guardian = open(command);
       case "fake" -> guardian = FakeGuardian.of(map(command.path("documents"), JsonNode::toString));
@@ -106,6 +117,11 @@ public final class Driver {
       case "observe" -> {
         for (int left = command.path("count").asInt(1); left > 0; left--) {
           guardian.observe(command.path("name").asText(), command.path("ok").asBoolean());
+        }
+      }
+      case "job" -> {
+        for (int left = command.path("count").asInt(1); left > 0; left--) {
+          job(command.path("outcome").asText());
         }
       }
       case "close" -> guardian.close();
@@ -131,6 +147,37 @@ public final class Driver {
         .cacheSecrets(options.path("cache_secrets").asBoolean())
         .health(options.path("health").asBoolean() ? this::check : null)
         .open();
+  }
+
+  private int serve(Duration slow) throws Exception {
+    var filter = slow == null ? new GuardianFilter(guardian) : new GuardianFilter(guardian, slow);
+    return DriverServlet.serve(filter, release::get);
+  }
+
+  private void job(String outcome) throws InterruptedException {
+    CountDownLatch released = release.get();
+    var begun = new CountDownLatch(1);
+    Callable<Void> job =
+        () -> {
+          begun.countDown();
+          if (outcome.equals("fail")) {
+            throw new IOException("the job failed");
+          }
+          if (outcome.equals("hang")) {
+            released.await();
+          }
+          return null;
+        };
+
+    var task = new FutureTask<>(() -> guardian.job(job));
+    if (outcome.equals("hang")) {
+      var thread = new Thread(task);
+      thread.setDaemon(true);
+      thread.start();
+      begun.await();
+    } else {
+      task.run();
+    }
   }
 
   private Object snapshot() {

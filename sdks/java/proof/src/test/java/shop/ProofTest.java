@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -43,6 +45,11 @@ class ProofTest {
 
   @EnableAutoConfiguration
   static class Application {
+    @Bean
+    HealthIndicator queue(Live<Limits> limits) {
+      return () -> Health.status(limits.get().maxItems() == 13 ? "DOWN" : "UP").build();
+    }
+
     @Bean
     Live<Limits> limits(LiveProperties properties) {
       return properties.bind(Limits.class);
@@ -72,6 +79,11 @@ class ProofTest {
       String outcome =
           guardian("set", "web", "{\"limits.max-items\": 0}", "--stages", "100%", "--wait");
       assertTrue(outcome.contains("maxItems must be greater than or equal to 1"), outcome);
+      outcome = guardian("set", "web", "{\"limits.max-items\": 13}", "--stages", "100%", "--wait");
+      assertTrue(outcome.contains("health is down: queue"), outcome);
+      outcome =
+          guardian("set", "web", "{\"server.shutdown\": \"soon\"}", "--stages", "100%", "--wait");
+      assertTrue(outcome.contains("web: server.shutdown: "), outcome);
       assertEquals("5", get(context, "/"));
       await(() -> guardian("instance", "list", "-o", "json"), "http_slow");
     }

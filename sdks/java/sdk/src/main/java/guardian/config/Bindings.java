@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 
 /** The current snapshot, and how it is replaced: parse, call back, swap. It knows no candidates. */
 final class Bindings {
@@ -63,15 +65,25 @@ final class Bindings {
     listeners.add(new Listener(index, callback));
   }
 
-  int add(Binding binding, Map<String, String> errors) throws Refusal {
+  Set<String> keys() {
+    return bound.stream().flatMap(binding -> binding.keys().stream()).collect(Collectors.toSet());
+  }
+
+  /** Returns the first value of a binding. The errors explain why a config is missing. */
+  Object parseFirst(Binding binding, Map<String, State.Config> configs, Map<String, String> errors)
+      throws Refusal {
     for (String key : binding.keys()) {
-      if (errors.containsKey(key) && !current.configs.containsKey(key)) {
+      if (errors.containsKey(key) && !configs.containsKey(key)) {
         throw new Refusal(List.of(key), errors.get(key));
       }
     }
+    return binding.parse(configs, binding.keys(), origin);
+  }
+
+  int add(Binding binding, Object value) {
     int index = bound.size();
     Object[] values = Arrays.copyOf(current.values, index + 1);
-    values[index] = binding.parse(current.configs, binding.keys(), origin);
+    values[index] = value;
     bound.add(binding);
     current = new Snapshot(this, current.revision(), current.configs, values);
     return index;

@@ -11,16 +11,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** The stable configs that were accepted last, in the form of a state of the stream. */
-final class CacheFile {
+/**
+ * The stable configs that were accepted last, in the form of a state of the stream. A version that
+ * was bound stays until a newer one is bound, because the newer one may be invalid.
+ */
+final class CacheFile implements Cache {
+  /** The file marks the keys that were not bound, so all keys of an older file count as bound. */
+  private record Content(State state, Set<String> unbound) {}
+
   private static final String WITHHELD =
       "it has secret values, which the cache keeps only with the option cacheSecrets";
 
   private final ObjectNode owner = Json.object();
   private final Path file;
   private final boolean keepsSecrets;
+  private final Map<String, State.Config> fallbacks = new ConcurrentHashMap<>();
+
+  /** The keys whose version in the last state is saved as bound. */
+  private final Set<String> savedAsBound = new HashSet<>();
+
+  private State last = State.EMPTY;
   private boolean hasWarned;
 
   CacheFile(Settings settings) {
@@ -35,6 +53,62 @@ final class CacheFile {
   }
 
   State read() throws IOException {
+    return load().state();
+  }
+
+  @Override
+  public Optional<State.Config> fallback(String key) {
+    return Optional.ofNullable(fallbacks.get(key)).filter(State.Config::allowsFallback);
+  }
+
+  @Override
+  public void write(State state, Set<String> bound) {
+    boolean isFirst = last == State.EMPTY;
+    Set<String> changed = state.keysChangedSince(last);
+    last = state;
+    if (!isFirst && changed.isEmpty() && savedAsBound.containsAll(bound)) {
+      return;
+    }
+
+    // The workers of a service share the file, and another one may have bound more.
+    Content saved = loadOrEmpty();
+    if (isFirst) {
+      fallbacks.putAll(saved.state().configs());
+    } else {
+      changed.forEach(fallbacks::remove);
+    }
+    save(merge(saved, state, bound));
+  }
+
+  private Content merge(Content saved, State state, Set<String> bound) {
+    var kept = new HashMap<String, State.Config>();
+    var unbound = new HashSet<String>();
+    savedAsBound.clear();
+    for (String key : state.configs().keySet()) {
+      State.Config config = state.configs().get(key);
+      State.Config earlier =
+          saved.unbound().contains(key) ? null : saved.state().configs().get(key);
+      if (bound.contains(key) || config.equals(earlier)) {
+        savedAsBound.add(key);
+      } else if (earlier != null && earlier.allowsFallback() && config.allowsFallback()) {
+        kept.put(key, earlier);
+      } else {
+        unbound.add(key);
+      }
+    }
+    fallbacks.putAll(kept);
+    return new Content(state.with(kept), unbound);
+  }
+
+  private Content loadOrEmpty() {
+    try {
+      return load();
+    } catch (IOException e) {
+      return new Content(State.EMPTY, Set.of());
+    }
+  }
+
+  private Content load() throws IOException {
     if (!Files.isReadable(file)) {
       throw new IOException("there is no cache at " + file);
     }
@@ -49,11 +123,15 @@ final class CacheFile {
     if (!owner.equals(content.get("owner"))) {
       throw new IOException("the cache " + file + " belongs to another environment");
     }
-    return state.finish(true);
+    var unbound = new HashSet<String>();
+    content.path("unbound").forEach(key -> unbound.add(key.asText()));
+    return new Content(state.finish(true), unbound);
   }
 
-  void write(State state) {
+  private void save(Content next) {
+    State state = next.state();
     ObjectNode content = Json.object().put("revision", state.revision()).set("owner", owner);
+    next.unbound().forEach(content.putArray("unbound")::add);
     ArrayNode put = content.putArray("put");
     ArrayNode errors = content.putArray("errors");
     for (String key : state.configs().keySet()) {
@@ -61,6 +139,9 @@ final class CacheFile {
       if (keepsSecrets || config.secrets().isEmpty()) {
         ObjectNode item = put.addObject().put("key", key).set("content", config.content());
         config.secrets().forEach(item.putArray("secrets")::add);
+        if (config.isFlag()) {
+          item.putObject("schema").put("name", StateAssembler.FLAG_SCHEMA);
+        }
       } else {
         errors.addObject().put("key", key).put("detail", WITHHELD);
       }

@@ -1,17 +1,25 @@
 package guardian.config;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Decides which stable configs and candidates the application runs. It knows no network. */
 final class Changes {
+  private interface BindStep<T> {
+    T run() throws Refusal;
+  }
+
   private static final Duration ANNOUNCE_TIME = Patience.of(Duration.ofSeconds(1));
 
   final SecretMask mask = new SecretMask();
@@ -19,7 +27,7 @@ final class Changes {
   final Wakeup due = new Wakeup();
   final Ledger ledger;
 
-  private final Consumer<State> cache;
+  private final Cache cache;
 
   /** The reason of a callback's {@code reject}, which is meant for the change under way. */
   private final AtomicReference<String> deferredRejection = new AtomicReference<>();
@@ -27,15 +35,19 @@ final class Changes {
   private volatile State newest = State.EMPTY;
   private volatile boolean isStopped;
 
+  /** While a framework starts, a binding does not show that the application can use a config. */
+  private volatile boolean isStarting;
+
   // These change only during a turn of the bindings.
   private final Map<Long, State.Candidate> running = new HashMap<>();
   private volatile State state = State.EMPTY;
-  private State accepted = State.EMPTY;
+  private volatile State accepted = State.EMPTY;
+  private final StartValues startValues = new StartValues();
 
   /** Why the stable configs of the state were refused, by key. */
   private Map<String, String> refused = Map.of();
 
-  Changes(Ledger ledger, Consumer<State> cache) {
+  Changes(Ledger ledger, Cache cache) {
     this.ledger = ledger;
     this.cache = cache;
   }
@@ -66,26 +78,56 @@ final class Changes {
 
   /** Returns the index of the new binding. A candidate on which it fails is rejected. */
   int bind(Binding binding) {
-    bindings.forbidReentry("bind");
+    return inBindTurn(binding, () -> add(binding));
+  }
+
+  /** Binds, and also requires that the stable configs parse while a candidate hides them. */
+  void validate(Binding binding) {
+    inBindTurn(binding, () -> addStable(binding));
+  }
+
+  /** Returns the stable value of a binding, whose changes need a restart from now on. */
+  Object atStart(Binding binding) {
+    return inBindTurn(
+        binding,
+        () -> {
+          Object value = addStable(binding);
+          for (String key : binding.keys()) {
+            JsonNode read = stable(key);
+            startValues.add(key, document -> !read.equals(document));
+          }
+          return value;
+        });
+  }
+
+  /** Returns the accepted document of a key that has passed {@link #validate}. */
+  JsonNode stable(String key) {
+    return accepted.configs().get(key).content();
+  }
+
+  /** Returns the cached version that may replace the accepted one. */
+  Optional<State.Config> fallback(String key) {
+    State.Config config = state.configs().get(key);
+    if (config == null || !config.allowsFallback() || state.errors().containsKey(key)) {
+      return Optional.empty();
+    }
+    return cache.fallback(key).filter(cached -> !cached.equals(accepted.configs().get(key)));
+  }
+
+  void beginStart() {
+    isStarting = true;
+  }
+
+  void finishStart(Map<String, ? extends Integration.Usage> usages) {
     bindings.turn.lock();
     try {
-      while (true) {
-        try {
-          return bindings.add(binding, state.errors());
-        } catch (Refusal refusal) {
-          String reason = mask.reason(refusal.getMessage());
-          long id =
-              binding.keys().stream()
-                  .flatMap(this::candidatesOf)
-                  .findAny()
-                  .orElseThrow(() -> new GuardianException(reason));
-          ledger.reject(id, reason);
-          take(state);
-        }
-      }
+      isStarting = false;
+      usages.forEach(startValues::add);
+      publish(false);
     } finally {
       bindings.turn.unlock();
     }
+    ledger.checkDue.wake();
   }
 
   /** Brings the application in line with the newest state, and with the rejections. */
@@ -98,6 +140,85 @@ final class Changes {
     } finally {
       bindings.turn.unlock();
     }
+  }
+
+  /** Reports a failure before it throws, because the process may end with it. */
+  private <T> T inBindTurn(Binding binding, BindStep<T> step) {
+    bindings.forbidReentry("bind");
+    Refusal failure;
+    bindings.turn.lock();
+    try {
+      T result = step.run();
+      ledger.bound(binding.keys());
+      publish(false);
+      return result;
+    } catch (Refusal refusal) {
+      failure = refusal;
+    } finally {
+      bindings.turn.unlock();
+    }
+
+    if (!binding.keys().isEmpty()) {
+      awaitReport(ledger.bindFailed(failure.reasons(mask)));
+    }
+    throw new GuardianException(mask.reason(failure.getMessage()));
+  }
+
+  private int add(Binding binding) throws Refusal {
+    while (true) {
+      try {
+        return bindings.add(
+            binding, bindings.parseFirst(binding, bindings.current().configs, state.errors()));
+      } catch (Refusal refusal) {
+        Optional<Long> id = binding.keys().stream().flatMap(this::candidatesOf).findAny();
+        if (id.isPresent()) {
+          ledger.reject(id.get(), mask.reason(refusal.getMessage()));
+          take(state);
+        } else {
+          fallBack(binding, refusal);
+        }
+      }
+    }
+  }
+
+  private Object addStable(Binding binding) throws Refusal {
+    Object value;
+    try {
+      value = bindings.parseFirst(binding, accepted.configs(), state.errors());
+    } catch (Refusal refusal) {
+      value = fallBack(binding, refusal);
+    }
+    add(binding);
+    return value;
+  }
+
+  /**
+   * Continues as if the application had run the cached versions and then refused the stable ones.
+   * Returns their value, or throws the refusal if they do not help.
+   */
+  private Object fallBack(Binding binding, Refusal refusal) throws Refusal {
+    var cached = new HashMap<String, State.Config>();
+    binding.keys().forEach(key -> fallback(key).ifPresent(config -> cached.put(key, config)));
+    if (cached.isEmpty()) {
+      throw refusal;
+    }
+
+    State earlier = accepted.with(cached);
+    Object value;
+    try {
+      value = bindings.parseFirst(binding, earlier.configs(), state.errors());
+      bindings.apply(earlier.revision(), earlier.overlay(running.values()));
+    } catch (Refusal alsoRefused) {
+      throw refusal;
+    }
+
+    var reasons = new HashMap<>(refusal.reasons(mask));
+    reasons.keySet().retainAll(cached.keySet());
+    reasons.values().forEach(reason -> Log.warn("using the version in the cache: " + reason));
+    reasons.putAll(refused);
+    refused = reasons;
+    accepted = earlier;
+    return value;
   }
 
   private void take(State next) {
@@ -117,7 +238,6 @@ final class Changes {
     if (hasChanged || hasEnded) {
       ledger.beginChange();
     }
-    State before = accepted;
     // A heartbeat keeps the map of configs. Its revision waits for the next report.
     boolean isNew = next.configs() != state.configs();
     state = next;
@@ -127,10 +247,18 @@ final class Changes {
         takeCandidate(id);
       }
     }
-    if (!state.isCached()
-        && (before == State.EMPTY || !accepted.keysChangedSince(before).isEmpty())) {
-      cache.accept(accepted);
+    publish(isNew);
+  }
+
+  /** Tells the cache and the ledger what the application has. */
+  private void publish(boolean isNew) {
+    if (!accepted.isCached()) {
+      Set<String> bound = bindings.keys();
+      bound.removeIf(
+          key -> isStarting || !runs(accepted, key) || bindings.unparsed().containsKey(key));
+      cache.write(accepted, bound);
     }
+
     var reasons = new HashMap<>(bindings.unparsed());
     state
         .errors()
@@ -138,7 +266,36 @@ final class Changes {
     if (isStableRefused()) {
       reasons.putAll(refused);
     }
-    ledger.settled(state, isNew, reasons);
+    KeyLists lists = keyLists();
+    synchronized (ledger) { // No report may have the revision without its exceptions.
+      ledger.list(lists);
+      ledger.settled(state, isNew, reasons);
+    }
+  }
+
+  private KeyLists keyLists() {
+    var heldBack = new HashSet<String>();
+    if (isStableRefused()) {
+      heldBack.addAll(state.keysChangedSince(accepted));
+      heldBack.removeAll(refused.keySet());
+    }
+
+    Set<String> bound = bindings.keys();
+    var unused = new HashSet<String>();
+    running.values().forEach(candidate -> unused.addAll(candidate.keys()));
+    unused.removeIf(
+        key -> bound.contains(key) && startValues.hasTested(key, bindings.current().configs));
+
+    return new KeyLists(
+        heldBack, accepted.revision(), unused, startValues.needingRestart(state.configs()));
+  }
+
+  private boolean runs(State stable, String key) {
+    return Objects.equals(stable.configs().get(key), bindings.current().configs.get(key));
+  }
+
+  private static void awaitReport(CompletableFuture<Void> receipt) {
+    receipt.completeOnTimeout(null, ANNOUNCE_TIME.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   private void takeStable() {
@@ -170,17 +327,16 @@ final class Changes {
       if (!candidate.errors().isEmpty()) {
         throw new Refusal(candidate.errors());
       }
-      ledger
-          .announce(id, state)
-          .completeOnTimeout(null, ANNOUNCE_TIME.toSeconds(), TimeUnit.SECONDS)
-          .join();
+      awaitReport(ledger.announce(id, state));
       if (isStopped || !newest.candidates().containsKey(id)) {
         return;
       }
       ledger.beginChange();
       tryWith(Stream.concat(running.values().stream(), Stream.of(candidate)).toList());
       running.put(id, candidate);
-      synchronized (ledger) { // No report may call it applied between the two steps.
+      KeyLists lists = keyLists();
+      synchronized (ledger) { // No report may call it applied between these steps.
+        ledger.list(lists);
         ledger.taken(id);
         applyDeferredRejection();
       }

@@ -11,7 +11,7 @@ public final class FakeGuardian extends Guardian {
   private long revision;
 
   private FakeGuardian() {
-    super(new Changes(new Ledger(false), state -> {}), new Signals(), new Link() {});
+    super(new Changes(new Ledger(false), new Cache() {}), new Signals(), new Link() {});
   }
 
   /** Returns a client with these documents, each as JSON text under its key. */
@@ -29,7 +29,7 @@ public final class FakeGuardian extends Guardian {
   public void set(String key, String json) {
     changes.bindings.forbidReentry("set");
     try {
-      take(key, new State.Config(Json.MAPPER.readValue(json, JsonNode.class), List.of()));
+      take(key, new State.Config(Json.MAPPER.readValue(json, JsonNode.class), List.of(), false));
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(key + " is not valid JSON", e);
     }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /**
  * A client that keeps configs current and takes part in their rollouts. It is thread-safe. Open one
@@ -20,7 +21,7 @@ import java.util.Map;
 public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   final Changes changes;
   final Signals signals;
-  private final Link link;
+  final Link link;
 
   Guardian(Changes changes, Signals signals, Link link) {
     this.changes = changes;
@@ -36,7 +37,8 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   /**
    * Binds a config to a type, usually a record. From now on, a change is rejected if Jackson, the
    * constructor or a constraint of Bean Validation refuses it. A binding lasts as long as the
-   * client.
+   * client. If the stable config is refused, the cached version serves, unless the config is a flag
+   * or has secret values.
    *
    * @throws GuardianException if the config is missing or refused, or if the type has constraints
    *     and there is no validator
@@ -57,6 +59,39 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     bound.forEach(link::requireSelected);
     link.refresh();
     return new Live<>(changes.bindings, changes.bind(new Binding(bound, parser)), link);
+  }
+
+  /**
+   * Reads a value that the application uses only at its start, such as the size of a pool. It comes
+   * from the stable config. Changes are validated as for {@link #bind(String, Class)}, and after
+   * one the instance reports that it needs a restart. Each call lasts as long as the client.
+   *
+   * @throws GuardianException if the config is missing, or refused without a usable cached version
+   */
+  @SuppressWarnings("unchecked") // Class.cast would refuse the class of a primitive.
+  public <T> T atStart(String key, Class<T> type) {
+    link.requireSelected(key);
+    link.refresh();
+    return (T)
+        changes.atStart(
+            new Binding(List.of(key), documents -> Json.convert(documents.get(key), type)));
+  }
+
+  /** Runs a job, and counts it as work and in the signal {@code job}. An exception is a failure. */
+  public void job(Runnable job) {
+    try (var timer = new JobTimer(signals)) {
+      job.run();
+      timer.succeed();
+    }
+  }
+
+  /** Runs a job as {@link #job(Runnable)} does, and returns its result. */
+  public <T> T job(Callable<T> job) throws Exception {
+    try (var timer = new JobTimer(signals)) {
+      T result = job.call();
+      timer.succeed();
+      return result;
+    }
   }
 
   /** Returns the values of all bindings at one revision. */
@@ -93,7 +128,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
 
   /**
    * Says goodbye within 2 seconds. Values stay readable. It may be repeated, and also runs when the
-   * JVM shuts down.
+   * JVM shuts down. If an uncaught exception is ending the JVM, it reports a crash instead.
    */
   @Override
   public void close() {
@@ -130,6 +165,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     Path cacheDir;
     boolean cacheSecrets;
     HealthCheck health;
+    HealthCheck defaultHealth;
 
     private Builder() {}
 
@@ -229,7 +265,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     public Guardian open() {
       var settings = new Settings(this, System::getenv);
       var cache = new CacheFile(settings);
-      var changes = new Changes(new Ledger(health != null), cache::write);
+      var changes = new Changes(new Ledger(settings.health != null), cache);
       changes.bindings.origin =
           "environment " + settings.environment + " of project " + settings.project;
       var signals = new Signals();

@@ -1,33 +1,55 @@
 package guardian.config;
 
-import jakarta.servlet.AsyncEvent;
-import jakarta.servlet.AsyncListener;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A servlet filter that counts each request in two signals. In {@code http}, an exception or a
- * status from 500 on is bad. In {@code http_slow}, a response that starts late is bad.
+ * A servlet filter that counts each request as work, and in two signals. In {@code http}, an
+ * exception or a status from 500 on is bad. In {@code http_slow}, a response that starts late is
+ * bad. Of well-known probes and scrapers, only failures count.
  *
  * <p>Register it with support for asynchronous requests. It wraps neither request nor response, so
  * streams and upgrades work as without it.
  */
 public final class GuardianFilter implements Filter {
-  private final Guardian guardian;
-  private final Duration slow;
+  private static final List<String> PROBES =
+      List.of(
+          "kube-probe/",
+          "Prometheus/",
+          "ELB-HealthChecker/",
+          "GoogleHC/",
+          "Consul Health Check",
+          "Envoy/HC",
+          "Amazon-Route53-Health-Check-Service",
+          "Blackbox Exporter/",
+          "Blackbox-Exporter/",
+          "vm_promscrape",
+          "Datadog Agent/",
+          "guardian-health/");
+
+  /** A container does not announce the start of a stream, so open requests are polled. */
+  private static final long POLL_MS = 25;
+
+  private final Signals signals;
+  private final long slowNanos;
+  private final AtomicBoolean isPollScheduled = new AtomicBoolean();
   private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(1, task -> Daemons.create("filter", task::run));
+      new ScheduledThreadPoolExecutor(
+          1, task -> Daemons.create("filter", task::run), new ThreadPoolExecutor.DiscardPolicy());
 
   /** Creates a filter for which a response is slow if it starts after more than a second. */
   public GuardianFilter(Guardian guardian) {
@@ -36,9 +58,9 @@ public final class GuardianFilter implements Filter {
 
   /** Creates a filter for which a response is slow if it has not started after this time. */
   public GuardianFilter(Guardian guardian, Duration slow) {
-    this.guardian = Objects.requireNonNull(guardian, "guardian");
-    this.slow = Objects.requireNonNull(slow, "slow");
-    timer.setRemoveOnCancelPolicy(true);
+    signals = Objects.requireNonNull(guardian, "guardian").signals;
+    slowNanos = Objects.requireNonNull(slow, "slow").toNanos();
+    signals.work.enable();
   }
 
   @Override
@@ -49,17 +71,21 @@ public final class GuardianFilter implements Filter {
       chain.doFilter(request, response);
       return;
     }
-    var exchange = new Exchange(http);
+    var exchange = new Exchange(signals, http, slowNanos, this::schedulePoll);
+    if (!isProbe(request)) {
+      exchange.startWork();
+    }
+
     try {
       chain.doFilter(request, response);
-    } catch (IOException | ServletException | RuntimeException | Error e) {
-      exchange.finish(false);
+    } catch (Exception | Error e) {
+      exchange.fail(e);
       throw e;
     }
     if (request.isAsyncStarted()) {
       request.getAsyncContext().addListener(exchange);
     } else {
-      exchange.finish(true);
+      exchange.complete();
     }
   }
 
@@ -68,58 +94,27 @@ public final class GuardianFilter implements Filter {
     timer.shutdownNow();
   }
 
-  /** One request, which is counted once in each signal. */
-  private final class Exchange implements AsyncListener {
-    private final HttpServletResponse response;
-    private final Deadline threshold = Deadline.after(slow);
-    private final Future<?> alarm;
-    private boolean isTimed;
-    private boolean isFinished;
-
-    Exchange(HttpServletResponse response) {
-      this.response = response;
-      alarm = timer.schedule(this::atThreshold, threshold.nanosLeft(), TimeUnit.NANOSECONDS);
+  private void schedulePoll() {
+    if (!isPollScheduled.get() && !isPollScheduled.getAndSet(true)) {
+      timer.schedule(this::poll, POLL_MS, TimeUnit.MILLISECONDS);
     }
+  }
 
-    synchronized void finish(boolean hasSucceeded) {
-      if (isFinished) {
-        return;
-      }
-      isFinished = true;
-      alarm.cancel(false);
-      if (!isTimed) {
-        guardian.observe("http_slow", !threshold.hasPassed());
-      }
-      guardian.observe("http", hasSucceeded && response.getStatus() < 500);
+  private void poll() {
+    isPollScheduled.set(false);
+    signals.work.poll();
+  }
+
+  private static boolean isProbe(ServletRequest request) {
+    String agent = request instanceof HttpServletRequest http ? http.getHeader("User-Agent") : null;
+    if (agent == null) {
+      return false;
     }
-
-    private synchronized void atThreshold() {
-      // The container recycles a response that is finished.
-      if (!isFinished) {
-        isTimed = true;
-        guardian.observe("http_slow", response.isCommitted());
+    for (String probe : PROBES) {
+      if (agent.startsWith(probe)) {
+        return true;
       }
     }
-
-    @Override
-    public void onComplete(AsyncEvent event) {
-      finish(true);
-    }
-
-    @Override
-    public void onError(AsyncEvent event) {
-      // A stream usually ends when its client goes away.
-      finish(response.isCommitted() && event.getThrowable() instanceof IOException);
-    }
-
-    @Override
-    public void onTimeout(AsyncEvent event) {
-      // The completion follows, with the status that the application chooses.
-    }
-
-    @Override
-    public void onStartAsync(AsyncEvent event) {
-      event.getAsyncContext().addListener(this);
-    }
+    return false;
   }
 }

@@ -12,20 +12,32 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Calls the application's health check, one call at a time. */
 final class HealthMonitor {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration EXPENSIVE_INTERVAL = Duration.ofSeconds(10);
+
+  /** Near the end of a stage, the server asks for several reports a second. */
+  private static final Duration EXPENSIVE_REST = Duration.ofSeconds(2);
+
   private static final Duration CALL_TIME = Patience.of(Duration.ofSeconds(10));
 
   private final Guardian.HealthCheck check;
+  private final boolean isExpensive;
   private final Changes changes;
   private final Ledger ledger;
   private final AtomicBoolean isReportDue = new AtomicBoolean();
+  private volatile Deadline rest = Deadline.after(Duration.ZERO);
 
-  HealthMonitor(Guardian.HealthCheck check, Changes changes) {
-    this.check = check;
+  HealthMonitor(Settings settings, Changes changes) {
+    check = settings.health;
+    isExpensive = settings.isHealthExpensive;
     this.changes = changes;
     ledger = changes.ledger;
   }
 
   void checkAndReport() {
+    if (isExpensive && !rest.hasPassed()) {
+      ledger.news.wake();
+      return;
+    }
     isReportDue.set(true);
     ledger.checkDue.wake();
   }
@@ -35,9 +47,10 @@ final class HealthMonitor {
         Executors.newSingleThreadExecutor(task -> Daemons.create("health-check", task::run));
     try {
       while (true) {
-        ledger.checkDue.await(INTERVAL);
+        ledger.checkDue.await(isExpensive ? EXPENSIVE_INTERVAL : INTERVAL);
         boolean reports = isReportDue.getAndSet(false);
         call(caller);
+        rest = Deadline.after(EXPENSIVE_REST);
         if (reports) {
           ledger.news.wake();
         }

@@ -28,6 +28,7 @@ final class Ledger {
   private static final int ITEMS_MAX = 16;
   private static final Duration START_TIME = Duration.ofMinutes(1);
   private static final Duration RECOVERY_TIME = Duration.ofSeconds(5);
+  private static final Duration FAILED_BIND_TIME = Patience.of(Duration.ofSeconds(15));
 
   final Wakeup news = new Wakeup();
   final Wakeup checkDue = new Wakeup();
@@ -42,6 +43,13 @@ final class Ledger {
   /** The stable keys that have changed since a healthy application last passed its check. */
   private final Set<String> unproven = new HashSet<>();
 
+  /** They are reported only briefly, because the application may go on without these keys. */
+  private final Map<String, String> failedBinds = new HashMap<>();
+
+  private Deadline failedBindsExpiry = Deadline.after(Duration.ZERO);
+  private boolean hasUnsentFailedBind;
+  private boolean expectsReports;
+  private KeyLists keyLists = KeyLists.EMPTY;
   private Map<String, String> refused = Map.of();
   private Set<String> lastChange = Set.of();
   private CompletableFuture<Void> receipt = new CompletableFuture<>();
@@ -62,6 +70,42 @@ final class Ledger {
     this.hasCheck = hasCheck;
     isHealthy = !hasCheck;
     grace = hasCheck ? Deadline.after(START_TIME) : null;
+  }
+
+  synchronized void expectReports(boolean expects) {
+    expectsReports = expects;
+  }
+
+  /** The result completes when a node has heard the reasons, or at once if none can. */
+  synchronized CompletableFuture<Void> bindFailed(Map<String, String> reasons) {
+    if (!expectsReports || !hasRevision()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    failedBinds.putAll(reasons);
+    failedBindsExpiry = Deadline.after(FAILED_BIND_TIME);
+    hasUnsentFailedBind = true;
+    news.wake();
+    return receipt.copy();
+  }
+
+  synchronized void bound(List<String> keys) {
+    if (failedBinds.keySet().removeAll(keys)) {
+      news.wake();
+    }
+  }
+
+  /** They also expire with time, because frequent changes leave no room for a routine report. */
+  synchronized void expireFailedBinds(boolean isRoutineReport) {
+    if (!hasUnsentFailedBind && (isRoutineReport || failedBindsExpiry.hasPassed())) {
+      failedBinds.clear();
+    }
+  }
+
+  synchronized void list(KeyLists lists) {
+    if (!lists.equals(keyLists)) {
+      keyLists = lists;
+      news.wake();
+    }
   }
 
   synchronized void beginChange() {
@@ -187,8 +231,12 @@ final class Ledger {
   /** Fills in a report. The caller completes the result when a node has taken it. */
   synchronized CompletableFuture<Void> describe(ObjectNode report) {
     report.put("applied_revision", revision);
+    keyLists.describe(report);
+    var reasons = new TreeMap<>(failedBinds);
+    hasUnsentFailedBind = false;
+    reasons.putAll(rejectedKeys());
     ArrayNode rejected = report.putArray("rejected");
-    for (var item : rejectedKeys().entrySet().stream().limit(ITEMS_MAX).toList()) {
+    for (var item : reasons.entrySet().stream().limit(ITEMS_MAX).toList()) {
       rejected.addObject().put("key", item.getKey()).put("reason", item.getValue());
     }
     ArrayNode changes = report.putArray("changes");

@@ -15,5 +15,10 @@ interface Link {
     return null;
   }
 
+  /** Closes with a crash in place of the goodbye. The reason is not masked yet. */
+  default void crash(String reason) {
+    close();
+  }
+
   default void close() {}
 }

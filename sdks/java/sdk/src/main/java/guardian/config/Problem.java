@@ -29,6 +29,10 @@ final class Problem extends IOException {
         : body.path("detail").asText("unexpected response");
   }
 
+  boolean isInvalid() {
+    return status == 400 || status == 422;
+  }
+
   boolean isFinal() {
     return retry.equals("never");
   }

@@ -10,25 +10,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Sends the reports, one at a time, and then the goodbye. */
+/** Sends the reports, one at a time, and then the goodbye or the crash. */
 final class Reporter {
   private static final Duration INTERVAL = Duration.ofSeconds(15);
   private static final long INTERVAL_MS_MIN = 50;
   private static final Duration REQUEST_TIME = Patience.of(Duration.ofSeconds(3));
   private static final Duration CHECK_WAIT = Duration.ofSeconds(1);
 
+  /** Half of the time to close, so that the rest is left for the goodbye. */
+  private static final Duration LAST_REPORT_TIME = Patience.of(Duration.ofMillis(900));
+
+  private static final List<String> VERSION_2_MEMBERS =
+      List.of("measures", "held_back", "held_back_since", "unused", "needs_restart", "crash");
+
   private final Settings settings;
   private final Transport transport;
   private final Identity identity;
   private final Ledger ledger;
   private final SecretMask mask;
-  private final Signals signals;
+  private final Measures measures;
   private final Backoff backoff = new Backoff();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private String streamNode;
   private String node;
   private String apiKey;
   private boolean hasWarned;
+  private long reportedEvents;
+  private boolean isCrashReported;
+  private volatile String crash;
+
+  /** The end of the time for reports, or null before the stop. */
+  private volatile Deadline lastReportEnd;
 
   Reporter(
       Settings settings, Transport transport, Identity identity, Changes changes, Signals signals) {
@@ -37,14 +49,16 @@ final class Reporter {
     this.identity = identity;
     this.ledger = changes.ledger;
     this.mask = changes.mask;
-    this.signals = signals;
+    this.measures = new Measures(signals);
   }
 
   void run(StateStream stream, HealthMonitor monitor) throws InterruptedException {
     Duration pause = INTERVAL;
     Map<Long, String> reported = Map.of();
     while (stopped.getCount() > 0) {
-      if (!ledger.news.await(pause) && settings.health != null) {
+      boolean isRoutine = !ledger.news.await(pause);
+      ledger.expireFailedBinds(isRoutine);
+      if (isRoutine && settings.health != null) {
         monitor.checkAndReport();
         ledger.news.await(CHECK_WAIT);
       }
@@ -53,8 +67,15 @@ final class Reporter {
         pause = report(stream.node());
       }
     }
-    // The goodbye must not overtake a rejection.
-    if (!reported.equals(ledger.rejectedCandidates())) {
+
+    if (crash != null) {
+      reportCrash(stream);
+      return;
+    }
+    // The goodbye must overtake neither a rejection nor the work of a short-lived process.
+    boolean hasNews =
+        !reported.equals(ledger.rejectedCandidates()) || measures.events() != reportedEvents;
+    if (hasNews && ledger.hasRevision()) {
       report(stream.node());
     }
     if (node != null) {
@@ -62,9 +83,20 @@ final class Reporter {
     }
   }
 
-  void stop() {
+  /** Takes the masked reason of a crash, or null for a goodbye. */
+  void stop(String reason) {
+    crash = reason;
+    lastReportEnd = Deadline.after(reason == null ? LAST_REPORT_TIME : REQUEST_TIME);
     stopped.countDown();
     ledger.news.wake();
+  }
+
+  private void reportCrash(StateStream stream) throws InterruptedException {
+    for (int attempt = 0; attempt < settings.servers.size(); attempt++) {
+      if (!isCrashReported && ledger.hasRevision()) {
+        report(stream.node());
+      }
+    }
   }
 
   /** Returns the time until the next report. */
@@ -84,11 +116,17 @@ final class Reporter {
     settings.keys.forEach(body.putArray("keys")::add);
     settings.prefixes.forEach(body.putArray("prefixes")::add);
     settings.consumers.forEach(body.putArray("consumers")::add);
-    body.set("signals", signals.counts());
+    boolean isCrash = crash != null;
+    if (isCrash) {
+      body.put("crash", crash);
+    }
+    long events = measures.describe(body);
     CompletableFuture<Void> receipt = ledger.describe(body);
     try {
       Duration pause = putCompatibly(body);
       receipt.complete(null);
+      reportedEvents = events;
+      isCrashReported = isCrash;
       node = connected;
       hasWarned = false;
       backoff.reset();
@@ -116,12 +154,27 @@ final class Reporter {
     return backoff.next();
   }
 
-  /** During an upgrade, a node may refuse the members that release 0.2 lacks. */
+  /** A report may reach an older node than the one that announced the version. */
   private Duration putCompatibly(ObjectNode body) throws IOException, InterruptedException {
+    if (transport.reportVersion() >= 2) {
+      try {
+        return put(body);
+      } catch (Problem problem) {
+        if (!problem.isInvalid()) {
+          throw problem;
+        }
+      }
+    }
+    Signals.fitVersion1((ObjectNode) body.get("signals"));
+    return putVersion1(body.remove(VERSION_2_MEMBERS));
+  }
+
+  /** During an upgrade, a node may refuse the members that release 0.2 lacks. */
+  private Duration putVersion1(ObjectNode body) throws IOException, InterruptedException {
     try {
       return put(body);
     } catch (Problem problem) {
-      if (problem.status != 400 && problem.status != 422) {
+      if (!problem.isInvalid()) {
         throw problem;
       }
       body.get("changes").forEach(change -> ((ObjectNode) change).remove("proven_ms"));
@@ -131,9 +184,10 @@ final class Reporter {
 
   private Duration put(JsonNode body) throws IOException, InterruptedException {
     var request = Transport.withBody(transport.request(node, path()), "PUT", body);
-    Deadline deadline = Deadline.after(REQUEST_TIME);
+    Deadline deadline = lastReportEnd != null ? lastReportEnd : Deadline.after(REQUEST_TIME);
     try (Response response = transport.sendAs(apiKey, node, request, deadline)) {
       response.json(deadline); // The connection is reused only after the end of the body.
+      transport.learnReportVersion(response);
       long afterMs = response.number("Guardian-Report-After-Ms", INTERVAL.toMillis());
       return Duration.ofMillis(Math.max(INTERVAL_MS_MIN, Math.min(afterMs, INTERVAL.toMillis())));
     }

@@ -31,6 +31,9 @@ final class Settings {
   final boolean cacheSecrets;
   final Guardian.HealthCheck health;
 
+  /** A framework's check may query databases. */
+  final boolean isHealthExpensive;
+
   Settings(Guardian.Builder options, UnaryOperator<String> variables) {
     String urls = first(String.join(",", options.servers), variables.apply("GUARDIAN_SERVER"));
     require(urls != null, "no server: set GUARDIAN_SERVER, or the option servers");
@@ -50,7 +53,8 @@ final class Settings {
     require(maxAge == null || !maxAge.isNegative(), "maxAge must not be negative");
     cacheDir = options.cacheDir != null ? options.cacheDir : cacheDir(variables);
     cacheSecrets = options.cacheSecrets;
-    health = options.health;
+    health = options.health != null ? options.health : options.defaultHealth;
+    isHealthExpensive = options.health == null;
   }
 
   void requireSelected(String key) {

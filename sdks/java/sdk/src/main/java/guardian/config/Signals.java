@@ -2,6 +2,7 @@ package guardian.config;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -10,6 +11,11 @@ final class Signals {
   private record Counter(LongAdder good, LongAdder bad) {}
 
   private static final int SIGNALS_MAX = 8;
+
+  /** These do not count towards the maximum. */
+  private static final Set<String> BUILT_IN = Set.of("job", "flags");
+
+  final Work work = new Work();
 
   private final Map<String, Counter> counters = new ConcurrentHashMap<>();
   private boolean hasWarned;
@@ -24,6 +30,17 @@ final class Signals {
     }
   }
 
+  long events() {
+    return counters.values().stream().mapToLong(each -> each.good().sum() + each.bad().sum()).sum();
+  }
+
+  /** Keeps counts within the maximum of a node that knows no built-in signals. */
+  static void fitVersion1(ObjectNode counts) {
+    if (counts.size() > SIGNALS_MAX) {
+      counts.remove(BUILT_IN);
+    }
+  }
+
   ObjectNode counts() {
     ObjectNode counts = Json.object();
     counters.forEach(
@@ -35,7 +52,9 @@ final class Signals {
   }
 
   private synchronized Counter register(String name) {
-    if (counters.size() < SIGNALS_MAX && Settings.LABEL_NAME.matcher(name).matches()) {
+    long taken = counters.keySet().stream().filter(each -> !BUILT_IN.contains(each)).count();
+    boolean hasRoom = taken < SIGNALS_MAX || BUILT_IN.contains(name);
+    if (hasRoom && Settings.LABEL_NAME.matcher(name).matches()) {
       counters.putIfAbsent(name, new Counter(new LongAdder(), new LongAdder()));
     } else if (!hasWarned && !counters.containsKey(name)) {
       hasWarned = true;

@@ -22,7 +22,12 @@ record State(
   static final State EMPTY = new State(0, Map.of(), Map.of(), Map.of(), false);
 
   /** A document, with the JSON Pointers of its secret values. */
-  record Config(JsonNode content, List<String> secrets) {}
+  record Config(JsonNode content, List<String> secrets, boolean isFlag) {
+    /** An old version must bring back neither a password nor a flag that was killed. */
+    boolean allowsFallback() {
+      return secrets.isEmpty() && !isFlag;
+    }
+  }
 
   record Candidate(Map<String, Config> put, Set<String> delete, Map<String, String> errors) {
     Candidate() {
@@ -36,6 +41,12 @@ record State(
 
   State at(long newRevision) {
     return new State(newRevision, configs, errors, candidates, isCached);
+  }
+
+  State with(Map<String, Config> replacements) {
+    var merged = new HashMap<>(configs);
+    merged.putAll(replacements);
+    return new State(revision, merged, errors, candidates, isCached);
   }
 
   State withoutCandidates() {

@@ -10,6 +10,9 @@ import java.util.function.Predicate;
 
 /** Joins the parts of one state, on a copy of the previous one. */
 final class StateAssembler {
+  /** It is built in. A project's own schema of this name has a version. */
+  static final String FLAG_SCHEMA = "guardian.flag";
+
   private final State previous;
   private final Map<String, State.Config> configs;
   private final Map<String, String> errors;
@@ -66,7 +69,10 @@ final class StateAssembler {
         secrets.add(pointer.asText());
       }
       JsonNode content = member(item, "content", node -> !node.isMissingNode());
-      into.put().put(key(item), new State.Config(content, secrets));
+      JsonNode schema = item.path("schema");
+      boolean isFlag =
+          schema.path("name").asText().equals(FLAG_SCHEMA) && schema.path("version").asLong() == 0;
+      into.put().put(key(item), new State.Config(content, secrets, isFlag));
     }
     for (JsonNode item : member(part, "delete", StateAssembler::isList)) {
       into.delete().add(key(item));

@@ -127,6 +127,7 @@ final class StateStream {
     if (!response.header("Content-Type").startsWith("text/event-stream")) {
       throw new IOException("the response is not an event stream");
     }
+    transport.learnReportVersion(response);
     long heartbeatMs = response.number("Guardian-Heartbeat-Ms", 15_000);
     var parser = new EventParser();
     var connection = new Connection(node);

@@ -19,9 +19,19 @@ final class Transport {
   private final Settings settings;
   private final AtomicReference<HttpClient> client =
       new AtomicReference<>(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
+  private volatile long reportVersion = 1;
 
   Transport(Settings settings) {
     this.settings = settings;
+  }
+
+  /** Returns the form of reports that the latest stream or reply has announced. */
+  long reportVersion() {
+    return reportVersion;
+  }
+
+  void learnReportVersion(Response response) {
+    reportVersion = response.number("Guardian-Report-Version", 1);
   }
 
   /** Begins a request for a path below the environment. */

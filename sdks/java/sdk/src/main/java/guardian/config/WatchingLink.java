@@ -18,6 +18,7 @@ final class WatchingLink implements Link {
   private final Thread reporting;
   private final Thread checking;
   private final Thread exitHook = Daemons.create("exit", this::close);
+  private final UncaughtErrors uncaught = new UncaughtErrors();
   private volatile boolean isClosed;
 
   WatchingLink(Settings settings, Changes changes, Signals signals) {
@@ -26,7 +27,7 @@ final class WatchingLink implements Link {
     transport = new Transport(settings);
     identity = new Identity(settings);
     stream = new StateStream(settings, transport, changes, identity.header());
-    var monitor = new HealthMonitor(settings.health, changes);
+    var monitor = new HealthMonitor(settings, changes);
     reporter = new Reporter(settings, transport, identity, changes, signals);
     reading = Daemons.create("stream", stream::follow);
     applying = Daemons.create("changes", this::apply);
@@ -39,12 +40,14 @@ final class WatchingLink implements Link {
     reading.start();
     stream.answered.await(settings.timeout.toMillis(), TimeUnit.MILLISECONDS);
     stream.finishStart(cache);
+    changes.ledger.expectReports(true);
     reporting.start();
     changes.settle();
     applying.start();
     if (settings.health != null) {
       checking.start();
     }
+    uncaught.install();
     Runtime.getRuntime().addShutdownHook(exitHook);
   }
 
@@ -59,7 +62,17 @@ final class WatchingLink implements Link {
   }
 
   @Override
-  public synchronized void close() {
+  public void crash(String reason) {
+    end(String.valueOf(reason));
+  }
+
+  @Override
+  public void close() {
+    end(uncaught.fatalError());
+  }
+
+  /** Says goodbye if the crash is null. */
+  private synchronized void end(String crash) {
     if (isClosed) {
       return;
     }
@@ -68,7 +81,8 @@ final class WatchingLink implements Link {
     reading.interrupt();
     checking.interrupt();
     changes.stop();
-    reporter.stop();
+    changes.ledger.expectReports(false);
+    reporter.stop(crash == null ? null : changes.mask.reason(crash));
     try {
       TimeUnit.NANOSECONDS.timedJoin(reporting, end.nanosLeft());
       if (!changes.bindings.isReentry()) {
@@ -80,6 +94,7 @@ final class WatchingLink implements Link {
     reporting.interrupt();
     transport.close();
     identity.release();
+    uncaught.uninstall();
     try {
       Runtime.getRuntime().removeShutdownHook(exitHook);
     } catch (IllegalStateException ignored) {

@@ -1,5 +1,6 @@
 package guardian.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +61,9 @@ class GuardianFilterTest {
     }
     assertEquals(4, awaitBad("http", 7));
     assertEquals(0, awaitBad("http_slow", 7));
+    assertEquals(7, work("finished"));
+    assertEquals(4, work("failed"));
+    assertEquals(1, work("client_errors"));
   }
 
   @Test
@@ -76,9 +81,34 @@ class GuardianFilterTest {
     var late = new FutureTask<>(get("/")::getResponseCode);
     new Thread(late).start();
     assertEquals(1, awaitBad("http_slow", 2));
+    assertEquals(1, work("finished"));
     open.take().complete();
     assertEquals(200, late.get());
     assertEquals(0, awaitBad("http", 2));
+  }
+
+  @Test
+  void aCallerThatLeavesAStreamIsNoFailure() throws Exception {
+    serve(
+        Duration.ofHours(1),
+        (request, response, chain) -> {
+          while (true) {
+            response.getOutputStream().write(new byte[1 << 16]);
+          }
+        });
+    try (var socket = new Socket("127.0.0.1", tomcat.getConnector().getLocalPort())) {
+      socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+      assertEquals('H', socket.getInputStream().read());
+    }
+    assertEquals(0, awaitBad("http", 1));
+    assertEquals(1, work("finished"));
+    assertEquals(0, work("failed"));
+  }
+
+  private int work(String counter) {
+    var measures = Json.object();
+    fake.signals.work.describe(measures);
+    return measures.get("work").get(counter).asInt();
   }
 
   private void serve(Duration slow, Filter application) throws Exception {

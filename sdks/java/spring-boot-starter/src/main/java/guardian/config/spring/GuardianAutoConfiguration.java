@@ -6,6 +6,7 @@ import guardian.config.GuardianFilter;
 import guardian.config.Status;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -24,6 +25,13 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @AutoConfiguration
 public final class GuardianAutoConfiguration {
   GuardianAutoConfiguration() {}
+
+  /** Spring creates post-processors when all definitions are known, but before ordinary beans. */
+  @Bean
+  static BeanPostProcessor guardianRecovery(ObjectProvider<ApplicationLifecycle> lifecycle) {
+    lifecycle.ifAvailable(ApplicationLifecycle::beforeBeans);
+    return new BeanPostProcessor() {};
+  }
 
   @Bean
   LiveProperties guardianLiveProperties(

@@ -38,7 +38,7 @@ final class GuardianConfigData
   public ConfigData load(ConfigDataLoaderContext context, Config config) {
     Imports imports = context.getBootstrapContext().get(Imports.class);
     try {
-      return new ConfigData(List.of(new GuardianPropertySource(imports.client(), config.key)));
+      return new ConfigData(List.of(imports.load(config.key)));
     } catch (GuardianException e) {
       if (!config.isOptional) {
         throw e;

@@ -1,31 +1,51 @@
 package guardian.config.spring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import guardian.config.Guardian;
-import guardian.config.Live;
+import guardian.config.Integration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.springframework.core.env.EnumerablePropertySource;
 
-/** The current properties of a config, with the names of the endpoint for Spring Cloud Config. */
-final class GuardianPropertySource extends EnumerablePropertySource<Live<Map<String, Object>>> {
-  final String key;
+/**
+ * The stable properties of a config, with the names of the endpoint for Spring Cloud Config. It
+ * never has a candidate, which a bean would keep after an abort.
+ */
+final class GuardianPropertySource extends EnumerablePropertySource<Supplier<JsonNode>> {
+  private record Version(JsonNode document, Map<String, Object> properties) {}
 
-  GuardianPropertySource(Guardian guardian, String key) {
-    super("guardian:" + key, guardian.bind(key, GuardianPropertySource::flatten));
+  final String key;
+  final PropertyUsage usage;
+  private volatile Version last;
+
+  GuardianPropertySource(Integration integration, String key) {
+    super("guardian:" + key, integration.stable(key));
     this.key = key;
+    usage = new PropertyUsage(source);
   }
 
   @Override
   public String[] getPropertyNames() {
-    return source.get().keySet().toArray(String[]::new);
+    return current().properties().keySet().toArray(String[]::new);
   }
 
   @Override
   public Object getProperty(String property) {
-    return source.get().get(property);
+    Version version = current();
+    usage.readFromEnvironment(version.document(), property);
+    return version.properties().get(property);
+  }
+
+  private Version current() {
+    JsonNode document = source.get();
+    Version version = last;
+    if (version == null || version.document() != document) {
+      version = new Version(document, flatten(document));
+      last = version;
+    }
+    return version;
   }
 
   static Map<String, Object> flatten(JsonNode document) {

@@ -2,16 +2,15 @@ package guardian.config.spring;
 
 import guardian.config.Guardian;
 import guardian.config.GuardianException;
+import guardian.config.Integration;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.springframework.boot.ConfigurableBootstrapContext;
-import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Collects the imported keys, opens one client for them, and hands it to the application. */
 final class Imports {
@@ -19,7 +18,7 @@ final class Imports {
   private final Guardian.Builder builder;
   private final Set<String> keys = new HashSet<>();
   private String environment;
-  private Guardian guardian;
+  private ApplicationLifecycle lifecycle;
   private GuardianException failure;
 
   Imports(ConfigurableBootstrapContext bootstrap, Binder binder) {
@@ -43,7 +42,7 @@ final class Imports {
     String[] parts = location.split("/", 3);
     if (parts.length == 3) {
       String named = parts[0] + "/" + parts[1];
-      if (!named.equals(environment) && (environment != null || guardian != null)) {
+      if (!named.equals(environment) && (environment != null || lifecycle != null)) {
         throw new IllegalArgumentException(
             "guardian:" + location + " must name the same environment as the first import");
       }
@@ -58,14 +57,15 @@ final class Imports {
     return key;
   }
 
-  /** Tries only once, so that several optional imports do not each wait for the timeout. */
-  Guardian client() {
-    if (guardian == null && failure == null) {
+  /**
+   * Tries to connect only once, so that several optional imports do not each wait for the timeout.
+   */
+  GuardianPropertySource load(String key) {
+    if (lifecycle == null && failure == null) {
       try {
-        guardian =
-            bootstrap.getOrElseSupply(
-                Guardian.class, builder.keys(keys.toArray(String[]::new))::open);
-        bootstrap.addCloseListener(event -> handOver(event.getApplicationContext()));
+        lifecycle = new ApplicationLifecycle(this::open);
+        bootstrap.addCloseListener(event -> lifecycle.handOver(event.getApplicationContext()));
+        Guardian guardian = lifecycle.guardian;
         if (guardian.status().fromCache()) {
           warn("starting from the cache: " + guardian.status().connectionError().orElse(""));
         }
@@ -76,7 +76,25 @@ final class Imports {
     if (failure != null) {
       throw failure;
     }
-    return guardian;
+    return lifecycle.load(key);
+  }
+
+  void beforeLogging(ConfigurableEnvironment properties) {
+    if (lifecycle != null) {
+      lifecycle.recover(properties, () -> List.of(Trial.LOGGING_LEVELS));
+      lifecycle
+          .guardian
+          .status()
+          .rejectedKeys()
+          .values()
+          .forEach(reason -> warn("rejected " + reason));
+    }
+  }
+
+  void fail(Throwable cause) {
+    if (lifecycle != null) {
+      lifecycle.fail(cause);
+    }
   }
 
   /** Warns later, because Spring Boot discards what is logged while it loads its imports. */
@@ -85,19 +103,8 @@ final class Imports {
         event -> System.getLogger("guardian.config").log(Level.WARNING, message));
   }
 
-  private void handOver(ConfigurableApplicationContext context) {
-    context.getBeanFactory().registerSingleton("guardian", guardian);
-    context.addApplicationListener(
-        event -> {
-          if (event instanceof ApplicationFailedEvent failed) {
-            // A goodbye alone would hide that a candidate keeps the application from starting.
-            guardian.reject(
-                "the start failed: "
-                    + NestedExceptionUtils.getMostSpecificCause(failed.getException()));
-            guardian.close();
-          } else if (event instanceof ContextClosedEvent && event.getSource() == context) {
-            guardian.close();
-          }
-        });
+  private Guardian open(Guardian.HealthCheck health) {
+    builder.keys(keys.toArray(String[]::new));
+    return bootstrap.getOrElseSupply(Guardian.class, () -> Integration.open(builder, health));
   }
 }

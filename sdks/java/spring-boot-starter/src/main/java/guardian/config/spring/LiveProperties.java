@@ -4,16 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import guardian.config.Guardian;
 import guardian.config.Live;
 import java.util.ArrayList;
-import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.validation.Validator;
 
@@ -54,35 +49,16 @@ public final class LiveProperties {
   }
 
   private <T> T create(String prefix, Class<T> type, JsonNode documents) {
-    List<PropertySource<?>> sources = sourcesWith(documents);
-    var binder =
-        new Binder(
-            ConfigurationPropertySources.from(sources),
-            new PropertySourcesPlaceholdersResolver(sources));
+    var changed = new TrialEnvironment(environment, documents);
     try {
-      T value = binder.bindOrCreate(prefix, type);
+      T value = Binder.get(changed).bindOrCreate(prefix, type);
       if (value instanceof Validator validator) {
         validator.validateObject(value).failOnError(IllegalArgumentException::new);
       }
+      changed.recordReads(PropertyUsage::readByLiveValue);
       return value;
     } catch (BindException e) {
-      throw new IllegalArgumentException(
-          e.getName() + ": " + NestedExceptionUtils.getMostSpecificCause(e).getMessage(), e);
+      throw TrialEnvironment.refusal(e);
     }
-  }
-
-  /** Returns the property sources as they would be with these documents. */
-  private List<PropertySource<?>> sourcesWith(JsonNode documents) {
-    var sources = new ArrayList<PropertySource<?>>();
-    for (PropertySource<?> source : environment.getPropertySources()) {
-      if (source instanceof GuardianPropertySource imported) {
-        sources.add(
-            new MapPropertySource(
-                source.getName(), GuardianPropertySource.flatten(documents.get(imported.key))));
-      } else if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
-        sources.add(source);
-      }
-    }
-    return sources;
   }
 }

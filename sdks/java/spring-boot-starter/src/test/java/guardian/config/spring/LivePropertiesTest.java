@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import guardian.config.FakeGuardian;
 import guardian.config.GuardianException;
+import guardian.config.Integration;
 import guardian.config.Live;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +60,9 @@ class LivePropertiesTest {
   }
 
   private Live<Shop> bind() {
-    environment.getPropertySources().addLast(new GuardianPropertySource(fake, "web"));
-    environment.getPropertySources().addLast(new GuardianPropertySource(fake, "base"));
+    var integration = new Integration(fake);
+    environment.getPropertySources().addLast(new GuardianPropertySource(integration, "web"));
+    environment.getPropertySources().addLast(new GuardianPropertySource(integration, "base"));
     ConfigurationPropertySources.attach(environment);
     return new LiveProperties(fake, environment).bind(Shop.class);
   }

@@ -1,0 +1,15 @@
+package guardian.config;
+
+import java.util.Optional;
+import java.util.Set;
+
+/** Keeps stable configs for later starts. The defaults are those of the fake, which keeps none. */
+interface Cache {
+  /** Saves a state, of which the application has bound these keys. It is cheap to repeat. */
+  default void write(State state, Set<String> bound) {}
+
+  /** Returns the version that an earlier process has left. */
+  default Optional<State.Config> fallback(String key) {
+    return Optional.empty();
+  }
+}

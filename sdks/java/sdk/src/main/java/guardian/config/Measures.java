@@ -1,0 +1,43 @@
+package guardian.config;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Reads the counters and the clocks of an instance for its reports. */
+final class Measures {
+  private final Signals signals;
+  private final long bootedAt = System.nanoTime();
+  private final Optional<Duration> cpuAtBoot = cpuTime();
+
+  Measures(Signals signals) {
+    this.signals = signals;
+  }
+
+  /** Returns a number that grows whenever a counter of work or of a signal does. */
+  long events() {
+    return signals.events() + signals.work.events();
+  }
+
+  /** Fills in a report, and returns the {@link #events} that it covers. */
+  long describe(ObjectNode report) {
+    ObjectNode measures = report.putObject("measures");
+    cpuTime()
+        .flatMap(now -> cpuAtBoot.map(now::minus))
+        .ifPresent(used -> measures.put("cpu_ms", used.toMillis()));
+
+    signals.work.poll();
+    synchronized (signals.work) {
+      long events = events();
+      signals.work.describe(measures);
+      measures.put("uptime_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - bootedAt));
+      report.set("signals", signals.counts());
+      return events;
+    }
+  }
+
+  private static Optional<Duration> cpuTime() {
+    return ProcessHandle.current().info().totalCpuDuration();
+  }
+}

@@ -1,0 +1,90 @@
+package guardian.config.spring;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import guardian.config.Integration;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Who reads which properties of one config: the start, a trial, or a live value. */
+final class PropertyUsage implements Integration.Usage {
+  private static final Pattern IGNORED_IN_NAMES = Pattern.compile("[-_\\]]");
+
+  private final Supplier<JsonNode> stable;
+  private final Set<String> tested = new HashSet<>();
+  private final Set<String> live = new HashSet<>();
+
+  /** By document, because a change or the cached version may arrive during the start. */
+  private final Map<JsonNode, Set<String>> readAtStart = new IdentityHashMap<>();
+
+  private JsonNode initial;
+  private volatile boolean hasStarted;
+
+  PropertyUsage(Supplier<JsonNode> stable) {
+    this.stable = stable;
+    initial = stable.get();
+  }
+
+  /** Sets the document from which the beans are created. */
+  synchronized void startWith(JsonNode document) {
+    initial = document;
+  }
+
+  void finishStart() {
+    hasStarted = true;
+  }
+
+  void readFromEnvironment(JsonNode document, String name) {
+    if (!hasStarted) {
+      synchronized (this) {
+        readAtStart.computeIfAbsent(document, absent -> new HashSet<>()).add(uniform(name));
+      }
+    }
+  }
+
+  synchronized void readByTrial(String name) {
+    tested.add(uniform(name));
+  }
+
+  synchronized void readByLiveValue(String name) {
+    readByTrial(name);
+    live.add(uniform(name));
+  }
+
+  /** A property without a known reader needs one too, because a restart may bring its reader. */
+  @Override
+  public synchronized boolean needsRestart(JsonNode document) {
+    for (var read : readAtStart.entrySet()) {
+      if (changedNames(read.getKey(), document).stream().anyMatch(read.getValue()::contains)) {
+        return true;
+      }
+    }
+    return !live.containsAll(changedNames(initial, document));
+  }
+
+  @Override
+  public synchronized boolean hasTested(JsonNode candidate) {
+    return tested.containsAll(changedNames(stable.get(), candidate));
+  }
+
+  private static Set<String> changedNames(JsonNode before, JsonNode after) {
+    Map<String, Object> old = GuardianPropertySource.flatten(before);
+    Map<String, Object> next = GuardianPropertySource.flatten(after);
+    return Stream.concat(old.keySet().stream(), next.keySet().stream())
+        .filter(name -> !Objects.equals(old.get(name), next.get(name)))
+        .map(PropertyUsage::uniform)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns one form for all the spellings that Spring accepts. */
+  private static String uniform(String name) {
+    return IGNORED_IN_NAMES.matcher(name).replaceAll("").replace('[', '.').toLowerCase(Locale.ROOT);
+  }
+}

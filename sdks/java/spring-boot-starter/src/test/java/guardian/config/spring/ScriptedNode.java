@@ -1,0 +1,103 @@
+package guardian.config.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.function.Predicate;
+
+/** A node with the one config {@code web}. Documents are JSON with single quotes. */
+final class ScriptedNode implements AutoCloseable {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private OutputStream stream = OutputStream.nullOutputStream();
+  private JsonNode report = MissingNode.getInstance();
+  private String stable;
+  private byte[] event;
+  private int revision;
+  private boolean hasGoodbye;
+
+  ScriptedNode() throws IOException {
+    server.createContext("/", this::answer);
+    server.start();
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  synchronized void set(String document) {
+    stable = document;
+    send("");
+  }
+
+  synchronized void stage(String document) {
+    send("{'id':%d,'put':[{'key':'web','content':%s}]}".formatted(revision + 1, document));
+  }
+
+  synchronized boolean hasGoodbye() {
+    return hasGoodbye;
+  }
+
+  /** Waits for a report on the newest state. */
+  synchronized JsonNode await(Predicate<JsonNode> condition) throws InterruptedException {
+    Instant end = Instant.now().plusSeconds(90);
+    while (report.path("applied_revision").asInt() != revision || !condition.test(report)) {
+      assertTrue(Instant.now().isBefore(end), "the last report is " + report);
+      wait(1000);
+    }
+    return report;
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+
+  private void send(String candidate) {
+    revision++;
+    String state =
+        "{'revision':%d,'full':true,'put':[{'key':'web','content':%s}],'candidates':[%s]}"
+            .formatted(revision, stable, candidate)
+            .replace('\'', '"');
+    event = ("event: state\ndata: " + state + "\nid: " + revision + "\n\n").getBytes(UTF_8);
+    flush();
+  }
+
+  private void flush() {
+    try {
+      stream.write(event);
+      stream.flush();
+    } catch (IOException clientHasLeft) {
+      stream = OutputStream.nullOutputStream();
+    }
+  }
+
+  private synchronized void answer(HttpExchange exchange) throws IOException {
+    byte[] body = exchange.getRequestBody().readAllBytes();
+    exchange.getResponseHeaders().add("Guardian-Report-Version", "2");
+    if (exchange.getRequestMethod().equals("GET")) {
+      exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
+      exchange.sendResponseHeaders(200, 0);
+      stream = exchange.getResponseBody();
+      flush();
+      return;
+    }
+
+    hasGoodbye = exchange.getRequestMethod().equals("DELETE");
+    if (!hasGoodbye) {
+      report = JSON.readTree(body);
+    }
+    exchange.sendResponseHeaders(204, -1);
+    notifyAll();
+  }
+}

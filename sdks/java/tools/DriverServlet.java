@@ -1,0 +1,71 @@
+import guardian.config.GuardianFilter;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.core.StandardServer;
+import org.apache.catalina.startup.ExpandWar;
+import org.apache.catalina.startup.Tomcat;
+import org.apache.tomcat.util.modeler.Registry;
+
+/** The application behind the driver's operation {@code serve}. */
+final class DriverServlet extends HttpServlet {
+  private static final long serialVersionUID = 1;
+
+  private final transient Supplier<CountDownLatch> release;
+
+  private DriverServlet(Supplier<CountDownLatch> release) {
+    this.release = release;
+  }
+
+  /** Starts a Tomcat that keeps no process alive, and returns its port. */
+  static synchronized int serve(GuardianFilter filter, Supplier<CountDownLatch> release)
+      throws IOException, LifecycleException {
+    Path folder = Files.createTempDirectory("driver");
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> ExpandWar.delete(folder.toFile())));
+    Registry.disableRegistry();
+
+    var tomcat = new Tomcat();
+    tomcat.setBaseDir(folder.toString());
+    tomcat.setPort(0);
+    tomcat.getConnector().setProperty("address", "127.0.0.1");
+    ((StandardServer) tomcat.getServer()).setUtilityThreadsAsDaemon(true);
+    tomcat
+        .addContext("", null)
+        .addServletContainerInitializer(
+            (classes, context) -> {
+              context.addServlet("driver", new DriverServlet(release)).addMapping("/");
+              context.addFilter("guardian", filter).addMappingForUrlPatterns(null, false, "/*");
+            },
+            null);
+    tomcat.start();
+    return tomcat.getConnector().getLocalPort();
+  }
+
+  @Override
+  protected void doGet(HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    String path = request.getRequestURI();
+    switch (path) {
+      case "/throw" -> throw new IllegalStateException("thrown");
+      case "/cut" -> {
+        response.getOutputStream().write('a');
+        response.flushBuffer();
+        throw new IOException("cut off");
+      }
+      case "/hang" -> {
+        try {
+          release.get().await();
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+      }
+      default -> response.setStatus(Integer.parseInt(path.substring("/status/".length())));
+    }
+  }
+}
