@@ -1,0 +1,1 @@
+"""The cases of the drill. Each module lists its own in CASES."""

@@ -1,0 +1,34 @@
+"""How each application is started. `scripts/sdk/LANGUAGE drill` builds the programs."""
+from dataclasses import dataclass
+
+from harness.driver import PROGRAMS
+
+
+@dataclass(frozen=True)
+class Framework:
+    name: str
+    language: str
+    arguments: str = ""
+    # The processes of one pod that do work.
+    workers: int = 1
+    recycles_workers: bool = False
+
+    def command(self, port: int = 0) -> list[str]:
+        return [str(PROGRAMS / self.language / "drill"), *self.arguments.format(port=port).split()]
+
+
+GUNICORN = "-m gunicorn flask_app:app --bind 127.0.0.1:{port}"
+FLASK = Framework("flask", "python", f"{GUNICORN} --threads 8 --max-requests 200 --max-requests-jitter 100",
+                  recycles_workers=True)
+FASTAPI = Framework("fastapi", "python", "-m uvicorn fastapi_app:app --port {port} --no-access-log")
+CELERY = Framework("celery", "python", "-m celery --app celery_app worker --queues q{port} --hostname w{port} "
+                   "--concurrency 1 --max-tasks-per-child 100 --without-gossip --without-mingle", recycles_workers=True)
+EXPRESS = Framework("express", "node", workers=2)
+GO = Framework("go", "go")
+SPRING = Framework("spring", "java")
+AXUM = Framework("axum", "rust")
+FRAMEWORKS = [GO, AXUM, CELERY, FLASK, FASTAPI, EXPRESS, SPRING]
+
+SHORT_LIVED_FLASK = Framework("flask", "python", f"{GUNICORN} --max-requests 60", recycles_workers=True)
+SCRIPT = Framework("script", "python", "-m script_app")
+SHORT_JOB = Framework("job", "python", "-m short_job")
