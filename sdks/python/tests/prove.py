@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import shutil
 import socket
 import subprocess
@@ -11,9 +10,8 @@ import unittest
 import urllib.request
 from pathlib import Path
 
-from support import PATIENCE_SECONDS, eventually
+from support import PATIENCE_SECONDS, SDK, eventually, readme
 
-SDK = Path(__file__).resolve().parent.parent
 ASGI_APP = """
 from checkout import guardian, show_limits
 from guardian_config import ASGIMiddleware
@@ -33,12 +31,6 @@ from guardian_config import ASGIMiddleware, WSGIMiddleware
 app = {framework}({arguments})
 app.get("/")(lambda: vars(limits.get()))
 """
-
-
-def readme(words):
-    blocks = re.findall(r"```\w+\n(.*?)```", (SDK / "README.md").read_text(), re.DOTALL)
-    [block] = [block for block in blocks if words in block]
-    return block
 
 
 class Proof(unittest.TestCase):

@@ -1,10 +1,19 @@
 """What the tests share."""
 
 import logging
+import re
 import time
+from pathlib import Path
 
+SDK = Path(__file__).resolve().parent.parent
 PATIENCE_SECONDS = 120
 logging.getLogger("guardian_config").addHandler(logging.NullHandler())
+
+
+def readme(words):
+    blocks = re.findall(r"```\w+\n(.*?)```", (SDK / "README.md").read_text(), re.DOTALL)
+    [block] = [block for block in blocks if words in block]
+    return block
 
 
 def eventually(read, expected):

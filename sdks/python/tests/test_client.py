@@ -7,7 +7,7 @@ import unittest
 
 from openfeature import api
 from openfeature.event import ProviderEvent
-from pydantic import Field
+from pydantic import Field, PositiveInt, ValidationError
 from pydantic_settings import BaseSettings
 from support import PATIENCE_SECONDS
 
@@ -81,6 +81,29 @@ class Client(unittest.TestCase):
 
         self.assertEqual(Database(host="b").model_dump(), {"host": "b", "pool_size": 3})
         self.assertRaisesRegex(ConfigError, "missing", GuardianSettingsSource, Database, self.guardian, "none")
+
+    def test_the_settings_class_validates_changes_with_its_other_sources(self):
+        class Database(BaseSettings):
+            user: str
+            pool_size: PositiveInt = Field(alias="poolSize")
+
+            @classmethod
+            def settings_customise_sources(cls, settings_cls, init_settings, **others):
+                return GuardianSettingsSource(settings_cls, self.guardian, "db"), init_settings
+
+        self.assertRaises(ValidationError, Database)
+        self.assertEqual(Database(user="u").pool_size, 3)
+        self.assertRaisesRegex(ConfigError, "greater than 0", self.guardian.set, "db", {"poolSize": -1})
+        self.assertRaisesRegex(ConfigError, "required", self.guardian.set, "db", {})
+        self.guardian.set("db", {"poolSize": 4})
+        self.assertEqual(self.guardian._engine.report()["needs_restart"], ["db"])
+
+    def test_an_async_job_lasts_until_its_coroutine_ends(self):
+        self.assertRaisesRegex(ValueError, "from the loop", asyncio.run, self.guardian.job()(refuse)())
+        cancelled = asyncio.wait_for(self.guardian.job()(asyncio.sleep)(600), 0.01)
+        self.assertRaises(asyncio.TimeoutError, asyncio.run, cancelled)
+        self.assertEqual(self.guardian._source.signals.counts(), {"job": {"total": 1, "bad": 1}})
+        self.assertFalse(self.guardian._source.work.open)
 
     def test_the_provider_tells_of_a_change(self):
         self.addCleanup(api.shutdown)

@@ -8,25 +8,27 @@ from wsgiref.util import FileWrapper
 from guardian_config import ASGIMiddleware, FakeGuardian, WSGIMiddleware
 
 NEVER = float("inf")
-GOOD = [("http", True), ("http_slow", True)]
-BAD = [("http", False), ("http_slow", True)]
-SLOW = [("http", True), ("http_slow", False)]
+IN_TIME = ("http_slow", True)
+GOOD = [IN_TIME, ("http", True)]
+BAD = [IN_TIME, ("http", False)]
+SLOW = [("http_slow", False), ("http", True)]
 
 
 class Middleware(unittest.TestCase):
     def guardian(self):
         guardian, self.events = FakeGuardian(), []
-        guardian.observe = lambda name, ok: self.events.append((name, ok))
+        self.work = guardian._source.work
+        guardian._source.signals.observe = lambda name, ok: self.events.append((name, ok))
         guardian.close = lambda: self.events.append("closed")
         return guardian
 
-    def wsgi(self, status, body, slow_after=NEVER):
+    def wsgi(self, status, body, slow_after=NEVER, **environ):
         def app(environ, start_response):
             start_response(status, [])
             return body()
 
         middleware = WSGIMiddleware(app, self.guardian(), slow_after=slow_after)
-        return middleware({"wsgi.file_wrapper": FileWrapper}, lambda *_: None)
+        return middleware({"wsgi.file_wrapper": FileWrapper, **environ}, lambda *_: None)
 
     def asgi(self, kind, app, slow_after=NEVER):
         async def receive():
@@ -54,10 +56,24 @@ class Middleware(unittest.TestCase):
     def test_a_stream_is_not_buffered_and_may_fail_late(self):
         body = self.wsgi("200 OK", lambda: (bytes(1 // n) for n in (1, 0)))
         chunks = iter(body)
-        self.assertEqual((next(chunks), self.events), (b"\0", []))
+        self.assertEqual((next(chunks), self.events), (b"\0", [IN_TIME]))
         self.assertRaises(ZeroDivisionError, next, chunks)
         body.close()
         self.assertEqual(self.events, BAD)
+
+    def test_a_request_is_open_until_its_first_chunk_and_slow_once(self):
+        body = self.wsgi("200 OK", lambda: iter([b""]), -1)
+        self.assertEqual(self.work.report()["measures"]["work"]["finished"], 0)
+        self.assertEqual(self.events, SLOW[:1])
+        list(body)
+        self.assertEqual(self.work.report()["measures"]["work"]["finished"], 1)
+        self.assertEqual(self.events, SLOW)
+
+    def test_only_the_failure_of_a_probe_counts(self):
+        for status, expected in (("200 OK", []), ("503 Unavailable", [("http", False)])):
+            list(self.wsgi(status, lambda: iter([b""]), HTTP_USER_AGENT="kube-probe/1.30"))
+            self.assertEqual(self.events, expected)
+            self.assertEqual(self.work.started, 0)
 
     def test_an_unread_body_is_closed_and_a_file_stays_a_file(self):
         file = io.BytesIO()

@@ -1,19 +1,17 @@
 """Forks and leaks. Each test runs a program against a small stand-in for a node."""
 
 import contextlib
-import json
 import os
 import signal
 import subprocess
 import sys
 import tempfile
 import textwrap
-import threading
 import unittest
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from unittest import mock
 
+from node import Node
 from support import PATIENCE_SECONDS, eventually
 
 from guardian_config._slot import Slot
@@ -31,55 +29,22 @@ def start(**options):
 """
 
 
-class Node(BaseHTTPRequestHandler):
-    """The config `k` is the number of streams so far."""
-
-    def do_GET(self):
-        if "/environments/forbidden/" in self.path:
-            self.send_response(403)
-            self.send_header("Guardian-Retry", "never")
-            self.end_headers()
-            self.wfile.write(b'{"code": "forbidden", "detail": "no"}')
-            return
-        self.server.streams.append(self.headers["Guardian-Instance"])
-        count = len(self.server.streams)
-        state = {"revision": count, "full": True, "put": [{"key": "k", "content": count}], "heartbeat_ms": 600_000}
-        self.send_response(200)
-        self.send_header("Content-Type", "text/event-stream")
-        with contextlib.suppress(OSError):
-            self.end_headers()
-            self.wfile.write(f"event: state\ndata: {json.dumps(state)}\nid: {count}\n\n".encode())
-            self.rfile.read()
-
-    def do_PUT(self):
-        report = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.fleet[report["boot_id"]] = {**report, "slot": self.path.rpartition(":")[2]}
-        self.send_error(204)
-
-    def do_DELETE(self):
-        self.server.fleet.pop(self.path.rpartition("=")[2], None)
-        self.send_error(204)
-
-    def log_message(self, *arguments):
-        pass
-
-
 class Processes(unittest.TestCase):
     @contextlib.contextmanager
-    def running(self, program):
-        """Run a program, which must succeed after its input has ended, and leave no instance behind."""
-        with ThreadingHTTPServer(("127.0.0.1", 0), Node) as node, tempfile.TemporaryDirectory() as cache:
-            node.streams, node.fleet = self.streams, self.fleet = [], {}
-            threading.Thread(target=node.serve_forever, args=(0.05,), daemon=True).start()
-            url = f"http://127.0.0.1:{node.server_port}"
-            command = [sys.executable, "-c", PRELUDE + textwrap.dedent(program), url, cache]
+    def running(self, program, crash=None):
+        """Run a program. After its input has ended, it must succeed and leave no instance, or report this crash."""
+        with Node() as node, tempfile.TemporaryDirectory() as cache:
+            self.streams = node.streams
+            self.fleet = node.fleet
+            command = [sys.executable, "-c", PRELUDE + textwrap.dedent(program), node.url, cache]
             process = subprocess.Popen(
                 command, cwd=Path(__file__).parent, stdin=subprocess.PIPE, bufsize=0, start_new_session=True
             )
             try:
                 yield lambda: process.stdin.write(b"\n")
                 process.stdin.close()
-                self.assertEqual((process.wait(PATIENCE_SECONDS), self.fleet), (0, {}))
+                self.assertEqual(process.wait(PATIENCE_SECONDS), 1 if crash else 0)
+                self.assertEqual([report.get("crash") for report in self.fleet.values()], [crash] if crash else [])
             finally:
                 if process.poll() is None:
                     os.killpg(process.pid, signal.SIGKILL)
@@ -105,6 +70,34 @@ class Processes(unittest.TestCase):
             raises(StartError, "cannot read environment forbidden of project p: ", start, environment="forbidden")
             guardian, _ = start(max_age=600)
             raises(ConfigError, "missing in environment default of project p", guardian.bind, "typo", int)
+        """):
+            pass
+
+    def test_an_exception_that_closes_the_client_is_a_crash_only_if_nobody_catches_it(self):
+        for caught, crash in (("KeyError", "no pool"), ("ValueError", None)):
+            program = f"""
+                _live.UNWIND_SECONDS = 600
+                sys.excepthook = lambda *_: None
+                try:
+                    with start()[0]:
+                        sys.stdin.read()
+                        raise ValueError("no pool")
+                except {caught}:
+                    pass
+            """
+            with self.running(program, crash):
+                eventually(lambda: len(self.fleet), 1)
+
+    def test_the_stream_survives_any_exception(self):
+        with self.running("""
+            guardian, k = start()
+            credential = guardian._source._credential
+            credential.reload = lambda: 1 / 0
+            guardian._source._stream.channel.interrupt()
+            eventually(lambda: "ZeroDivisionError" in str(guardian.status().connection_error), True)
+            before = k.get()
+            del credential.reload
+            eventually(lambda: k.get() > before, True)
         """):
             pass
 
@@ -149,7 +142,7 @@ class Processes(unittest.TestCase):
             sys.stdin.read()
             held, done = threading.Event(), threading.Event()
             def hold():
-                with guardian._engine._turn, guardian._engine.ledger.lock, guardian._source.signals._lock:
+                with guardian._engine._turn, guardian._engine.ledger.lock, guardian._source.signals.lock:
                     held.set()
                     done.wait()
             threading.Thread(target=hold).start()

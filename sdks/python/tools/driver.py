@@ -1,5 +1,6 @@
 """The driver for the conformance suite. sdks/conformance/README.md describes its commands."""
 
+import contextlib
 import json
 import logging
 import os
@@ -10,7 +11,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from guardian_config import Binding, FakeGuardian, Guardian, open_guardian
+from guardian_config import ASGIMiddleware, Binding, FakeGuardian, Guardian, open_guardian
 
 FLAG_DEFAULTS = {"boolean": False, "string": "", "integer": 0, "float": 0.0, "object": {}}
 output = threading.Lock()
@@ -43,6 +44,7 @@ class Client:
         self._flags: Any = None
 
     def open(self, health: bool = False, **options: Any) -> None:
+        options.pop("slow_after_ms", None)  # Here it is an option of the middleware, which `serve` gets.
         for name in ("timeout", "max_age"):
             if f"{name}_ms" in options:
                 options[name] = options.pop(f"{name}_ms") / 1000
@@ -82,6 +84,37 @@ class Client:
     def observe(self, name: str, ok: bool, count: int = 1) -> None:
         for _ in range(count):
             self._guardian.observe(name, ok)
+
+    def job(self, outcome: str, count: int = 1) -> None:
+        begun = threading.Semaphore(0)
+
+        @self._guardian.job()
+        def run() -> None:
+            begun.release()
+            if outcome == "fail":
+                raise RuntimeError("the job has failed")
+            if outcome == "hang":
+                self._released.wait()
+
+        for _ in range(count):
+            if outcome == "hang":
+                threading.Thread(target=run, daemon=True).start()
+            else:
+                with contextlib.suppress(RuntimeError):
+                    run()
+            begun.acquire()
+
+    def serve(self, slow_after_ms: int = 1000) -> int:
+        from driver_server import application, serve
+
+        app = partial(application, self._released)
+        return serve(ASGIMiddleware(app, self._guardian, slow_after=slow_after_ms / 1000))
+
+    def at_start(self, key: str) -> object:
+        return self._guardian.at_start(key, Limits).shown()
+
+    def die(self, message: str) -> None:
+        """Only answer. `main` raises the exception."""
 
     def flags(self, evaluations: list[dict[str, Any]]) -> object:
         from openfeature import api
@@ -149,6 +182,9 @@ def main() -> None:
         client = clients[command.pop("client")]
         if command["op"] == "fork":
             answer(client, command)
+        elif command["op"] == "die":
+            answer(client, command)
+            raise RuntimeError(command["message"])
         else:
             threading.Thread(target=answer, args=(client, command)).start()
 

@@ -5,6 +5,7 @@ Start with `open_guardian`, or with `FakeGuardian` in a test. The SDK logs to th
 
 from ._client import Binding, FakeGuardian, Guardian, Snapshot, Status
 from ._errors import ConfigError, GuardianError, SettingsError, StartError
+from ._job import JobTimer
 from ._middleware import ASGIMiddleware, WSGIMiddleware
 from ._open import open_guardian
 from ._parsers import contract
@@ -18,6 +19,7 @@ __all__ = [
     "FakeGuardian",
     "Guardian",
     "GuardianError",
+    "JobTimer",
     "SettingsError",
     "Snapshot",
     "StartError",

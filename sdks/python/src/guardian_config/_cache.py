@@ -1,17 +1,24 @@
-"""The file from which an application starts while the cluster is down."""
+"""The file from which an application starts while the cluster is down, or while a stable config is invalid.
+
+A process saves a state before it has bound anything. So the file also has the version of each config that was bound
+last, by any of the processes that share it.
+"""
 
 import contextlib
 import hashlib
 import json
 import os
 import tempfile
+from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 from ._errors import StartError, log
 from ._settings import Settings, variable
 from ._state import Document, Documents, State, expect
 
 WITHHELD = "it has secret values, which the cache has only with cache_secrets=True"
+DAMAGE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 
 
 class Cache:
@@ -30,42 +37,79 @@ class Cache:
         self._path = Path(folder or variable("GUARDIAN_CACHE_DIR") or default, f"{name}.json").absolute()
         self._secrets = secrets
         self._saved: Documents | None = None
+        self._saved_bound: Documents = {}
         self._has_warned = False
 
     def load(self, failure: str) -> State:
         """Return the saved state, or raise a `StartError` that begins with the failure of the cluster."""
+        state = self._read(failure)
+        log.warning("%s; starting from the cache %s, at revision %d", failure, self._path, state.revision)
+        return state
+
+    def newer_than(self, state: State) -> State | None:
+        """Return what another process has saved since. The configs that the cache withholds stay as they are."""
+        try:
+            saved = self._read("")
+        except StartError:
+            return None
+        if saved.revision <= state.revision:
+            return None
+        withheld = {key: document for key, document in state.stable.items() if key in saved.errors}
+        return replace(saved, stable={**saved.stable, **withheld})
+
+    def _read(self, failure: str) -> State:
         try:
             content = json.loads(self._path.read_bytes())
             if content["owner"] != self._owner:
                 raise StartError(f"{failure}; the cache {self._path} belongs to another environment or selection")
-            stable = {
-                key: Document(json.dumps(item["content"]), tuple(item["secrets"]), item["is_flag"])
-                for key, item in content["configs"].items()
-                if item is not None and (self._secrets or not item["secrets"])
-            }
+            stable = self._documents(content["configs"])
             errors = {key: WITHHELD for key in content["configs"] if key not in stable}
-            state = State(expect(int, content["revision"]), stable, errors, from_cache=True)
+            return State(expect(int, content["revision"]), stable, errors, from_cache=True)
         except OSError as error:
             raise StartError(f"{failure}; there is no cache at {self._path} ({error.strerror})") from None
-        except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+        except DAMAGE:
             raise StartError(f"{failure}; the cache {self._path} is damaged") from None
-        log.warning("%s; starting from the cache %s, at revision %d", failure, self._path, state.revision)
-        return state
 
-    def save(self, state: State) -> None:
-        if state.from_cache or state.stable == self._saved:
+    def bound_versions(self) -> Documents:
+        with contextlib.suppress(OSError, *DAMAGE):
+            content = json.loads(self._path.read_bytes())
+            if content["owner"] == self._owner:
+                # Earlier releases do not say what was bound.
+                return self._documents(content.get("bound", content["configs"]))
+        return {}
+
+    def save(self, state: State, bound: Documents) -> None:
+        if state.from_cache or (state.stable == self._saved and bound.items() <= self._saved_bound.items()):
             return
+        kept = {key: old for key, old in self.bound_versions().items() if self._may_keep(state.stable.get(key))}
         self._saved = state.stable
-        configs = {key: self._entry(document) for key, document in state.stable.items()}
+        self._saved_bound = {**kept, **bound}
+
+        content = {
+            "owner": self._owner,
+            "revision": state.revision,
+            "configs": {key: self._entry(document) for key, document in state.stable.items()},
+            "bound": {key: self._entry(document) for key, document in self._saved_bound.items()},
+        }
         try:
-            self._replace(json.dumps({"owner": self._owner, "revision": state.revision, "configs": configs}))
+            self._replace(json.dumps(content))
         except OSError as error:
             if not self._has_warned:
                 log.warning("cannot write the cache %s: %s", self._path, error.strerror)
             self._has_warned = True
 
+    def _documents(self, entries: Any) -> Documents:
+        return {
+            key: Document(json.dumps(item["content"]), tuple(item["secrets"]), item["is_flag"])
+            for key, item in entries.items()
+            if item is not None and (self._secrets or not item["secrets"])
+        }
+
+    def _may_keep(self, document: Document | None) -> bool:
+        return document is not None and (self._secrets or not document.secrets)
+
     def _entry(self, document: Document) -> object:
-        if document.secrets and not self._secrets:
+        if not self._may_keep(document):
             return None
         return {"content": json.loads(document.text), "secrets": document.secrets, "is_flag": document.is_flag}
 

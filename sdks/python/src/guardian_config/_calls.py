@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 from typing import TypeVar
 
-from . import _process
+from . import _gevent, _process
 from ._errors import describe
 from ._patience import patient
 
@@ -70,6 +70,6 @@ def plain_result(role: str, result: T) -> T:
 
 
 def spawn(name: str, target: Callable[[], object]) -> threading.Thread:
-    thread = threading.Thread(name=f"guardian {name}", target=target, daemon=True)
+    thread = threading.Thread(name=f"guardian {name}", target=_gevent.run_until_fork, args=(target,), daemon=True)
     thread.start()
     return thread

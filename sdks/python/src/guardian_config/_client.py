@@ -1,7 +1,8 @@
 """The objects that an application holds."""
 
+import contextlib
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar, overload
 
@@ -9,6 +10,7 @@ from ._callbacks import BoundKey
 from ._calls import require_plain
 from ._engine import Engine, RunningConfigs
 from ._errors import ConfigError, log
+from ._job import JobTimer
 from ._parsers import contract, parser_for
 from ._source import Source
 from ._state import Document, State
@@ -112,7 +114,10 @@ class Guardian:
         return self
 
     def __exit__(self, *exception: object) -> None:
-        self.close()
+        if any(isinstance(part, Exception) for part in exception):
+            self._source.close_after_error()
+        else:
+            self.close()
 
     @overload
     def bind(self, key: str, model: type[T]) -> Binding[T]: ...
@@ -120,6 +125,8 @@ class Guardian:
     def bind(self, key: str, model: Callable[[Any], T]) -> Binding[T]: ...
     def bind(self, key: str, model: Callable[..., T]) -> Binding[T]:
         """Bind a config for the life of the client. From now on, a change that does not fit is rejected.
+
+        If the stable config does not fit, the version in the cache is used, unless it is a flag or has secret values.
 
         Args:
             key: The key of the config.
@@ -132,14 +139,32 @@ class Guardian:
             RuntimeError: The caller is a callback.
         """
         bound = BoundKey(key, parser_for(model))
-        if not self._source.selects(key):
-            raise ConfigError(f"{key}: the key is outside the selection; add it to keys or prefixes")
-        self._running()
-        try:
+        with self._binding(key):
             self._engine.bind(bound)
-        finally:
-            self._source.reconsider()
         return Binding(self._source, bound, model)
+
+    @overload
+    def at_start(self, key: str, model: type[T]) -> T: ...
+    @overload
+    def at_start(self, key: str, model: Callable[[Any], T]) -> T: ...
+    def at_start(self, key: str, model: Callable[..., T]) -> T:
+        """Return a value that the application reads only once, such as the size of a pool.
+
+        It never comes from a candidate, which no abort could take back. A change that does not fit is rejected, and
+        after any other the instance is shown as needing a restart. Arguments and exceptions are those of `bind`.
+        """
+        bound = BoundKey(key, parser_for(model))
+        with self._binding(key):
+            value: T = self._engine.at_start(bound, model)
+        return value
+
+    def job(self) -> JobTimer:
+        """Count a job, as `with guardian.job():`, or as `@guardian.job()` on a plain or an async function.
+
+        Jobs that fail, hang or slow down then stop a rollout. An exception is a failure, and passes. A job that is
+        cancelled, or interrupted by the exit of the process, is neither good nor bad.
+        """
+        return JobTimer(self._source)
 
     def snapshot(self) -> Snapshot:
         """Return the current values, to read several bindings with no change between them."""
@@ -180,6 +205,20 @@ class Guardian:
     def close(self) -> None:
         """Say goodbye and stop, within 2 s. Values stay readable. It may be repeated, and happens at a normal exit."""
         self._source.close()
+
+    @contextlib.contextmanager
+    def _binding(self, key: str) -> Iterator[None]:
+        if not self._source.selects(key):
+            raise ConfigError(f"{key}: the key is outside the selection; add it to keys or prefixes")
+        self._running()
+        try:
+            yield
+            self._source.save()
+        except ConfigError as error:
+            self._source.bind_error = error
+            raise
+        finally:
+            self._source.reconsider()
 
     def _running(self) -> RunningConfigs:
         if self._source.before_read is not None:

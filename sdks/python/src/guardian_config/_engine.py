@@ -12,7 +12,8 @@ from ._callbacks import BoundKey, Callback, Callbacks, Values
 from ._errors import ConfigError, describe, log
 from ._ledger import Ledger
 from ._mask import SecretMask
-from ._state import Candidate, Documents, State, differing_keys, overlay
+from ._state import Candidate, Document, Documents, State, differing_keys, overlay, with_newest_flags
+from ._usage import KeyUsage
 
 Candidates = Mapping[int, Candidate]
 
@@ -36,17 +37,23 @@ class Refusal:
 class Engine:
     def __init__(self, *, has_check: bool = False) -> None:
         self.running = RunningConfigs()
+        #: What flag providers evaluate: the running documents, with the newest flags even during a refusal.
+        self.flags: Documents = {}
         self.state = State()
+        self.usage = KeyUsage()
         self.mask = SecretMask()
         self.ledger = Ledger(has_check=has_check)
         self.callbacks = Callbacks(self._settle)
-        #: Each gets the changed keys after a swap, and must neither block nor fail.
+        #: Each gets the changed keys of `flags` after a swap, and must neither block nor fail.
         self.observers: list[Callable[[list[str]], None]] = []
-        #: Reports a pending candidate, and waits for the response.
+        #: Reports a pending candidate or a failed bind, and waits for the response.
         self.announce: Callable[[], None] = lambda: None
+        #: Gives the versions that earlier processes have bound.
+        self.cached_versions: Callable[[], Documents] = dict
         #: Where the configs come from, for messages.
         self.origin = "the fake"
         self.is_closed = False
+        self._start_models: list[tuple[str, object]] = []
         self._refusal: Refusal | None = None
         self._turn = threading.RLock()
 
@@ -68,9 +75,49 @@ class Engine:
                     self._reject(change, failures)
                     self.take(self.state)
                     values, failures = self._parse([bound], self.running.documents)
+
+            # A candidate may hide an invalid config, and its abort then needs a version to return to.
+            if (failures or bound.key in _keys(self.running.candidates)) and self._fall_back(bound):
+                values, failures = self._parse([bound], self.running.documents)
             if failures:
-                raise ConfigError(self._reasons(failures)[bound.key])
+                raise self._bind_error(bound, failures)
             self.running = replace(self.running, values={**self.running.values, **values})
+            self.ledger.bind_succeeded(bound.key)
+
+    def at_start(self, bound: BoundKey, model: object) -> Any:
+        """Return the stable value. The key is bound once for each model, so that its changes are validated."""
+        with self.turn():
+            values, failures = self._parse([bound], self.running.accepted.stable)
+            if failures and self._fall_back(bound):
+                values, failures = self._parse([bound], self.running.accepted.stable)
+            if failures:
+                raise self._bind_error(bound, failures)
+
+            self.usage.read_at_start.add((bound.key, self.running.accepted.stable[bound.key]))
+            if (bound.key, model) not in self._start_models:
+                self.bind(bound)
+                self._start_models.append((bound.key, model))
+            return values[bound]
+
+    def report(self) -> dict[str, Any]:
+        with self.ledger.lock:
+            return self.ledger.report() | self.usage_report()
+
+    def usage_report(self) -> dict[str, Any]:
+        running = self.running
+        return self.usage.report(self.state.stable, _keys(running.candidates), {bound.key for bound in running.values})
+
+    def cacheable_state(self) -> State:
+        """Return the accepted configs with the newest flags, so that a restart in an outage keeps a kill switch."""
+        accepted = self.running.accepted
+        stable = with_newest_flags(accepted.stable, self.state.stable)
+        return replace(accepted, stable=stable, from_cache=self.state.from_cache)
+
+    def bound_versions(self) -> Documents:
+        """Return the stable documents that the bindings have accepted."""
+        running = self.running
+        documents = {bound.key: running.documents[bound.key] for bound in running.values}
+        return {key: document for key, document in documents.items() if document == running.accepted.stable.get(key)}
 
     def listen(self, bound: BoundKey, function: Callable[[Any], object]) -> None:
         with self.ledger.lock:  # No swap comes between the two steps.
@@ -88,10 +135,55 @@ class Engine:
                 is_new = change not in self.running.candidates and change not in self.ledger.rejected_changes()
                 if is_new and not self.is_closed:
                     self._take_candidate(state, change, candidate)
-            refused = self._refused(state, self.running.candidates)
-            errors = {} if state.from_cache else self._reasons(state.errors)
+            return self._record(state)
+
+    def _record(self, state: State) -> Mapping[str, str]:
+        running = self.running
+        refused = self._refused(state, running.candidates)
+        errors = {} if state.from_cache else self._reasons(state.errors)
+        newest = overlay(state.stable, running.candidates.values())
+        with self.ledger.lock:
+            self.usage.compare(running.documents, newest, refused, running.revision)
             self.ledger.processed(None if state.from_cache else state.revision, refused | errors)
-            return refused
+        return refused
+
+    def _fall_back(self, bound: BoundKey) -> bool:
+        """Replace a stable config that does not fit by its cached version, as if its change had been refused."""
+        key = bound.key
+        old = self.running
+        _, failures = self._parse([bound], old.accepted.stable)
+        cached = self._cached_version(bound) if failures else None
+        if cached is None:
+            return False
+
+        reasons = self._reasons(failures)
+        log.warning("%s; using the version from the cache", reasons[key])
+        self._refusal = Refusal(self.state.stable, self._refused(self.state, {}) | reasons)
+        accepted = replace(old.accepted, stable={**old.accepted.stable, key: cached})
+        documents = old.documents if key in _keys(old.candidates) else {**old.documents, key: cached}
+        self.running = replace(old, documents=documents, accepted=accepted)
+        self._record(self.state)
+        return True
+
+    def _cached_version(self, bound: BoundKey) -> Document | None:
+        newest = self.state.stable.get(bound.key)
+        if newest is None or any(other.key == bound.key for other in self.running.values):
+            return None
+        cached = self.cached_versions().get(bound.key)
+        if cached is None:
+            return None
+        # An old flag or password must not return while a node has a newer one.
+        if not self.state.from_cache and any(document.is_flag or document.secrets for document in (newest, cached)):
+            return None
+        self.mask.learn(replace(self.state, stable={**self.state.stable, bound.key: cached}))
+        _, failures = self._parse([bound], {bound.key: cached})
+        return None if failures else cached
+
+    def _bind_error(self, bound: BoundKey, failures: Mapping[str, str]) -> ConfigError:
+        reason = self._reasons(failures)[bound.key]
+        if self.ledger.bind_failed(bound.key, reason) and not self.is_closed:
+            self.announce()
+        return ConfigError(reason)
 
     def _take_stable(self, state: State) -> None:
         rejected = self.ledger.rejected_changes()
@@ -170,11 +262,14 @@ class Engine:
     def _swap(self, new: RunningConfigs) -> None:
         old = self.running
         stable_keys = differing_keys(old.accepted.stable, new.accepted.stable)
+        old_flags = self.flags
+        flags = with_newest_flags(new.documents, overlay(self.state.stable, new.candidates.values()))
         # Whoever sees the new values, and calls `reject` or fails a check, must find them in the ledger.
         with self.ledger.lock:
             self.running = new
+            self.flags = flags
             self.ledger.runs(new.candidates, stable_keys)
-        if keys := differing_keys(old.documents, new.documents):
+        if keys := differing_keys(old_flags, flags):
             log.debug("running revision %d, with the candidates %s", new.revision, list(new.candidates))
             for observer in list(self.observers):
                 observer(keys)

@@ -1,5 +1,6 @@
 """Requests to one node at a time, which another thread can interrupt. Redirects are not followed."""
 
+import _socket
 import contextlib
 import json
 import random
@@ -56,7 +57,7 @@ class Channel:
             headers["Authorization"] = f"Bearer {token}"
         body = None
         if request.body is not None:
-            body = json.dumps(request.body, ensure_ascii=False).encode()
+            body = json.dumps(request.body, ensure_ascii=False, separators=(",", ":")).encode()
             headers["Content-Type"] = "application/json"
         connection = HTTPConnection(url.netloc, timeout=request.timeout)
         try:
@@ -92,7 +93,9 @@ class Channel:
         if current := self._socket:
             with contextlib.suppress(OSError):
                 # The method of a TLS socket would also discard the state that the reader uses.
-                socket.socket.shutdown(current, socket.SHUT_RDWR)
+                # A native socket may be older than gevent's patch of `socket.socket`.
+                kind = _socket.socket if isinstance(current, _socket.socket) else socket.socket
+                kind.shutdown(current, socket.SHUT_RDWR)
 
     def close(self) -> None:
         self._is_closed = True
@@ -107,6 +110,10 @@ def backoff(failures: int) -> float:
 def header_number(response: HTTPResponse, name: str, default: int) -> int:
     text = response.getheader(name, "")
     return int(text) if text.isdecimal() else default
+
+
+def report_version(response: HTTPResponse) -> int:
+    return header_number(response, "Guardian-Report-Version", 1)
 
 
 def _refusal(response: HTTPResponse) -> NodeError:

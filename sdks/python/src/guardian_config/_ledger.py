@@ -41,6 +41,8 @@ class Ledger:
         self._health = {"state": "starting" if self._has_check else "ok"}
         self._patient_until = time.monotonic() + START_SECONDS
         self._unproven_since: float | None = None
+        self._failed_binds: dict[str, str] = {}
+        self._reported_binds: set[str] = set()
         self._disowned_keys: dict[str, str] = {}
         self._unhealthy_keys: dict[str, str] = {}
         self._running = {change: RunningCandidate(time.monotonic(), False) for change in self._running}
@@ -67,6 +69,25 @@ class Ledger:
     def reject(self, change: int, reason: str) -> None:
         with self.lock:
             self._rejected.setdefault(change, reason)
+
+    def bind_failed(self, key: str, reason: str) -> bool:
+        """Record a failure that the application may survive. Return whether it is news."""
+        with self.lock:
+            if self._failed_binds.get(key) == reason:
+                return False
+            self._failed_binds[key] = reason
+            self._reported_binds.discard(key)
+            return True
+
+    def bind_succeeded(self, key: str) -> None:
+        with self.lock:
+            self._failed_binds.pop(key, None)
+
+    def forget_failed_binds(self) -> None:
+        """Drop those that were reported, because the application has gone on without the keys."""
+        with self.lock:
+            while self._reported_binds:
+                self._failed_binds.pop(self._reported_binds.pop(), None)
 
     def reject_newest(self, reason: str) -> None:
         with self.lock:
@@ -120,7 +141,8 @@ class Ledger:
         with self.lock:
             proven = {change: bool(candidate.proven_until) for change, candidate in self._running.items()}
             health = self._health["state"], "reason" in self._health
-            return self.revision is None, health, proven, set(self._rejected), set(self.rejected_keys())
+            keys = {*self.rejected_keys(), *self._failed_binds}
+            return self.revision is None, health, proven, set(self._rejected), keys
 
     def report(self) -> dict[str, Any]:
         with self.lock:
@@ -132,9 +154,11 @@ class Ledger:
                     proven_ms = int((until - candidate.since) * 1000)
                     changes.setdefault(change, {"id": change, "state": "applied", "proven_ms": proven_ms})
             pending = {change for change in (self.pending, *self._running) if change is not None} - changes.keys()
+            rejected = self.rejected_keys() | self._failed_binds
+            self._reported_binds = set(self._failed_binds)
             return {
                 "applied_revision": self.revision,
-                "rejected": [{"key": key, "reason": why} for key, why in self.rejected_keys().items()][:ITEMS_MAX],
+                "rejected": [{"key": key, "reason": why} for key, why in rejected.items()][:ITEMS_MAX],
                 "changes": list(changes.values())[:ITEMS_MAX],
                 "pending": sorted(pending)[:ITEMS_MAX],
                 "health": self._health,

@@ -6,8 +6,9 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from . import _process
+from . import _process, _uwsgi
 from ._calls import spawn
+from ._crash import has_reached_loader, uncaught_error
 from ._errors import describe, log
 from ._health import HealthMonitor
 from ._http import NodeError
@@ -21,6 +22,10 @@ PENDING_SECONDS = patient(1)
 CHILD_DELAY_SECONDS = 1
 #: The packages whose children are helpers, which they kill without notice.
 HELPER_FORKERS = ("multiprocessing", "subprocess")
+#: The packages whose children do all the work.
+WORKER_FORKERS = ("celery", "gunicorn")
+#: How long an exception that has closed the client may take to end the process, and still count as a crash.
+UNWIND_SECONDS = 1
 
 
 class LiveSource(ClusterSource):
@@ -32,8 +37,12 @@ class LiveSource(ClusterSource):
     def start(self, health: Callable[[], object] | None) -> None:
         self._health = health
         self._is_helper = False
+        self._awaits_worker = _uwsgi.is_before_fork()
         self._reset()
         self.engine.announce = self._announce
+        if self._awaits_worker:
+            self._start_without_threads()
+            return
         try:
             self._join_fleet()
             self._threads.append(spawn("stream", self._follow))
@@ -46,35 +55,36 @@ class LiveSource(ClusterSource):
             self._stop()
             raise
 
-    def observe(self, name: str, ok: bool) -> None:
-        self.signals.observe(name, ok)
-        if self._is_master:
-            with self._lock:
-                if self._is_master:
-                    self._is_master = False
-                    self._join_fleet()
-                    self._watch_health()
-
     def reconsider(self) -> None:
         self._wake.set()
         self._report_news()
 
-    def close(self) -> None:
+    def close(self, crash: str | None = None) -> None:
         self._close_deadline = self._close_deadline or time.monotonic() + CLOSE_SECONDS
-        self._stop()
+        crash = crash or self._fatal_error()
+        self._stop(crash and self.engine.mask.reason(crash))
         for thread in list(self._threads):
             waits_for_caller = thread.name == "guardian changes" and self.engine.callbacks.current()
             if thread is not threading.current_thread() and not waits_for_caller:
                 thread.join(self._close_deadline - time.monotonic())
 
+    def close_after_error(self) -> None:
+        def close_later() -> None:
+            time.sleep(UNWIND_SECONDS)
+            self.close()
+
+        self._stop_following()
+        spawn("close", close_later)
+
     def forked_parent(self, forker: str) -> None:
-        """Take the master of a web server out of the fleet: without traffic, it would pass any candidate."""
-        is_server = self.has_middleware or forker == "gunicorn"
-        if is_server and forker not in HELPER_FORKERS and not self._is_helper and not self.signals.counts():
+        """Take a process that supervises workers out of the fleet: without work, it would pass any candidate."""
+        is_server = self.work.is_used or forker in WORKER_FORKERS
+        has_worked = self.work.started or self.signals.counts().keys() - {"flags"}
+        if is_server and forker not in HELPER_FORKERS and not self._is_helper and not has_worked:
             with self._lock:
                 self._is_master = True
                 if self._reporter:
-                    log.info("this process forks workers and serves no requests, so it leaves the fleet")
+                    log.info("this process forks workers and does no work itself, so it leaves the fleet")
                     self._reporter.stop()
                     self._set_reporter(None)
 
@@ -82,13 +92,50 @@ class LiveSource(ClusterSource):
         super().forked_child(forker)
         self._is_helper |= forker in HELPER_FORKERS
         self._reset()
-        self._threads.append(spawn("stream", self._resume))
+
+    def resume(self) -> None:
+        if not self._awaits_worker and not self.engine.is_closed:
+            self._threads.append(spawn("stream", lambda: self._resume(CHILD_DELAY_SECONDS)))
+
+    def _start_without_threads(self) -> None:
+        """Read one state. uWSGI would fork while a thread holds a lock, even that of the interpreter."""
+        self._take(self._stream.state if self._fetch(is_start=True) else self._fall_back())
+        self.before_read = _uwsgi.WorkerStart(self._start_worker).check
+        _process.register(self)
+
+    def _start_worker(self) -> threading.Event:
+        if not self.engine.is_closed:
+            self.forked_child("uwsgi")
+            self._awaits_worker = False
+            # In an outage, or beside an invalid config, the worker would otherwise keep the master's old values.
+            if cached := self._cache.newer_than(self.engine.state):
+                self._stream.start_from(cached)
+                self.engine.take(cached)
+            self._threads.append(spawn("stream", lambda: self._resume(0)))
+        return self._has_caught_up
+
+    def _take_part(self) -> None:
+        if self.before_read:
+            self.before_read()
+        if self._is_master:
+            with self._lock:
+                if self._is_master and not self._awaits_worker:
+                    self._is_master = False
+                    self._join_fleet()
+                    self._watch_health()
+
+    def _fatal_error(self) -> str | None:
+        error = uncaught_error()
+        if self.bind_error and not self.work.started and has_reached_loader(self.bind_error):
+            error = self.bind_error
+        return None if error is None else describe(error)
 
     def _reset(self) -> None:
         """Create all that belongs to one process. After a fork, the old locks may be held for ever."""
         self._lock = threading.RLock()
         self._wake = threading.Event()
         self._stopped = threading.Event()
+        self._has_caught_up = threading.Event()
         self._threads: list[threading.Thread] = []
         self._reporter: Reporter | None = None
         self._newest: State | None = None
@@ -97,16 +144,23 @@ class LiveSource(ClusterSource):
         self._close_deadline = 0.0
         self._stream.instance = ""
 
-    def _stop(self) -> None:
+    def _stop(self, crash: str | None = None) -> None:
         with self._lock:
-            self._stopped.set()
-            self._wake.set()
+            self._stop_following()
             super().close()
             if self._reporter:
-                self._reporter.stop()
+                self._reporter.stop(crash)
 
-    def _resume(self) -> None:
-        if self._stopped.wait(CHILD_DELAY_SECONDS):
+    def _stop_following(self) -> None:
+        self.engine.is_closed = True
+        self._stopped.set()
+        self._wake.set()
+        self._stream.channel.close()
+        if (reporter := self._reporter) and reporter.health:
+            reporter.health.stop()
+
+    def _resume(self, delay: float) -> None:
+        if self._stopped.wait(delay):
             return
         with self._lock:
             if not self._is_helper and not self._is_master:
@@ -132,8 +186,10 @@ class LiveSource(ClusterSource):
         if self._health and self._reporter and not self._reporter.health:
             self._reporter.health = HealthMonitor(self._health, self.engine, self.reconsider)
 
-    def _describe(self) -> dict[str, Any]:
-        return {**self.engine.ledger.report(), "signals": self.signals.counts()}
+    def _describe(self, is_routine: bool) -> dict[str, Any]:
+        if is_routine:
+            self.engine.ledger.forget_failed_binds()
+        return self.engine.report() | self.work.report()
 
     def _announce(self) -> None:
         if reporter := self._reporter:
@@ -144,11 +200,12 @@ class LiveSource(ClusterSource):
             try:
                 for count, state in enumerate(self._stream.states()):
                     if count == 0 and (reporter := self._reporter):
-                        reporter.follow(self._stream.node)
+                        reporter.follow(self._stream.node, self._stream.report_version)
                     self._offer(state)
-            except NodeError as error:
+            except Exception as cause:
                 if self._stopped.is_set():
                     return
+                error = cause if isinstance(cause, NodeError) else NodeError(self.engine.mask.reason(describe(cause)))
                 pause = self._stream.failed(error)
                 if error.retry == "never":  # No abort could reach this instance.
                     self._offer(self._newest and replace(self._newest, candidates={}))
@@ -170,16 +227,21 @@ class LiveSource(ClusterSource):
 
     def _take(self, state: State) -> None:
         old, is_heartbeat = self.engine.running, state.stable is self.engine.state.stable
+        if not is_heartbeat:
+            self.engine.ledger.forget_failed_binds()
         self.engine.take(state)
         new = self.engine.running
         has_changed = old.documents != new.documents or old.candidates != new.candidates
         if has_changed and (reporter := self._reporter) and reporter.health:
             reporter.health.check()
         self._report_news(always=not is_heartbeat)
-        self._cache.save(new.accepted)
+        if state is self._stream.state:
+            self._has_caught_up.set()
+        self.save()
 
     def _report_news(self, *, always: bool = False) -> None:
         with self.engine.ledger.lock:
-            before, self._summary = self._summary, self.engine.ledger.summary()
+            before = self._summary
+            self._summary = [self.engine.ledger.summary(), self.engine.usage_report()]
             if (always or before != self._summary) and (reporter := self._reporter):
                 reporter.report()

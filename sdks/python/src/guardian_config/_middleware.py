@@ -1,45 +1,57 @@
-"""Counts the requests of WSGI and ASGI applications in the signals `http` and `http_slow`."""
+"""Counts the requests of WSGI and ASGI applications as work, and in the signals `http` and `http_slow`."""
 
-import time
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from typing import Any
 
 from ._client import Guardian
+from ._source import Source
+from ._work import Probe, Work
 
 Receive = Callable[[], Awaitable[Any]]
 Send = Callable[[Any], Awaitable[None]]
+#: The beginnings of the `User-Agent` of probes and scrapers. Their requests would prove an idle instance.
+PROBES = (
+    "kube-probe/",
+    "Prometheus/",
+    "ELB-HealthChecker/",
+    "GoogleHC/",
+    "Consul Health Check",
+    "Envoy/HC",
+    "Amazon-Route53-Health-Check-Service",
+    "Blackbox Exporter/",
+    "Blackbox-Exporter/",
+    "vm_promscrape",
+    "Datadog Agent/",
+    "guardian-health/",
+)
 
 
 class WSGIMiddleware:
     """Counts the requests of a WSGI application, without buffering responses.
 
     In `http`, a status from 500 on or an exception is bad. In `http_slow`, more than `slow_after` seconds until the
-    start of the response are.
+    start of the response are. Of well-known probes and scrapers, only failures count.
     """
 
     def __init__(self, app: Callable[..., Iterable[bytes]], guardian: Guardian, *, slow_after: float = 1.0) -> None:
         self.app = app
         self._guardian = guardian
         self._slow_after = slow_after
-        guardian._source.has_middleware = True
+        guardian._source.work.is_used = True
 
     def __call__(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
-        outcome = RequestOutcome(self._guardian, self._slow_after)
-
-        def start(status: str, *arguments: Any, **options: Any) -> Any:
-            outcome.start(ok=status < "500")
-            return start_response(status, *arguments, **options)
-
+        work = _begin(self._guardian._source, environ.get("HTTP_USER_AGENT", ""), self._slow_after)
+        response = CountedResponse(work, start_response)
         try:
-            body = self.app(environ, start)
+            body = response.body = self.app(environ, response.start)
         except BaseException:
-            outcome.count(failed=True)
+            work.fail()
             raise
         # Servers recognise these, to set Content-Length or to use sendfile.
         if type(body) in (list, tuple, environ.get("wsgi.file_wrapper")):
-            outcome.count()
+            response.end()
             return body
-        return CountedBody(body, outcome)
+        return response
 
 
 class ASGIMiddleware:
@@ -52,7 +64,7 @@ class ASGIMiddleware:
         self.app = app
         self._guardian = guardian
         self._slow_after = slow_after
-        guardian._source.has_middleware = True
+        guardian._source.work.is_used = True
 
     async def __call__(self, scope: Any, receive: Receive, send: Send) -> None:
         if scope["type"] == "http":
@@ -63,24 +75,31 @@ class ASGIMiddleware:
             await self.app(scope, receive, send)
 
     async def _request(self, scope: Any, receive: Receive, send: Send) -> None:
-        outcome = RequestOutcome(self._guardian, self._slow_after)
+        work = _begin(self._guardian._source, _user_agent(scope), self._slow_after)
+
+        async def counting_receive() -> Any:
+            message = await receive()
+            if message["type"] == "http.disconnect":
+                work.end()
+            return message
 
         async def counting_send(message: Any) -> None:
-            if message["type"] == "http.response.start":
-                outcome.start(ok=message["status"] < 500)
             try:
                 await send(message)
             except OSError:  # The client has left, which is no fault of the application.
-                outcome.count()
+                work.end()
                 raise
+            if message["type"] == "http.response.start":
+                work.respond(message["status"])
 
         try:
-            await self.app(scope, receive, counting_send)
+            await self.app(scope, counting_receive, counting_send)
+            work.respond(500)  # The server sends this if the application has not responded.
         except Exception:
-            outcome.count(failed=True)
+            work.fail()
             raise
         finally:
-            outcome.count()
+            work.end()
 
     async def _lifespan(self, scope: Any, receive: Receive, send: Send) -> None:
         has_lifespan = False
@@ -93,6 +112,9 @@ class ASGIMiddleware:
         async def closing_send(message: Any) -> None:
             if message["type"].startswith("lifespan.shutdown."):
                 self._guardian.close()  # It may block the loop, which serves no requests any more.
+            elif message["type"] == "lifespan.startup.failed":
+                last_line = message.get("message", "").strip().rpartition("\n")[2]
+                self._guardian._source.close(f"the start has failed: {last_line}".removesuffix(": "))
             await send(message)
 
         async def checked_send(message: Any) -> None:
@@ -111,43 +133,52 @@ class ASGIMiddleware:
                 await closing_send({"type": f"lifespan.{step}.complete"})
 
 
-class RequestOutcome:
-    """Counts one request once."""
+class CountedResponse:
+    """A WSGI response. It starts with its first chunk, because a server sends nothing before, and may still fail."""
 
-    def __init__(self, guardian: Guardian, slow_after: float) -> None:
-        self._guardian = guardian
-        self._slow_at = time.monotonic() + slow_after
-        self._started_at: float | None = None
-        self._ok = True
-        self._is_counted = False
+    __slots__ = ("_start_response", "_status", "_work", "body")
+    body: Iterable[bytes]
 
-    def start(self, *, ok: bool) -> None:
-        self._ok, self._started_at = ok, time.monotonic()
-
-    def count(self, *, failed: bool = False) -> None:
-        if not self._is_counted:
-            self._is_counted = True
-            self._guardian.observe("http", self._ok and not failed)
-            self._guardian.observe("http_slow", (self._started_at or time.monotonic()) <= self._slow_at)
-
-
-class CountedBody:
-    """A streamed WSGI response, which may still fail."""
-
-    def __init__(self, body: Iterable[bytes], outcome: RequestOutcome) -> None:
-        self._body = body
-        self._outcome = outcome
+    def __init__(self, work: Work | Probe, start_response: Callable[..., Any]) -> None:
+        self._work = work
+        self._start_response = start_response
+        self._status = 0
 
     def __iter__(self) -> Iterator[bytes]:
+        has_started = False
         try:
-            for chunk in self._body:  # noqa: UP028 (`yield from` would close the body a second time)
+            for chunk in self.body:
+                if not has_started and self._status:
+                    has_started = True
+                    self._work.respond(self._status)
                 yield chunk
-        except Exception:
-            self._outcome.count(failed=True)
+        except (Exception, SystemExit):  # With the latter, gunicorn ends a worker that hangs.
+            self._work.fail()
             raise
-        self._outcome.count()
+        self.end()
+
+    def start(self, status: str, *arguments: Any, **options: Any) -> Any:
+        code = status[:3]
+        self._status = int(code) if code.isdigit() else 500
+        return self._start_response(status, *arguments, **options)
+
+    def end(self) -> None:
+        if self._status:
+            self._work.respond(self._status)
+        self._work.end()
 
     def close(self) -> None:
-        self._outcome.count()
-        if hasattr(self._body, "close"):
-            self._body.close()
+        self.end()
+        if hasattr(self.body, "close"):
+            self.body.close()
+
+
+def _begin(source: Source, user_agent: str, slow_after: float) -> Work | Probe:
+    return Probe(source.signals) if user_agent.startswith(PROBES) else source.begin_work("http", slow_after)
+
+
+def _user_agent(scope: Any) -> str:
+    for name, value in scope.get("headers", ()):
+        if name == b"user-agent":
+            return str(value, "latin-1")
+    return ""

@@ -42,15 +42,19 @@ def _is_type(model: object) -> bool:
 
 
 def _pydantic_parser(model: Any) -> Callable[[str], Any]:
-    from pydantic import TypeAdapter, ValidationError
+    from pydantic import TypeAdapter
 
-    adapter = TypeAdapter(model)
+    return without_input_in_errors(TypeAdapter(model).validate_json)
+
+
+def without_input_in_errors(validate: Callable[[str], Any]) -> Callable[[str], Any]:
+    """The text of pydantic's error quotes shortened input, in which the mask could miss a secret."""
+    from pydantic import ValidationError
 
     def parse(text: str) -> Any:
         try:
-            return adapter.validate_json(text)
+            return validate(text)
         except ValidationError as error:
-            # Its own text quotes shortened input, in which the mask could miss a secret.
             faults = [f"{'.'.join(map(str, fault['loc']))}: {fault['msg']}" for fault in error.errors()]
         raise ValueError("; ".join(fault.removeprefix(": ") for fault in faults))
 

@@ -7,20 +7,25 @@ import socket
 import sys
 import threading
 import time
+import traceback
 import weakref
+from functools import partial
 from typing import IO, Protocol
 
+from . import _gevent
+from ._errors import describe
 from ._patience import patient
 
 FORK_WAIT_SECONDS = patient(1)
 
 
 class ForkAware(Protocol):
-    """`forker` is the package that has called `os.fork`."""
+    """`forker` is the package that has called `os.fork`. A child starts no thread until `resume`."""
 
     def forked_parent(self, forker: str) -> None: ...
     def forked_child(self, forker: str) -> None: ...
-    def close(self) -> None: ...
+    def resume(self) -> None: ...
+    def close(self, crash: str | None = None) -> None: ...
 
 
 #: The process does not fork while a thread holds this lock.
@@ -38,14 +43,23 @@ def register(client: ForkAware) -> None:
         from multiprocessing.util import Finalize
 
         # Such a process may end with os._exit, which skips atexit.
-        Finalize(None, _close_all, exitpriority=0)
+        Finalize(None, _close_child, exitpriority=0)
+    _hook_celery()
+
+
+def _hook_celery() -> None:
+    """The children of Celery end with os._exit too."""
+    if signals := sys.modules.get("celery.signals"):
+        signals.worker_process_shutdown.connect(_close_child, weak=False)
 
 
 def _forker() -> str:
-    try:
-        return str(sys._getframe(2).f_globals.get("__name__")).partition(".")[0]
-    except ValueError:  # A server that is written in C has no frame.
-        return ""
+    for frame, _ in traceback.walk_stack(sys._getframe()):
+        module = str(frame.f_globals.get("__name__"))
+        if module not in (__name__, "gevent.os"):
+            package = module.removeprefix("gevent.").partition(".")[0]
+            return "celery" if package == "billiard" and "celery.concurrency.prefork" in sys.modules else package
+    return ""  # A server that is written in C has no frame.
 
 
 def _before_fork() -> None:
@@ -67,15 +81,42 @@ def _in_child() -> None:
     no_fork = threading.RLock()
     calls.clear()
     for resource in list(private):
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError, ValueError):  # gevent raises the latter for a closed socket.
             if isinstance(resource, socket.socket):
                 # `close` would leave it open for its reader, and `shutdown` would end the parent's connection.
                 os.close(resource.detach())
             else:
                 resource.close()
-    if _forker() != "subprocess":  # Its child is about to become another program.
-        for client in clients.copy():
-            client.forked_child(_forker())
+    forker = _forker()
+    if clients and forker != "subprocess":  # Its child is about to become another program.
+        if forker == "celery":
+            _hook_celery()
+        _reset_all(forker)
+        _gevent.start_in_child(partial(_reset_all, forker), _resume_all)
+
+
+def _reset_all(forker: str) -> None:
+    global no_fork
+    no_fork = threading.RLock()  # gevent may have replaced the type since the fork.
+    for client in clients.copy():
+        client.forked_child(forker)
+
+
+def _resume_all() -> None:
+    for client in clients.copy():
+        client.resume()
+
+
+def _close_child(**details: object) -> None:
+    """It is called while the exception that ends the child, if there is one, is being handled."""
+    error = sys.exc_info()[1]
+    crash = describe(error) if isinstance(error, Exception) else None
+    for client in clients.copy():
+        try:
+            client.close(crash)
+        except SystemExit:  # The parent's TERM must not cut the goodbye off.
+            client.close(crash)
+            raise
 
 
 @atexit.register

@@ -9,11 +9,12 @@ from typing import Any
 
 from ._calls import spawn
 from ._credential import Credential
-from ._errors import log
+from ._errors import describe, log
 from ._health import HealthMonitor
-from ._http import Channel, NodeError, Request, backoff, header_number
+from ._http import Channel, NodeError, Request, backoff, header_number, report_version
 from ._patience import patient
 from ._settings import SDK, Settings
+from ._signals import EXTRA_SIGNALS, SIGNALS_MAX
 from ._slot import Slot
 
 INTERVAL_MS = 15_000
@@ -21,14 +22,21 @@ INTERVAL_MS_MIN = 250
 REPORT_SECONDS = patient(5)
 CHECK_WAIT_SECONDS = 1
 CLOSE_SECONDS = patient(1.9)
+#: The rest of `CLOSE_SECONDS` belongs to the goodbye.
+LAST_REPORT_SECONDS = CLOSE_SECONDS / 2
+VERSION_2_FIELDS = ("measures", "held_back", "held_back_since", "unused", "needs_restart", "crash")
+INVALID_STATUSES = (400, 413, 422)
+
+Report = dict[str, Any]
 
 
 class Reporter:
-    def __init__(self, settings: Settings, credential: Credential, describe: Callable[[], dict[str, Any]]) -> None:
+    def __init__(self, settings: Settings, credential: Credential, build: Callable[[bool], Report]) -> None:
+        """`build` is told whether the report is a routine one."""
         self.health: HealthMonitor | None = None
         self._settings = settings
         self._credential = credential
-        self._describe = describe
+        self._build = build
         self._slot = Slot(settings.labels.get("service", "python"))
         self._path = f"{settings.path}/instances/{self._slot.id}"
         self._boot_id = os.urandom(16).hex()
@@ -37,6 +45,10 @@ class Reporter:
         self._node = ""
         self._failures = 0
         self._refusal = ""
+        self._version = 1
+        self._reported_counts = 0
+        self._crash: str | None = None
+        self._stopped_at = 0.0
         #: The API key of the last report. It is None before the first.
         self._api_key: str | None = None
         self._wake = threading.Event()
@@ -56,15 +68,19 @@ class Reporter:
         self._wake.set()
         return response
 
-    def follow(self, node: str) -> None:
+    def follow(self, node: str, version: int) -> None:
         """Report to the node of a new stream, without waiting for the old one, which may hang."""
+        self._version = version
         self._stream_node, self._failures = node, 0
         if node != self._node and not self._stopped.is_set():
             self._channel.interrupt()
         self._wake.set()
 
-    def stop(self) -> None:
-        """Make the thread say goodbye and end."""
+    def stop(self, crash: str | None = None) -> None:
+        """Make the thread say goodbye, or report the masked reason of a crash, and end."""
+        if not self._stopped.is_set():
+            self._crash = crash
+            self._stopped_at = time.monotonic()
         self._stopped.set()
         self._wake.set()
         if self.health:
@@ -73,20 +89,43 @@ class Reporter:
     def _run(self) -> None:
         pause = None
         while not self._stopped.is_set():
-            if not self._wake.wait(pause) and self.health and not self._failures:
+            is_routine = not self._wake.wait(pause) and not self._failures
+            if is_routine and self.health:
                 self.health.check().wait(CHECK_WAIT_SECONDS)
             self._wake.clear()
             response, self._next_response = self._next_response, threading.Event()
-            body = self._describe()
-            if self._stream_node and body["applied_revision"] is not None and not self._stopped.is_set():
-                pause = self._send(body)
+            if self._stopped.is_set():
+                response.set()
+                break
+            body = self._build(is_routine)
+            if self._can_send(body) and not self._stopped.is_set():
+                pause = self._send(body, time.monotonic() + REPORT_SECONDS)
             if not self._failures:
                 response.set()
-        if self._api_key is not None:
-            self._say_goodbye()
+        self._leave()
         self._slot.release()
 
-    def _send(self, body: dict[str, Any]) -> float:
+    def _can_send(self, body: Report) -> bool:
+        return bool(self._stream_node) and body["applied_revision"] is not None
+
+    def _leave(self) -> None:
+        body = self._build(False)
+        if self._crash:
+            if self._can_send(body):
+                self._report_crash(body | {"crash": self._crash})
+            return
+        deadline = self._stopped_at + LAST_REPORT_SECONDS
+        if self._can_send(body) and _sum_of_counts(body) > self._reported_counts and time.monotonic() < deadline:
+            self._send(body, deadline)
+        if self._api_key is not None:
+            self._say_goodbye()
+
+    def _report_crash(self, body: Report) -> None:
+        self._send(body, time.monotonic() + LAST_REPORT_SECONDS)
+        if self._failures:
+            self._send(body, time.monotonic() + LAST_REPORT_SECONDS)
+
+    def _send(self, body: Report, deadline: float) -> float:
         """Send a report, and return the time until the next."""
         settings, stream_node = self._settings, self._stream_node
         body.update(boot_id=self._boot_id, sdk=SDK, labels=settings.labels)
@@ -98,13 +137,11 @@ class Reporter:
             if self._api_key not in (None, api_key):
                 self._say_goodbye()
             self._api_key = api_key
-            request = Request(self._node, "PUT", self._path, REPORT_SECONDS, body)
-            with self._credential.send(self._channel, request, api_key) as response:
-                if response.status != 204:
-                    raise NodeError(f"the response has the status {response.status}, and is not from Guardian")
-                after_ms = header_number(response, "Guardian-Report-After-Ms", INTERVAL_MS)
+            after_ms = self._put(body, deadline)
+            self._reported_counts = _sum_of_counts(body)
             self._refusal = ""
-        except NodeError as error:
+        except Exception as cause:
+            error = cause if isinstance(cause, NodeError) else NodeError(describe(cause))
             if error.retry != "never":
                 log.debug("a report to %s has failed: %s", self._node, error.detail)
                 self._failures = self._failures + 1 if stream_node == self._stream_node else 0
@@ -115,6 +152,25 @@ class Reporter:
             self._refusal, after_ms = error.code, INTERVAL_MS
         self._failures = 0
         return max(INTERVAL_MS_MIN, min(after_ms, INTERVAL_MS)) / 1000
+
+    def _put(self, body: Report, deadline: float) -> int:
+        """Send the newest form that the node accepts, and return the milliseconds until it wants the next report."""
+        if self._version >= 2:
+            try:
+                return self._put_once(body, deadline)
+            except NodeError as error:
+                if error.status not in INVALID_STATUSES:
+                    raise
+        return self._put_once(_version_1(body), deadline)
+
+    def _put_once(self, body: Report, deadline: float) -> int:
+        present = {name: value for name, value in body.items() if value != []}
+        request = Request(self._node, "PUT", self._path, max(deadline - time.monotonic(), 0.05), present)
+        with self._credential.send(self._channel, request, self._api_key) as response:
+            if response.status != 204:
+                raise NodeError(f"the response has the status {response.status}, and is not from Guardian")
+            self._version = report_version(response)
+            return header_number(response, "Guardian-Report-After-Ms", INTERVAL_MS)
 
     def _say_goodbye(self) -> None:
         count = len(self._settings.servers)
@@ -136,3 +192,17 @@ class Reporter:
     def _node_after(self, steps: int) -> str:
         servers = self._settings.servers
         return servers[(servers.index(self._stream_node) + steps) % len(servers)]
+
+
+def _version_1(body: Report) -> Report:
+    older = {name: value for name, value in body.items() if name not in VERSION_2_FIELDS}
+    if len(body["signals"]) > SIGNALS_MAX:
+        older["signals"] = {name: counts for name, counts in body["signals"].items() if name not in EXTRA_SIGNALS}
+    return older
+
+
+def _sum_of_counts(body: Report) -> int:
+    """Return a number that grows with any counter of work or signals."""
+    work = body["measures"].get("work", {})
+    events = sum(counts["total"] for counts in body["signals"].values())
+    return int(work.get("started", 0) + work.get("finished", 0) + events)

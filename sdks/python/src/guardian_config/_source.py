@@ -15,6 +15,7 @@ from ._settings import Settings
 from ._signals import Signals
 from ._state import State
 from ._stream import Stream
+from ._work import Work, WorkCounters
 
 
 class Source:
@@ -23,7 +24,9 @@ class Source:
     def __init__(self, engine: Engine) -> None:
         self.engine = engine
         self.signals = Signals()
-        self.has_middleware = False
+        self.work = WorkCounters(self.signals)
+        #: The last failure of a bind, which may be why the process ends.
+        self.bind_error: Exception | None = None
         self.before_read: Callable[[], None] | None = None
 
     def selects(self, key: str) -> bool:
@@ -33,13 +36,28 @@ class Source:
         return None
 
     def observe(self, name: str, ok: bool) -> None:
+        self._take_part()
         self.signals.observe(name, ok)
+
+    def begin_work(self, signal: str, slow_after: float | None) -> Work:
+        self._take_part()
+        return Work(self.work, signal, slow_after)
+
+    def save(self) -> None:
+        """Bring the cache up to date."""
 
     def reconsider(self) -> None:
         """Act on a change in the ledger, without blocking."""
 
-    def close(self) -> None:
-        """Release what the source holds."""
+    def close(self, crash: str | None = None) -> None:
+        """Release what the source holds. `crash` is why the process ends, if that is a failure, and is not masked."""
+
+    def close_after_error(self) -> None:
+        """Close while an exception is under way, which may or may not end the process."""
+        self.close()
+
+    def _take_part(self) -> None:
+        """Note that this process does work of its own."""
 
 
 class ClusterSource(Source):
@@ -48,6 +66,7 @@ class ClusterSource(Source):
     def __init__(self, engine: Engine, settings: Settings, credential: Credential, cache: Cache) -> None:
         super().__init__(engine)
         engine.origin = f"environment {settings.environment} of project {settings.project}"
+        engine.cached_versions = cache.bound_versions
         self._settings = settings
         self._credential = credential
         self._cache = cache
@@ -59,18 +78,45 @@ class ClusterSource(Source):
     def connection_error(self) -> str | None:
         return self._stream.failure if self._stream.error or self.engine.state.from_cache else None
 
+    def save(self) -> None:
+        with self.engine.turn():
+            self._cache.save(self.engine.cacheable_state(), self.engine.bound_versions())
+
     def forked_parent(self, forker: str) -> None:
         pass
 
     def forked_child(self, forker: str) -> None:
         self.engine.forked()
-        self.signals = Signals()
+        self.signals.restart()
+        self.work.restart()
         self._stream.channel = Channel()
 
-    def close(self) -> None:
+    def resume(self) -> None:
+        pass
+
+    def close(self, crash: str | None = None) -> None:
         self.engine.is_closed = True
         self._stream.channel.close()
         _process.clients.discard(self)
+
+    def _fetch(self, *, is_start: bool) -> bool:
+        """Try to read one state: until the timeout at the start, and otherwise once from each node."""
+        deadline = time.monotonic() + self._settings.timeout
+        attempts, count = 0, len(self._settings.servers)
+        while (now := time.monotonic()) < deadline and (is_start or attempts < count):
+            share = (deadline - now) / max(count - attempts, 1)
+            attempts += 1
+            try:
+                with contextlib.closing(self._stream.states(now + share)) as states:
+                    next(states)
+                return True
+            except NodeError as error:
+                pause = self._stream.failed(error)
+                if error.retry == "never" or (error.retry == "later" and not is_start):
+                    break
+                if is_start:
+                    time.sleep(max(0, min(pause, deadline - time.monotonic())))
+        return False
 
     def _fall_back(self) -> State:
         """Return the cached state for a start that has got none from a node."""
@@ -111,23 +157,4 @@ class OnDemandSource(ClusterSource):
     def _take(self) -> None:
         self._checked_at = time.time()
         self.engine.take(self._stream.state)
-        self._cache.save(self.engine.running.accepted)
-
-    def _fetch(self, *, is_start: bool) -> bool:
-        """Try to read one state: until the timeout at the start, and otherwise once from each node."""
-        deadline = time.monotonic() + self._settings.timeout
-        attempts, count = 0, len(self._settings.servers)
-        while (now := time.monotonic()) < deadline and (is_start or attempts < count):
-            share = (deadline - now) / max(count - attempts, 1)
-            attempts += 1
-            try:
-                with contextlib.closing(self._stream.states(now + share)) as states:
-                    next(states)
-                return True
-            except NodeError as error:
-                pause = self._stream.failed(error)
-                if error.retry == "never" or (error.retry == "later" and not is_start):
-                    break
-                if is_start:
-                    time.sleep(max(0, min(pause, deadline - time.monotonic())))
-        return False
+        self.save()

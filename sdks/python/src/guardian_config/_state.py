@@ -84,6 +84,17 @@ def differing_keys(old: Documents, new: Documents) -> list[str]:
     return sorted(key for key in old.keys() | new.keys() if old.get(key) != new.get(key))
 
 
+def is_flag_change(key: str, old: Documents, new: Documents) -> bool:
+    return (new.get(key) or old[key]).is_flag
+
+
+def with_newest_flags(documents: Documents, newest: Documents) -> Documents:
+    flags = {
+        key: newest.get(key) for key in differing_keys(documents, newest) if is_flag_change(key, documents, newest)
+    }
+    return overlay(documents, [Candidate(flags)]) if flags else documents
+
+
 def expect(kind: type[T], value: object) -> T:
     if not isinstance(value, kind):
         raise ValueError(f"expected {kind.__name__}, got {type(value).__name__}")

@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 
 from ._credential import Credential
 from ._errors import log
-from ._http import Channel, NodeError, Request, backoff, header_number
+from ._http import Channel, NodeError, Request, backoff, header_number, report_version
 from ._patience import patient
 from ._settings import Settings
 from ._state import State, StateDraft, expect, parse_event
@@ -30,6 +30,8 @@ class Stream:
         self.channel = Channel()
         #: The value of `Guardian-Instance`, if the reader is an instance.
         self.instance = ""
+        #: The version of reports that the node of the latest connection accepts.
+        self.report_version = 1
         self._received: State | None = None
         self._settings = settings
         self._credential = credential
@@ -54,6 +56,11 @@ class Stream:
     def failure(self) -> str:
         return error.detail if (error := self.error) else f"{self.node}: no state arrived in time"
 
+    def start_from(self, state: State) -> None:
+        """Forget what was received, so that the next connection gets a full state."""
+        self.initial = state
+        self._received = None
+
     def states(self, deadline: float = math.inf) -> Generator[State, None, None]:
         """Yield the state after each complete event of one connection. It ends with a `NodeError`."""
         instance = self.instance
@@ -61,6 +68,7 @@ class Stream:
         with self._credential.send(self.channel, self._request(instance, deadline)) as response:
             if response.headers.get_content_type() != "text/event-stream":
                 raise NodeError(f"the response is {response.headers.get_content_type()}, and no event stream")
+            self.report_version = report_version(response)
             if instance == self.instance:
                 yield from self._read(response, deadline)
         raise NodeError("the stream has ended")

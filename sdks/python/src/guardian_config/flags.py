@@ -16,6 +16,7 @@ from ._calls import spawn
 from ._client import Guardian
 from ._flag_rules import compile_rule, rule_value, variant_name
 from ._state import Document
+from ._usage import EVALUATED_MAX
 
 __all__ = ["GuardianProvider"]
 
@@ -26,6 +27,7 @@ class GuardianProvider(AbstractProvider):
     """Evaluates the flags that a client runs, so that they need no request and take part in rollouts.
 
     The answers are those of the server. A config that is no flag is a static flag whose value is its document.
+    Flags stay current while the application refuses another config. Each evaluation counts in the signal `flags`.
     Shutting the provider down leaves the client open.
     """
 
@@ -33,6 +35,8 @@ class GuardianProvider(AbstractProvider):
         super().__init__()
         self._guardian = guardian
         self._flags: dict[str, _Flag] = {}
+        guardian._engine.usage.has_provider = True
+        guardian._source.reconsider()
 
     def get_metadata(self) -> Metadata:
         return Metadata(name="guardian")
@@ -79,9 +83,24 @@ class GuardianProvider(AbstractProvider):
     def _resolve(
         self, key: str, kind: type, default: Any, context: EvaluationContext | None
     ) -> FlagResolutionDetails[Any]:
-        document = self._guardian._running().documents.get(key)
+        self._guardian._running()
+        ok = False
+        try:
+            details = self._evaluate(key, kind, default, context)
+            ok = details.error_code is None
+            return details
+        finally:
+            self._guardian._source.signals.observe("flags", ok)
+
+    def _evaluate(
+        self, key: str, kind: type, default: Any, context: EvaluationContext | None
+    ) -> FlagResolutionDetails[Any]:
+        engine = self._guardian._engine
+        document = engine.flags.get(key)
+        if document is not None or len(engine.usage.evaluated) < EVALUATED_MAX:
+            engine.usage.evaluated.add(key)
         if document is None:
-            if cause := self._guardian._engine.state.errors.get(key):
+            if cause := engine.state.errors.get(key):
                 return _failure(default, ErrorCode.GENERAL, f"{key}: {cause}")
             return _failure(default, ErrorCode.FLAG_NOT_FOUND, f"{key}: there is no such flag in the selection")
         try:

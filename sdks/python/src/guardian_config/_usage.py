@@ -1,0 +1,40 @@
+"""Which keys the application uses, and which of their versions it lacks. It does no I/O."""
+
+from collections.abc import Collection
+from typing import Any
+
+from ._settings import ITEMS_MAX
+from ._state import Document, Documents, differing_keys, is_flag_change
+
+UNUSED_MAX = 100
+#: Beyond so many keys, the evaluation of a flag that does not exist is not remembered.
+EVALUATED_MAX = 10_000
+
+
+class KeyUsage:
+    def __init__(self) -> None:
+        self.has_provider = False
+        self.evaluated: set[str] = set()
+        self.read_at_start: set[tuple[str, Document]] = set()
+        self._outdated: set[str] = set()
+        self._outdated_flags: set[str] = set()
+        self._revision = 0
+
+    def compare(self, running: Documents, newest: Documents, refused: Collection[str], revision: int) -> None:
+        """Record the keys that wait for the refused ones, and the revision that runs."""
+        self._outdated = set(differing_keys(running, newest)).difference(refused)
+        self._outdated_flags = {key for key in self._outdated if is_flag_change(key, running, newest)}
+        self._revision = revision
+
+    def report(self, stable: Documents, candidate_keys: set[str], bound_keys: set[str]) -> dict[str, Any]:
+        provided = self._outdated_flags - bound_keys if self.has_provider else set()
+        held_back = sorted(self._outdated - provided)
+        changed = {key for key, document in self.read_at_start.copy() if stable.get(key) != document}
+        report: dict[str, Any] = {
+            "held_back": held_back[:ITEMS_MAX],
+            "unused": sorted(candidate_keys - bound_keys - self.evaluated)[:UNUSED_MAX],
+            "needs_restart": sorted(changed)[:ITEMS_MAX],
+        }
+        if len(held_back) > ITEMS_MAX:
+            report["held_back_since"] = self._revision
+        return report

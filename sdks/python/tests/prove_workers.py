@@ -1,0 +1,189 @@
+"""Slow tests of servers that fork workers. The frameworks are real, and a stand-in for a node records their reports."""
+
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import unittest
+import urllib.request
+from pathlib import Path
+
+from node import Node
+from support import PATIENCE_SECONDS, eventually, readme
+
+PRELUDE = """
+from dataclasses import dataclass
+from guardian_config import *
+
+@dataclass
+class Limits:
+    max_items: int
+"""
+CLIENT = f"""{PRELUDE}
+guardian = open_guardian(service="workers")
+limits = guardian.bind("k", Limits)
+"""
+WEB = f"""{CLIENT}
+def show(environ, start_response):
+    start_response("200 OK", [])
+    return [b"%d" % limits.get().max_items]
+
+application = WSGIMiddleware(show, guardian)
+"""
+CELERY = f"""{CLIENT}
+from celery import Celery, signals
+
+app = Celery(broker="memory://")
+app.conf.worker_prefetch_multiplier = 10
+{readme("@app.task")}
+@signals.task_prerun.connect
+def await_connection(**details):
+    guardian._source._has_caught_up.wait()
+
+@signals.worker_ready.connect
+def send_tasks(**details):
+    for _ in range(5):
+        max_items.delay()
+"""
+DJANGO = f"""
+import os
+os.environ["DJANGO_SETTINGS_MODULE"] = "settings"
+from django.conf import settings
+from django.core.wsgi import get_wsgi_application
+from django.http import HttpResponse
+from django.urls import path
+from guardian_config import WSGIMiddleware
+
+urlpatterns = [path("", lambda request: HttpResponse(settings.DATA_UPLOAD_MAX_NUMBER_FIELDS))]
+{readme("get_wsgi_application")}
+"""
+GUNICORN = "gunicorn --bind fd://{} --log-level warning --timeout 120 app"
+UWSGI = "uwsgi --http-socket fd://{} --module app --processes 2 --enable-threads --die-on-term --logto uwsgi.log"
+
+
+class Workers(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.node = Node()
+        self.addCleanup(self.node.server_close)
+        self.addCleanup(self.node.shutdown)
+        self.node.report_after_ms = 500
+        self.node.publish({"max_items": 10})
+
+    def start(self, command, program):
+        (self.folder / "app.py").write_text(program)
+        variables = os.environ | {
+            "GUARDIAN_SERVER": self.node.url,
+            "GUARDIAN_PROJECT": "p",
+            "GUARDIAN_TOKEN": "t",
+            "GUARDIAN_TIMEOUT": str(PATIENCE_SECONDS),
+            "GUARDIAN_TEST_PATIENCE": "1000",
+            "GUARDIAN_CACHE_DIR": str(self.folder),
+            "XDG_RUNTIME_DIR": str(self.folder),
+        }
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            self.url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+            words = command.format(listener.fileno()).split()
+            self.server = subprocess.Popen(
+                words, pass_fds=[listener.fileno()], stdin=subprocess.DEVNULL, cwd=self.folder, env=variables
+            )
+        self.addCleanup(self.server.wait, PATIENCE_SECONDS)
+        self.addCleanup(self.server.terminate)
+
+    def served(self):
+        with urllib.request.urlopen(self.url, timeout=PATIENCE_SECONDS) as response:
+            return int(response.read())
+
+    def reported(self, member):
+        return [report.get(member) for report in list(self.node.fleet.values())]
+
+    def finished(self):
+        """Return how much work each process has reported, if it has done any."""
+        counts = [report["measures"].get("work", {}).get("finished") for report in list(self.node.reports.values())]
+        return [count for count in counts if count]
+
+    def check_clean_stop(self):
+        self.server.terminate()
+        self.server.wait(PATIENCE_SECONDS)
+        self.assertEqual(self.node.fleet, {})
+
+    def check_two_workers(self, command, program=WEB):
+        self.start(command, program)
+        self.assertEqual(self.served(), 10)
+        eventually(lambda: len(self.node.fleet), 2)
+        old_revision = len(self.node.streams)
+        self.node.publish({"max_items": 20})
+        eventually(lambda: [revision > old_revision for revision in self.reported("applied_revision")], [True, True])
+        self.assertEqual({self.served() for _ in range(9)}, {20})
+        self.check_clean_stop()
+        self.assertEqual(sum(self.finished()), 10)
+
+    def test_gevent_without_preload(self):
+        self.check_two_workers(f"{GUNICORN} --workers 2 --worker-class gevent")
+
+    def test_gevent_patches_long_after_the_fork(self):
+        (self.folder / "gunicorn.conf.py").write_text("import time\ndef post_fork(server, worker): time.sleep(3)")
+        self.check_two_workers(f"{GUNICORN} --workers 2 --worker-class gevent --preload")
+
+    def test_gevent_patches_before_the_fork(self):
+        program = f"from gevent import monkey\nmonkey.patch_all()\n{WEB}"
+        self.check_two_workers(f"{GUNICORN} --workers 2 --worker-class gevent --preload", program)
+
+    def test_uwsgi_without_lazy_apps(self):
+        self.check_two_workers(f"{UWSGI} --master")
+
+    def test_uwsgi_with_lazy_apps(self):
+        self.check_two_workers(f"{UWSGI} --master --lazy-apps")
+
+    def test_uwsgi_with_another_hook(self):
+        self.start(f"{UWSGI} --master", f"{WEB}\nimport uwsgi\nuwsgi.post_fork_hook = lambda: None")
+        self.assertEqual(self.served(), 10)
+        self.node.publish({"max_items": 20})
+        eventually(self.served, 20)
+
+    def test_a_new_uwsgi_worker_does_not_return_to_the_values_of_its_master(self):
+        self.start(f"{UWSGI} --master --max-requests 3 --min-worker-lifetime 1", WEB)
+        eventually(lambda: len(self.node.fleet), 2)
+        self.node.publish({"max_items": 20})
+        eventually(lambda: [revision > 3 for revision in self.reported("applied_revision")], [True, True])
+        self.node.publish({"max_items": "many"})
+        eventually(lambda: all(self.reported("rejected")), True)
+        old_workers = set(self.node.fleet)
+        eventually(lambda: self.served() and old_workers.isdisjoint(list(self.node.fleet)), True)
+        eventually(lambda: len(self.node.fleet), 2)
+        self.assertEqual(self.served(), 20)
+
+    def test_celery_children_report_their_jobs_and_their_end(self):
+        self.node.report_after_ms = 15_000
+        self.start("celery --quiet --app app worker --concurrency 1 --max-tasks-per-child 2", CELERY)
+        eventually(self.finished, [2, 2, 1])
+        self.assertEqual(self.reported("signals"), [{"job": {"total": 1, "bad": 0}}])
+        self.check_clean_stop()
+
+    def test_recycled_workers_start_on_an_invalid_config(self):
+        self.start(f"{GUNICORN} --max-requests 2", WEB)
+        self.assertEqual(self.served(), 10)
+        self.node.publish({"max_items": "many"})
+        self.assertEqual({self.served() for _ in range(4)}, {10})
+        eventually(lambda: "expected integer" in str(self.reported("rejected")), True)
+        self.node.publish({"max_items": 20})
+        eventually(lambda: self.reported("rejected"), [None])
+        self.assertEqual(self.served(), 20)
+
+    def test_a_worker_that_cannot_start_says_why(self):
+        self.node.publish({"max_items": "many"})
+        self.start(GUNICORN, WEB)
+        self.assertNotEqual(self.server.wait(PATIENCE_SECONDS), 0)
+        self.assertEqual(self.reported("crash"), ["ConfigError: k: max_items: expected integer, got string"])
+
+    def test_django_settings_need_a_restart(self):
+        lines = readme("GUARDIAN.at_start").replace("checkout.limits", "k").replace("checkout.", "k")
+        (self.folder / "settings.py").write_text(f"{PRELUDE}\nROOT_URLCONF = 'app'\n{lines}")
+        self.start(GUNICORN, DJANGO)
+        self.assertEqual(self.served(), 10)
+        self.node.publish({"max_items": 20})
+        eventually(lambda: self.reported("needs_restart"), [["k"]])
+        self.assertEqual(self.served(), 10)
+        self.check_clean_stop()
