@@ -32,6 +32,8 @@ class Application {
   #hanging = [];
 
   async open({ timeout_ms, cache_dir, cache_secrets, max_age_ms, health, ...options }) {
+    // The threshold is an option of the middleware, and `serve` has it too.
+    delete options.slow_after_ms;
     this.#guardian = await openGuardian({
       ...options,
       timeoutMs: timeout_ms,
