@@ -140,3 +140,41 @@ test('under a policy, a bad request is undone in an emergency, and alerts lead o
   }
   await expect(attention(page)).toBeHidden();
 });
+
+test('harm after a change is undone, and a held-back config gets no blame', async ({ page, demo, instances }) => {
+  const { root, write, content } = await createProject(demo, 'harmed');
+  const { revision, version } = await write('default', { items: 10, seconds: 1 }, 'Less patience');
+  const rejected = [{ key: 'other', reason: 'too large' }];
+  const work = { started: 0, finished: 0, failed: 0, client_errors: 0, throttled: 0, oldest_open_ms: 0, durations: [] };
+  instances.extras.set('web-1', { measures: { uptime_ms: 1 }, rejected, held_back: ['limits'] });
+  instances.extras.set('web-2', { measures: { uptime_ms: 1, work }, needs_restart: ['limits'] });
+  instances.extras.set('web-3', { crash: '<b>Out</b> of range' });
+  await instances.start(demo, root, 3);
+
+  // The server needs more than a minute of reports to open this alert.
+  const undo = { action: 'rollback', to_version: 1, expected_version: version };
+  const changes = [{ environment: 'default', key: 'limits', revision, version, undo }];
+  const alert = {
+    id: 1,
+    kind: 'harm_after_change',
+    state: 'open',
+    environment: 'prod',
+    message: 'The service web fails.',
+    created_at: new Date().toISOString(),
+    harm: { changes, changes_total: 1 },
+  };
+  await page.route(`**${root}/alerts?state=open*`, (route) => route.fulfill({ json: { items: [alert] } }));
+  await openAs(page, demo, ADMIN, root);
+  await expect(attention(page).getByRole('listitem')).toHaveText([/worse after a change.*limits/, /^other.*Undo/]);
+  await expect(button(page, UNDO)).toBeHidden();
+  await button(page, `Undo revision ${revision} of limits in default`).click();
+  await confirm(page, 'Undo the change');
+  expect(await content()).toEqual({ items: 10, seconds: 5 });
+
+  await link(page, 'Show the instances').click();
+  await expect(page.getByRole('row', { name: /^web-1/ })).toContainText('limits: held back, ');
+  await expect(page.getByRole('row', { name: /^web-2/ })).toContainText(
+    /Needs a restart for limits.*Dropped from its report/,
+  );
+  await expect(page.getByRole('row', { name: /^web-3/ })).toContainText('Crashed<b>Out</b> of range');
+});

@@ -59,7 +59,7 @@ test('a sick instance holds nothing up, and a guard undoes a change that fails l
 test('an exception frees a key from its policy, and a review names an untested key', async ({ page, demo }) => {
   const { root, editor } = await createProject(demo, 'excepted');
   const policy = `${root}/environments/prod/policy`;
-  const min_plan = { stages: [{ bake_seconds: 5 }], untested: 'allow', min_events: 7 };
+  const min_plan = { stages: [{ bake_seconds: 5 }], untested: 'allow', min_events: 7, ignore: ['cpu'] };
   const before = await demo.api('PUT', policy, {
     approvals: 0,
     min_plan,
@@ -68,6 +68,8 @@ test('an exception frees a key from its policy, and a review names an untested k
   await openAs(page, demo, ADMIN, `${root}/policies`);
   await button(page, 'Change the policy of prod').click();
   await field(page, 'Untested keys').first().selectOption('');
+  await page.getByText('When to abort, ignoring cpu').first().click();
+  await field(page, 'cpu').first().uncheck();
   await button(page, 'Add an exception').click();
   await button(page, 'Review').click();
   await expect(page.getByRole('alert')).toContainText('Give each exception keys, prefixes or a schema.');
@@ -82,7 +84,7 @@ test('an exception frees a key from its policy, and a review names an untested k
   await expect(page.getByRole('row', { name: /^prod/ })).toContainText(/1\. limits .*no rollout.*2 matches no config/);
   const after = await demo.api('GET', policy);
   expect(after.exceptions).toEqual([{ keys: ['limits'] }, ...before.exceptions]);
-  expect(after.min_plan).toEqual({ ...before.min_plan, untested: undefined });
+  expect(after.min_plan).toEqual({ ...before.min_plan, untested: undefined, ignore: undefined });
 
   await page.goto(`${demo.url}/ui${editor}`);
   await reviewItems(page, 20);
@@ -107,5 +109,16 @@ test('the command that the demo prints is stopped by the error rate of one servi
   await expect(group(page, 'cart in prod')).toContainText('http passing');
   await expect(list(page, 'Instances that had failed')).toBeHidden();
   expect((await own.get('prod/checkout.service')).content.timeout_ms).toBe(3500);
+  await expect(group(page, 'checkout in prod').getByRole('list', { name: 'Measures' })).toContainText(
+    /errors worse.*?cohort [\d.]+%/,
+  );
+  await expect(
+    group(page, 'checkout in prod').getByRole('img', { name: /^errors over time: .*cohort between/ }),
+  ).toBeVisible();
   await expectFitsDarkPhone(page);
+
+  await link(page, 'Edit and try again').click();
+  await button(page, /^Review/).click();
+  await expect(page.getByRole('dialog')).toContainText('Guardian stopped the same change of checkout.service');
+  await expect(group(page, 'What this plan can detect')).toContainText('checkout in prod begins with');
 });

@@ -11,6 +11,8 @@ export class Instances {
   readonly failing = new Map<string, string>();
   /** The SDKs that instances name, by id. */
   readonly sdks = new Map<string, string>();
+  /** Further members of reports, by id. */
+  readonly extras = new Map<string, object>();
   /** While this is set, the instances read nothing, and go on reporting what they run. */
   isStuck = false;
   private loops: Promise<void>[] = [];
@@ -85,6 +87,7 @@ export class Instances {
           ? [{ id: change_request, state: reason ? 'rejected' : 'applied', reason, proven_ms: Date.now() - since }]
           : [],
         rejected: reason && !change_request ? [{ key: 'limits', reason }] : [],
+        ...this.extras.get(id),
       });
       await call(`/instances/${id}`, { method: 'PUT', body });
     };

@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { POLL_MS, usePaged } from '../api/queries';
 import { request, withQuery } from '../api/request';
 import { Gaps, RejectionRow } from '../attention/rows';
+import { SuspectChanges } from '../attention/SuspectChanges';
 import { leading } from '../fleet/readers';
 import { useFleets } from '../fleet/useFleets';
 import { useQueryString } from '../shell/links';
@@ -44,6 +45,7 @@ function Subject({ project, alert }: AlertProps): ReactElement {
     <>
       <AlertTitle project={project} alert={alert} />
       {messageOf(alert)}
+      <SuspectChanges project={project} alert={alert} />
       {environment && <RejectedKeys project={project} environment={environment} />}
     </>
   );

@@ -42,6 +42,8 @@ export function leadOf(project: string, alert: Schemas['Alert']): Lead | undefin
     change_undone: ended('A change was undone'),
     undo_failed: ended('A failing change could not be undone'),
     schedule_missed: ended('A scheduled change cannot be applied'),
+    harm_after_change: lead('A service is worse after a change', fleet(), 'Show the instances'),
+    shared_failure: lead('Stable instances fail too since a rollout began', change, 'Open the rollout'),
     rollout_paused: lead('A rollout has been paused for a day', change, 'Resume or abort'),
     contract_suspended: lead('A contract is suspended', page('activity', { env }), 'Find and undo the change'),
     join_token_reused: lead('A join token was used again', page('access', { tab: 'enrolment' }), 'Check the token'),

@@ -17,6 +17,9 @@ export function Attention({ project, trouble }: { project: string; trouble: Trou
   const [limit, setLimit] = useState(FIRST_ROWS);
   const rejections = fleets.flatMap((fleet) => leading(fleet.rejections));
   const rows = [
+    ...alerts.open
+      .filter(({ harm }) => harm)
+      .map((alert) => <AlertRow key={`alert ${alert.id}`} project={project} alert={alert} />),
     ...rejections.map((one) => (
       <RejectionRow key={`${one.environment}/${one.key}`} project={project} rejection={one} />
     )),
@@ -26,7 +29,7 @@ export function Attention({ project, trouble }: { project: string; trouble: Trou
     ...toApprove.map((one) => <RequestRow key={`approval ${one.id}`} change={one} />),
     ...toFinish.map((one) => <RequestRow key={`own ${one.id}`} change={one} isOwn />),
     ...alerts.open
-      .filter((alert) => !rejections.some(({ environment }) => environment === rejectingIn(alert)))
+      .filter((alert) => !alert.harm && !rejections.some(({ environment }) => environment === rejectingIn(alert)))
       .map((alert) => <AlertRow key={`alert ${alert.id}`} project={project} alert={alert} />),
   ];
   return (

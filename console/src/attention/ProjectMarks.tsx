@@ -14,9 +14,16 @@ export function ProjectMarks({ project, isChecked }: { project: string; isChecke
   const { open, hasMore, rejecting, error, isLoading } = useAlerts(isChecked ? project : undefined, MARKS_POLL_MS);
   const inbox = useInbox();
   const waiting = inbox.data?.body.items.filter((change) => change.project === project).length ?? 0;
-  const others = open.filter((alert) => !rejectingIn(alert)).length;
+  const harms = open.filter(({ harm }) => harm);
+  const others = open.filter((alert) => !alert.harm && !rejectingIn(alert)).length;
   return (
     <span className="row project-marks" aria-busy={isLoading}>
+      {harms.map(({ id, environment }) => (
+        <Badge key={id} tone="bad">
+          <Icon name="alert" />
+          Worse after a change in {environment}
+        </Badge>
+      ))}
       {rejecting.map((environment) => (
         <Badge key={environment} tone="bad">
           <Icon name="alert" />

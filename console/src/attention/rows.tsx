@@ -14,6 +14,7 @@ import { actorName, sentence } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { Notice } from '../ui/states';
 import { openLazily } from './openLazily';
+import { SuspectChanges } from './SuspectChanges';
 import type { Gap } from './useTrouble';
 import './attention.css';
 
@@ -22,17 +23,19 @@ interface RowProps {
   tone: 'bad' | 'warn' | 'accent';
   head: ReactNode;
   detail: ReactNode;
+  below?: ReactNode;
   /** The buttons. */
   children: ReactNode;
 }
 
-function Row({ icon, tone, head, detail, children }: RowProps): ReactElement {
+function Row({ icon, tone, head, detail, below, children }: RowProps): ReactElement {
   return (
     <li className={tone}>
       <Icon name={icon} />
       <div className="about">
         {head}
         <small>{detail}</small>
+        {below}
       </div>
       <div className="row">{children}</div>
     </li>
@@ -202,7 +205,13 @@ export function AlertRow(props: AlertProps): ReactElement {
     </>
   );
   return (
-    <Row icon="bell" tone="warn" head={<AlertTitle {...props} />} detail={detail}>
+    <Row
+      icon={props.alert.harm ? 'alert' : 'bell'}
+      tone={props.alert.harm ? 'bad' : 'warn'}
+      head={<AlertTitle {...props} />}
+      detail={detail}
+      below={<SuspectChanges {...props} />}
+    >
       <AlertSteps {...props} />
       <Acknowledge {...props} />
     </Row>

@@ -6,6 +6,7 @@ import { ALERTS, rejectingIn } from '../alerts/kinds';
 import { CONFIG, request, withQuery, type ConfigPlace, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { CHANGE, subject, type ChangeRequest } from '../changes/change';
+import { isHeldBack } from '../fleet/blame';
 import { INSTANCES } from '../fleet/useFleets';
 import { review } from '../review/Review';
 import { configHref, editorHref } from '../shell/links';
@@ -29,7 +30,9 @@ async function readEvidence({ project, environment, key }: ConfigPlace): Promise
   const rejecting = fleet.body.items.filter(({ rejected }) => rejected?.some((one) => one.key === key));
   return {
     processed: rejecting.length > 0 ? Math.max(...rejecting.map((one) => one.applied_revision)) : undefined,
-    isAmongOthers: rejecting.every(({ rejected = [] }) => rejected.length > 1),
+    isAmongOthers: rejecting.every(
+      ({ rejected = [] }) => rejected.filter(({ reason }) => !isHeldBack(reason)).length > 1,
+    ),
     since: lists.flatMap(({ body }) => body.items).find((alert) => rejectingIn(alert) === environment)?.created_at,
   };
 }
@@ -107,6 +110,15 @@ function undo(place: ConfigPlace, change: Change): Promise<void> {
       </>,
     ),
   );
+}
+
+/** `place` is the config whose own layer the revision changed. */
+export async function undoRevision(place: ConfigPlace, revision: number): Promise<void> {
+  const query = { page_size: SUSPECTS_MAX };
+  const history = await send(request('get', `${CONFIG}/history`, { path: place, query }));
+  const change = history.body.items.find((one) => one.revision === revision);
+  if (!change) throw new Error(`Revision ${revision} is no longer among the last changes of ${place.key}.`);
+  return undo(place, { ...change, environment: place.environment });
 }
 
 /**

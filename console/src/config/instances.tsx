@@ -1,9 +1,9 @@
-// Who reads a config, and who rejects it.
+// Who reads a config, who rejects it, and who is worse since its change.
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { POLL_MS, useEnvironmentList } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
-import { Gaps, RejectionRow } from '../attention/rows';
+import { AlertRow, Gaps, RejectionRow } from '../attention/rows';
 import { fleetGaps, useAlerts, watched } from '../attention/useTrouble';
 import { readersOf } from '../fleet/readers';
 import { useFleets, type FleetCounts } from '../fleet/useFleets';
@@ -24,8 +24,20 @@ function useReach({ project, environment }: ConfigPlace): FleetCounts[] {
 export function Rejections({ place }: { place: ConfigPlace }): ReactElement {
   const fleets = useReach(place);
   const rejections = fleets.flatMap((fleet) => fleet.rejections).filter(({ key }) => key === place.key);
+  const harms = useAlerts(place.project, POLL_MS).open.filter((alert) =>
+    alert.harm?.changes.some(
+      ({ key, environment }) => key === place.key && [environment, alert.environment].includes(place.environment),
+    ),
+  );
   return (
     <>
+      {harms.length > 0 && (
+        <ul className="panel troubles" aria-label="Harm after a change">
+          {harms.map((alert) => (
+            <AlertRow key={alert.id} project={place.project} alert={alert} />
+          ))}
+        </ul>
+      )}
       {rejections.length > 0 && (
         <ul className="panel troubles" aria-label="Rejections">
           {rejections.map((rejection) => (

@@ -12,6 +12,7 @@ import { counted, isProduction } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { PageHead, PagedList, Table } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
+import { isHeldBack } from './blame';
 import { ErrorRates } from './ErrorRates';
 import { Health } from './Health';
 import { KeyLink, Reads, type InstanceProps } from './Reads';
@@ -27,7 +28,7 @@ const STATES: Record<keyof Counts, { name: string; meaning: string; icon: IconNa
   current: { name: 'Current', meaning: 'run the newest configs', icon: 'check', tone: 'good' },
   behind: { name: 'Behind', meaning: 'have not applied a change yet', icon: 'clock', tone: 'warn' },
   rejected: { name: 'Rejecting', meaning: 'refuse a config or a candidate', icon: 'close', tone: 'bad' },
-  lost: { name: 'Lost', meaning: 'are silent for 45 seconds', icon: 'missing', tone: 'bad' },
+  lost: { name: 'Lost', meaning: 'crashed, or are silent for 45 seconds', icon: 'missing', tone: 'bad' },
 };
 
 function Tiles({ counts }: { counts: Counts }): ReactElement {
@@ -56,7 +57,7 @@ function Tiles({ counts }: { counts: Counts }): ReactElement {
 }
 
 function State({ project, environment, instance }: InstanceProps): ReactElement {
-  const { state, rejected, changes } = instance;
+  const { state, rejected, changes, needs_restart } = instance;
   const look = state in STATES ? STATES[state as keyof Counts] : undefined;
   return (
     <>
@@ -69,6 +70,11 @@ function State({ project, environment, instance }: InstanceProps): ReactElement 
           <KeyLink place={{ project, environment, key }} />: {reason}
         </small>
       ))}
+      {needs_restart?.map((key) => (
+        <small key={key}>
+          <Badge tone="warn">Needs a restart</Badge> for <KeyLink place={{ project, environment, key }} />
+        </small>
+      ))}
       {changes?.map(({ id, state, reason }) => (
         <small key={id}>
           {state === 'applied' ? 'Runs' : 'Rejected'} <Link href={changeHref(project, id)}>request #{id}</Link>
@@ -79,10 +85,13 @@ function State({ project, environment, instance }: InstanceProps): ReactElement 
   );
 }
 
-function runsText({ runs, rejected }: Instance, key: string): string {
+function runsText({ runs, rejected, needs_restart }: Instance, key: string): string {
+  if (needs_restart?.includes(key)) return 'Needs a restart';
   if (runs?.change_request) return `Candidate of #${runs.change_request}`;
   if (runs?.revision) return `${runs.version ? `v${runs.version}` : 'Inherited'}, revision ${runs.revision}`;
-  return rejected?.some((one) => one.key === key) ? 'Rejects it' : 'No known version';
+  const rejection = rejected?.find((one) => one.key === key);
+  if (!rejection) return 'No known version';
+  return isHeldBack(rejection.reason) ? 'Holds it back' : 'Rejects it';
 }
 
 function Versions({ items, name, hasMore }: { items: Instance[]; name: string; hasMore: boolean }): ReactElement {

@@ -72,12 +72,13 @@ function WeeklyFreezes({ policy }: Row): ReactNode {
 
 function MinPlan({ policy }: Row): ReactNode {
   if (!policy?.min_plan) return policy && <span className="muted">Optional</span>;
-  const { stages, checks = [], guard_seconds } = policy.min_plan;
+  const { stages, checks = [], guard_seconds, ignore } = policy.min_plan;
   return (
     <>
       {stages.map(cohortText).join(' → ')}
       {checks.length > 0 && <small>{counted(checks.length, 'metric check')}</small>}
       {!!guard_seconds && <small>guard {duration(guard_seconds)}</small>}
+      {!!ignore?.length && <small>ignores {ignore.join(', ')}</small>}
     </>
   );
 }

@@ -4,6 +4,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { useRefusals } from '../api/queries';
 import { withQuery, type ApiRequest, type Schemas } from '../api/request';
 import { ApiError, hasCode } from '../api/transport';
+import { Detection } from '../rollout/Detection';
 import { PlanFields } from '../rollout/PlanFields';
 import { Untested, otherReaders } from '../rollout/Untested';
 import { useProjectName } from '../shell/links';
@@ -81,6 +82,7 @@ export function Planning({ way, call, isLocked }: { way: Way; call: ApiRequest; 
             cohorts={trial.data?.result.impact?.readers?.stages ?? []}
             onChange={(next) => choose({ plan: next })}
           />
+          <Detection readers={trial.data?.result.impact?.readers} />
           <Untested plan={plan} readers={trial.data?.result.impact?.readers} />
           {trial.error && <Failure error={trial.error} />}
         </>

@@ -1,4 +1,4 @@
-// The groups of a rollout, with a square for each instance and their signals, and the instances that matter by name.
+// The groups of a rollout, with a square for each instance and their measures, and the instances that matter by name.
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/request';
@@ -6,6 +6,8 @@ import { fleetHref } from '../shell/links';
 import { Badge, EnvironmentBadge } from '../ui/controls';
 import { counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
+import { Notice } from '../ui/states';
+import { Measures } from './Measures';
 import { Signals } from './Signals';
 
 type Progress = Schemas['Rollout'];
@@ -75,8 +77,13 @@ function Squares({ counts, scale, hasStopped }: Drawing & { counts: Progress['co
   );
 }
 
-function Group({ group, scale, hasStopped }: Drawing & { group: Schemas['CohortGroup'] }): ReactElement {
-  const { name, environment, keys, share, counts, untested, signals } = group;
+interface GroupProps extends Drawing {
+  group: Schemas['CohortGroup'];
+  hasEnded: boolean;
+}
+
+function Group({ group, scale, hasStopped, hasEnded }: GroupProps): ReactElement {
+  const { name, environment, keys, share, counts, untested, signals, measures = [] } = group;
   return (
     <div className="cohort-group" role="group" aria-label={`${name} in ${environment}`}>
       <div className="cohort">
@@ -91,6 +98,7 @@ function Group({ group, scale, hasStopped }: Drawing & { group: Schemas['CohortG
         <Squares counts={counts} scale={scale} hasStopped={hasStopped} />
       </div>
       <Signals signals={signals} />
+      <Measures measures={measures} hasEnded={hasEnded} />
     </div>
   );
 }
@@ -120,12 +128,13 @@ function Names({ project, label, items }: ListProps): ReactElement {
   );
 }
 
-function Roster({ project, label, items }: ListProps): ReactNode {
+function Roster({ project, label, items, children }: ListProps & { children?: ReactNode }): ReactNode {
   if (items.length === 0) return null;
   const rest = items.slice(NAMED_MAX);
   return (
     <div className="part">
       <h3>{label}</h3>
+      {children}
       <Names project={project} label={label} items={items.slice(0, NAMED_MAX)} />
       {rest.length > 0 && (
         <details>
@@ -140,12 +149,12 @@ function Roster({ project, label, items }: ListProps): ReactNode {
 interface Props {
   project: string;
   rollout: Progress;
-  /** Whether the rollout or its guard was stopped. Only `still_running` then describes the present. */
+  /** Whether it or its guard was stopped. Only `still_running` and `not_recovered` then describe the present. */
   hasStopped: boolean;
 }
 
 export function Cohort({ project, rollout, hasStopped }: Props): ReactElement {
-  const { counts, instances, groups = [], still_running = [] } = rollout;
+  const { counts, instances, groups = [], still_running = [], not_recovered = [] } = rollout;
   const [, all] = reach(rollout);
   const scale = Math.max(1, Math.ceil(all / SQUARES_MAX));
   const having = (states: string[]): Progress['instances'] => instances.filter(({ state }) => states.includes(state));
@@ -153,6 +162,11 @@ export function Cohort({ project, rollout, hasStopped }: Props): ReactElement {
   return (
     <>
       <Roster project={project} label="Still running the change" items={still_running} />
+      <Roster project={project} label="Not recovered" items={not_recovered}>
+        <Notice tone="warn">
+          These instances are back on the stable configs, but still fail or hang. They may need a restart.
+        </Notice>
+      </Roster>
       <Roster
         project={project}
         label={hasStopped ? 'Instances that had failed' : 'Failed instances'}
@@ -162,7 +176,7 @@ export function Cohort({ project, rollout, hasStopped }: Props): ReactElement {
         <div className="part">
           {hasStopped && <small>This is how the instances stood when it stopped.</small>}
           {groups.map((group, at) => (
-            <Group key={at} group={group} scale={scale} hasStopped={hasStopped} />
+            <Group key={at} group={group} hasEnded={rollout.phase === 'ended'} scale={scale} hasStopped={hasStopped} />
           ))}
           {groups.length === 0 && (
             <div className="cohort">

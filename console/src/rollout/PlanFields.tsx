@@ -2,6 +2,7 @@
 import { useState, type ReactElement } from 'react';
 import { Button, Checkbox, Field, Select } from '../ui/controls';
 import { counted, listed } from '../ui/format';
+import { MEASURES } from './measure';
 import {
   DURATION,
   FAILURES,
@@ -152,6 +153,25 @@ function CareFields({ value, onChange }: Props<Plan>): ReactElement {
   );
 }
 
+/** An empty list is sent as such, because a policy keeps its list if the member is missing. */
+function IgnoreFields({ value, onChange }: Props<string[]>): ReactElement {
+  return (
+    <fieldset>
+      <legend>Ignore a measure whose change is intended</legend>
+      <div className="filters">
+        {[...new Set([...Object.keys(MEASURES), ...value])].map((name) => (
+          <Checkbox
+            key={name}
+            label={name}
+            checked={value.includes(name)}
+            onChange={({ target }) => onChange(target.checked ? [...value, name] : value.filter((one) => one !== name))}
+          />
+        ))}
+      </div>
+    </fieldset>
+  );
+}
+
 /** `cohorts` are the numbers of instances that the stages would have now. */
 export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { cohorts?: number[] }): ReactElement {
   const { stages, checks = [] } = plan;
@@ -190,7 +210,10 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
       </div>
       <CareFields value={plan} onChange={onChange} />
       <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
-        <summary>When to abort{checks.length > 0 && `, with ${counted(checks.length, 'metric check')}`}</summary>
+        <summary>
+          When to abort{checks.length > 0 && `, with ${counted(checks.length, 'metric check')}`}
+          {!!plan.ignore?.length && `, ignoring ${plan.ignore.join(', ')}`}
+        </summary>
         <div className="plan">
           <div className="filters">
             <Field
@@ -219,7 +242,7 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
           </div>
           <div className="filters">
             <Checkbox
-              label="Judge the error rates that instances report"
+              label="Judge the error rates and measures that instances report"
               checked={plan.signals !== false}
               onChange={({ target }) => onChange({ ...plan, signals: target.checked })}
             />
@@ -229,6 +252,7 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
               onChange={({ target }) => onChange({ ...plan, enrolled_only: target.checked })}
             />
           </div>
+          <IgnoreFields value={plan.ignore ?? []} onChange={(ignore) => onChange({ ...plan, ignore })} />
           {checks.map((check, at) => (
             <div key={`${turn} ${at}`} className="panel plan-check" role="group" aria-label={`Metric check ${at + 1}`}>
               <CheckFields value={check} onChange={(next) => onChange({ ...plan, checks: checks.with(at, next) })} />

@@ -6,6 +6,8 @@ import { Detail } from '../changes/Checks';
 import { actorName, counted } from '../ui/format';
 import { Icon, type IconName } from '../ui/Icon';
 import { Cohort, reach } from './Cohort';
+import { Detection } from './Detection';
+import { Caveats } from './Measures';
 import { Metrics } from './Metrics';
 import { NextSteps, Quote } from './NextSteps';
 import { duration, limitsText, type Plan } from './plan';
@@ -98,9 +100,11 @@ export function Rollout({ change, plan }: { change: ChangeRequest; plan: Plan })
       </header>
       {isTakenBack(change) && <NextSteps change={change} />}
       <Stages plan={plan} rollout={rollout} guard={guard} cohorts={impact.readers?.stages} />
+      <Untested plan={plan} readers={impact.readers} rollout={rollout} />
+      {state === 'open' && <Detection readers={impact.readers} />}
+      {!hasStopped && <Caveats groups={rollout?.groups} />}
       {rollout && <Cohort project={project} rollout={rollout} hasStopped={hasStopped} />}
       <Metrics plan={plan} results={rollout?.checks} />
-      <Untested plan={plan} readers={impact.readers} rollout={rollout} />
       {(state === 'open' || state === 'rolling') && <small className="part">{limitsText(plan)}</small>}
     </section>
   );

@@ -1,4 +1,4 @@
-// What a rollout cannot test: keys that no instance reads, and readers that do not report.
+// What a rollout cannot test: keys that no instance reads or uses, and readers that do not report.
 import type { ReactNode } from 'react';
 import type { Schemas } from '../api/request';
 import { counted, dialectName } from '../ui/format';
@@ -37,8 +37,8 @@ export function Untested({ plan, readers, rollout }: Props): ReactNode {
       <Notice tone="warn">
         {keys.length > 0 && (
           <p>
-            No instance tests <strong>{keys.slice(0, NAMED_MAX).join(', ')}</strong>.{' '}
-            {!rollout && OUTCOMES[plan.untested ?? 'wait']}
+            No instance {rollout?.phase === 'ended' ? 'tested' : 'tests'}{' '}
+            <strong>{keys.slice(0, NAMED_MAX).join(', ')}</strong>. {!rollout && OUTCOMES[plan.untested ?? 'wait']}
           </p>
         )}
         {keys.length > NAMED_MAX && (

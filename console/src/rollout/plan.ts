@@ -69,7 +69,7 @@ export function boundsText({ min, max }: MetricCheck): string {
 export function limitsText(plan: Plan): string {
   const failures = plan.abort_after_failures ?? FAILURES;
   const who = failures === 1 ? 'a healthy instance rejects it or fails' : `${failures} instances fail`;
-  const signals = plan.signals === false ? '' : ' an error rate rises,';
+  const signals = plan.signals === false ? '' : ' a measure gets worse,';
   const checks = plan.checks?.length ? ' a check fails three times in a row,' : '';
   const timeout = duration(plan.timeout_seconds ?? TIMEOUT_SECONDS);
   const enrolled = plan.enrolled_only ? ' Only enrolled instances take part.' : '';
@@ -77,7 +77,8 @@ export function limitsText(plan: Plan): string {
   const events = plan.min_events
     ? ` A stage needs ${counted(plan.min_events, 'event')} in each group with signals.`
     : '';
-  return `It aborts by itself if ${who},${signals}${checks} or a stage waits for ${timeout}.${pace}${events}${enrolled}`;
+  const ignored = plan.ignore?.length ? ` It ignores these measures: ${plan.ignore.join(', ')}.` : '';
+  return `It aborts by itself if ${who},${signals}${checks} or a stage waits for ${timeout}.${ignored}${pace}${events}${enrolled}`;
 }
 
 /** Every rule of a plan, one per line. */
@@ -98,6 +99,7 @@ export function planLines(plan: Plan): string[] {
     ...(plan.guard_seconds ? [`guard: ${duration(plan.guard_seconds)}`] : []),
     ...(plan.untested ? [`untested keys: ${plan.untested}`] : []),
     ...(plan.signals === false ? ['signals are not judged'] : []),
+    ...(plan.ignore?.length ? [`ignored measures: ${plan.ignore.toSorted().join(', ')}`] : []),
     ...(plan.min_events ? [`fewest events of a stage: ${plan.min_events}`] : []),
   ];
 }
