@@ -64,6 +64,17 @@ async def polite_exits(service: Service) -> str:
     return await POLITE_EXIT.is_stopped(service, pods_at_most=4)
 
 
+async def exits_for_good(service: Service) -> str:
+    """Nothing restarts the pods, so each exit looks like a scale-in."""
+    await service.start(pods=8)
+    for pod in service.pods:
+        pod.restarts = False
+    rollout = await Rollout.of(service, POLITE_EXIT.action)
+    verdict = await rollout.aborts({"repeated_exits"})
+    await asyncio.sleep(PATIENCE_S)
+    return f"{verdict}, {rollout.harmed(POLITE_EXIT.symptom, at_most=4)}"
+
+
 async def idle_beside_busy(service: Service) -> str:
     await service.start(idle_pods=4)
     return await ERRORS.is_stopped(service, pods_at_most=2)
@@ -143,13 +154,15 @@ CASES = [
     Case("cpu-spin", SPIN.play, runs_alone=True),
     Case("polite-exits", polite_exits),
     Case("polite-exits", polite_exits, SCRIPT),
+    Case("exits-for-good", exits_for_good),
     Case("more-errors", more_errors),
     Case("cut-responses", CUT.play),
     Case("canary-breaks-all", canary_breaks_all),
     Case("idle-beside-busy", idle_beside_busy),
     Case("failing-flag", failing_flag),
     Case("invalid-start-value", invalid_start_value),
-    Case("impatient-callers", impatient_callers, EXPRESS),
+    # Beside other cases, healthy pods would also miss the callers' deadline.
+    Case("impatient-callers", impatient_callers, EXPRESS, runs_alone=True),
     *(Case("hang", HANG.play, it, is_messy=it is AXUM) for it in FRAMEWORKS),
     *(Case("errors", ERRORS.play, it, is_messy=it is FASTAPI) for it in FRAMEWORKS),
     *(Case("crash", (UNCAUGHT_ERROR if it in (GO, AXUM, EXPRESS) else KILL).play, it) for it in FRAMEWORKS),

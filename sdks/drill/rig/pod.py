@@ -28,10 +28,13 @@ class Pod:
         self.folder = folder
         self.log = folder.with_suffix(".log")
         self.variables = isolated_variables(folder) | variables | {"PORT": str(port), "HOME": str(folder)}
+        # The pods have one host name, so they must see the lock files with which an SDK numbers its instances.
+        self.variables["TMPDIR"] = str(folder.parent)
         self.calls: list[Call] = []
         self.has_traffic = False
         self.has_route = True
         self.is_removed = False
+        self.restarts = True
         self.starts = 0
         self.probe_kills = 0
 
@@ -53,6 +56,8 @@ class Pod:
                     await self._process.wait()
                 finally:
                     probing.cancel()
+            if not self.restarts:
+                return
             await asyncio.sleep(RESTART_AFTER_S)
 
     async def terminate(self) -> None:

@@ -20,4 +20,4 @@ def checkout() -> str:
 
 @signals.heartbeat_sent.connect
 def show_life(**_: object) -> None:
-    Path(os.environ["TMPDIR"], "heartbeat").touch()
+    (Path.home() / "heartbeat").touch()
