@@ -89,6 +89,14 @@ impl Decision<'_> {
             return Err(ReviewRefusal::DigestMismatch(undo.id.number).into());
         }
         let mut events = Decision { authority: Authority::Granted, ..*self }.events(command)?;
+        if request.has_measure_rules() {
+            let reason = format!("it builds on change request {}, which was undone", undo.id.number);
+            let reason = Message::parse(&reason).expect("the reason is plain text");
+            for later in self.state.overlapped(&undo.id.project, &events) {
+                self.abort(later, reason.clone(), &mut events);
+            }
+        }
+
         let message = format!("change request {} was undone", undo.id.number);
         self.alert_about(request, AlertKind::ChangeUndone, with_reason(message, &undo.reason), &mut events);
         events.extend(ended(request, GuardState::Undone, &undo.reason, &undo.findings));
@@ -98,7 +106,8 @@ impl Decision<'_> {
 
 /// The request that these events, as a command decided them, undo during its guard.
 pub(crate) fn undone(events: &[Event]) -> Option<&ChangeRequestId> {
-    let Event::Rollout(last) = events.last()? else { return None };
+    let is_receipt = |event: &&Event| matches!(event, Event::ReceiptStored(_) | Event::ReceiptExpired { .. });
+    let Event::Rollout(last) = events.iter().rfind(|event| !is_receipt(event))? else { return None };
     matches!(last.step, RolloutStep::GuardEnded { state: GuardState::Undone, .. }).then_some(&last.label.id)
 }
 

@@ -1,5 +1,6 @@
 //! The locks that keep candidates valid: until a rollout ends, the inputs of its check stay as they are.
-//! A guard locks nothing: a change to its documents ends it.
+//! A guard locks nothing: a change to its documents ends it. A later rollout of them has changed nothing yet, so
+//! the guard goes on beside it, and its undo aborts that rollout.
 
 use super::events::RolloutStep;
 use crate::entities::change::review_outcome;
@@ -59,7 +60,7 @@ impl<'a> RolloutLock<'a> {
             Event::EnvironmentDefined(_) | Event::EnvironmentDeleted { .. } => {
                 Some("an environment was deleted, or its base was changed".to_owned())
             }
-            Event::Rollout(other) => {
+            Event::Rollout(other) if !self.request.has_measure_rules() => {
                 Some(format!("the rollout of change request {} began", other.label.id.number))
             }
             _ => None,
@@ -102,6 +103,13 @@ impl State {
     /// Refuses events that change what a rollout locks. `self` is the state before them.
     pub fn require_unlocked(&self, events: &[Event]) -> Result<(), Rejection> {
         if !self.has_rollouts() || planted!(RolloutWithoutLock) {
+            return Ok(());
+        }
+        // Such an undo aborts the rollouts in its way.
+        if super::guard::undone(events)
+            .and_then(|id| self.change(id))
+            .is_some_and(ChangeRequest::has_measure_rules)
+        {
             return Ok(());
         }
         let own = match review_outcome(events) {
@@ -147,7 +155,8 @@ impl State {
             .collect()
     }
 
-    /// The rollouts that an emergency change with these events aborts. Writing the stable document again counts too.
+    /// The rollouts that an emergency change or a guard's undo with these events aborts. Writing the stable document
+    /// again counts too.
     pub(crate) fn overlapped<'a>(
         &'a self,
         project: &ProjectName,

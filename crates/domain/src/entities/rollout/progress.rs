@@ -70,6 +70,13 @@ pub enum GuardState {
     Failed,
 }
 
+impl RolloutGuard {
+    /// Whether something has ended it before its time, without a verdict.
+    pub fn has_ended_early(&self) -> bool {
+        self.state == GuardState::Passed && !self.reason.is_empty()
+    }
+}
+
 impl GuardState {
     /// The name in the API.
     pub fn name(self) -> &'static str {

@@ -72,7 +72,7 @@ async fn a_read_only_cluster_only_delays_the_undo() {
 
 #[tokio::test]
 async fn a_later_change_of_its_documents_ends_the_guard() {
-    for cause in ["own was changed", "request 2", "base", "restored"] {
+    for cause in ["own was changed", "changed again", "base", "restored"] {
         let site = RolloutSite::new().await;
         site.guard(&[with(put("prod/own", 2), "mode", json!("replace"))]).await;
         site.write(&[put("prod/other", 1)]).await.is(200);
@@ -81,8 +81,10 @@ async fn a_later_change_of_its_documents_ends_the_guard() {
             "own was changed" => {
                 site.write(&[put("default/own", 3)]).await.is(200);
             }
-            "request 2" => {
-                site.roll(&[put("prod/own", 3)], quick()).await;
+            "changed again" => {
+                let later = site.roll(&[put("default/own", 3)], quick()).await;
+                assert_eq!(site.get("/changes/1").await["guard"]["state"], "watching");
+                assert_eq!(site.settle(later).await["state"], "applied");
             }
             "base" => {
                 site.environment("between").await;
@@ -92,6 +94,7 @@ async fn a_later_change_of_its_documents_ends_the_guard() {
         }
         let guard = site.fail().await;
         assert_eq!(guard["state"], "passed");
+        assert_eq!(guard["ended_early"], true);
         assert_says(&guard["reason"], cause);
         assert_eq!(site.get(OWN).await["content"]["n"], 2);
     }
@@ -142,4 +145,33 @@ async fn a_later_write_prevents_undo_and_retry() {
     assert_says(&site.post("/changes/1/undo").await.is_problem(409, "change_stale")["detail"], "own in prod");
     site.post("/changes/1/retry").await.is_problem(409, "change_stale");
     assert_eq!(site.get(OWN).await["content"]["n"], 3);
+}
+
+#[tokio::test]
+async fn an_undo_aborts_only_the_later_rollout_that_locks_its_key() {
+    let site = RolloutSite::new().await;
+    site.guard(&[put("prod/own", 2)]).await;
+    site.roll(&[put("prod/own", 3)], quick()).await;
+    site.roll(&[put("prod/other", 3)], quick()).await;
+    site.post("/changes/1/undo?dry_run=true").await.is(200);
+
+    assert_eq!(site.fail().await["state"], "undone");
+    assert_eq!(site.get(OWN).await["content"]["n"], 1);
+    let later = site.get("/changes/2").await;
+    assert_eq!(later["state"], "aborted");
+    assert_says(&later["reason"], "change request 1, which was undone");
+    assert_eq!(site.get("/changes/3").await["state"], "rolling");
+    assert_eq!(site.open_alerts().await, json!(["change_undone", "rollout_aborted"]));
+    assert!(!site.write(&[put("prod/own", 3)]).await.is(200).headers.contains_key("guardian-warning"));
+}
+
+#[tokio::test]
+async fn a_guard_of_format_4_ends_when_a_later_rollout_begins() {
+    let site = RolloutSite::new().await;
+    site.server.test.node.lower_version();
+    site.commit(Command::ActivateVersion { version: 4 });
+    site.guard(&[put("prod/own", 2)]).await;
+    site.roll(&[put("prod/own", 3)], quick()).await;
+
+    assert_says(&site.fail().await["reason"], "request 2 began");
 }
