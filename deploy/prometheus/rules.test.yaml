@@ -567,6 +567,36 @@ tests:
               runbook: docs/alerts.md#guardianrolloutpaused
       - {eval_time: 32m, alertname: GuardianRolloutPaused, exp_alerts: []}
 
+  - name: a project has the alert harm_after_change
+    interval: 1m
+    input_series:
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="harm_after_change"}'
+        values: 0x1 1x7 0x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: GuardianHarmAfterChange
+        exp_alerts:
+          - exp_labels: {severity: critical, job: guardian}
+            exp_annotations:
+              summary: guardian has services that fail after a change without stages
+              runbook: docs/alerts.md#guardianharmafterchange
+      - {eval_time: 12m, alertname: GuardianHarmAfterChange, exp_alerts: []}
+
+  - name: a project has the alert shared_failure
+    interval: 1m
+    input_series:
+      - series: 'guardian_alerts_open{job="guardian", instance="a", kind="shared_failure"}'
+        values: 0x1 1x7 0x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: GuardianSharedFailure
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian has a rollout during which the stable instances fail too
+              runbook: docs/alerts.md#guardiansharedfailure
+      - {eval_time: 12m, alertname: GuardianSharedFailure, exp_alerts: []}
+
   - name: a scheduled change cannot be applied
     interval: 1m
     input_series:

@@ -327,6 +327,18 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has a harmful change that its guard could not undo"
           runbook: docs/alerts.md#guardianundofailed
+      - alert: GuardianHarmAfterChange
+        expr: max by (job) (guardian_alerts_open{kind="harm_after_change"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has services that fail after a change without stages"
+          runbook: docs/alerts.md#guardianharmafterchange
+      - alert: GuardianSharedFailure
+        expr: max by (job) (guardian_alerts_open{kind="shared_failure"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has a rollout during which the stable instances fail too"
+          runbook: docs/alerts.md#guardiansharedfailure
       - alert: GuardianRolloutPaused
         expr: max by (job) (guardian_alerts_open{kind="rollout_paused"}) > 0
         labels: {severity: info}

@@ -15,8 +15,8 @@ pub struct AlertBody {
     pub id: u64,
     /// `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
     /// `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
-    /// `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue` or `api_key_expiring`.
-    /// Later releases may add kinds.
+    /// `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue`, `api_key_expiring`,
+    /// `harm_after_change` or `shared_failure`. Later releases may add kinds.
     pub kind: String,
     /// `open`, `acknowledged` or `resolved`.
     pub state: String,
@@ -46,6 +46,59 @@ pub struct AlertBody {
     /// The user who acknowledged it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acknowledged_by: Option<String>,
+    /// For the kind `harm_after_change`: the changes that may be the cause.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub harm: Option<HarmBody>,
     /// Names of actors such as `user:<id>`, as far as the caller may see them.
     pub names: BTreeMap<String, String>,
+}
+
+/// Harm that began within five minutes of a change without stages.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct HarmBody {
+    /// `error_rate`, `crashed`, `repeated_exits`, `hang` or `client_errors`. Later releases may add symptoms.
+    pub symptoms: Vec<String>,
+    /// The revisions of the changes, including those that the caller may not read.
+    pub revisions: Vec<u64>,
+    /// The changes that the caller may read, the newest first.
+    pub changes: Vec<SuspectChangeBody>,
+    /// The number of changes in the alert, including those that the caller may not read. At most 20.
+    pub changes_total: u64,
+    /// Whether more configs were changed than an alert can hold.
+    pub truncated: bool,
+}
+
+/// A change to a config that the harmed instances read.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct SuspectChangeBody {
+    /// The environment in which it was made. It may be a base of the alert's environment.
+    pub environment: String,
+    /// The config key.
+    pub key: String,
+    /// The revision of the change.
+    pub revision: u64,
+    /// The version that it made.
+    pub version: u64,
+    /// Whether a later change, such as a rollback, has replaced it.
+    pub changed_again: bool,
+    /// Absent if it was changed again, the earlier version was pruned, or the alert is resolved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub undo: Option<SuspectUndoBody>,
+}
+
+/// How to take a change back.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema))]
+pub struct SuspectUndoBody {
+    /// `rollback`, `delete` for a config that was created, or `undelete` for one that was deleted.
+    pub action: String,
+    /// The version to restore; absent for `delete`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to_version: Option<u64>,
+    /// The present version, for a precondition; 0 for `undelete`.
+    pub expected_version: u64,
+    /// The command that does it. It fails if the config has changed meanwhile.
+    pub command: String,
 }

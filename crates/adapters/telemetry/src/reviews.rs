@@ -20,6 +20,8 @@ const ALERT_KINDS: &[&str] = &[
     "instances_restarting",
     "secrets_overdue",
     "api_key_expiring",
+    "harm_after_change",
+    "shared_failure",
 ];
 const WEBHOOK_STATES: &[&str] = &["enabled", "failing", "disabled"];
 /// Up to the time limit of an attempt, in seconds.

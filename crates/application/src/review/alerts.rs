@@ -1,5 +1,6 @@
 //! Use cases for alerts.
 
+use super::visible_alert::VisibleAlert;
 use crate::commit::{ChangeResult, Committer};
 use crate::debug::debug_by_name;
 use crate::error::Error;
@@ -26,7 +27,7 @@ impl Alerts {
         state: Option<AlertState>,
         page: PageRequest<u64>,
         freshness: Freshness,
-    ) -> Result<Page<Alert, u64>, Error> {
+    ) -> Result<Page<VisibleAlert, u64>, Error> {
         let read = Permission::EnvironmentRead;
         let now = self.replica.now();
         let view = self.replica.authorized_view(ctx, freshness, read, Resource::Project(project)).await?;
@@ -38,8 +39,9 @@ impl Alerts {
                     .environment()
                     .is_none_or(|id| ctx.require(&view, read, Resource::Environment(&id), now).is_ok())
         };
-        let found = view.state.alerts(project).rev().filter(is_listed).cloned();
-        Ok(Page::take(found, page.size, &view, |alert| alert.id.number))
+        let found = view.state.alerts(project).rev().filter(is_listed);
+        let found = found.map(|alert| VisibleAlert::of(alert, ctx, &view.state, now));
+        Ok(Page::take(found, page.size, &view, |shown| shown.alert.id.number))
     }
 
     /// Changes nothing if the alert is no longer open.
@@ -47,11 +49,11 @@ impl Alerts {
         &self,
         ctx: &RequestContext,
         id: &AlertId,
-    ) -> Result<ChangeResult<Alert>, Error> {
+    ) -> Result<ChangeResult<VisibleAlert>, Error> {
         let changed =
             self.committer.commit(ctx, Command::Alert(AlertCommand::Acknowledge { id: id.clone() })).await?;
         let state = changed.state_after(&self.replica).await?;
-        changed
-            .map(|_| state.alert(id).cloned().ok_or_else(|| Error::not_found(ResourceKind::Alert, id.number)))
+        let alert = state.alert(id).ok_or_else(|| Error::not_found(ResourceKind::Alert, id.number))?;
+        changed.map(|_| Ok(VisibleAlert::of(alert, ctx, &state, self.replica.now())))
     }
 }

@@ -8,6 +8,7 @@ mod controller;
 mod metric_queries;
 mod reporting;
 mod service;
+mod shared_failure;
 mod watched;
 
 pub use service::Rollouts;

@@ -5,6 +5,7 @@ use super::blocker::blocker;
 use super::metric_queries::MetricQueries;
 use super::reporting::VerdictReporter;
 use super::service::Rollouts;
+use super::shared_failure::SharedFailureAlert;
 use crate::candidates::AffectedKeys;
 use crate::cohorts::Cohorts;
 use domain::State;
@@ -16,6 +17,7 @@ pub(super) struct WatchedRollout {
     memory: RolloutMemory,
     queries: MetricQueries,
     reporter: VerdictReporter,
+    shared_failure: SharedFailureAlert,
     /// The action of the last decision, if it could not be committed.
     pub(super) refused_step: Option<RefusedStep>,
     /// The number of instances in the last decision.
@@ -72,7 +74,8 @@ impl WatchedRollout {
         for query in &decision.queries {
             self.queries.send(*query, rollouts.metrics.as_ref(), &decision.survey, &moment);
         }
-        let action = ControllerAction::of(&decision, state, &moment);
+        let alert = self.shared_failure.follow(&decision.verdict, state, &moment);
+        let action = ControllerAction::of(&decision, state, &moment).or(alert.map(ControllerAction::Alert));
 
         self.instances = decision.survey.instances().count();
         self.memory = decision.memory;

@@ -251,6 +251,7 @@ impl Application {
             self.rollouts.job(),
             self.contracts.job(),
             self.fleet.job(),
+            self.fleet.harm_job(),
             self.warnings.job(),
             Box::new(self.eviction.clone()),
         ]

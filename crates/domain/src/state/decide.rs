@@ -42,6 +42,7 @@ pub(super) fn decide_as(
         if state.has_rollouts() || !state.guarding.is_empty() {
             ended.extend(state.overtaken_guards(&events));
             ended.extend(state.ended_pauses(&events));
+            ended.extend(state.ended_shared_failures(events.iter().chain(&ended)));
         }
         if !ended.is_empty() {
             // The review outcome stays the last event.

@@ -1,18 +1,17 @@
-//! Bodies of policies and of their demands, and of alerts.
+//! Bodies of policies and of their demands.
 
 use super::api_key::timestamp;
 use super::invalid;
-use super::rollout::{readers_body, rollout_plan, rollout_plan_body, unchecked_plan};
+use super::rollout::{checked_plan, readers_body, rollout_plan_body, unchecked_plan};
 use super::weekly_freeze::{weekly_freeze_body, weekly_freezes};
 use crate::deprecated::has_strict_client;
 use crate::problem::Problem;
 use domain::{
-    Alert, ConfigKey, Freeze, Impact, Policy, PolicyDemand, PolicyException, PolicyRules, Reason,
-    RolloutPlan, SchemaName, UserId,
+    ConfigKey, Freeze, Impact, Policy, PolicyDemand, PolicyException, PolicyRules, Reason, RolloutPlan,
+    SchemaName, UserId,
 };
 use guardian_api::{
-    AlertBody, FreezeBody, ImpactBody, PolicyBody, PolicyDemandBody, PolicyExceptionBody, PolicyPut,
-    RolloutPlanBody,
+    FreezeBody, ImpactBody, PolicyBody, PolicyDemandBody, PolicyExceptionBody, PolicyPut, RolloutPlanBody,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,7 +44,7 @@ fn exception(body: &PolicyExceptionBody) -> Result<PolicyException, Problem> {
     Ok(PolicyException {
         approvals: body.approvals,
         keys: body.keys.iter().map(|key| ConfigKey::parse(key)).collect::<Result<_, _>>()?,
-        min_plan: body.min_plan.as_ref().map(|plan| rollout_plan("exceptions.min_plan", plan)).transpose()?,
+        min_plan: body.min_plan.as_ref().map(|plan| checked_plan("exceptions.min_plan", plan)).transpose()?,
         prefixes: body.prefixes.iter().cloned().collect(),
         schema: body.schema.as_deref().map(SchemaName::parse).transpose()?,
     })
@@ -114,25 +113,6 @@ pub(crate) fn impact_body(impact: &Impact) -> ImpactBody {
         warnings: Vec::new(),
         policies: impact.demands.iter().map(demand).collect(),
         readers: impact.readers.as_ref().map(readers_body),
-    }
-}
-
-pub(crate) fn alert_body(alert: &Alert) -> AlertBody {
-    AlertBody {
-        id: alert.id.number,
-        kind: alert.cause.kind.name().to_owned(),
-        state: alert.state.name().to_owned(),
-        environment: alert.cause.environment.as_ref().map(ToString::to_string),
-        webhook: alert.cause.webhook,
-        change_request: alert.cause.change,
-        message: alert.cause.message.clone(),
-        actor: alert.actor.to_string(),
-        count: alert.count,
-        revision: alert.revision.0,
-        created_at: alert.created_at.to_string(),
-        updated_at: alert.updated_at.to_string(),
-        acknowledged_by: alert.acknowledged_by.as_ref().map(|user| format!("user:{user}")),
-        names: BTreeMap::new(),
     }
 }
 

@@ -3,7 +3,8 @@
 use super::names::add_names;
 use super::optional::optional;
 use super::outcome::{gone, proposed, respond};
-use crate::convert::policy::{alert_body, policy_body, policy_rules};
+use crate::convert::alert::alert_body;
+use crate::convert::policy::{policy_body, policy_rules};
 use crate::extract::{
     AlertListQuery, AlertPath, Caller, ChangeContext, EnvironmentPath, JsonBody, PageQuery,
     PolicyPrecondition, ProjectPath, Query, ReadQuery,

@@ -1,5 +1,6 @@
 //! Alerts: things in a project that need attention. They open, are acknowledged, and resolve.
 
+pub(crate) mod harm;
 mod rules;
 mod warnings;
 
@@ -42,6 +43,8 @@ pub struct AlertCause {
     /// The users who may not acknowledge it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub excluded: BTreeSet<UserId>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub harm: Option<Box<harm::ChangeHarm>>,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -63,6 +66,8 @@ pub enum AlertKind {
     InstancesRestarting,
     SecretsOverdue,
     ApiKeyExpiring,
+    HarmAfterChange,
+    SharedFailure,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -82,12 +87,13 @@ impl AlertCause {
             change: None,
             message: message.into(),
             excluded: BTreeSet::new(),
+            harm: None,
         }
     }
 }
 
 impl AlertKind {
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 18] = [
         Self::EmergencyChange,
         Self::WebhookDisabled,
         Self::RolloutAborted,
@@ -104,6 +110,8 @@ impl AlertKind {
         Self::InstancesRestarting,
         Self::SecretsOverdue,
         Self::ApiKeyExpiring,
+        Self::HarmAfterChange,
+        Self::SharedFailure,
     ];
 
     /// The name in the API.
@@ -125,6 +133,8 @@ impl AlertKind {
             Self::InstancesRestarting => "instances_restarting",
             Self::SecretsOverdue => "secrets_overdue",
             Self::ApiKeyExpiring => "api_key_expiring",
+            Self::HarmAfterChange => "harm_after_change",
+            Self::SharedFailure => "shared_failure",
         }
     }
 }

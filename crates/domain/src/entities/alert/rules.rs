@@ -3,7 +3,9 @@
 use super::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
-use crate::limits::{ALERTS_PER_PROJECT_MAX, REVIEW_FORMAT_VERSION, WARNING_FORMAT_VERSION};
+use crate::limits::{
+    ALERTS_PER_PROJECT_MAX, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, WARNING_FORMAT_VERSION,
+};
 use crate::{
     Actor, AlertId, ChangeAction, CommandProperties, CommandWeight, Commit, EffectAction, EnvironmentId,
     Event, EventEffect, Permission, ProjectName, Receipt, Rejection, Resource, ResourceKind, ReviewRefusal,
@@ -19,6 +21,11 @@ impl<'a> EntityCommand<'a> for &'a AlertCommand {
                 upkeep(&environment.project, WARNING_FORMAT_VERSION)
             }
             AlertCommand::Observe { environment, .. } => upkeep(&environment.project, REVIEW_FORMAT_VERSION),
+            AlertCommand::Warn { project, cause, .. }
+                if matches!(cause.kind, AlertKind::HarmAfterChange | AlertKind::SharedFailure) =>
+            {
+                upkeep(project, MEASURE_FORMAT_VERSION)
+            }
             AlertCommand::Warn { project, .. } => upkeep(project, WARNING_FORMAT_VERSION),
             AlertCommand::DateSecrets { id, .. } => upkeep(&id.project, WARNING_FORMAT_VERSION),
             AlertCommand::SetSecretPolicy { project, .. } => {
@@ -237,6 +244,13 @@ impl State {
         let resolved =
             |alert: &Alert| AlertEvent::Resolved { id: alert.id.clone(), cause: alert.cause.clone() };
         self.unresolved_alerts(environment, kind).map(resolved).map(Event::Alert).collect()
+    }
+
+    /// The open or acknowledged alerts of this kind, in all projects.
+    pub fn unresolved_alerts_of_kind(&self, kind: AlertKind) -> impl Iterator<Item = &Alert> {
+        self.alerts
+            .values()
+            .filter(move |alert| alert.cause.kind == kind && alert.state != AlertState::Resolved)
     }
 
     /// The open alerts of the cluster, for each kind.

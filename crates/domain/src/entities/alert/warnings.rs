@@ -2,7 +2,9 @@
 
 use super::{Alert, AlertCause, AlertEvent, AlertState};
 use crate::entities::rules::Decision;
-use crate::{Actor, Event, Permission, ProjectName, Rejection, Resource, State};
+use crate::{
+    Actor, ChangeRequestId, Event, Permission, ProjectName, Rejection, Resource, ReviewRefusal, State,
+};
 
 impl State {
     /// The open or acknowledged alert with exactly this cause.
@@ -21,6 +23,14 @@ impl Decision<'_> {
     ) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         self.existing_project(project)?;
+        if let Some(number) = cause.change.filter(|_| is_present) {
+            // Nothing would resolve a warning about a rollout that has just ended.
+            let request = self.state.change(&ChangeRequestId { project: project.clone(), number });
+            request
+                .filter(|one| one.is_rolling() || one.is_guarded())
+                .ok_or(ReviewRefusal::NotRolling(number))?;
+        }
+
         let mut events = Vec::new();
         if let Some(alert) = self.state.warning(project, cause)
             && (!is_present || alert.state == AlertState::Acknowledged)

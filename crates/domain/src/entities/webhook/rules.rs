@@ -314,6 +314,7 @@ impl State {
                 change: None,
                 message: format!("webhook {} is disabled: {}", webhook.id.number, pause.reason()),
                 excluded: BTreeSet::new(),
+                harm: None,
             });
             events.push(Event::Webhook(WebhookEvent::Disabled(Box::new(webhook))));
         }

@@ -5,7 +5,7 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, actor_name, ago, inert};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
-use guardian_client::api::AlertBody;
+use guardian_client::api::{AlertBody, SuspectChangeBody};
 use guardian_toolkit::failure::Result;
 
 /// `guardian alert`.
@@ -47,7 +47,15 @@ pub async fn run(invocation: &Invocation, command: AlertVerb) -> Result {
                 .minor_column("BY", |alert| actor_name(&alert.names, &alert.actor))
                 .minor_column("COUNT", |alert| alert.count.to_string())
                 .column("MESSAGE", |alert| inert(&alert.message));
-            invocation.out.list(&first(call, limit).await?, &table)
+            let alerts: Vec<AlertBody> = first(call, limit).await?;
+            invocation.out.list(&alerts, &table)?;
+
+            if invocation.out.is_text() {
+                for text in alerts.iter().filter_map(|alert| harm_text(invocation, alert)) {
+                    invocation.out.remark(&text)?;
+                }
+            }
+            Ok(())
         }
         AlertVerb::Acknowledge { id } => {
             let id = id.to_string();
@@ -65,4 +73,31 @@ fn subject(alert: &AlertBody) -> String {
     let webhook = alert.webhook.map(|id| format!(" (id {id})"));
     let request = alert.change_request.map(|id| format!(" (change request {id})"));
     [Some(kind), place, webhook, request].into_iter().flatten().collect()
+}
+
+/// The changes that may have caused a harm which still lasts, and how to take them back.
+fn harm_text(invocation: &Invocation, alert: &AlertBody) -> Option<String> {
+    let harm = alert.harm.as_ref().filter(|_| alert.state != "resolved")?;
+    let mut lines = vec![format!("\nAlert {}: {}.", alert.id, inert(&alert.message))];
+    lines.extend(harm.changes.iter().map(|change| suspect_text(invocation, change)));
+
+    if harm.changes_total > harm.changes.len() as u64 {
+        lines.push("  Configs that you may not read were changed.".to_owned());
+    }
+    if harm.truncated {
+        let log = invocation.suggestion(&["log"], alert.environment.as_deref()?);
+        lines.push(format!("  More configs were changed: {log}"));
+    }
+    Some(lines.join("\n"))
+}
+
+fn suspect_text(invocation: &Invocation, change: &SuspectChangeBody) -> String {
+    let SuspectChangeBody { environment, key, revision, .. } = change;
+    let history = invocation.suggestion(&["history", key], environment);
+    let advice = match &change.undo {
+        Some(undo) => format!("To take that back:\n    {}", invocation.hints.complete(&inert(&undo.command))),
+        None if change.changed_again => format!("It was changed again since:\n    {history}"),
+        None => format!("Its earlier version was pruned:\n    {history}"),
+    };
+    format!("  Revision {revision} changed {} in {}. {advice}", inert(key), inert(environment))
 }

@@ -1,0 +1,139 @@
+//! The service groups of one environment, and the one alert that they share.
+
+use super::alert::{add_suspects, message};
+use super::group::{HarmRound, WatchedGroup};
+use super::recovery::GroupCondition;
+use super::suspects::{changed_layers, suspects};
+use super::timeline::{SPANS, WATCHED_FOR};
+use crate::error::Error;
+use crate::ports::View;
+use domain::limits::CHANGES_PER_ALERT_MAX;
+use domain::{Actor, AlertCause, AlertKind, ChangeHarm, CohortTag, EnvironmentId, KeyFilter, State};
+use rollout_rules::{InstanceHistory, SteadyTime};
+use std::collections::BTreeMap;
+
+pub(super) struct WatchedEnvironment {
+    pub(super) id: EnvironmentId,
+    first_seen: SteadyTime,
+    round: HarmRound,
+    groups: BTreeMap<CohortTag, WatchedGroup>,
+}
+
+/// What the instances of a service group have in common.
+#[derive(Eq, Ord, PartialEq, PartialOrd)]
+struct ReaderKind {
+    service: Option<String>,
+    /// Only without a service.
+    credential: Option<Actor>,
+    reads: KeyFilter,
+}
+
+impl WatchedEnvironment {
+    pub(super) fn new(id: EnvironmentId, round: HarmRound) -> Self {
+        Self { id, first_seen: round.at, round, groups: BTreeMap::new() }
+    }
+
+    /// Takes note of the changes and the reports since the last round.
+    pub(super) fn follow(&mut self, state: &State, instances: Vec<InstanceHistory>, round: HarmRound) {
+        let last = std::mem::replace(&mut self.round, round);
+        let changed = changed_layers(state, &self.id, last.revision);
+        for group in self.groups.values_mut() {
+            if changed.iter().any(|layer| group.reads.covers(&layer.key)) {
+                group.watch(last);
+            }
+        }
+
+        let mut by_kind: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for instance in instances {
+            by_kind.entry(ReaderKind::of(&instance)).or_default().push(instance);
+        }
+        let mut known = std::mem::take(&mut self.groups);
+        for (kind, instances) in by_kind {
+            let tag = kind.tag();
+            let mut group =
+                known.remove(&tag).unwrap_or_else(|| WatchedGroup::new(kind.service, kind.reads, round.at));
+            group.follow(&instances, last.at, round.at);
+            self.groups.insert(tag, group);
+        }
+    }
+
+    /// The cause of an alert that adds the newly harmed groups to `harm`; `None` if there are none.
+    pub(super) async fn new_harm(
+        &mut self,
+        view: &View,
+        mut harm: ChangeHarm,
+    ) -> Result<Option<AlertCause>, Error> {
+        let mut text = None;
+        for (tag, group) in &mut self.groups {
+            if harm.symptoms.contains_key(tag) || harm.symptoms.len() >= CHANGES_PER_ALERT_MAX {
+                continue;
+            }
+            let Some(finding) = group.finding(self.round) else { continue };
+            let suspects = suspects(view, &self.id, &group.reads, &finding).await?;
+            if suspects.is_empty() {
+                // The change was taken back already, and its rollback must not get the blame.
+                group.stop_watching();
+                continue;
+            }
+
+            add_suspects(&mut harm, suspects);
+            harm.symptoms.insert(*tag, finding.symptom.clone());
+            text = Some(message(&harm, group.service.as_deref(), &finding.symptom));
+        }
+
+        let cause =
+            text.map(|text| AlertCause::new(AlertKind::HarmAfterChange, Some(self.id.name.clone()), text));
+        Ok(cause.map(|cause| AlertCause { harm: Some(Box::new(harm)), ..cause }))
+    }
+
+    /// Whether every group has recovered. One that shows nothing counts only once the changes are no longer in force.
+    pub(super) fn is_over(&self, harm: &ChangeHarm, state: &State) -> bool {
+        let now = self.round.at;
+        let is_in_force = harm.changes.iter().any(|change| change.is_in_force(state));
+        harm.symptoms.iter().all(|(tag, symptom)| {
+            match self.groups.get(tag).map(|group| group.condition(symptom, is_in_force, now)) {
+                Some(GroupCondition::Recovered) => true,
+                Some(GroupCondition::Harmed) => false,
+                Some(GroupCondition::Unknown) | None => {
+                    !is_in_force && now.since(self.first_seen) >= WATCHED_FOR
+                }
+            }
+        })
+    }
+
+    /// The alert has these groups now, so the same changes must not open another one.
+    pub(super) fn note_alert(&mut self, harm: &ChangeHarm) {
+        self.groups_of(harm).for_each(WatchedGroup::stop_watching);
+    }
+
+    pub(super) fn note_recovery(&mut self, harm: &ChangeHarm) {
+        let well_since = self.round.at - SPANS[0];
+        self.groups_of(harm).for_each(|group| group.forget_until(well_since));
+    }
+
+    fn groups_of(&mut self, harm: &ChangeHarm) -> impl Iterator<Item = &mut WatchedGroup> {
+        self.groups.iter_mut().filter(|(tag, _)| harm.symptoms.contains_key(tag)).map(|(_, group)| group)
+    }
+}
+
+impl ReaderKind {
+    fn of(instance: &InstanceHistory) -> Self {
+        let report = instance.report();
+        let label = report.identity.labels.iter().find(|(name, _)| name.as_str() == "service");
+        Self {
+            service: label.map(|(_, value)| value.as_str().to_owned()),
+            credential: label.is_none().then(|| instance.latest.credential.clone()),
+            reads: report.reads.clone(),
+        }
+    }
+
+    /// Alerts store it, so it never changes.
+    fn tag(&self) -> CohortTag {
+        let credential = self.credential.as_ref().map(ToString::to_string).unwrap_or_default();
+        let mut lines = vec![self.service.as_deref().unwrap_or_default(), &credential];
+        lines.extend(self.reads.keys().iter().map(domain::ConfigKey::as_str));
+        lines.push("*");
+        lines.extend(self.reads.prefixes().iter().map(String::as_str));
+        CohortTag::of(&lines)
+    }
+}

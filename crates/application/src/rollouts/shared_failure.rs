@@ -1,0 +1,43 @@
+//! Keeps the alert `shared_failure` open while a rollout is held for that reason. The end of the rollout also resolves it.
+
+use domain::{AlertCommand, State};
+use rollout_rules::{HoldReason, Obstacle, RolloutMoment, StageVerdict, StageWait, SteadyTime};
+use std::time::Duration;
+
+/// Another obstacle may hide the failure for a moment, and a new leader must first count events.
+const RESOLVED_AFTER: Duration = Duration::from_mins(1);
+
+#[derive(Default)]
+pub(super) struct SharedFailureAlert {
+    /// The time of the last such verdict, or else of this leader's first verdict.
+    seen_at: Option<SteadyTime>,
+}
+
+impl SharedFailureAlert {
+    /// The command that brings the alert up to date.
+    pub(super) fn follow(
+        &mut self,
+        verdict: &StageVerdict,
+        state: &State,
+        moment: &RolloutMoment<'_>,
+    ) -> Option<AlertCommand> {
+        let is_present = matches!(
+            verdict,
+            StageVerdict::Hold(HoldReason::Waiting(StageWait {
+                obstacle: Obstacle::SharedFailure { .. },
+                ..
+            }))
+        );
+        if is_present {
+            self.seen_at = Some(moment.now);
+        }
+        let absent_for = moment.now.since(*self.seen_at.get_or_insert(moment.now));
+
+        let cause = match state.shared_failure_alert(&moment.request.id) {
+            None if is_present && moment.request.has_measure_rules() => moment.request.shared_failure_cause(),
+            Some(alert) if absent_for >= RESOLVED_AFTER => alert.cause.clone(),
+            _ => return None,
+        };
+        Some(AlertCommand::Warn { project: moment.request.id.project.clone(), cause, is_present })
+    }
+}

@@ -1,0 +1,75 @@
+//! The alert about a shared failure, and the warning about content that was aborted before.
+
+use super::shop::{Conduct, count_work};
+use crate::fleet_time::{Campus, first, plan};
+use crate::world::put_request;
+use application::fleet::CandidateVerdict;
+use application::{RequestContext, WriteOutcome};
+use domain::{BindingChange, Ending, Permission, Precondition};
+
+async fn work(campus: &mut Campus, seconds: u64, conduct: Conduct) {
+    for _ in 0..seconds / 10 {
+        campus.live.values_mut().for_each(|report| count_work(report, conduct));
+        campus.pass(1, 10).await;
+    }
+}
+
+/// The cohort has answered a rollout of the document `2`.
+async fn rolling(verdict: CandidateVerdict) -> Campus {
+    let mut campus = Campus::new(&["a1", "b1", "b2", "b3"]).await;
+    work(&mut campus, 120, Conduct::Works).await;
+    campus.submit(Some(plan(600))).await.expect("submitted");
+    campus.start().await;
+
+    campus.live.get_mut("a1").expect("an instance").changes.insert(1, verdict);
+    campus.pass(2, 1).await;
+    campus
+}
+
+fn has_alert(campus: &Campus) -> bool {
+    campus.world.test.node.state().shared_failure_alert(&first()).is_some()
+}
+
+async fn warnings(campus: &Campus, ctx: &RequestContext, text: &str) -> Vec<String> {
+    let request = put_request("k", text, BindingChange::Keep, Precondition::Present);
+    let written = Box::pin(campus.world.test.application.configs.put(ctx, request)).await;
+    written.and_then(WriteOutcome::changed).expect("accepted").warnings
+}
+
+#[tokio::test]
+async fn a_shared_failure_has_an_alert_until_it_or_the_rollout_ends() {
+    for (conduct, ending) in [(Conduct::Works, None), (Conduct::FailsAFifth, Some(Ending::Aborted))] {
+        let mut campus = rolling(CandidateVerdict::Applied).await;
+        work(&mut campus, 40, Conduct::FailsAFifth).await;
+        assert!(has_alert(&campus));
+
+        work(&mut campus, 180, conduct).await;
+        assert_eq!(campus.progress(), (1, ending));
+        assert!(!has_alert(&campus));
+    }
+}
+
+#[tokio::test]
+async fn aborted_content_is_accepted_with_a_warning() {
+    let campus = rolling(CandidateVerdict::Rejected("no".to_owned())).await;
+    let admin = &campus.world.test.admin;
+    let dry_run = RequestContext { dry_run: true, ..admin.clone() };
+    let blind = RequestContext { dry_run: true, ..campus.world.key(&[Permission::DocumentWrite]).await };
+    let expected =
+        ["Guardian stopped the same change of k in default before: see change request 1 (rejected)"];
+
+    assert!(warnings(&campus, admin, "3").await.is_empty());
+    assert!(warnings(&campus, &blind, "2").await.is_empty());
+    assert_eq!(warnings(&campus, &dry_run, "2").await, expected);
+    assert_eq!(warnings(&campus, admin, "2").await, expected);
+    assert!(warnings(&campus, admin, "2").await.is_empty(), "it changes nothing");
+}
+
+#[tokio::test]
+async fn an_abort_by_a_person_causes_no_warning() {
+    let campus = rolling(CandidateVerdict::Applied).await;
+    let test = &campus.world.test;
+    Box::pin(test.application.rollouts.abort(&test.admin, &first())).await.expect("aborted");
+
+    assert!(warnings(&campus, &test.admin, "2").await.is_empty());
+}
