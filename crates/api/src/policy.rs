@@ -122,7 +122,8 @@ pub struct ImpactBody {
     pub approvals_needed: u32,
     /// The policies of these environments.
     pub policies: Vec<PolicyDemandBody>,
-    /// In a dry run: the texts of the header `Guardian-Warning`, which name the scheduled requests that the change stops.
+    /// In a dry run: the texts of the header `Guardian-Warning`, which name the scheduled requests that the change stops,
+    /// and a rollout of the same content that Guardian has stopped.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
     /// For a change to documents: who reads them.

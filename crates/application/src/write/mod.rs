@@ -8,6 +8,7 @@ mod dry_run;
 mod holds;
 mod outcome;
 mod queues;
+mod repetition;
 mod routes;
 mod summary;
 mod trial;

@@ -1,0 +1,116 @@
+//! The warning that a write repeats content whose rollout Guardian has aborted or undone. The write is still accepted,
+//! because the application may have been repaired since.
+
+use super::writer::Writer;
+use crate::error::Error;
+use crate::ports::{Freshness, View};
+use crate::request::{ChangeRoute, RequestContext};
+use domain::{
+    Actor, ChangeRequest, Command, ConfigId, ConfigWrite, Ending, LayerContent, Operation, Permission,
+    Resource, StopCode,
+};
+use std::collections::BTreeMap;
+
+/// Maximum number of stopped requests whose commands one write reads.
+const COMPARED_MAX: usize = 5;
+
+/// `None` stands for a deletion.
+type WrittenLayers = BTreeMap<ConfigId, Option<LayerContent>>;
+
+impl Writer {
+    /// Names the newest such request that the caller may read.
+    pub(super) async fn repetition_warning(
+        &self,
+        ctx: &RequestContext,
+        command: &Command,
+    ) -> Result<Option<String>, Error> {
+        let is_unread = self.is_trial
+            || matches!(ctx.route, ChangeRoute::Review(_) | ChangeRoute::Finish(..) | ChangeRoute::Undo(_));
+        let Some(project) = command.properties().project.filter(|_| command.writes_documents() && !is_unread)
+        else {
+            return Ok(None);
+        };
+        let view = self.replica.view(Freshness::STALE).await?;
+        let now = self.replica.now();
+        let stopped: Vec<_> =
+            view.state.changes(project).rev().filter(|one| is_stopped_by_guardian(one)).collect();
+        if stopped.is_empty() {
+            return Ok(None);
+        }
+
+        // The warning must not confirm the guess of a secret value.
+        let mut written = written_layers(command, |write| {
+            !write.content.has_secrets()
+                || ctx.require(&view, Permission::SecretRead, Resource::Config(&write.id), now).is_ok()
+        });
+        written.retain(|id, content| view.state.layer_content(id) != *content);
+
+        let related: Vec<ChangeRequest> = stopped
+            .into_iter()
+            .filter(|one| one.changed_layers().any(|id| written.contains_key(id)))
+            .filter(|one| view.state.may_read_change(ctx.principal(), one, now))
+            .take(COMPARED_MAX)
+            .cloned()
+            .collect();
+        let bytes: u64 = related.iter().map(|one| one.body_bytes).sum();
+        let view = view.clone();
+        let compare = move || first_repetition(&view, &related, &written);
+        Box::pin(ctx.work(usize::try_from(bytes).unwrap_or(usize::MAX), compare)).await?
+    }
+}
+
+fn first_repetition(
+    view: &View,
+    stopped: &[ChangeRequest],
+    written: &WrittenLayers,
+) -> Result<Option<String>, Error> {
+    for request in stopped {
+        let Some(body) = view.archive.change_body(&request.id.body())? else { continue };
+        let earlier = written_layers(&body.command, |write| written.contains_key(&write.id));
+        let is_repeated =
+            |id: &&ConfigId| written.get(*id).is_some_and(|content| earlier.get(*id) == Some(content));
+
+        if let Some(ConfigId { key, environment, .. }) = request.changed_layers().find(is_repeated) {
+            let code = stop_code(request).map(|code| format!(" ({})", code.name())).unwrap_or_default();
+            let number = request.id.number;
+            return Ok(Some(format!(
+                "Guardian stopped the same change of {key} in {environment} before: see change request {number}{code}"
+            )));
+        }
+    }
+    Ok(None)
+}
+
+fn stop_code(request: &ChangeRequest) -> Option<StopCode> {
+    request.rollout.as_ref()?.findings.as_ref()?.stop_code
+}
+
+fn is_stopped_by_guardian(request: &ChangeRequest) -> bool {
+    if let Some(code) = stop_code(request) {
+        return code != StopCode::ApplyRefused;
+    }
+    // Before format version 5 there were no codes. An abort because of a restore or of lost rights has no findings.
+    !request.has_measure_rules()
+        && request.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_some())
+        && request.end.as_ref().is_some_and(|end| end.ending == Ending::Aborted && end.by == Actor::System)
+}
+
+/// The deletions of the command, and the selected writes.
+fn written_layers(command: &Command, selects: impl Fn(&ConfigWrite) -> bool) -> WrittenLayers {
+    let put = |write: &ConfigWrite| {
+        selects(write).then(|| {
+            let digest = write.digest.unwrap_or_else(|| write.content.digest());
+            (write.id.clone(), Some(LayerContent { digest, mode: write.mode }))
+        })
+    };
+    let of_operation = |operation: &Operation| match operation {
+        Operation::Put(write) => put(write),
+        Operation::Delete { id, .. } => Some((id.clone(), None)),
+        Operation::Check { .. } => None,
+    };
+    match command.unlayered() {
+        Command::PutConfig { write, .. } => put(write).into_iter().collect(),
+        Command::DeleteConfig(deletion) => [(deletion.id.clone(), None)].into(),
+        other => other.properties().operations.iter().filter_map(of_operation).collect(),
+    }
+}
