@@ -73,6 +73,11 @@ pub(super) fn text(
             text,
             "A timeout below {CARD_CHECK_MS_MIN} is rejected at once, and one of 3000 reaches everyone.\n"
         )?;
+        writeln!(
+            text,
+            "This change fails no request, but makes checkouts slow. It is stopped in about three minutes:\n"
+        )?;
+        writeln!(text, "{guardian} {}\n", instances::slow_change())?;
     }
     writeln!(text, "1. Create a schema, and a config that must satisfy it:\n")?;
     writeln!(text, "{guardian} schema set web '{SCHEMA}'")?;

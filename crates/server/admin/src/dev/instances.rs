@@ -26,9 +26,16 @@ const GOODBYE_WITHIN: Duration = Duration::from_secs(1);
 
 /// The arguments of a command that rolls out a change which only raises an error rate.
 pub(super) fn bad_change() -> String {
-    format!(
-        r#"set {KEY} --merge '{{"timeout_ms": 400}}' -p {PROJECT} -e {ENVIRONMENT} --stages 5%,25% --bake 1m --wait"#
-    )
+    staged_change(r#"{"timeout_ms": 400}"#)
+}
+
+/// The same for a change that only makes checkouts slow.
+pub(super) fn slow_change() -> String {
+    staged_change(r#"{"log_level": "debug"}"#)
+}
+
+fn staged_change(patch: &str) -> String {
+    format!("set {KEY} --merge '{patch}' -p {PROJECT} -e {ENVIRONMENT} --stages 5%,25% --bake 1m --wait")
 }
 
 /// The running instances.
