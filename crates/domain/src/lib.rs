@@ -56,14 +56,17 @@ pub use chain_anchor::ChainAnchor;
 pub use digest::Digest;
 pub use document::{Content, ContentError};
 pub use email::EmailError;
+pub use entities::alert::harm::{
+    ChangeHarm, EarlierLayer, HarmSymptom, LayerContent, RateRise, SuspectChange,
+};
 pub use entities::alert::{Alert, AlertCause, AlertCommand, AlertEvent, AlertKind, AlertState};
 pub use entities::api_key::{ApiKey, KeyExtension, KeyRotation, NewApiKey, NewKeySecret, PreviousSecret};
 pub use entities::change::outcome::ReviewOutcome;
 pub use entities::change::refusal::ReviewRefusal;
 pub use entities::change::target::{ChangeSubject, ChangeTarget, EarlierStep, ScheduledVersion};
 pub use entities::change::{
-    Approval, ChangeBody, ChangeCommand, ChangeComment, ChangeEnd, ChangeEvent, ChangeLabel, ChangeRequest,
-    ChangeWindow, Ending, RequestTerms, Submission,
+    Approval, ChangeBody, ChangeCommand, ChangeComment, ChangeDirection, ChangeEnd, ChangeEvent, ChangeLabel,
+    ChangeRequest, ChangeWindow, Ending, RequestTerms, Submission,
 };
 pub use entities::cluster::ClusterBootstrap;
 pub use entities::config::write::{
@@ -97,6 +100,7 @@ pub use entities::rollout::findings::{
     SignalVerdict, StageFindings, TimedValue,
 };
 
+pub use entities::rollout::measure::{Measure, MeasurePoint, MeasureResult, MeasureVerdict};
 pub use entities::rollout::plan::{MetricCheck, MetricValue, PlanStage, RolloutPlan, UntestedRule};
 pub use entities::rollout::progress::{
     GuardState, GuardUndo, Rollout, RolloutGuard, RolloutPause, StageStart,
@@ -143,6 +147,6 @@ pub use rejection::{Limit, Rejection};
 pub use role::{BuiltInRole, Grant, UserRights};
 pub use secret_place::{CIPHERTEXT_PREFIX, SecretForm, SecretPlace, is_within};
 pub use state::gate::ReviewCounts;
-pub use state::impact::{ContractResult, Impact, PolicyDemand, Readers};
+pub use state::impact::{ContractResult, Impact, PlanDetection, PolicyDemand, Readers};
 pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{CommentText, Description, DisplayName, KeyLabel, Message, Reason, TextError};

@@ -35,6 +35,7 @@ impl Configs {
         ctx: &RequestContext,
         request: Rollback,
     ) -> Result<WriteOutcome<WrittenConfig>, Error> {
+        let ctx = &ctx.on_way_back();
         if let Some(earlier) = self.writer.replayed(ctx).await? {
             let answer = |earlier| self.answer_replay(ctx, &request.id, request.expected, earlier);
             return earlier.and_then_async(answer).await;

@@ -1,6 +1,7 @@
 //! The way by which a change meets the policies. Use cases do not know it: the module `write` wraps their commands.
 
-use domain::{Authority, ChangeRequestId, GuardUndo, Reason, RequestTerms, Revision};
+use super::RequestContext;
+use domain::{Authority, ChangeDirection, ChangeRequestId, GuardUndo, Reason, RequestTerms, Revision};
 
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub enum ChangeRoute {
@@ -13,7 +14,7 @@ pub enum ChangeRoute {
     /// The change is the command of this request.
     Apply(ChangeRequestId),
     /// As `Apply`, after the last stage of its rollout, whose last step has this revision.
-    Finish(ChangeRequestId, Revision),
+    Finish(ChangeRequestId, Revision, Option<Box<domain::StageFindings>>),
     /// The dry run of a request's command, for its reviewers.
     Review(ChangeRequestId),
     /// The change undoes a request during its guard.
@@ -37,7 +38,23 @@ impl ChangeRoute {
         }
     }
 
+    /// The direction of a proposal.
+    pub(crate) fn direction(&self) -> ChangeDirection {
+        if let Self::Propose(terms) = self { terms.direction } else { ChangeDirection::Forward }
+    }
+
     pub fn is_proposal(&self) -> bool {
         matches!(self, Self::Propose(_))
+    }
+}
+
+impl RequestContext {
+    /// The context of an undo or a rollback. If that becomes a rollout, fewer measures can stop it.
+    pub(crate) fn on_way_back(&self) -> Self {
+        let mut back = self.clone();
+        if let ChangeRoute::Propose(terms) = &mut back.route {
+            terms.direction = ChangeDirection::Back;
+        }
+        back
     }
 }

@@ -109,6 +109,10 @@ impl Policies {
             expected.get_or_insert(old.map(|old| old.revision).unwrap_or_default());
         }
         rules.weekly_freezes.take_if(|all| all.is_empty());
+        let ignoring =
+            view.state.policy(&id).filter(|old| old.rules.plans().any(|plan| plan.ignore.is_some()));
+        rules.keep_ignored_of(ignoring.map_or(&PolicyRules::default(), |old| &old.rules));
+        expected = expected.or(ignoring.map(|old| old.revision));
         if let Some(fault) = rules.min_plan.as_ref().and_then(domain::RolloutPlan::fault) {
             return Err(Error::Invalid { field: "min_plan", message: format!("is refused: {fault}") });
         }

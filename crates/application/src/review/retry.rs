@@ -26,6 +26,7 @@ impl ChangeRequests {
             plan: old.plan.map(|plan| *plan),
             waive: old.waive,
             retries: Some(id.number),
+            direction: old.direction.unwrap_or_default(),
             ..RequestTerms::default()
         };
         let mut ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };

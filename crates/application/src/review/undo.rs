@@ -24,7 +24,7 @@ impl ChangeRequests {
         let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let request = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
-        let mut routed = ctx.clone();
+        let mut routed = ctx.on_way_back();
         if request.is_guarded()
             && !ctx.route.is_proposal()
             && view.state.may_stop(ctx.principal(), request, now).is_ok()

@@ -43,6 +43,7 @@ impl Transactions {
         ctx: &RequestContext,
         request: RestoreEnvironment,
     ) -> Result<WriteOutcome<TransactionResult>, Error> {
+        let ctx = &ctx.on_way_back();
         if let Some(earlier) = self.writer.replayed(ctx).await? {
             let answer = |earlier| async {
                 let resource = Resource::Configs(&request.id, &request.prefix);

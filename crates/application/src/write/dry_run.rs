@@ -66,11 +66,10 @@ impl Writer {
                 ctx.require(view, Permission::DocumentRead, Resource::Config(&one.id.config), proposal.at)
                     .is_ok()
             });
-            let plan = request.and_then(|request| request.plan.as_deref());
             impact.readers = Some(Readers {
                 contracts,
                 without_secret_permission,
-                ..self.cohorts.readers(ctx, view, project, &keys, plan)
+                ..self.cohorts.readers(ctx, view, project, &keys, request)
             });
         }
         Ok(ChangeResult { impact: Some(Box::new(impact)), ..preview.into_result() })

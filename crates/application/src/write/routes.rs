@@ -17,7 +17,7 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
                 _ => None,
             };
             let message = own.or(ctx.origin.message.as_ref()).cloned().unwrap_or_default();
-            let RequestTerms { window, replaces, plan, waive, retries, schedule_revision: _ } =
+            let RequestTerms { window, replaces, plan, waive, retries, schedule_revision: _, direction: _ } =
                 RequestTerms::clone(terms);
             let command = Box::new(command);
             let plan = plan.map(Box::new);
@@ -29,6 +29,7 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
                 plan,
                 waive,
                 has_cohort_rules: false,
+                direction: None,
                 retries,
             })
         }
@@ -37,8 +38,11 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
         }
         ChangeRoute::Undo(undo) => ChangeCommand::Undo { undo: undo.clone(), command: Box::new(command) },
         ChangeRoute::Apply(id) => ChangeCommand::Apply { id: id.clone(), command: Box::new(command) },
-        ChangeRoute::Finish(id, after) => {
-            ChangeCommand::Finish { id: id.clone(), after: *after, command: Box::new(command) }
-        }
+        ChangeRoute::Finish(id, after, findings) => ChangeCommand::Finish {
+            id: id.clone(),
+            after: *after,
+            command: Box::new(command),
+            findings: findings.clone(),
+        },
     })
 }

@@ -17,7 +17,7 @@ use crate::ports::{Freshness, MetricSource, SchemaEngine, View};
 use crate::replica::LocalReplica;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::secrets::WriteSealer;
-use domain::limits::COHORT_FORMAT_VERSION;
+use domain::limits::{COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION};
 use domain::{
     Actor, Authority, ChangeCommand, Command, ContractCommand, ContractVerdicts, Event, MetricCheck,
     ProjectName, Proposal, Receipt, Rejection, ResourceKind, RolloutPlan, SeedCommand, WrappedSeed,
@@ -142,8 +142,11 @@ impl Writer {
             ctx.check_network_of_command(&command)?;
             let bytes = checked_size(&command)?;
             let command = with_digests(ctx, command).await?;
+            let repetition = self.repetition_warning(ctx, &command).await?;
             if ctx.dry_run {
-                return Box::pin(self.dry_run(ctx, command)).await.map(WriteOutcome::Changed);
+                let mut tried = Box::pin(self.dry_run(ctx, command)).await?;
+                tried.warnings.extend(repetition);
+                return Ok(WriteOutcome::Changed(tried));
             }
             if self.becomes_request(ctx, &command) {
                 if let Some(done) = Box::pin(self.without_new_request(ctx, &command)).await? {
@@ -163,7 +166,8 @@ impl Writer {
                     Command::Contract(ContractCommand::Checked { verdicts, command: Box::new(command) });
             }
             let proposal = self.proposal(ctx, command).await?;
-            let changed = self.committer.append(ctx, proposal, bytes).await?;
+            let mut changed = self.committer.append(ctx, proposal, bytes).await?;
+            changed.warnings.extend(repetition);
             self.outcome(ctx, changed).await
         })
     }
@@ -240,6 +244,7 @@ impl Writer {
             // The checks of every proposal have made a linearizable read.
             let active = self.replica.view(Freshness::STALE).await?.state.header().active_version;
             submission.has_cohort_rules = active >= COHORT_FORMAT_VERSION;
+            submission.direction = (active >= MEASURE_FORMAT_VERSION).then(|| ctx.route.direction());
         }
         let mut proposal = self.committer.proposal(ctx, command).await?;
         if let Some(own) = &mut proposal.idempotency

@@ -96,6 +96,24 @@ pub struct Readers {
     pub dialects: std::collections::BTreeSet<String>,
     /// The instances, as `ENVIRONMENT/ID`, that read a changed config with secret values and may not reveal them.
     pub without_secret_permission: Vec<String>,
+    /// With a plan: one for each service group.
+    pub detection: Vec<PlanDetection>,
+}
+
+/// What a plan can detect in the first cohort of a service group, at its present traffic.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct PlanDetection {
+    pub group: String,
+    pub environment: crate::EnvironmentName,
+    pub instances: u32,
+    pub events_per_second: crate::MetricValue,
+    pub detects: Vec<crate::Measure>,
+    pub warns: Vec<crate::Measure>,
+    pub untested: Vec<crate::Measure>,
+    /// The lowest share of failed work that the bake would very likely notice.
+    pub error_rate: Option<crate::MetricValue>,
+    /// `None` without work.
+    pub enough_bake_seconds: Option<u32>,
 }
 
 #[derive(Clone, Debug, Eq, PartialEq)]

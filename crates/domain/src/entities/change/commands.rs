@@ -2,7 +2,9 @@
 
 use super::{ChangeEvent, ChangeLabel, ChangeRequest, ChangeWindow, Ending, ReviewOutcome, intent};
 use crate::entities::rules::{Decision, EntityCommand};
-use crate::limits::{CHANGE_RETENTION_MS, COHORT_FORMAT_VERSION, REVIEW_FORMAT_VERSION};
+use crate::limits::{
+    CHANGE_RETENTION_MS, COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION,
+};
 use crate::planted::planted;
 use crate::{
     Actor, AlertCause, AlertKind, Authority, ChangeRequestId, ChangeSubject, Command, CommandProperties,
@@ -35,6 +37,9 @@ pub enum ChangeCommand {
         id: ChangeRequestId,
         after: crate::Revision,
         command: Box<Command>,
+        /// What the rollout has shown, and what it has not. `None` before format version 5.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        findings: Option<Box<crate::StageFindings>>,
     },
     /// `command` is a transaction that writes the earlier versions of the changed layers.
     Undo {
@@ -92,6 +97,9 @@ pub struct Submission {
     /// The ended request whose content it repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retries: Option<u64>,
+    /// The proposer sets it once format version 5 is active. Only a request that has it gets the rules of that version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub direction: Option<crate::ChangeDirection>,
 }
 
 impl<'a> EntityCommand<'a> for &'a ChangeCommand {
@@ -104,12 +112,22 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Submit(submission) => {
                 let inner = wrapped(&submission.command);
                 let weight = CommandWeight::Grows { content_bytes: inner.content_bytes() };
-                let own = if submission.has_cohort_rules || submission.retries.is_some() {
+                let own = if submission.direction.is_some() {
+                    MEASURE_FORMAT_VERSION
+                } else if submission.has_cohort_rules || submission.retries.is_some() {
                     COHORT_FORMAT_VERSION
                 } else {
-                    submission.plan.as_ref().map_or(REVIEW_FORMAT_VERSION, |plan| plan.format_version())
+                    REVIEW_FORMAT_VERSION
                 };
+                let own = submission.plan.as_ref().map_or(own, |plan| plan.format_version().max(own));
                 return CommandProperties { weight, format_version: inner.format_version.max(own), ..inner };
+            }
+            ChangeCommand::Finish { command, findings: Some(_), .. } => {
+                let inner = wrapped(command);
+                return CommandProperties {
+                    format_version: inner.format_version.max(MEASURE_FORMAT_VERSION),
+                    ..inner
+                };
             }
             ChangeCommand::Apply { command, .. }
             | ChangeCommand::Finish { command, .. }
@@ -149,7 +167,15 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
             ChangeCommand::Approve { id, digest } => decision.approve(id, *digest),
             ChangeCommand::Comment { id, text } => decision.comment(id, text),
             ChangeCommand::Apply { id, command } => decision.apply_change(id, command, None),
-            ChangeCommand::Finish { id, after, command } => decision.apply_change(id, command, Some(*after)),
+            ChangeCommand::Finish { id, after, command, findings } => {
+                let mut events = decision.apply_change(id, command, Some(*after))?;
+                let request = state.visible_change(who, id, at)?;
+                if let Some(findings) = findings.as_deref().cloned() {
+                    // The outcome of the review stays the last event.
+                    events.insert(events.len() - 1, request.stepped(crate::RolloutStep::Found(findings)));
+                }
+                Ok(events)
+            }
             ChangeCommand::Undo { undo, command } => decision.undo(undo, command),
             ChangeCommand::Reject { id, reason } => {
                 let request = state.visible_change(who, id, at)?;
@@ -262,6 +288,7 @@ impl Decision<'_> {
             change: None,
             message: reason.as_str().to_owned(),
             excluded: self.state.users_behind(&self.proposal.actor),
+            harm: None,
         };
         let causes = places.into_iter().map(cause).collect();
         events.extend(self.state.raise_alerts(&project, &self.proposal.actor, causes));

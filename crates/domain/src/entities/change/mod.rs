@@ -74,6 +74,19 @@ pub struct ChangeRequest {
     /// The scheduled requests that must be applied first, in their order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub follows: Vec<crate::EarlierStep>,
+    /// See [`Submission::direction`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub direction: Option<ChangeDirection>,
+}
+
+/// Whether a change brings new documents, or returns to earlier ones.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Eq, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ChangeDirection {
+    #[default]
+    Forward,
+    /// An undo or a rollback.
+    Back,
 }
 
 /// What the author of a request chooses beside the change itself.
@@ -89,6 +102,7 @@ pub struct RequestTerms {
     pub waive: BTreeSet<ConsumerName>,
     /// The ended request whose content it repeats.
     pub retries: Option<u64>,
+    pub direction: ChangeDirection,
 }
 
 /// When a request may be applied.
@@ -153,6 +167,16 @@ impl Ending {
 }
 
 impl ChangeRequest {
+    /// Whether it was submitted under format version 5, whose rules judge the work of its instances.
+    pub fn has_measure_rules(&self) -> bool {
+        self.direction.is_some()
+    }
+
+    /// Whether it is an undo or a rollback. Requests from before format version 5 do not say so.
+    pub fn is_way_back(&self) -> bool {
+        self.direction == Some(ChangeDirection::Back)
+    }
+
     pub fn expires_at(&self) -> Timestamp {
         let start = self.window.not_before.map_or(self.created_at, |start| start.max(self.created_at));
         self.window.not_after.unwrap_or(Timestamp(start.0.saturating_add(CHANGE_LIFETIME_MS)))

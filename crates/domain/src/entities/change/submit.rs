@@ -98,6 +98,7 @@ impl Decision<'_> {
             end: None,
             has_cohort_rules: *has_cohort_rules,
             retries: *retries,
+            direction: submission.direction,
             follows,
         };
         self.carry_approvals(&mut request, command)?;

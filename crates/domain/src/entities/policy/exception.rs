@@ -26,6 +26,10 @@ pub struct PolicyException {
 }
 
 impl PolicyException {
+    pub(super) fn has_scope_of(&self, other: &Self) -> bool {
+        self.keys == other.keys && self.prefixes == other.prefixes && self.schema == other.schema
+    }
+
     /// Whether it matches the config with its present binding.
     pub(crate) fn matches(&self, state: &State, id: &ConfigId) -> bool {
         let has_key = !self.names_keys()

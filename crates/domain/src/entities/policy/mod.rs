@@ -75,6 +75,19 @@ impl PolicyRules {
         }
     }
 
+    /// Gives each minimum plan without `ignore` that of its counterpart in `old`. Older clients do not send it.
+    pub fn keep_ignored_of(&mut self, old: &Self) {
+        if let Some(plan) = &mut self.min_plan {
+            plan.keep_ignored_of(old.min_plan.as_ref());
+        }
+        for exception in self.exceptions.iter_mut().flatten() {
+            let counterpart = old.exceptions().iter().find(|old| old.has_scope_of(exception));
+            if let Some(plan) = &mut exception.min_plan {
+                plan.keep_ignored_of(counterpart.and_then(|old| old.min_plan.as_ref()));
+            }
+        }
+    }
+
     /// The most approvals that any change needs.
     fn most_approvals(&self) -> u32 {
         self.exceptions().iter().filter_map(|one| one.approvals).fold(self.approvals, u32::max)

@@ -1,7 +1,7 @@
 //! Whether a plan is as careful as the minimum plan of one protected environment.
 
 use super::plan::{MetricCheck, PlanStage, RolloutPlan, UntestedRule};
-use crate::EnvironmentName;
+use crate::{EnvironmentName, Measure};
 
 /// Where two plans are compared.
 #[derive(Clone, Copy)]
@@ -34,6 +34,8 @@ impl RolloutPlan {
             (is_demanded && !own).then(|| format!("{member} must be true"))
         };
         let untested = if min.untested.is_some() { "must be refuse" } else { "must not be allow" };
+        let is_demanded = |measure: &&Measure| min.judges_signals() && !min.ignores(**measure);
+        let wrongly_ignored = self.ignore.iter().flatten().find(is_demanded);
         let shortfalls = [
             self.missing_stage(min, place),
             at_most("abort_after_failures", self.abort_after_failures, min.abort_after_failures),
@@ -44,6 +46,7 @@ impl RolloutPlan {
             at_least("guard_seconds", self.guard_seconds, min.guard_seconds),
             at_most("max_unavailable_percent", self.pace_percent().into(), min.pace_percent().into()),
             set("signals", self.judges_signals(), min.judges_signals()),
+            wrongly_ignored.map(|measure| format!("ignore must not include {}", measure.name())),
             at_least("min_events", self.min_events, min.min_events),
             (caution(self) < caution(min)).then(|| format!("untested {untested}")),
         ];
@@ -156,6 +159,18 @@ mod tests {
         }
         assert!(!RolloutPlan { abort_after_failures: 2, ..min.clone() }.meets(&min));
         assert!(!min.meets(&RolloutPlan { enrolled_only: true, ..min.clone() }));
+    }
+
+    #[test]
+    fn a_plan_may_ignore_only_what_the_minimum_ignores() {
+        let strict = plan(&[(5, 60)]);
+        let ignoring = |measure| RolloutPlan { ignore: Some([measure].into()), ..strict.clone() };
+        let cpu = ignoring(Measure::Cpu);
+
+        assert!(strict.meets(&cpu) && cpu.meets(&cpu));
+        assert!(!cpu.meets(&strict));
+        assert!(!cpu.meets(&ignoring(Measure::Traffic)));
+        assert!(cpu.meets(&RolloutPlan { signals: Some(false), ..strict }));
     }
 
     #[test]

@@ -3,9 +3,10 @@
 use crate::limits::{
     BAKE_SECONDS_MAX, CHECK_INTERVAL_SECONDS_MAX, CHECK_QUERY_BYTES_MAX, CHECKS_PER_PLAN_MAX,
     COHORT_FORMAT_VERSION, ENVIRONMENTS_PER_STAGE_MAX, FAILURES_TOLERATED_MAX, LABELS_MAX,
-    REVIEW_FORMAT_VERSION, STAGE_EVENTS_MAX, STAGE_TIMEOUT_SECONDS_MAX, STAGES_PER_PLAN_MAX,
+    MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, STAGE_EVENTS_MAX, STAGE_TIMEOUT_SECONDS_MAX,
+    STAGES_PER_PLAN_MAX,
 };
-use crate::{CheckName, EnvironmentName, Labels, MetricServerName};
+use crate::{CheckName, EnvironmentName, Labels, Measure, MetricServerName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -19,6 +20,9 @@ pub struct RolloutPlan {
     /// For how long a failure after the last stage undoes the change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub guard_seconds: Option<u32>,
+    /// The measures that decide nothing. An empty set is not stored: it only clears those of a minimum plan.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ignore: Option<BTreeSet<Measure>>,
     /// See [`Self::pace_percent`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_unavailable_percent: Option<u8>,
@@ -155,6 +159,7 @@ impl RolloutPlan {
             checks: Vec::new(),
             enrolled_only: false,
             guard_seconds: None,
+            ignore: None,
             max_unavailable_percent: None,
             min_events: None,
             signals: None,
@@ -173,7 +178,11 @@ impl RolloutPlan {
         self.signals != Some(false)
     }
 
-    /// The plan without the members that format version 4 has added.
+    pub fn ignores(&self, measure: Measure) -> bool {
+        self.ignore.as_ref().is_some_and(|ignored| ignored.contains(&measure))
+    }
+
+    /// The plan without the members that later format versions have added.
     #[must_use]
     pub fn in_format_3(&self) -> Self {
         let stage = |stage: &PlanStage| PlanStage { environments: BTreeSet::new(), ..stage.clone() };
@@ -188,7 +197,13 @@ impl RolloutPlan {
     }
 
     pub(crate) fn format_version(&self) -> u32 {
-        if self.in_format_3() == *self { REVIEW_FORMAT_VERSION } else { COHORT_FORMAT_VERSION }
+        if self.ignore.is_some() {
+            MEASURE_FORMAT_VERSION
+        } else if self.in_format_3() == *self {
+            REVIEW_FORMAT_VERSION
+        } else {
+            COHORT_FORMAT_VERSION
+        }
     }
 
     /// Takes from `old` each member of format version 4 that this plan lacks. Changed stages take no environments.
@@ -201,6 +216,12 @@ impl RolloutPlan {
         if self.stages == old.in_format_3().stages {
             self.stages.clone_from(&old.stages);
         }
+    }
+
+    /// Takes `ignore` from `old` if this plan lacks it.
+    pub(crate) fn keep_ignored_of(&mut self, old: Option<&Self>) {
+        let ignored = self.ignore.take().or_else(|| old?.ignore.clone());
+        self.ignore = ignored.filter(|ignored| !ignored.is_empty());
     }
 
     /// Why the plan cannot be used; `None` if it can.

@@ -74,7 +74,7 @@ proptest! {
                 _ => {
                     let message = Message::default();
                     let window = ChangeWindow::default();
-                    Command::Change(ChangeCommand::Submit(Submission { has_cohort_rules: false, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
+                    Command::Change(ChangeCommand::Submit(Submission { has_cohort_rules: false, direction: None, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
                 }
             };
             let before = protected(&state);

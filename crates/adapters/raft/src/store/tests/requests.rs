@@ -24,6 +24,7 @@ fn submit(text: &str) -> Command {
     let window = ChangeWindow::default();
     Command::Change(ChangeCommand::Submit(Submission {
         has_cohort_rules: false,
+        direction: None,
         retries: None,
         command,
         message: Message::default(),
