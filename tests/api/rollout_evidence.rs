@@ -60,7 +60,7 @@ async fn a_selector_that_selects_nobody_does_not_pass_as_untested() {
 }
 
 #[tokio::test]
-async fn counters_that_run_backwards_or_are_absurd_are_refused() {
+async fn counters_that_run_backwards_or_are_absurd_are_dropped() {
     let farm = Farm::new().await;
     let host = farm.host("web", "a");
     let counted = |total: i64, bad: i64| json!({ "signals": { "http": { "total": total, "bad": bad } } });
@@ -71,12 +71,13 @@ async fn counters_that_run_backwards_or_are_absurd_are_refused() {
         (200, 201, "more bad events"),
         (1_000_000_000_000, 10, "events a second"),
         (i64::MAX, 10, "at most"),
-        (-1, 0, "total"),
     ] {
-        let problem = host.send(1, counted(total, bad)).await.refused(422, "invalid_body");
-        assert!(problem.to_string().contains(cause), "{cause}: {problem}");
+        host.send(1, counted(total, bad)).await.is(204);
+        let found = host.desk.get(&host.path()).await.is(200).json();
+        assert_mentions(&found["measure_fault"], &[cause]);
+        assert_eq!(found["signals"], counted(100, 10)["signals"]);
     }
-    assert_eq!(farm.desk.get(&host.path()).await.is(200).json()["signals"], counted(100, 10)["signals"]);
+    host.send(1, counted(-1, 0)).await.refused(422, "invalid_body");
     host.booted("second").report(counted(1, 0)).await;
 }
 

@@ -8,8 +8,8 @@ use crate::{
     ContractPut, DiscardSeedBody, Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange,
     EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, HealthStateBody,
     InstanceAssertionBody, InstanceHealthBody, InstanceReportBody, InvitationRole, KeptValueBody,
-    KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody, MemberChange, MemberPut,
-    MetricCheckBody, NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody,
+    KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody, MeasuresBody, MemberChange,
+    MemberPut, MetricCheckBody, NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody,
     NewCommentBody, NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody, NewProject,
     NewSchema, NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OrganisationPut,
     PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyExceptionBody,
@@ -18,7 +18,7 @@ use crate::{
     RolloutPlanBody, RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret,
     SecretPolicyChange, SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody, TransactionBody,
     TransactionOperationBody, TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody,
-    WeeklyFreezeBody,
+    WeeklyFreezeBody, WorkBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -107,7 +107,7 @@ constructors! {
     RejectedKeyBody(key: String, reason: String;)
     RetentionChange(; versions, age_days)
     RolloutPlanBody(stages: Vec<StageBody>; checks, abort_after_failures, timeout_seconds, enrolled_only,
-        max_unavailable_percent, guard_seconds, untested, signals, min_events)
+        max_unavailable_percent, guard_seconds, untested, signals, min_events, ignore)
     RotateSecretKeyBody(; skip_unreported)
     SchemaChange(schema: Document; mode)
     SecondFactorBody(challenge: Secret; code, recovery_code)
@@ -200,6 +200,12 @@ impl InstanceReportBody {
             sdk: None,
             reloads_by_restart: false,
             restart_for: None,
+            measures: None,
+            held_back: Vec::new(),
+            held_back_since: None,
+            unused: Vec::new(),
+            needs_restart: Vec::new(),
+            crash: None,
         }
     }
 }
@@ -210,3 +216,27 @@ impl SignalCountsBody {
         Self { total, bad }
     }
 }
+
+impl MeasuresBody {
+    /// A body with the required field. The other fields are not set.
+    pub fn new(uptime_ms: u64) -> Self {
+        Self { uptime_ms, cpu_ms: None, work: None }
+    }
+}
+
+impl WorkBody {
+    /// A body whose counters are all 0.
+    pub fn new() -> Self {
+        Self {
+            started: 0,
+            finished: 0,
+            failed: 0,
+            client_errors: 0,
+            throttled: 0,
+            oldest_open_ms: 0,
+            durations: vec![0; crate::DURATION_BOUNDS_MS.len() + 1],
+        }
+    }
+}
+
+constructors!(@default WorkBody);

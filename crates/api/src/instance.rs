@@ -10,13 +10,20 @@ pub const INSTANCE_HEADER: &str = "guardian-instance";
 /// The response header that lists the change requests whose candidates a read includes: `7, 9`.
 pub const CHANGE_REQUESTS_HEADER: &str = "guardian-change-requests";
 /// The response header that says after how many milliseconds an instance should report again. A server that sends it
-/// accepts every member of [`InstanceReportBody`], and a goodbye with `boot_id`.
+/// accepts the members of [`InstanceReportBody`] up to `restart_for`, and a goodbye with `boot_id`.
 pub const REPORT_AFTER_HEADER: &str = "guardian-report-after-ms";
+/// The response header of reports and of the state stream with the newest form of a report that the node accepts.
+pub const REPORT_VERSION_HEADER: &str = "guardian-report-version";
+/// The form of a report that has the members of [`InstanceReportBody`] from `measures` on.
+pub const REPORT_VERSION: u32 = 2;
+/// The signals of the job timer and of flag providers. Version 2 of a report may have them beside 8 others.
+pub const BUILT_IN_SIGNALS: [&str; 2] = ["job", "flags"];
 /// The response header that answers `restart_for` with `now` or `wait`.
 pub const RESTART_HEADER: &str = "guardian-restart";
 
 /// The whole state of an instance. It replaces the previous report. Send the members from `health` on, and `proven_ms`,
-/// only to a server that has responded with `Guardian-Report-After-Ms`.
+/// only to a server that has responded with `Guardian-Report-After-Ms`. Those from `measures` on need
+/// `Guardian-Report-Version: 2`.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"labels": {"zone": "a"}, "boot_id": "7f3a9c", "applied_revision": 1042})))]
 #[non_exhaustive]
@@ -61,7 +68,8 @@ pub struct InstanceReportBody {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(max_items = 16))]
     pub pending: Vec<u64>,
-    /// At most 8 kinds of events, counted since the start of the process. A name has the form of a label's name.
+    /// At most 8 kinds of events beside `job` and `flags`, counted since the start of the process. A name has the form
+    /// of a label's name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub signals: BTreeMap<String, SignalCountsBody>,
     /// The client and its version, such as `rust/0.3.0`. A client that sends it must send `pending` too.
@@ -75,6 +83,29 @@ pub struct InstanceReportBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(maximum = 9_223_372_036_854_775_807_i64))]
     pub restart_for: Option<u64>,
+    /// What the process has done. A client that sends it must send `held_back` too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measures: Option<crate::MeasuresBody>,
+    /// The first 16 keys whose newest stable version the application lacks because it refuses another key.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 16))]
+    pub held_back: Vec<String>,
+    /// If it holds back more keys: the revision of the stable configs that it runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(maximum = 9_223_372_036_854_775_807_i64))]
+    pub held_back_since: Option<u64>,
+    /// The first 100 keys of its candidates that the application has never bound, read or evaluated.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 100))]
+    pub unused: Vec<String>,
+    /// The first 16 keys that the application read at its start, and that have changed since.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 16))]
+    pub needs_restart: Vec<String>,
+    /// The uncaught error that is ending the process, or why its start has failed, in at most 500 bytes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(max_length = 500))]
+    pub crash: Option<String>,
 }
 
 /// A config that an instance refuses.
@@ -143,7 +174,7 @@ pub struct InstanceBody {
     pub boot_id: String,
     /// The revision that it has processed.
     pub applied_revision: u64,
-    /// The stable configs that it refuses, as far as the caller may read them.
+    /// The stable configs that it refuses or holds back, as far as the caller may read them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rejected: Vec<RejectedKeyBody>,
     /// What it did with candidates, as far as the caller may read them.
@@ -177,13 +208,30 @@ pub struct InstanceBody {
     /// Its client, with the version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sdk: Option<String>,
+    /// What the process has done since its start.
+    #[serde(
+        default,
+        deserialize_with = "crate::known_members::deserialize",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub measures: Option<crate::MeasuresBody>,
+    /// Why a measure or a signal of its last report was dropped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measure_fault: Option<String>,
+    /// The keys whose changes it takes only at its next start, as far as the caller may read them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needs_restart: Vec<String>,
+    /// The uncaught error that ended the process. It is empty unless the caller may read all configs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub crash: Option<String>,
 }
 
 /// What an instance runs of one config.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 pub struct RunningVersionBody {
-    /// The stable version. Absent if the config did not exist, its history is pruned, or the instance rejects it.
+    /// The stable version. Absent if the config did not exist, its history is pruned, or the instance rejects it,
+    /// holds it back or needs a restart for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<u64>,
     /// The revision of that version. Inherited configs differ only in this.
@@ -287,7 +335,7 @@ pub struct InstanceCountsBody {
     pub behind: u64,
     /// They refuse a config or a candidate.
     pub rejected: u64,
-    /// They have been silent for 45 seconds.
+    /// They have been silent for 45 seconds, or have reported a crash.
     pub lost: u64,
 }
 

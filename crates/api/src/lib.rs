@@ -34,6 +34,7 @@ mod join_token;
 mod known_members;
 mod limited;
 mod list;
+mod measure;
 mod member;
 mod members;
 mod overview;
@@ -68,7 +69,7 @@ pub use account::{
     ApiKeyCallerBody, CallerBody, GrantBody, PasswordBody, PasswordResetBody, RevokedSessionsBody,
     SessionBody, UserCallerBody,
 };
-pub use alert::AlertBody;
+pub use alert::{AlertBody, HarmBody, SuspectChangeBody, SuspectUndoBody};
 pub use api_key::{
     ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody,
     PERMISSIONS,
@@ -104,10 +105,11 @@ pub use group::{GroupBody, GroupMemberBody, GroupPut, OrganisationBody, Organisa
 pub use health::{Health, HealthCheck};
 pub use history::{HistoryItem, HistoryVersion};
 pub use instance::{
-    CHANGE_REQUESTS_HEADER, CandidateReportBody, CandidateStateBody, HealthStateBody, INSTANCE_HEADER,
-    InstanceBody, InstanceCountsBody, InstanceHealthBody, InstanceListBody, InstanceReportBody,
-    InstancesByKeyBody, KeyReadersBody, KeyRejectionBody, PrefixReadersBody, REPORT_AFTER_HEADER,
-    RESTART_HEADER, RejectedKeyBody, RunningVersionBody, SignalCountsBody, SilentReaderBody,
+    BUILT_IN_SIGNALS, CHANGE_REQUESTS_HEADER, CandidateReportBody, CandidateStateBody, HealthStateBody,
+    INSTANCE_HEADER, InstanceBody, InstanceCountsBody, InstanceHealthBody, InstanceListBody,
+    InstanceReportBody, InstancesByKeyBody, KeyReadersBody, KeyRejectionBody, PrefixReadersBody,
+    REPORT_AFTER_HEADER, REPORT_VERSION, REPORT_VERSION_HEADER, RESTART_HEADER, RejectedKeyBody,
+    RunningVersionBody, SignalCountsBody, SilentReaderBody,
 };
 pub use job::{JobBody, JobListBody, JobProgressBody, JobRunBody};
 pub use join_token::{
@@ -118,6 +120,9 @@ pub use join_token::{
 pub use known_members::CLIENT_HEADER;
 pub use limited::{LimitedListBody, LimitedPrincipalBody, SignInDelayBody};
 pub use list::List;
+pub use measure::{
+    DURATION_BOUNDS_MS, DetectionBody, MEASURES, MeasurePointBody, MeasureResultBody, MeasuresBody, WorkBody,
+};
 pub use member::{MemberPut, RoleMemberBody};
 pub use overview::{
     ActionItem, ActivityItem, Authored, BlameBody, BlameValueBody, CellDifferenceBody, ChangedKeysBody,

@@ -41,13 +41,17 @@ pub struct RolloutPlanBody {
     /// What happens to keys that no instance reads. Default: the rollout waits if that is true of all its keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub untested: Option<UntestedBody>,
-    /// Whether the error rates that instances report are judged. Default: true.
+    /// Whether the error rates and measures that instances report are judged. Default: true.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signals: Option<bool>,
     /// How many events the members of each group with signals must count before a stage ends. Default: 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(maximum = 1_000_000_000))]
     pub min_events: Option<u32>,
+    /// The measures that decide nothing: `errors`, `hang`, `4xx`, `duration`, `traffic` or `cpu`. Without this member, a
+    /// minimum plan keeps those that it has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ignore: Option<Vec<String>>,
 }
 
 /// One stage of a plan. Its cohort includes those of the earlier stages.
@@ -150,12 +154,15 @@ pub struct RolloutBody {
     /// The groups of instances, as far as the caller may read their configs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<CohortGroupBody>,
-    /// The first 100 changed configs that no instance reads.
+    /// The first 100 changed configs that no instance reads or has used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub untested: Vec<UntestedKeyBody>,
     /// After an abort or an undo: the first 200 instances that still run the change.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub still_running: Vec<CohortInstanceBody>,
+    /// After an abort or an undo: the first 200 instances that are back on the stable configs, but still fail or hang.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_recovered: Vec<CohortInstanceBody>,
 }
 
 /// The progress of one stage.
@@ -203,7 +210,7 @@ pub struct CohortInstanceBody {
     pub environment: String,
     /// `applied`, `pending`, `rejected`, `lost`, `restarted`, `stable`, or `sick` if it was unwell before the change.
     pub state: String,
-    /// What it said about its rejection, or why it is sick.
+    /// What it said about its rejection or its crash, or why it is sick.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// The name of its group.
@@ -258,6 +265,9 @@ pub struct ReadersBody {
     /// `config:secret:read`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub without_secret_permission: Vec<String>,
+    /// With a plan: what it can detect in each group, as far as the caller may read the group's configs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub detection: Vec<crate::DetectionBody>,
 }
 
 /// The data of a watch's `reset` as an instance reads it.

@@ -22,6 +22,9 @@ pub struct CohortGroupBody {
     pub untested: bool,
     /// Its error rates.
     pub signals: Vec<SignalBody>,
+    /// The cohort beside the stable instances. Empty with `signals: false`, and for requests from before format version 5.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub measures: Vec<crate::MeasureResultBody>,
 }
 
 /// The rate of bad events of one kind in a group. Rates are from 0 to 1.
@@ -89,4 +92,7 @@ pub struct GuardBody {
     /// The revision that undid the change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undone_revision: Option<u64>,
+    /// True if the state is `passed` only because something, such as a later change, ended the guard before its time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ended_early: Option<bool>,
 }

@@ -36,10 +36,12 @@ pub struct RolloutProgress {
     pub expected: Vec<u32>,
     /// Without the members and groups that the caller may not see.
     pub findings: StageFindings,
-    /// The changed configs that no instance reads.
+    /// The changed configs that no instance reads or has used.
     pub untested: Vec<ConfigId>,
     /// After an abort or an undo: the instances that still run the change.
     pub still_running: Vec<CohortMember>,
+    /// After an abort or an undo: the instances that no longer run the change, but still fail or hang.
+    pub not_recovered: Vec<CohortMember>,
 }
 
 impl Cohorts {
@@ -73,12 +75,15 @@ impl Cohorts {
                 })
             })
         };
-        for members in [&mut progress.findings.members, &mut progress.still_running] {
+        for members in
+            [&mut progress.findings.members, &mut progress.still_running, &mut progress.not_recovered]
+        {
             members.retain(|member| may_read(&member.environment));
             members.truncate(LISTED_MAX);
         }
         progress.findings.groups.retain(|group| may_read(&group.environment));
         progress.untested.retain(|id| may_read(&id.environment));
+        progress.findings.untested.retain(|id| may_read(&id.environment));
         Ok(Some(Box::new(progress)))
     }
 
@@ -103,6 +108,7 @@ impl Cohorts {
             findings: rollout.findings.clone().unwrap_or_default(),
             untested: Vec::new(),
             still_running: Vec::new(),
+            not_recovered: Vec::new(),
         };
 
         if request.is_rolling() || request.is_guarded() {
@@ -119,6 +125,8 @@ impl Cohorts {
             progress.detail = sentences::ending(request, &returning);
             progress.reason_code = progress.findings.stop_code.map(|code| code.name().to_owned());
             progress.still_running = returning.still_running;
+            progress.not_recovered = returning.not_recovered;
+            progress.untested.clone_from(&progress.findings.untested);
             if rollout.findings.is_none() && request.ending_at(moment.wall_time) == Some(Ending::Applied) {
                 progress.findings.counts.applied = rollout.stages.last().map_or(0, |last| last.expected);
             }
@@ -151,6 +159,7 @@ impl Cohorts {
         let Some(mut note) = note else { return };
         for group in &mut progress.findings.groups {
             group.signals = note.signals.remove(&group.tag).unwrap_or_default();
+            group.measures = note.measures.remove(&group.tag).unwrap_or_default();
         }
 
         if note.stepped == StageNote::step_of(moment.request) {

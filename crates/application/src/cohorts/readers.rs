@@ -8,10 +8,10 @@ use crate::fleet::{FleetTable, InstanceJudge};
 use crate::ports::{Clock, View};
 use crate::request::RequestContext;
 use domain::{
-    ChangeRequest, ConfigKey, EnvironmentId, EnvironmentName, Permission, ProjectName, Readers, Resource,
-    RolloutPlan, State,
+    ChangeRequest, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Measure, MetricValue, Permission,
+    PlanDetection, ProjectName, Readers, Resource, State,
 };
-use rollout_rules::{EnvironmentReports, PacedChanges, RolloutForecast};
+use rollout_rules::{EnvironmentReports, GroupDetection, PacedChanges, RolloutForecast};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -76,15 +76,28 @@ impl Cohorts {
         view: &View,
         project: &ProjectName,
         affected: &AffectedKeys,
-        plan: Option<&RolloutPlan>,
+        request: Option<&ChangeRequest>,
     ) -> Readers {
         let now = self.clock.now();
         let environments = self.reports(&view.state, project, affected);
-        let RolloutForecast { readers, cohort_sizes, mut untested } =
+        let plan = request.and_then(|request| request.plan.as_deref());
+        let RolloutForecast { readers, cohort_sizes, mut untested, mut detection } =
             RolloutForecast::new(&environments, plan);
-        untested.retain(|id| ctx.require(view, Permission::DocumentRead, Resource::Config(id), now).is_ok());
+
+        let may_read =
+            |id: &ConfigId| ctx.require(view, Permission::DocumentRead, Resource::Config(id), now).is_ok();
+        untested.retain(may_read);
+        for EnvironmentReports { id, changed_keys, .. } in &environments {
+            if !detection.is_empty() && !changed_keys.iter().all(|key| may_read(&id.config(key))) {
+                detection.retain(|group| group.environment != id.name);
+            }
+        }
 
         let mut found = Readers { instances: readers, stages: cohort_sizes, untested, ..Readers::default() };
+        if let Some(request) = request.filter(|request| request.has_measure_rules()) {
+            found.detection =
+                detection.into_iter().filter_map(|group| detection_for(request, group)).collect();
+        }
         for EnvironmentReports { id, .. } in &environments {
             found.silent_watchers += self.fleet.silent_watchers(id);
             found.dialects.extend(
@@ -118,4 +131,25 @@ impl Cohorts {
         let paced = PacedChanges::of(state, &id, now);
         EnvironmentReports { id, changed_keys, instances, missing_changes, paced, is_in_use }
     }
+}
+
+/// The forecast without the measures that do not judge this request.
+fn detection_for(request: &ChangeRequest, mut group: GroupDetection) -> Option<PlanDetection> {
+    if request.is_way_back() {
+        for measures in [&mut group.detects, &mut group.warns, &mut group.untested] {
+            measures.retain(|measure| matches!(measure, Measure::Errors | Measure::Hang));
+        }
+    }
+
+    Some(PlanDetection {
+        group: group.group,
+        environment: group.environment,
+        instances: group.instances,
+        events_per_second: MetricValue::new(group.events_per_second)?,
+        detects: group.detects,
+        warns: group.warns,
+        untested: group.untested,
+        error_rate: group.error_rate.and_then(MetricValue::new),
+        enough_bake_seconds: group.enough_bake_seconds,
+    })
 }

@@ -12,10 +12,12 @@ pub(crate) struct ReturnProgress {
     pub(super) still_running: Vec<CohortMember>,
     /// How many of them must restart, and wait for room in the pace.
     pub(super) waiting: usize,
-    /// The instances that ran the change when they were last heard, and are lost now.
+    /// The instances that ran the change when they were last heard, and are lost now or have crashed.
     pub(super) silent: BTreeSet<InstanceName>,
     /// The instances that had the change and no longer run it, but are starting or fail their health check.
     pub(super) unready: BTreeSet<InstanceName>,
+    /// The instances that no longer run the change, but whose work still fails or hangs.
+    pub(super) not_recovered: Vec<CohortMember>,
     /// Whether a running instance may not have reported to this node yet.
     pub(super) is_partial: bool,
 }
@@ -47,6 +49,8 @@ impl ReturnProgress {
                 if change.is_run_by(report) {
                     progress.add_running(instance, name);
                     progress.waiting += usize::from(pace.waiting.contains(&instance.tag));
+                } else if instance.is_harmed_by(request.id.number) {
+                    progress.not_recovered.push(member(instance, name, CohortStanding::Stable));
                 } else if instance.has_tried(request.id.number) && !report.is_ready() {
                     progress.unready.insert(report.identity.name.clone());
                 }
@@ -58,17 +62,26 @@ impl ReturnProgress {
     fn add_running(&mut self, instance: &InstanceHistory, environment: &EnvironmentName) {
         let name = instance.report().identity.name.clone();
         let is_lost = instance.latest.silent >= LOST_AFTER;
-        if is_lost && !instance.is_node_unheard {
+        if (is_lost && !instance.is_node_unheard) || instance.report().vitals.crash.is_some() {
             self.silent.insert(name);
             return;
         }
 
-        self.still_running.push(CohortMember {
-            name,
-            environment: environment.clone(),
-            standing: if is_lost { CohortStanding::Lost } else { CohortStanding::Applied },
-            reason: None,
-            group: None,
-        });
+        let standing = if is_lost { CohortStanding::Lost } else { CohortStanding::Applied };
+        self.still_running.push(member(instance, environment, standing));
+    }
+}
+
+fn member(
+    instance: &InstanceHistory,
+    environment: &EnvironmentName,
+    standing: CohortStanding,
+) -> CohortMember {
+    CohortMember {
+        name: instance.report().identity.name.clone(),
+        environment: environment.clone(),
+        standing,
+        reason: None,
+        group: None,
     }
 }

@@ -1,33 +1,12 @@
-//! The counters of signals in the reports of one process: which ones are believable, and what they said recently.
+//! What the signals of one process said recently.
 
 use domain::SignalCounts;
 use rollout_rules::{InstanceReport, SteadyTime};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// More events than one process can count in a second.
-const EVENTS_PER_SECOND_MAX: u64 = 10_000_000;
 /// The recent events of a process are those of one to two such periods.
 const PERIOD: Duration = Duration::from_mins(2);
-
-/// Why a report cannot follow the one before, which is `elapsed` old; `None` if it can.
-pub(super) fn counter_fault(old: &InstanceReport, new: &InstanceReport, elapsed: Duration) -> Option<String> {
-    if old.boot_id != new.boot_id {
-        return None;
-    }
-    let most = EVENTS_PER_SECOND_MAX.saturating_mul(elapsed.as_secs() + 1);
-    new.vitals.signals.iter().find_map(|(name, new)| {
-        let old = old.vitals.signals.get(name)?;
-        let fault = if new.total < old.total || new.bad < old.bad {
-            "run backwards; they may start again only with a new boot_id".to_owned()
-        } else if new.total - old.total > most {
-            format!("grew by more than {EVENTS_PER_SECOND_MAX} events a second")
-        } else {
-            return None;
-        };
-        Some(format!("signals: the counters of {name} {fault}"))
-    })
-}
 
 /// Earlier readings of the counters of one process. Each node keeps its own.
 #[derive(Clone, Debug, Default)]

@@ -60,8 +60,7 @@ impl Fleet {
         }
         let key = InstanceKey(environment.clone(), (report.identity.name.clone(), ctx.actor.clone()));
         let enrolment = ctx.enrolled.as_ref().and_then(|enrolled| enrolled.revision);
-        let report = Arc::new(report);
-        self.table().accept(key, created, report.clone(), enrolment)?;
+        let report = self.table().accept(key, created, report, enrolment)?;
         Ok(self.table().reply(&state, environment, &ctx.actor, &report, now))
     }
 

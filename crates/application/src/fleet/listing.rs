@@ -1,6 +1,7 @@
 //! Reads of the fleet. Keys and reasons in a report are shown only to a caller who may read those configs.
 
 use super::by_key::InstancesByKey;
+use super::held_back::{HeldBackSearch, list_as_rejected};
 use super::instances::Fleet;
 use super::standing::{InstanceCounts, InstanceJudge, InstanceState};
 use crate::documents::history::Instant;
@@ -8,7 +9,7 @@ use crate::error::Error;
 use crate::layers::past;
 use crate::ports::{Freshness, View};
 use crate::replica::require_environment;
-use crate::request::{AtRevision, Page, PageRequest, RequestContext};
+use crate::request::{AtRevision, Page, PageRequest, RequestContext, yield_now};
 use domain::{
     ChangeRequestId, ChangeSubject, ConfigId, ConfigKey, EnvironmentId, InstanceName, KeyFilter, Labels,
     Permission, Resource, Revision, State, Timestamp, Version,
@@ -35,7 +36,7 @@ pub type InstancePosition = (InstanceName, String);
 
 #[derive(Clone, Debug)]
 pub struct ListedInstance {
-    /// Without what the caller may not read.
+    /// Without what the caller may not read. The keys that it holds back are among the rejected ones.
     pub instance: KnownInstance,
     pub state: InstanceState,
     /// The time of its last report, on the wall clock of this node.
@@ -47,7 +48,8 @@ pub struct ListedInstance {
 /// What an instance runs of one config.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct RunningVersion {
-    /// `None` if the config did not exist, its history is pruned, or the instance rejects it.
+    /// `None` if the config did not exist, its history is pruned, or the application lacks its last change for
+    /// a reason that the report gives.
     pub stable: Option<(Version, Revision)>,
     /// The change request whose candidate it runs instead.
     pub change_request: Option<u64>,
@@ -87,7 +89,12 @@ impl Fleet {
                 .is_none_or(|after| *name > after.0 || (*name == after.0 && position(one) > *after))
         });
         let reader = FleetReader { ctx, view: &view, environment, now: self.replica.now() };
-        let selected = Page::take(found.into_iter(), page.size, &view, |(one, _)| position(one));
+        let mut selected = Page::take(found.into_iter(), page.size, &view, |(one, _)| position(one));
+        let mut search = HeldBackSearch::new(&view.state, environment);
+        for (instance, _) in &mut selected.items {
+            complete_held_back(&mut search, instance, filter.key.as_ref()).await;
+        }
+
         let mut runs = Vec::new();
         if let Some(id) = &config {
             let mut versions = BTreeMap::new();
@@ -148,7 +155,11 @@ impl Fleet {
         let all = self.table().instances(&view.state, environment).into_iter();
         let named = all.filter(|one| !one.has_left && one.report.identity.name == *name);
         let reader = FleetReader { ctx, view: &view, environment, now: self.replica.now() };
-        let found = named.min_by_key(|one| (one.credential != ctx.actor, one.silent)).map(|instance| {
+        let mut found = named.min_by_key(|one| (one.credential != ctx.actor, one.silent));
+        if let Some(instance) = &mut found {
+            complete_held_back(&mut HeldBackSearch::new(&view.state, environment), instance, None).await;
+        }
+        let found = found.map(|instance| {
             let state = InstanceJudge::new(&view.state, environment).state_of(&instance);
             reader.listed(instance, state, None)
         });
@@ -214,6 +225,18 @@ impl Fleet {
     }
 }
 
+async fn complete_held_back(
+    search: &mut HeldBackSearch<'_>,
+    instance: &mut KnownInstance,
+    wanted: Option<&ConfigKey>,
+) {
+    let keys = search.keys(&instance.report, wanted);
+    if keys != instance.report.vitals.held_back {
+        Arc::make_mut(&mut instance.report).vitals.held_back = keys;
+        yield_now().await;
+    }
+}
+
 fn position(instance: &KnownInstance) -> InstancePosition {
     (instance.report.identity.name.clone(), instance.credential.to_string())
 }
@@ -245,7 +268,10 @@ async fn running_version(
         changed_configs(&view.state, &environment, *number)
             .is_some_and(|mut all| all.any(|one| one.key == id.key))
     });
-    if report.rejected.iter().any(|(key, _)| *key == id.key) {
+    if report.rejected.iter().any(|(key, _)| *key == id.key)
+        || report.vitals.held_back.contains(&id.key)
+        || report.vitals.needs_restart.contains(&id.key)
+    {
         return Ok(RunningVersion { stable: None, change_request });
     }
     let revision = report.applied.min(view.state.stack(id).revision);
@@ -279,6 +305,9 @@ impl FleetReader<'_> {
         if !self.may_read(Resource::Configs(self.environment, "")) {
             self.withhold(Arc::make_mut(&mut instance.report));
         }
+        if !instance.report.vitals.held_back.is_empty() {
+            list_as_rejected(Arc::make_mut(&mut instance.report));
+        }
         let silent_ms = i64::try_from(instance.silent.as_millis()).unwrap_or(i64::MAX);
         ListedInstance {
             instance,
@@ -303,6 +332,12 @@ impl FleetReader<'_> {
             reason.clear();
         }
         report.vitals.start_failure = None;
+        if let Some(reason) = &mut report.vitals.crash {
+            reason.clear();
+        }
+        report.vitals.held_back.retain(has_key);
+        report.vitals.unused.retain(has_key);
+        report.vitals.needs_restart.retain(has_key);
         report.rejected.retain(|(key, _)| has_key(key));
         report.changes.retain(|number, _| {
             let configs = changed_configs(&self.view.state, self.environment, *number).into_iter().flatten();

@@ -8,9 +8,12 @@ mod arrival;
 mod boot;
 mod by_key;
 mod counters;
+mod harm;
+mod held_back;
 mod instances;
 mod listing;
 mod peers;
+mod plausibility;
 mod quota;
 mod readers;
 mod record;
@@ -31,7 +34,8 @@ pub use readers::SilentReader;
 pub(crate) use record::InstanceRecord;
 pub use reply::ReportReply;
 pub use rollout_rules::{
-    CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER,
+    CandidateVerdict, DURATION_BUCKETS, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance,
+    LOST_AFTER, MeasureCounters, WorkCounters,
 };
 pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
 pub(crate) use standing::InstanceJudge;

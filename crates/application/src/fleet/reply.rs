@@ -7,7 +7,7 @@ use rollout_rules::{EnvironmentPace, InstanceReport, PacedChanges, RolloutFault}
 use std::time::Duration;
 
 const USUAL_MS: i64 = 15_000;
-/// The longest pause of a member of a cohort, and of an instance whose signals a rollout compares.
+/// The longest pause of a member of a cohort, and of an instance whose signals or measures a rollout compares.
 const JUDGED_MS: i64 = 5_000;
 const SHORTEST_MS: i64 = 250;
 /// The rate at which all members together report while they wait for the end of a stage. A large stage lasts longer, so
@@ -92,8 +92,9 @@ fn pause_ms(request: &ChangeRequest, report: &InstanceReport, now: Timestamp) ->
     if !request.changed_layers().any(|layer| report.reads.covers(&layer.key)) {
         return None;
     }
-    let has_signals = plan.judges_signals() && !report.vitals.signals.is_empty();
-    let usual = if has_signals { JUDGED_MS } else { USUAL_MS };
+    let has_measures = request.has_measure_rules() && report.vitals.measures.is_some();
+    let is_compared = plan.judges_signals() && (has_measures || !report.vitals.signals.is_empty());
+    let usual = if is_compared { JUDGED_MS } else { USUAL_MS };
     if let Some(guard) = request.guard() {
         let left = guard.ends_at.0.saturating_sub(now.0);
         return Some(left.saturating_abs().saturating_add(SHORTEST_MS).min(usual));

@@ -12,6 +12,7 @@ pub(super) fn differs_only_in_progress(report: &InstanceReport, other: &Instance
     let bare = |vitals: &InstanceVitals| InstanceVitals {
         proven_ms: BTreeMap::new(),
         signals: SignalCounts::new(),
+        measures: None,
         ..vitals.clone()
     };
     let InstanceReport { identity, boot_id, applied: _, reads, rejected, changes, consumers, vitals } =
@@ -25,8 +26,11 @@ pub(super) fn differs_only_in_progress(report: &InstanceReport, other: &Instance
         && bare(vitals) == bare(&other.vitals)
 }
 
-/// An estimate of the memory that its texts need, in bytes.
+/// An estimate of the memory that its texts need, in bytes. Measures and the signal of flag providers have a fixed size
+/// and do not count, so that no fleet reaches a quota by upgrading its SDKs.
 pub(super) fn report_bytes(report: &InstanceReport) -> usize {
+    let InstanceVitals { held_back, unused, needs_restart, signals, .. } = &report.vitals;
+    let signals = signals.keys().filter(|name| name.as_str() != "flags");
     let labels = report.identity.labels.iter().flat_map(|(name, value)| [name.as_str(), value.as_str()]);
     let verdicts = report.changes.values().map(|verdict| match verdict {
         CandidateVerdict::Applied => "",
@@ -45,10 +49,12 @@ pub(super) fn report_bytes(report: &InstanceReport) -> usize {
         .chain(report.rejected.iter().flat_map(|(key, reason)| [key.as_str(), reason.as_str()]))
         .chain(verdicts)
         .chain(failure)
+        .chain(report.vitals.crash.as_deref())
+        .chain(held_back.iter().chain(unused).chain(needs_restart).map(ConfigKey::as_str))
         .chain(report.vitals.start_failure.as_deref())
         .chain(report.vitals.sdk.as_deref())
         // A node keeps earlier readings of each signal too.
-        .chain(report.vitals.signals.keys().flat_map(|name| [name.as_str(); 3]))
+        .chain(signals.flat_map(|name| [name.as_str(); 3]))
         .chain(report.consumers.iter().map(ConsumerName::as_str))
         .map(|text| text.len() + TEXT_OVERHEAD_BYTES)
         .sum()

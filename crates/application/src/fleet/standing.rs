@@ -12,6 +12,7 @@ pub enum InstanceState {
     Behind,
     /// It refuses a config or a candidate.
     Rejected,
+    /// It is silent, or has reported its crash.
     Lost,
 }
 
@@ -68,9 +69,10 @@ impl<'a> InstanceJudge<'a> {
     pub(super) fn state_of(&mut self, instance: &KnownInstance) -> InstanceState {
         let report = &instance.report;
         let is_rejection = |verdict| matches!(verdict, &CandidateVerdict::Rejected(_));
-        if instance.silent >= LOST_AFTER {
+        let lacks_stable = !report.rejected.is_empty() || !report.vitals.held_back.is_empty();
+        if instance.silent >= LOST_AFTER || report.vitals.crash.is_some() {
             InstanceState::Lost
-        } else if !report.rejected.is_empty() || report.changes.values().any(is_rejection) {
+        } else if lacks_stable || report.changes.values().any(is_rejection) {
             InstanceState::Rejected
         } else if self.missing(report).is_some() {
             InstanceState::Behind

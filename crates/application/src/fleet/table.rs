@@ -1,7 +1,8 @@
 //! The table of instances on one node, with the number of silent watchers. All ages are measured on the steady clock.
 
-use super::counters::counter_fault;
+use super::held_back::carry_running_revision;
 use super::peers::FleetPeer;
+use super::plausibility::drop_implausible;
 use super::quota::FleetQuota;
 use super::record::{InstanceRecord, LastReport};
 use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey, InstanceRow};
@@ -110,6 +111,11 @@ impl FleetTable {
             let request = state.change(&ChangeRequestId { project: environment.project.clone(), number });
             request.and_then(|request| request.end.as_ref()).is_none_or(|end| end.ending != Ending::Applied)
         };
+        let was_taken_back = |number| {
+            let request = state.change(&ChangeRequestId { project: environment.project.clone(), number });
+            request
+                .is_some_and(|request| request.is_undone() || (request.end.is_some() && was_aborted(number)))
+        };
         self.collect(state, environment, |mut seen, row, now| {
             let arrival = row.record.last.as_ref()?.arrival;
             let is_unheard = seen.silent >= OVERDUE
@@ -123,14 +129,20 @@ impl FleetTable {
                 heard.get(&arrival.origin)
             };
             let processes = row.record.processes(&seen, &heard, now);
-            (!processes.is_empty()).then(|| InstanceHistory {
+            let trials = processes.last()?.trials.clone();
+            let mut history = InstanceHistory {
                 latest: seen,
                 tag: row.tag,
                 processes,
                 earlier_counters: row.record.marks.as_ref().map(|marks| marks.earlier_counters(was_aborted)),
                 is_node_unheard: is_unheard,
                 known_until: node_heard.copied().unwrap_or(now),
-            })
+                work: row.record.work.clone(),
+                is_victim: false,
+            };
+            history.is_victim =
+                trials.keys().any(|number| was_taken_back(*number) && history.is_harmed_by(*number));
+            Some(history)
         })
     }
 
@@ -203,14 +215,14 @@ impl FleetTable {
         rows.instances.keys().cloned().collect()
     }
 
-    /// Stores a report. `created` is the revision that created the environment.
+    /// Stores a report, and returns it as stored. `created` is the revision that created the environment.
     pub(super) fn accept(
         &self,
         key: InstanceKey,
         created: Revision,
-        report: Arc<InstanceReport>,
+        mut report: InstanceReport,
         enrolment: Option<Revision>,
-    ) -> Result<(), ReportRefusal> {
+    ) -> Result<Arc<InstanceReport>, ReportRefusal> {
         let origin = self.origin();
         let mut rows = locked(&self.rows);
         let now = self.now();
@@ -218,17 +230,21 @@ impl FleetTable {
         let arrival = rows.arrival(&key, origin, now);
         let known = rows.row(&key).filter(|row| row.record.created == created);
         let last = known.and_then(|row| row.record.last.as_ref());
-        if let Some(message) =
-            last.and_then(|last| counter_fault(&last.report, &report, now.since(last.arrival.at)))
-        {
-            return Err(Error::Invalid { field: "signals", message }.into());
+
+        let earlier = last.filter(|last| last.report.boot_id == report.boot_id);
+        if let Some(earlier) = earlier {
+            carry_running_revision(&mut report, &earlier.report);
         }
+        let elapsed = earlier.map(|earlier| now.since(earlier.arrival.at)).unwrap_or_default();
+        drop_implausible(&mut report.vitals, earlier.map(|earlier| &earlier.report.vitals), elapsed);
+        let report = Arc::new(report);
+
         let is_repeated = last.is_some_and(|last| last.report == report && last.enrolment == enrolment);
         let stored = if is_repeated {
             rows.repeat(key, arrival);
             Ok(())
         } else {
-            let last = LastReport { report, enrolment, edition: arrival.id(), arrival };
+            let last = LastReport { report: report.clone(), enrolment, edition: arrival.id(), arrival };
             rows.merge(key, InstanceRecord::of_report(created, last), None, now)
         };
         let is_urgent = rows.urgent != urgent;
@@ -242,7 +258,7 @@ impl FleetTable {
             Ok(()) => counts.changed += 1,
             Err(_) => counts.refused += 1,
         }
-        stored.map_err(ReportRefusal::Quota)
+        stored.map(|()| report).map_err(ReportRefusal::Quota)
     }
 
     /// Records a goodbye, even of an unknown instance: its report may be on the way from another node.

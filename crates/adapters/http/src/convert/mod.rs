@@ -5,6 +5,7 @@
 
 pub(crate) mod account;
 pub(crate) mod actor;
+pub(crate) mod alert;
 pub(crate) mod api_key;
 pub(crate) mod audit;
 pub(crate) mod auth;
@@ -16,6 +17,7 @@ pub(crate) mod enrolment;
 pub(crate) mod environment;
 pub(crate) mod group;
 pub(crate) mod history;
+mod measure;
 pub(crate) mod member;
 pub(crate) mod overview;
 pub(crate) mod patch;

@@ -1,6 +1,7 @@
 //! Bodies of rollout plans, of their progress, and of the readers that a change reaches.
 
 use super::invalid;
+use super::measure::{detection_body, ignored_measures, measure_body, measure_names};
 use crate::problem::Problem;
 use application::{ChangeSummary, RolloutPhase};
 use domain::{
@@ -20,6 +21,13 @@ const CHECK_INTERVAL_SECONDS: u32 = 10;
 
 /// `field` names the plan in the request.
 pub(crate) fn rollout_plan(field: &str, body: &RolloutPlanBody) -> Result<RolloutPlan, Problem> {
+    let mut plan = checked_plan(field, body)?;
+    plan.ignore.take_if(|ignored| ignored.is_empty());
+    Ok(plan)
+}
+
+/// The plan with an empty `ignore` left as it is, because that clears the one of a minimum plan.
+pub(super) fn checked_plan(field: &str, body: &RolloutPlanBody) -> Result<RolloutPlan, Problem> {
     let plan = unchecked_plan(field, body)?;
     plan.fault().map_or(Ok(plan), |fault| Err(invalid(field, &format!("is refused: {fault}"))))
 }
@@ -64,6 +72,7 @@ pub(super) fn unchecked_plan(field: &str, body: &RolloutPlanBody) -> Result<Roll
         timeout_seconds: body.timeout_seconds.unwrap_or(plain.timeout_seconds),
         stages: plain.stages,
         guard_seconds: body.guard_seconds,
+        ignore: body.ignore.as_deref().map(ignored_measures).transpose().map_err(|why| refused(&why))?,
         max_unavailable_percent: body.max_unavailable_percent,
         min_events: body.min_events,
         signals: body.signals,
@@ -79,7 +88,7 @@ pub(crate) fn waived<'a>(
     consumers.into_iter().map(ConsumerName::parse).collect()
 }
 
-/// The members of format version 4 are present only if they were given, because older clients refuse them.
+/// The members from format version 4 on are present only if they were given, because older clients refuse them.
 pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
     let stage = |stage: &PlanStage| {
         let mut body = StageBody::new(stage.bake_seconds);
@@ -106,6 +115,7 @@ pub(super) fn rollout_plan_body(plan: &RolloutPlan) -> RolloutPlanBody {
     body.max_unavailable_percent = plan.max_unavailable_percent;
     body.min_events = plan.min_events;
     body.signals = plan.signals;
+    body.ignore = plan.ignore.as_ref().map(measure_names);
     body.untested = plan.untested.map(|rule| match rule {
         UntestedRule::Allow => UntestedBody::Allow,
         UntestedRule::Refuse => UntestedBody::Refuse,
@@ -159,6 +169,7 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
         groups: progress.findings.groups.iter().map(group_body).collect(),
         untested: progress.untested.iter().map(untested_body).collect(),
         still_running: progress.still_running.iter().map(member).collect(),
+        not_recovered: progress.not_recovered.iter().map(member).collect(),
         instances: progress.findings.members.iter().map(member).collect(),
         checks: progress.findings.checks.iter().map(result_body).collect(),
     }))
@@ -170,6 +181,7 @@ pub(super) fn guard_body(guard: &RolloutGuard) -> GuardBody {
         reason: (!guard.reason.is_empty()).then(|| guard.reason.as_str().to_owned()),
         ends_at: guard.ends_at.to_string(),
         undone_revision: (guard.state == GuardState::Undone).then_some(guard.revision.0),
+        ended_early: guard.has_ended_early().then_some(true),
     }
 }
 
@@ -191,6 +203,7 @@ fn group_body(group: &GroupFindings) -> CohortGroupBody {
         counts: counts_body(group.counts),
         untested: group.is_untested,
         signals: group.signals.iter().map(signal_body).collect(),
+        measures: group.measures.iter().map(measure_body).collect(),
     }
 }
 
@@ -255,5 +268,6 @@ pub(super) fn readers_body(readers: &Readers) -> ReadersBody {
         untested: readers.untested.iter().map(untested_body).collect(),
         dialects: readers.dialects.iter().cloned().collect(),
         contracts: readers.contracts.iter().map(contract).collect(),
+        detection: readers.detection.iter().map(detection_body).collect(),
     }
 }

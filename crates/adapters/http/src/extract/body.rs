@@ -54,6 +54,21 @@ impl<const BYTES: usize, const ENVELOPE: usize> BoundedBody<BYTES, ENVELOPE> {
         self.convert(Ok).await
     }
 
+    /// Parses the body as if it lacked this member. `None` unless it is an object that has the member.
+    pub(crate) async fn parse_without<T: DeserializeOwned + Send + 'static>(
+        &self,
+        member: &'static str,
+    ) -> Result<Option<T>, Problem> {
+        let read = move |bytes: &[u8]| {
+            let mut members: serde_json::Map<_, _> = serde_json::from_slice(bytes).unwrap_or_default();
+            if members.remove(member).is_none() {
+                return Ok(None);
+            }
+            parse(serde_json::Value::Object(members).to_string().as_bytes()).map(Some)
+        };
+        self.0.read(read).await
+    }
+
     /// Parses the body as `T`, and converts it in the same turn. For conversions that compact documents.
     pub(crate) async fn convert<T: DeserializeOwned, U: Send + 'static>(
         &self,

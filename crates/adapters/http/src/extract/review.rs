@@ -118,6 +118,7 @@ impl RouteQuery {
                 plan,
                 waive,
                 retries: None,
+                direction: domain::ChangeDirection::Forward,
                 schedule_revision: schedule_revision.map(domain::Revision),
             }))),
             (false, _, Some((option, _))) => Err(invalid(option, "needs propose=true")),

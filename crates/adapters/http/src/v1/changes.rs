@@ -142,6 +142,7 @@ async fn submit_change(
             window,
             replaces: body.replaces,
             retries: None,
+            direction: domain::ChangeDirection::Forward,
             schedule_revision: None,
             plan,
             waive: waived(body.waive.iter().map(String::as_str))?,

@@ -36,7 +36,7 @@ pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> Str
             "Every stage and the guard have passed, and the change is applied.".to_owned()
         }
         GuardState::Passed | GuardState::Watching => {
-            format!("The change is applied, and its guard has ended early{reason}.")
+            format!("The change is applied, but its guard did not watch for its whole time{reason}.")
         }
     }
 }
@@ -101,6 +101,12 @@ fn remaining_trouble(request: &ChangeRequest, returning: &ReturnProgress) -> Vec
         let silent = counted(names.count, "has", "have");
         sentences
             .push(format!("{silent} not reported since running the change; check on {}.", listed(&names)));
+    }
+    if !returning.not_recovered.is_empty() {
+        let names = NameSample::of(returning.not_recovered.iter().map(|instance| &instance.name).collect());
+        let harmed =
+            counted(names.count, "no longer runs the change, but has", "no longer run the change, but have");
+        sentences.push(format!("{harmed} not recovered; if this lasts, restart {}.", listed(&names)));
     }
     if !returning.unready.is_empty() {
         let names = NameSample::of(returning.unready.iter().collect());

@@ -2,7 +2,7 @@
 
 use super::members::{A, B, C, FleetMembers, environment, key, report};
 use application::exchange::{PullReadiness, UsageBucket};
-use application::fleet::InstanceReport;
+use application::fleet::{InstanceReport, MeasureCounters};
 use application::ports::Consistency;
 use domain::{ChangeRequestId, Revision, Timestamp};
 use std::sync::Arc;
@@ -258,4 +258,22 @@ async fn a_member_gets_its_record_back_if_another_has_added_to_it() {
     members.pull(A, B);
     members.advance(10_000);
     assert_eq!(members.instance(A).restarts, 0, "the goodbye has arrived");
+}
+
+#[tokio::test]
+async fn growing_measures_reach_the_other_members_without_urgency() {
+    let members = FleetMembers::new().await;
+    let after = |uptime_ms| {
+        let mut report = report("web", "1");
+        report.vitals.measures = Some(MeasureCounters { uptime_ms, cpu_ms: None, work: None }.into());
+        report
+    };
+    members.report(A, after(1)).await;
+    members.sync();
+
+    members.advance(1_000);
+    members.report(A, after(1_001)).await;
+    assert_eq!(members.readiness(B, A), PullReadiness::Soon);
+    members.pull(B, A);
+    assert_eq!(members.instance(B).report.vitals, after(1_001).vitals);
 }

@@ -242,3 +242,21 @@ fn a_report_that_may_precede_a_crash_is_not_routine() {
     assert!(!is_routine(|one| one.vitals.health = Some(InstanceHealth::Failing(String::new()))));
     assert!(!is_routine(|one| one.vitals.is_stopping = true));
 }
+
+#[tokio::test]
+async fn held_back_keys_and_crashes_reveal_no_other_config() {
+    let members = FleetMembers::new().await;
+    let team = members.caller(Some("team/")).await;
+    let mut wide = InstanceReport { rejected: vec![(key("vault"), "no".to_owned())], ..report("a", "1") };
+    wide.vitals.held_back = [key("team/a"), key("vault.b")].into();
+    wide.vitals.needs_restart = [key("team/c"), key("vault.c")].into();
+    wide.vitals.crash = Some("vault is empty".to_owned());
+    members.report(A, wide).await;
+
+    let items = members.list(&team, "default", &InstanceFilter::default()).await.page.items;
+    let shown = &items[0].instance.report;
+    assert!(!format!("{shown:?}").contains("vault"), "{shown:?}");
+    assert_eq!(shown.rejected[0].0, key("team/a"));
+    assert_eq!(shown.vitals.needs_restart, [key("team/c")].into());
+    assert_eq!(items[0].state, InstanceState::Lost);
+}

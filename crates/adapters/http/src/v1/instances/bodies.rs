@@ -1,5 +1,6 @@
 //! Conversions of reports and instances.
 
+use super::measures::{measure_counters, measures_body};
 use crate::problem::{Code, Problem};
 use crate::times::rfc3339;
 use application::fleet::{
@@ -12,9 +13,9 @@ use domain::{
     ConfigKey, ConsumerName, EventCounts, InstanceName, LabelName, LabelValue, Labels, Revision, SignalCounts,
 };
 use guardian_api::{
-    CandidateReportBody, CandidateStateBody, HealthStateBody, InstanceBody, InstanceCountsBody,
-    InstanceHealthBody, InstanceReportBody, InstancesByKeyBody, KeyReadersBody, KeyRejectionBody,
-    PrefixReadersBody, RejectedKeyBody, RunningVersionBody, SignalCountsBody,
+    BUILT_IN_SIGNALS, CandidateReportBody, CandidateStateBody, HealthStateBody, InstanceBody,
+    InstanceCountsBody, InstanceHealthBody, InstanceReportBody, InstancesByKeyBody, KeyReadersBody,
+    KeyRejectionBody, PrefixReadersBody, RejectedKeyBody, RunningVersionBody, SignalCountsBody,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -27,8 +28,6 @@ const ITEMS_MAX: usize = 16;
 /// Maximum number of keys, and of prefixes.
 const KEYS_MAX: usize = 100;
 const SIGNALS_MAX: usize = 8;
-/// More events than a process can count in years.
-const EVENTS_MAX: u64 = 100_000_000_000_000;
 const SDK_BYTES_MAX: usize = 64;
 const NUMBER_MAX: u64 = i64::MAX as u64;
 
@@ -42,12 +41,16 @@ pub(super) fn instance_report(
     name: InstanceName,
     body: InstanceReportBody,
 ) -> Result<InstanceReport, Problem> {
+    let own_signals = body.signals.keys().filter(|name| !BUILT_IN_SIGNALS.contains(&name.as_str()));
     for (field, count, max) in [
         ("labels", body.labels.len(), LABELS_MAX),
         ("rejected", body.rejected.len(), ITEMS_MAX),
         ("changes", body.changes.len(), ITEMS_MAX),
         ("pending", body.pending.len(), ITEMS_MAX),
-        ("signals", body.signals.len(), SIGNALS_MAX),
+        ("signals", own_signals.count(), SIGNALS_MAX),
+        ("held_back", body.held_back.len(), ITEMS_MAX),
+        ("needs_restart", body.needs_restart.len(), ITEMS_MAX),
+        ("unused", body.unused.len(), KEYS_MAX),
         ("consumers", body.consumers.len(), ITEMS_MAX),
         ("keys", body.keys.len(), KEYS_MAX),
         ("prefixes", body.prefixes.len(), KEYS_MAX),
@@ -77,17 +80,13 @@ pub(super) fn instance_report(
         let key = ConfigKey::parse(&one.key).map_err(|error| invalid("rejected", error))?;
         Ok((key, reason("rejected", one.reason)?))
     });
-    let keys: Result<BTreeSet<_>, _> = body.keys.iter().map(|key| ConfigKey::parse(key)).collect();
     let consumers: Result<_, _> = body.consumers.iter().map(|name| ConsumerName::parse(name)).collect();
     Ok(InstanceReport {
         identity: ctx.identity(name, labels)?,
         vitals,
         boot_id: body.boot_id,
         applied: Revision(body.applied_revision),
-        reads: KeyFilter::new(
-            keys.map_err(|error| invalid("keys", error))?,
-            body.prefixes.into_iter().collect(),
-        ),
+        reads: KeyFilter::new(keys("keys", &body.keys)?, body.prefixes.into_iter().collect()),
         rejected: rejected.collect::<Result<_, Problem>>()?,
         changes: verdicts(body.changes)?,
         consumers: consumers.map_err(|error| invalid("consumers", error))?,
@@ -113,12 +112,6 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
     let mut signals = SignalCounts::new();
     for (name, counts) in &body.signals {
         let name = LabelName::parse(name).map_err(|error| invalid("signals", error))?;
-        if counts.bad > counts.total {
-            return Err(invalid("signals", format!("{name} has more bad events than its total")));
-        }
-        if counts.total > EVENTS_MAX {
-            return Err(invalid("signals", format!("the total of {name} must be at most {EVENTS_MAX}")));
-        }
         signals.insert(name, EventCounts { total: counts.total, bad: counts.bad });
     }
     let health = |health: &InstanceHealthBody| match health.state {
@@ -128,6 +121,7 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
     };
     let starting = body.health.as_ref().filter(|health| health.state == HealthStateBody::Starting);
     let start_failure = starting.and_then(|health| health.reason.clone());
+    let measures = body.measures.as_ref().map(measure_counters).transpose();
     Ok(InstanceVitals {
         start_failure: start_failure.map(|text| reason("health", text)).transpose()?,
         health: body.health.as_ref().map(health).transpose()?,
@@ -138,7 +132,18 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
         sdk: body.sdk.clone(),
         reloads_by_restart: body.reloads_by_restart,
         restart_for: body.restart_for.map(Revision),
+        measure_fault: measures.as_ref().err().cloned(),
+        measures: measures.unwrap_or_default(),
+        held_back: keys("held_back", &body.held_back)?,
+        held_back_since: body.held_back_since.map(Revision),
+        unused: keys("unused", &body.unused)?,
+        needs_restart: keys("needs_restart", &body.needs_restart)?,
+        crash: body.crash.clone().map(|text| reason("crash", text)).transpose()?,
     })
+}
+
+fn keys(field: &str, keys: &[String]) -> Result<BTreeSet<ConfigKey>, Problem> {
+    keys.iter().map(|key| ConfigKey::parse(key).map_err(|error| invalid(field, error))).collect()
 }
 
 fn verdicts(changes: Vec<CandidateReportBody>) -> Result<BTreeMap<u64, CandidateVerdict>, Problem> {
@@ -200,6 +205,10 @@ pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {
             .map(|(name, counts)| (name.to_string(), SignalCountsBody::new(counts.total, counts.bad)))
             .collect(),
         sdk: report.vitals.sdk.clone(),
+        measures: report.vitals.measures.as_deref().map(measures_body),
+        measure_fault: report.vitals.measure_fault.clone(),
+        needs_restart: report.vitals.needs_restart.iter().map(ToString::to_string).collect(),
+        crash: report.vitals.crash.clone(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! The instances of an environment: their reports, and lists of them.
 
 mod bodies;
+mod measures;
 
 use crate::extract::{
     Caller, EnvironmentPath, InstanceListQuery, InstancePath, PageQuery, Query, ReadQuery, ReportBytes,
@@ -17,7 +18,10 @@ use axum::extract::{Extension, OriginalUri, State};
 use axum::response::Response;
 use bodies::{counts_body, instance_body, instance_report};
 use domain::InstanceName;
-use guardian_api::{InstanceBody, InstanceListBody, InstanceReportBody, REPORT_AFTER_HEADER, RESTART_HEADER};
+use guardian_api::{
+    InstanceBody, InstanceListBody, InstanceReportBody, REPORT_AFTER_HEADER, REPORT_VERSION,
+    REPORT_VERSION_HEADER, RESTART_HEADER,
+};
 use http::{HeaderValue, StatusCode, Uri};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -138,6 +142,7 @@ async fn get_instance(
     tag = "fleet", params(InstancePath), request_body = InstanceReportBody,
     responses((status = 204, description = "Stored", headers(
         ("Guardian-Report-After-Ms" = u64, description = "When to report again, in milliseconds."),
+        ("Guardian-Report-Version" = Option<u32>, description = "The newest form of a report that the node accepts: 2."),
         ("Guardian-Restart" = String, description = "For `restart_for`: `now`, or `wait` while others restart."))),
         ReportRefusals))]
 async fn report_instance(
@@ -148,7 +153,15 @@ async fn report_instance(
     bytes: ReportBytes,
 ) -> Result<Response, Problem> {
     let (environment, name) = path.id();
-    let report = instance_report(&ctx, name, bytes.parse().await?)?;
+    let report = match bytes.parse().await {
+        Ok(body) => instance_report(&ctx, name, body)?,
+        Err(problem) => {
+            let body = bytes.parse_without("measures").await?.ok_or(problem)?;
+            let mut report = instance_report(&ctx, name, body)?;
+            report.vitals.measure_fault = Some(measures::MALFORMED.to_owned());
+            report
+        }
+    };
     // Clients without `sdk` were never told to wait for the response.
     if early_close.is_some() && report.vitals.sdk.is_some() && report.is_routine() {
         return Err(Problem::new(Code::Unavailable, "the connection was closed before this report was read"));
@@ -158,6 +171,7 @@ async fn report_instance(
             let mut response = Reply::empty(StatusCode::NO_CONTENT).done();
             let after = u64::try_from(reply.report_after.as_millis()).unwrap_or(u64::MAX);
             response.headers_mut().insert(REPORT_AFTER_HEADER, after.into());
+            response.headers_mut().insert(REPORT_VERSION_HEADER, REPORT_VERSION.into());
             if let Some(may_restart) = reply.may_restart {
                 response.headers_mut().insert(
                     RESTART_HEADER,

@@ -74,6 +74,7 @@ refusals! {
         body = WatchEvent, content_type = "text/event-stream",
         headers(("Guardian-Environment-Revision" = u64, description = "The revision that created the environment"),
             ("Guardian-Heartbeat-Ms" = Option<u64>, description = "With `form=state`: the longest time until the first event"),
+            ("Guardian-Report-Version" = Option<u32>, description = "With `form=state`: the newest form of a report that the node accepts"),
             ("Guardian-Report-After-Ms" = Option<u64>, description = "With `form=state`: the longest time between two reports"))),
         WatchRefusals))]
 #[expect(clippy::too_many_arguments, reason = "each is an extractor")]

@@ -3,6 +3,8 @@
 
 mod exceptions;
 mod guard;
+mod held_back;
+mod measures;
 mod plans;
 mod schedules;
 mod steering;
@@ -23,6 +25,7 @@ use std::time::Duration;
 
 const POLICY: &str = "/environments/prod/policy";
 const OWN: &str = "/environments/prod/configs/own";
+const INSTANCE: &str = "/environments/prod/instances/web";
 const DAY_MS: i64 = 86_400_000;
 
 /// A project whose `prod` inherits from `default`. `default` has the config `shared`, and `prod` has `own`.
@@ -164,6 +167,14 @@ impl RolloutSite {
             provenance: Provenance::default(),
         });
         assert!(matches!(outcome, Outcome::Accepted { .. }), "{outcome:?}");
+    }
+
+    /// Reports these members for the instance `web` of `prod`, which has processed every change. Returns the instance.
+    async fn report(&self, members: Value) -> Value {
+        let revision = self.server.test.node.state().revision().0;
+        let report = with(with(members, "boot_id", json!("1")), "applied_revision", json!(revision));
+        self.send("PUT", INSTANCE, report).await.is(204);
+        self.get(INSTANCE).await
     }
 
     async fn open_alerts(&self) -> Value {

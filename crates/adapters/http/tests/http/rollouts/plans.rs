@@ -21,6 +21,7 @@ async fn a_bad_plan_is_refused_with_its_cause() {
         ("guard_seconds", json!(604_801), "guard_seconds"),
         ("min_events", json!(1_000_000_001), "min_events"),
         ("signals", json!(false), "needs signals"),
+        ("ignore", json!(["memory"]), "`memory`; the measures are errors, hang, 4xx, cpu, duration, traffic"),
     ] {
         let plan = with(careful(), member, value);
         let policy = site.policy(json!({ "approvals": 0, "min_plan": plan })).await;
