@@ -12,12 +12,14 @@ async fn the_options_and_the_file_make_one_plan() {
     shell.write("limits.yaml", "abort_after_failures: 3\ntimeout_seconds: 120\n");
     shell.write("whole.yaml", "stages: [{percent: 5, bake_seconds: 600}]\n");
     let options = "--stages zone=a+10%+manual,50%+1h30m --bake 5m --plan limits.yaml --waive old --propose";
-    let request = fleet.json(&format!("set web 2 {options} --guard 10m --max-unavailable 5%"));
+    let request =
+        fleet.json(&format!("set web 2 {options} --guard 10m --max-unavailable 5% --ignore cpu,4xx"));
     assert_eq!((&request["state"], &request["plan"]["abort_after_failures"]), (&json!("open"), &json!(3)));
     let page = shell.run_line("change show 1").ok();
     for fact in [
         "Stages    zone=a+10%+manual+5m,50%+1h30m,100%+1h30m\n",
-        "Aborts    at 3 failed instances, or when a stage waits 2m\n",
+        "Aborts    at 3 failed instances, or when a measure of the cohort stays worse, or when a stage waits 2m\n",
+        "Ignores   4xx, cpu\n",
         "Waives    old\n",
         "Guard     for 10m after the last stage\n",
         "Pace      at most 5% of a service at a time\n",
@@ -134,4 +136,17 @@ fn rollout_with_a_name_restarts_members() {
     for line in ["rollout --name guardian", "rollout --timeout 5 --name=guardian"] {
         assert_eq!(help(line), help("restart-members"), "{line}");
     }
+}
+
+#[tokio::test]
+async fn a_policy_decides_which_measures_may_be_ignored() {
+    let shell = Shell::new().await;
+    let unknown = shell.run_line("set web 1 --stages 5% --ignore memory").fails(2);
+    assert!(unknown.contains("errors, hang, 4xx, cpu, duration, traffic"), "{unknown}");
+
+    let policy = shell.run_line("policy set default --approvals 0 --min-stages 5% --ignore cpu").ok();
+    assert!(policy.contains("Ignores cpu"), "{policy}");
+    shell.run_line("policy set default --no-ignore").ok();
+    let refused = shell.run_line("set web 1 --stages 5% --ignore cpu");
+    assert!(refused.err.contains("ignore must not include cpu"), "{refused:?}");
 }

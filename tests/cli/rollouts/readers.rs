@@ -141,3 +141,27 @@ async fn a_seal_names_the_readers_that_may_not_read_secrets() {
         assert!(fleet.shell.run_line(line).fails(0).contains(text), "{line}");
     }
 }
+
+#[tokio::test]
+async fn the_wait_says_what_the_application_really_has() {
+    let fleet = PlayedFleet::new().await;
+    let shell = &fleet.shell;
+    fleet.report("web-1", json!({"needs_restart": ["web"]}));
+    let text = shell.run_line("set web 1 --wait").ok();
+    assert!(text.ends_with(".\nThe change needs a restart of 1 instance: web-1 in default."), "{text}");
+    assert!(!text.contains("Applied"), "{text}");
+    assert!(shell.run_line("instance list").ok().contains("needs a restart for web"));
+
+    for line in ["flag set sale --on", "flag kill sale"] {
+        shell.run_line(line).ok();
+    }
+    let revision = fleet.json("get sale")["revision"].take();
+    let rejected = json!([{"key": "web", "reason": "too small"}]);
+    fleet.report("web-1", json!({"applied_revision": revision, "sdk": "go/0.3.0", "rejected": rejected}));
+    let message = shell.run_line("flag kill sale --wait").fails(14);
+    assert!(message.contains("another config keeps it from 1 instance"), "{message}");
+    assert!(message.contains("sale: held back, because the application rejects web"), "{message}");
+
+    fleet.report("web-1", json!({"crash": HOSTILE}));
+    assert!(shell.run_line("instance get web-1").ok().contains(&format!("crashed: {HARMLESS}")));
+}

@@ -19,7 +19,12 @@ async fn the_wait_follows_each_stage_to_the_end() {
     let shell = &fleet.shell;
     let planned = shell.run_line("set web 2 --stages zone=a --dry-run").ok();
     assert!(
-        planned.ends_with("The change reaches 2 live instances.\nInstances by stage: 1, 2."),
+        planned
+            .contains("The change reaches 2 live instances.\nInstances by stage: 1, 2.\nThe first cohort of"),
+        "{planned}"
+    );
+    assert!(
+        planned.ends_with("would remain untested: errors, hang, 4xx, cpu, duration, traffic."),
         "{planned}"
     );
 

@@ -80,6 +80,7 @@ fn add_readers(total: &mut Option<ReadersBody>, mut next: ReadersBody) {
         if earlier.instances > next.instances {
             next.instances = earlier.instances;
             next.stages = earlier.stages;
+            next.detection = earlier.detection;
         }
     }
     *total = Some(next);

@@ -5,7 +5,7 @@ use crate::hints::HintOptions;
 use crate::lock_check::require_unlocked;
 use crate::output::{Output, note, unpermitted_line};
 use crate::proposal;
-use crate::readers::{ChangedConfigs, applied_text, revision_of};
+use crate::readers::{ChangedConfigs, revision_of};
 use crate::secret;
 use guardian_client::api::{ChangeRequestBody, ConfigBody};
 use guardian_client::{ApiResponse, Call, Client, EnvironmentClient, Error, Method, ProjectClient};
@@ -133,11 +133,11 @@ impl Invocation {
         if !review.wait {
             return printed;
         }
-        let applied = changed.await_readers(&self.target, project, review.rollout.wait_timeout).await?;
-        if applied == 0 && review.proposes() {
+        let reached = changed.await_readers(&self.target, project, review.rollout.wait_timeout).await?;
+        if reached.is_empty() && review.proposes() {
             return printed;
         }
-        printed.and_then(|()| self.out.remark(&applied_text(applied)))
+        printed.and_then(|()| self.out.remark(&reached.text()))
     }
 
     /// Returns the response if the change was made. A dry run and a change request are printed.

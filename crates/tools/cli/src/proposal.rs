@@ -7,7 +7,7 @@ use crate::lock_check::lock_text;
 use crate::output::{
     LiveStatus, RolloutView, comment_text, guard_state, is_in_progress, note, parse_time, request_status,
 };
-use crate::readers::{ChangedConfigs, applied_text};
+use crate::readers::ChangedConfigs;
 use crate::staging::warn_of_gaps;
 use guardian_client::api::{ChangeRequestBody, Code};
 use guardian_client::{Error, Method, ProjectClient};
@@ -167,12 +167,21 @@ impl<'a> RequestWait<'a> {
             return Err(failure);
         }
         let printed = out.value(request, &id, || format!("Change request {id} {}.", request_status(request)));
-        let changed =
-            ChangedConfigs::of_request(request).filter(|_| awaits_readers && request.rollout.is_none());
+        let changed = ChangedConfigs::of_request(request).filter(|_| awaits_readers);
+        if let Some(view) = RolloutView::of(request, hints) {
+            for line in view.summary() {
+                note(&line);
+            }
+            if let Some(changed) = changed {
+                changed.note_missing_readers(&self.project).await;
+            }
+            return printed;
+        }
+
         let Some(changed) = changed else { return printed };
         match changed.await_readers(target, &self.project, self.timeout).await {
-            Ok(0) => printed,
-            Ok(applied) => printed.and_then(|()| out.remark(&applied_text(applied))),
+            Ok(reached) if reached.is_empty() => printed,
+            Ok(reached) => printed.and_then(|()| out.remark(&reached.text())),
             // The rights to propose and to apply a request are enough to wait for it.
             Err(failure) if matches!(failure.code, Some(Code::Forbidden | Code::RouteNotFound)) => {
                 note(&format!("warning: {}", failure.message()));

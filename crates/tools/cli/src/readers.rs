@@ -1,6 +1,6 @@
 //! `--wait` for a change without a rollout: waits until the instances that read it have answered.
 
-use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, counted, inert, note, span, tally};
+use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, counted, inert, named, note, span, tally};
 use guardian_client::api::{
     ChangeRequestBody, Code, EnvironmentBody, HealthStateBody, InstanceBody, InstanceListBody,
     RejectedKeyBody, TransactionAnswer,
@@ -23,6 +23,10 @@ const PAUSE_MAX: Duration = Duration::from_secs(1);
 const SHOWN_AFTER: Duration = Duration::from_secs(2);
 /// How long a node that has just started may take to learn the instances of its peers.
 const INCOMPLETE_MAX: Duration = Duration::from_secs(3);
+/// How long the end of a rollout waits to hear which readers need a restart.
+const AFTER_ROLLOUT_MAX: Duration = Duration::from_secs(2);
+/// An older crash is not blamed on a change. A repeated command waits for a revision from long ago.
+const RECENT_CRASH_MS: u64 = 10_000;
 
 /// The changed keys of an environment; `None` if they are not known.
 type WrittenKeys = Option<BTreeSet<String>>;
@@ -105,16 +109,37 @@ impl ChangedConfigs {
         Ok(reach)
     }
 
-    /// Waits for the readers. Returns the number of those that have applied the change, if all have.
+    /// Waits for the readers. Fails unless each has applied the change, or only needs a restart for it.
     pub async fn await_readers(
         &self,
         target: &Target,
         project: &ProjectClient,
         timeout: Option<Duration>,
-    ) -> Result<u64> {
+    ) -> Result<ReachedReaders> {
         let reach = self.reach(project).await.map_err(unknown)?;
         let wait = ReaderWait { project, revision: self.revision, reach, live: BTreeSet::new() };
         wait.run(LiveStatus::new(!target.is_verbose()), timeout.unwrap_or(TIMEOUT_DEFAULT)).await
+    }
+
+    /// After a rollout, names the readers that still lack the change. The rollout has decided the exit status.
+    pub async fn note_missing_readers(&self, project: &ProjectClient) {
+        let Ok(reach) = self.reach(project).await else { return };
+        let mut wait = ReaderWait { project, revision: self.revision, reach, live: BTreeSet::new() };
+        let deadline = Instant::now() + AFTER_ROLLOUT_MAX;
+
+        let answers = loop {
+            let Ok(answers) = wait.read(&mut LiveStatus::new(false)).await else { return };
+            if !answers.may_report_restart || Instant::now() >= deadline {
+                break answers;
+            }
+            tokio::time::sleep(2 * PAUSE_MIN).await;
+        };
+        for line in answers.rejected.iter().chain(&answers.held_back).take(INSTANCES_SHOWN_MAX) {
+            note(&format!("warning: {line}"));
+        }
+        if let Some(line) = answers.reached.restart_text() {
+            note(&line);
+        }
     }
 }
 
@@ -140,11 +165,34 @@ pub async fn list_instances(call: Call, limit: usize) -> std::result::Result<(In
     Ok((list, revision.unwrap_or_default()))
 }
 
-/// The sentence on a change that all its readers have applied.
-pub fn applied_text(count: u64) -> String {
-    match count {
-        0 => "No live instance reads it.".to_owned(),
-        _ => format!("Applied by {}.", counted(&count, "instance")),
+/// The readers that have accepted a change.
+#[derive(Debug, Default)]
+pub struct ReachedReaders {
+    applied: u64,
+    /// They have read a changed key only at their start.
+    needing_restart: Vec<String>,
+}
+
+impl ReachedReaders {
+    pub fn is_empty(&self) -> bool {
+        self.applied == 0 && self.needing_restart.is_empty()
+    }
+
+    pub fn text(&self) -> String {
+        if self.is_empty() {
+            return "No live instance reads it.".to_owned();
+        }
+        let applied =
+            (self.applied > 0).then(|| format!("Applied by {}.", counted(&self.applied, "instance")));
+        applied.into_iter().chain(self.restart_text()).collect::<Vec<_>>().join("\n")
+    }
+
+    fn restart_text(&self) -> Option<String> {
+        let names = named(self.needing_restart.iter().cloned())?;
+        Some(format!(
+            "The change needs a restart of {}: {names}.",
+            counted(&self.needing_restart.len(), "instance")
+        ))
     }
 }
 
@@ -159,14 +207,18 @@ fn unknown(failure: Failure) -> Failure {
 /// What the readers have answered. The lists have a line for each instance.
 #[derive(Debug, Default)]
 struct ReaderAnswers {
-    applied: u64,
+    reached: ReachedReaders,
+    /// With those that have crashed with the change.
     rejected: Vec<String>,
+    held_back: Vec<String>,
     pending: Vec<String>,
     /// They were live during the wait.
     lost: Vec<String>,
     /// They were unhealthy before the change, and still are.
     sick: Vec<String>,
     is_incomplete: bool,
+    /// Whether a pending reader has a client that says when it needs a restart.
+    may_report_restart: bool,
 }
 
 #[derive(Debug)]
@@ -179,7 +231,7 @@ struct ReaderWait<'a> {
 }
 
 impl ReaderWait<'_> {
-    async fn run(mut self, mut status: LiveStatus, timeout: Duration) -> Result<u64> {
+    async fn run(mut self, mut status: LiveStatus, timeout: Duration) -> Result<ReachedReaders> {
         let started = Instant::now();
         let mut pause = PAUSE_MIN;
         loop {
@@ -222,7 +274,10 @@ impl ReaderWait<'_> {
             answers.is_incomplete |= !list.complete;
             for instance in list.items.iter().filter(|instance| reads(instance, keys.as_ref())) {
                 let name = [environment, &instance.credential, &instance.id].map(String::clone);
-                if instance.state != "lost" {
+                let has_just_crashed = instance.crash.is_some()
+                    && instance.applied_revision >= self.revision
+                    && instance.silent_ms < RECENT_CRASH_MS;
+                if instance.state != "lost" || has_just_crashed {
                     self.live.insert(name);
                 } else if !self.live.contains(&name) {
                     continue;
@@ -238,7 +293,7 @@ impl ReaderWait<'_> {
             self.reach.remove(&environment);
         }
         // If all readers are sick, the change is likely their fix.
-        if answers.applied == 0 && answers.rejected.is_empty() {
+        if answers.reached.is_empty() && answers.rejected.is_empty() && answers.held_back.is_empty() {
             answers.pending.append(&mut answers.sick);
         }
         Ok(answers)
@@ -261,14 +316,39 @@ pub fn key_and_reason(rejected: &RejectedKeyBody) -> String {
     format!("{prefix}{}", rejected.reason.strip_prefix(prefix.as_str()).unwrap_or(&rejected.reason))
 }
 
+/// Whether the server lists the key only because the application refuses another one.
+pub fn is_held_back(rejected: &RejectedKeyBody) -> bool {
+    rejected.reason.starts_with("held back, ")
+}
+
+/// The reason is empty for a caller who may not read it.
+pub fn crash_text(instance: &InstanceBody) -> Option<String> {
+    let reason = instance.crash.as_ref()?;
+    Some(if reason.is_empty() { "crashed".to_owned() } else { format!("crashed: {reason}") })
+}
+
 impl ReaderAnswers {
     fn add(&mut self, one: &InstanceBody, place: &str, keys: Option<&BTreeSet<String>>, has_answered: bool) {
         let line = |text: &str| inert(&format!("{} in {place}: {text}", one.id));
-        match one.rejected.iter().find(|rejected| keys.is_none_or(|keys| keys.contains(&rejected.key))) {
+        let is_changed = |key: &String| keys.is_none_or(|keys| keys.contains(key));
+        if let Some(crash) = crash_text(one) {
+            let lines = if has_answered { &mut self.rejected } else { &mut self.lost };
+            lines.push(line(&crash));
+            return;
+        }
+
+        self.may_report_restart |= !has_answered && one.measures.is_some();
+        match one.rejected.iter().find(|rejected| is_changed(&rejected.key)) {
+            Some(rejected) if has_answered && is_held_back(rejected) => {
+                self.held_back.push(line(&key_and_reason(rejected)));
+            }
             Some(rejected) if has_answered => {
                 self.rejected.push(line(&format!("rejected {}", key_and_reason(rejected))));
             }
-            None if has_answered => self.applied += 1,
+            None if has_answered && one.needs_restart.iter().any(is_changed) => {
+                self.reached.needing_restart.push(format!("{} in {place}", one.id));
+            }
+            None if has_answered => self.reached.applied += 1,
             _ if one.state == "lost" => self.lost.push(line("lost")),
             _ if one.health.as_ref().is_some_and(|health| health.state == HealthStateBody::Failing) => {
                 self.sick.push(line("unhealthy since before the change"));
@@ -278,12 +358,17 @@ impl ReaderAnswers {
     }
 
     fn counts(&self) -> String {
-        let [rejected, lost, pending] =
-            [&self.rejected, &self.lost, &self.pending].map(|lines| lines.len() as u64);
-        tally(&[(self.applied, "applied"), (pending, "pending"), (rejected, "rejected"), (lost, "lost")])
+        tally(&[
+            (self.reached.applied, "applied"),
+            (self.reached.needing_restart.len() as u64, "to restart"),
+            (self.pending.len() as u64, "pending"),
+            (self.rejected.len() as u64, "rejected"),
+            (self.held_back.len() as u64, "held back"),
+            (self.lost.len() as u64, "lost"),
+        ])
     }
 
-    fn verdict(self, timeout: Duration) -> Result<u64> {
+    fn verdict(self, timeout: Duration) -> Result<ReachedReaders> {
         if self.is_incomplete {
             note("warning: the node does not hear from all members, so it may not know all readers");
         }
@@ -296,6 +381,11 @@ impl ReaderAnswers {
             let instances = counted(&self.rejected.len(), "instance");
             Failure::new(exit::READER_REJECTED, format!("the change was made, but {instances} rejected it"))
                 .advise("the change stays until you correct it or run `guardian rollback KEY`; with --stages, a rejected change undoes itself")
+        } else if !self.held_back.is_empty() {
+            let instances = counted(&self.held_back.len(), "instance");
+            let message = format!("the change was made, but another config keeps it from {instances}");
+            Failure::new(exit::READER_REJECTED, message)
+                .advise("the change arrives once you correct the rejected config, or roll it back")
         } else if silent > 0 {
             let instances = counted(&silent, "instance");
             let time = span(timeout.as_secs());
@@ -303,9 +393,9 @@ impl ReaderAnswers {
             Failure::new(exit::TIMED_OUT, message)
                 .advise("see who runs what: guardian instance list --key KEY")
         } else {
-            return Ok(self.applied);
+            return Ok(self.reached);
         };
-        let lines = self.rejected.into_iter().chain(self.lost).chain(self.pending);
+        let lines = self.rejected.into_iter().chain(self.held_back).chain(self.lost).chain(self.pending);
         Err(lines
             .take(INSTANCES_SHOWN_MAX)
             .fold(failure, Failure::detail)

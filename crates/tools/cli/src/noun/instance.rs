@@ -2,12 +2,15 @@
 
 use crate::complete;
 use crate::invocation::Invocation;
-use crate::output::{INSTANCES_SHOWN_MAX, ListTable, ago, counted, inert, label_terms, note, span, tally};
-use crate::readers::{key_and_reason, list_instances};
+use crate::output::{
+    INSTANCES_SHOWN_MAX, ListTable, ago, counted, inert, label_terms, named, note, span, tally,
+};
+use crate::readers::{crash_text, is_held_back, key_and_reason, list_instances};
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
-    CandidateStateBody, Code, HealthStateBody, InstanceBody, InstanceListBody, NoBody, SilentReaderBody,
+    CandidateStateBody, Code, HealthStateBody, InstanceBody, InstanceListBody, MeasuresBody, NoBody,
+    SilentReaderBody,
 };
 use guardian_toolkit::failure::Result;
 use std::collections::BTreeMap;
@@ -184,7 +187,8 @@ fn health(instance: &InstanceBody) -> String {
 }
 
 fn problems(instance: &InstanceBody) -> Vec<String> {
-    let configs = instance.rejected.iter().map(|one| format!("rejects {}", key_and_reason(one)));
+    let (held_back, rejected): (Vec<_>, Vec<_>) = instance.rejected.iter().partition(|one| is_held_back(one));
+    let configs = rejected.into_iter().map(|one| format!("rejects {}", key_and_reason(one)));
     let candidates = instance.changes.iter().filter(|one| one.state == CandidateStateBody::Rejected);
     let candidates = candidates.map(|one| {
         format!("rejects change request {}: {}", one.id, one.reason.as_deref().unwrap_or("no reason"))
@@ -192,7 +196,15 @@ fn problems(instance: &InstanceBody) -> Vec<String> {
     let duplicate = instance.duplicate.then(|| "two processes report with this id".to_owned());
     let reason = instance.health.as_ref().and_then(|health| health.reason.as_ref());
     let unhealthy = reason.map(|reason| format!("unhealthy: {reason}"));
-    configs.chain(candidates).chain(unhealthy).chain(duplicate).map(|text| inert(&text)).collect()
+    let others = [
+        named(held_back.iter().map(|one| one.key.clone())).map(|keys| format!("holds back {keys}")),
+        crash_text(instance),
+        unhealthy,
+        duplicate,
+        named(instance.needs_restart.iter().cloned()).map(|keys| format!("needs a restart for {keys}")),
+        instance.measure_fault.as_ref().map(|fault| format!("dropped {fault}")),
+    ];
+    configs.chain(candidates).chain(others.into_iter().flatten()).map(|text| inert(&text)).collect()
 }
 
 fn page(instance: &InstanceBody) -> String {
@@ -212,6 +224,7 @@ fn page(instance: &InstanceBody) -> String {
         ("Restarts", format!("{} without a goodbye", instance.restarts)),
     ];
     facts.extend(candidates.map(|one| ("Runs", format!("the candidate of change request {}", one.id))));
+    facts.extend(instance.measures.iter().flat_map(measure_facts));
     for (name, counts) in &instance.signals {
         facts.push(("Signal", format!("{name}: {} bad of {}", counts.bad, counted(&counts.total, "event"))));
     }
@@ -220,4 +233,19 @@ fn page(instance: &InstanceBody) -> String {
     let lines = facts.map(|(label, value)| format!("{label:<9} {value}"));
     let title = format!("Instance {}: {}", instance.id, instance.state);
     [title].into_iter().chain(lines).map(|line| inert(&line)).collect::<Vec<_>>().join("\n")
+}
+
+fn measure_facts(measures: &MeasuresBody) -> Vec<(&'static str, String)> {
+    let mut facts = vec![("Uptime", span(measures.uptime_ms / 1000))];
+    facts.extend(measures.cpu_ms.map(|ms| ("CPU time", span(ms / 1000))));
+
+    if let Some(work) = &measures.work {
+        let refused = work.client_errors.saturating_add(work.throttled);
+        let outcomes = format!("{} failed, {refused} with 4xx", work.failed);
+        facts.push(("Work", format!("{} started, {} finished, {outcomes}", work.started, work.finished)));
+        if work.oldest_open_ms >= 1000 {
+            facts.push(("Open work", format!("for up to {}", span(work.oldest_open_ms / 1000))));
+        }
+    }
+    facts
 }

@@ -19,7 +19,7 @@ pub enum RolloutVerb {
     /// List the rollouts and guards in progress, with what each waits for. With --env, those that reach that environment
     #[command(after_help = "Example: guardian rollout list --all")]
     List(RolloutListArgs),
-    /// Show the stages, groups, signals and checks of a rollout, and what it waits for or why it stopped
+    /// Show the stages, groups, measures, signals and checks of a rollout, and what it waits for or why it stopped
     #[command(visible_alias = "get", after_help = "Example: guardian rollout show 7")]
     Show(IdArg),
     /// Follow a rollout and its guard to the end, without starting it

@@ -65,7 +65,15 @@ pub fn rounded(value: f64) -> f64 {
     if value.abs() >= 1000.0 { value.round() } else { format!("{value:.3e}").parse().unwrap_or(value) }
 }
 
-/// A bar for each measurement, the oldest first, and `·` for one without data. `None` for fewer than two.
+/// A bar for each value on the scale from `floor` to `highest`, and `·` for a missing one.
+pub fn sparkline(values: impl Iterator<Item = Option<f64>>, floor: f64, highest: f64) -> String {
+    let bar = |value: f64| {
+        BARS[(1..8).filter(|step| (value - floor) * 8.0 > (highest - floor) * f64::from(*step)).count()]
+    };
+    values.map(|value| value.map_or('·', bar)).collect()
+}
+
+/// The measurements as bars, the oldest first, with their range. `None` for fewer than two.
 pub fn history_line(history: &[MeasurementBody], show: fn(f64) -> String) -> Option<String> {
     let [first, .., last] = history else { return None };
     let values = history.iter().filter_map(|one| one.value);
@@ -73,10 +81,7 @@ pub fn history_line(history: &[MeasurementBody], show: fn(f64) -> String) -> Opt
     let highest = values.reduce(f64::max)?;
     // The scale includes 0, so that noise does not look like a rise.
     let floor = lowest.min(0.0);
-    let bar = |value: f64| {
-        BARS[(1..8).filter(|step| (value - floor) * 8.0 > (highest - floor) * f64::from(*step)).count()]
-    };
-    let bars: String = history.iter().map(|one| one.value.map_or('·', bar)).collect();
+    let bars = sparkline(history.iter().map(|one| one.value), floor, highest);
     let time = span((parse_time(&last.at)? - parse_time(&first.at)?).whole_seconds().unsigned_abs());
     let failing = history.iter().filter(|one| one.failing).count();
     Some(format!(

@@ -1,10 +1,12 @@
 //! The output of commands: tables for users, JSON and YAML for programs. Nothing else writes to the terminal.
 
 mod amount;
+mod detection;
 mod diff;
 mod evidence;
 mod json;
 mod live;
+mod measures;
 mod pager;
 mod plan;
 mod progress;
@@ -20,7 +22,7 @@ use guardian_toolkit::writer::yaml;
 use serde::Serialize;
 use std::io::{self, Write as _};
 
-pub use amount::{INSTANCES_SHOWN_MAX, counted, span, tally};
+pub use amount::{INSTANCES_SHOWN_MAX, counted, named, span, tally};
 pub use diff::{coloured, unified, unified_with};
 pub use guardian_toolkit::output::{Format, ago, inert, note, parse_time};
 pub use json::{compact, pretty};

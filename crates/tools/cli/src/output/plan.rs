@@ -1,6 +1,7 @@
 //! Plans and the readers of a change as text for users.
 
 use super::amount::{counted, named, span};
+use super::detection::detection_lines;
 use super::inert;
 use guardian_client::api::{
     ImpactBody, MetricCheckBody, ReadersBody, RolloutPlanBody, StageBody, UntestedBody, UntestedKeyBody,
@@ -46,10 +47,12 @@ pub fn plan_facts(plan: &RolloutPlanBody) -> Vec<(&'static str, String)> {
     let failures =
         plan.abort_after_failures.map(|count| format!("at {}", counted(&count, "failed instance")));
     let timeout = plan.timeout_seconds.map(|seconds| format!("when a stage waits {}", span(seconds.into())));
-    let aborts: Vec<String> = failures.into_iter().chain(timeout).collect();
+    let worse = (plan.signals != Some(false)).then(|| "when a measure of the cohort stays worse".to_owned());
+    let aborts: Vec<String> = failures.into_iter().chain(worse).chain(timeout).collect();
     let mut facts = vec![("Stages", stages_text(plan))];
     facts.extend(checks);
     facts.extend((!aborts.is_empty()).then(|| ("Aborts", aborts.join(", or "))));
+    facts.extend(named(plan.ignore.iter().flatten().cloned()).map(|measures| ("Ignores", measures)));
     facts.extend(
         (plan.enrolled_only == Some(true)).then(|| ("Cohorts", "only enrolled instances".to_owned())),
     );
@@ -92,6 +95,7 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
         }
     }
     lines.extend(untested_line(&readers.untested).filter(|_| needs_plan || !lines.is_empty()));
+    lines.extend(detection_lines(&readers.detection));
     lines.extend(unstaged_lines(readers));
     lines.extend(unpermitted_line(readers));
     lines.extend(readers.contracts.iter().map(|one| {

@@ -2,6 +2,7 @@
 
 use super::amount::{INSTANCES_SHOWN_MAX, counted, named, span};
 use super::evidence::{by_state, counts_text, group_lines, history_line, percentage, rounded, signal_text};
+use super::measures::{measure_summary, measure_table, worse_measures};
 use super::plan::{bounds, cohort, untested_line};
 use super::table::ListTable;
 use super::{inert, parse_time};
@@ -55,20 +56,33 @@ impl<'a> RolloutView<'a> {
         let detail = if phase == "baking" { "" } else { detail };
         let checks: Vec<_> = checks.iter().map(|check| (&check.state, check.failures)).collect();
         let signals: Vec<_> = self.signals().map(|(_, signal)| &signal.state).collect();
+        let measures = self.rollout.groups.iter().flat_map(|group| &group.measures);
+        let worse: Vec<_> = measures
+            .filter(|measure| matches!(&*measure.state, "worse" | "warning"))
+            .map(|measure| &measure.name)
+            .collect();
         let may_abort = self.rollout.earliest_abort_at.is_some();
-        format!("{} {phase} {may_abort} {detail} {} {checks:?} {signals:?}", self.place(), self.counts())
+        format!(
+            "{} {phase} {may_abort} {detail} {} {checks:?} {signals:?} {worse:?}",
+            self.place(),
+            self.counts()
+        )
     }
 
     /// The progress on one line.
     pub fn line(self) -> String {
         let checks = self.rollout.checks.iter().map(|check| format!("check {}", self.check(check)));
         let phase = self.phase(OffsetDateTime::now_utc());
-        let parts: Vec<String> =
-            [phase, self.counts()].into_iter().chain(self.failing_signals()).chain(checks).collect();
+        let parts: Vec<String> = [phase, self.counts()]
+            .into_iter()
+            .chain(self.failing_signals())
+            .chain(self.worse_measures())
+            .chain(checks)
+            .collect();
         format!("{}: {}. {}", self.place(), parts.join("; "), self.sentence())
     }
 
-    /// The server's sentence, the stages and the groups as tables, then the instances, signals and checks.
+    /// The server's sentence, the stages and the groups as tables, then the instances, measures, signals and checks.
     pub fn block(self) -> Vec<String> {
         let planned = |at: usize| self.request.plan.as_ref()?.stages.get(at);
         let rows = self.rollout.stages.iter().enumerate().map(|(at, stage)| {
@@ -103,7 +117,9 @@ impl<'a> RolloutView<'a> {
             lines.extend(self.instances(states).iter().map(|one| format!("  {one}")));
         }
         lines.extend(self.still_running());
+        lines.extend(self.not_recovered());
         lines.extend(untested_line(&self.rollout.untested));
+        lines.extend(self.rollout.groups.iter().flat_map(measure_table));
         for (group, signal) in self.signals() {
             lines.push(format!("Signal {}", signal_text(group, signal)));
             lines.extend(history_line(&signal.history, percentage));
@@ -121,14 +137,31 @@ impl<'a> RolloutView<'a> {
         named(names).map(|names| format!("Still running the change: {names}."))
     }
 
+    fn not_recovered(self) -> Option<String> {
+        let names = self.rollout.not_recovered.iter().map(|one| format!("{} in {}", one.id, one.environment));
+        named(names).map(|names| format!("Still failing or hanging without the change: {names}."))
+    }
+
+    /// What the rollout has shown, and what it has not.
+    pub fn summary(self) -> Vec<String> {
+        self.rollout
+            .groups
+            .iter()
+            .flat_map(measure_summary)
+            .chain(untested_line(&self.rollout.untested))
+            .collect()
+    }
+
     /// The instances, signals and checks that did not succeed, and what follows.
     pub fn failures(self) -> Vec<String> {
         let mut lines = self.instances(&["rejected", "lost", "restarted", "pending"]);
         let checks = self.rollout.checks.iter().filter(|one| matches!(&*one.state, "failing" | "no_data"));
         lines.extend(checks.map(|check| format!("check {}", self.check(check))));
         lines.extend(self.failing_signals());
+        lines.extend(self.worse_measures());
         lines.extend(self.counts_line(&self.place()));
         lines.extend(self.still_running());
+        lines.extend(self.not_recovered());
         lines.push(self.sentence());
         lines
     }
@@ -216,6 +249,10 @@ impl<'a> RolloutView<'a> {
     fn failing_signals(self) -> impl Iterator<Item = String> {
         let failing = self.signals().filter(|(_, signal)| matches!(&*signal.state, "failing" | "shared"));
         failing.map(|(group, signal)| format!("signal {}", signal_text(group, signal)))
+    }
+
+    fn worse_measures(self) -> impl Iterator<Item = String> {
+        self.rollout.groups.iter().flat_map(worse_measures)
     }
 
     fn check(self, result: &MetricResultBody) -> String {

@@ -2,11 +2,13 @@
 
 use super::stages::{PlanParts, StageList, percent, plan_file};
 use clap::Args;
-use guardian_client::api::{RolloutPlanBody, UntestedBody};
+use clap::builder::PossibleValuesParser;
+use guardian_client::api::{MEASURES, RolloutPlanBody, UntestedBody};
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::seconds;
 
 #[derive(Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option")]
 pub struct MinPlanArgs {
     /// Changes to documents need a rollout with at least these stages, such as 5% or zone=a+manual,50%
     #[arg(long, value_name = "LIST", value_parser = StageList::parse)]
@@ -26,25 +28,39 @@ pub struct MinPlanArgs {
     /// Take back --allow-untested
     #[arg(long, conflicts_with = "allow_untested")]
     no_allow_untested: bool,
+    /// Let rollouts ignore this measure. Those without a plan of their own then do. May be repeated
+    #[arg(long, value_name = "MEASURE", value_delimiter = ',', value_parser = PossibleValuesParser::new(MEASURES))]
+    ignore: Vec<String>,
+    /// Take back every earlier --ignore
+    #[arg(long)]
+    no_ignore: bool,
     /// File with the whole minimum plan: stages, metric checks and limits
     #[arg(long, value_name = "FILE", value_parser = plan_file)]
     min_plan: Option<RolloutPlanBody>,
     /// Remove the minimum plan
     #[arg(long, conflicts_with_all = ["min_stages", "min_bake", "min_guard", "max_unavailable", "allow_untested",
-        "no_allow_untested", "min_plan"])]
+        "no_allow_untested", "ignore", "no_ignore", "min_plan"])]
     no_min_plan: bool,
 }
 
 impl MinPlanArgs {
     /// Changes only the parts of the plan that the options name.
     pub fn edit(&self, plan: &mut Option<RolloutPlanBody>) -> Result {
+        // The server keeps an `ignore` that is left out, and an older server refuses an empty one.
+        let cleared = plan.as_ref().is_some_and(|plan| plan.ignore.is_some()).then(Vec::new);
+        let mut base = self.min_plan.clone().or(plan.take()).filter(|_| !self.no_min_plan);
+        if let Some(base) = base.as_mut().filter(|base| self.no_ignore || base.ignore.is_none()) {
+            base.ignore = cleared;
+        }
+
         let parts = PlanParts {
-            base: self.min_plan.clone().or(plan.take()).filter(|_| !self.no_min_plan),
+            base,
             stages: self.min_stages.as_ref(),
             bake_seconds: self.min_bake,
             guard_seconds: self.min_guard,
             max_unavailable_percent: self.max_unavailable,
             untested: self.allow_untested.then_some(UntestedBody::Allow),
+            ignore: &self.ignore,
             option: "--min-stages",
         };
         *plan = parts.plan().map_err(Failure::usage)?;

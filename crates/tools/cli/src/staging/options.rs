@@ -2,7 +2,8 @@
 
 use super::stages::{PlanParts, StageList, percent, plan_file};
 use clap::Args;
-use guardian_client::api::{RolloutPlanBody, UntestedBody};
+use clap::builder::PossibleValuesParser;
+use guardian_client::api::{MEASURES, RolloutPlanBody, UntestedBody};
 use guardian_toolkit::given_time::seconds;
 use std::time::Duration;
 
@@ -26,6 +27,10 @@ pub struct StagingArgs {
     /// Let configs that no instance reads pass the stages
     #[arg(long, help_heading = HEADING)]
     allow_untested: bool,
+    /// Do not judge this measure, because the change is meant to affect it. May be repeated
+    #[arg(long, value_name = "MEASURE", value_delimiter = ',', value_parser = PossibleValuesParser::new(MEASURES),
+        help_heading = HEADING)]
+    ignore: Vec<String>,
     /// File with the plan of the rollout: stages, metric checks and limits
     #[arg(long, value_name = "FILE", value_parser = plan_file, help_heading = HEADING)]
     plan: Option<RolloutPlanBody>,
@@ -59,8 +64,8 @@ pub struct RolloutTerms {
 
 impl StagingArgs {
     /// The ids of the options that make a change a change request.
-    pub const PROPOSING: [&str; 7] =
-        ["stages", "bake", "guard", "max_unavailable", "allow_untested", "plan", "waive"];
+    pub const PROPOSING: [&str; 8] =
+        ["stages", "bake", "guard", "max_unavailable", "allow_untested", "ignore", "plan", "waive"];
 
     /// `base` is the plan that applies without `--plan`.
     pub fn terms(self, base: Option<RolloutPlanBody>) -> Result<RolloutTerms, String> {
@@ -71,6 +76,7 @@ impl StagingArgs {
             guard_seconds: self.guard,
             max_unavailable_percent: self.max_unavailable,
             untested: self.allow_untested.then_some(UntestedBody::Allow),
+            ignore: &self.ignore,
             option: "--stages",
         };
         let plan = parts.plan()?;

@@ -106,6 +106,8 @@ pub struct PlanParts<'a> {
     pub guard_seconds: Option<u32>,
     pub max_unavailable_percent: Option<u8>,
     pub untested: Option<UntestedBody>,
+    /// They are added to those of `base`.
+    pub ignore: &'a [String],
     /// The name of the option for `stages`.
     pub option: &'static str,
 }
@@ -113,8 +115,10 @@ pub struct PlanParts<'a> {
 impl PlanParts<'_> {
     /// The plan; `None` if no part was given.
     pub fn plan(self) -> Result<Option<RolloutPlanBody>, String> {
-        let has_limit =
-            self.guard_seconds.is_some() || self.max_unavailable_percent.is_some() || self.untested.is_some();
+        let has_limit = self.guard_seconds.is_some()
+            || self.max_unavailable_percent.is_some()
+            || self.untested.is_some()
+            || !self.ignore.is_empty();
         if self.base.is_none() && self.stages.is_none() && self.bake_seconds.is_none() && !has_limit {
             return Ok(None);
         }
@@ -141,6 +145,9 @@ impl PlanParts<'_> {
         plan.guard_seconds = self.guard_seconds.or(plan.guard_seconds);
         plan.max_unavailable_percent = self.max_unavailable_percent.or(plan.max_unavailable_percent);
         plan.untested = self.untested.or(plan.untested);
+        if !self.ignore.is_empty() {
+            plan.ignore.get_or_insert_default().extend_from_slice(self.ignore);
+        }
         Ok(Some(plan))
     }
 }
