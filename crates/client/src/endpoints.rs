@@ -1,5 +1,7 @@
 //! The URLs of the nodes, and the one in use.
 
+use guardian_api::{REPORT_VERSION, REPORT_VERSION_HEADER};
+use reqwest::header::HeaderMap;
 use std::hash::{BuildHasher as _, RandomState};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use tokio::sync::Notify;
@@ -11,8 +13,10 @@ pub(crate) struct Endpoints {
     /// The URLs in the order in which they were given.
     list: String,
     current: AtomicUsize,
-    /// Whether the node of the last state stream accepts every member of a report.
+    /// Whether the node of the last state stream accepts the health and the signals in a report.
     pub(crate) takes_new_reports: AtomicBool,
+    /// Whether the last state stream, or the last reply to a report, has announced version 2 of reports.
+    takes_measures: AtomicBool,
     /// Notifies when a state stream has connected again.
     pub(crate) reconnected: Notify,
 }
@@ -28,8 +32,18 @@ impl Endpoints {
             list,
             urls,
             takes_new_reports: false.into(),
+            takes_measures: false.into(),
             reconnected: Notify::new(),
         }
+    }
+
+    pub(crate) fn takes_measures(&self) -> bool {
+        self.takes_measures.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn note_report_version(&self, headers: &HeaderMap) {
+        let version = headers.get(REPORT_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+        self.takes_measures.store(version >= Some(REPORT_VERSION), Ordering::Relaxed);
     }
 
     /// The number of nodes.

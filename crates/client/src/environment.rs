@@ -200,7 +200,7 @@ impl EnvironmentClient {
         Watch::start(WatchCalls { wants_state: true, ..calls }).await
     }
 
-    /// Whether the node of the client's last state stream accepts every member of a report.
+    /// Whether the node of the client's last state stream accepts the health and the signals in a report.
     pub(crate) fn takes_new_reports(&self) -> bool {
         self.transport.nodes.endpoints.takes_new_reports.load(Ordering::Relaxed)
     }

@@ -94,9 +94,9 @@ pub use flag::{FLAG_SCHEMA, FlagEvaluation};
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
 pub use instance::{
-    FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding, InstanceClient,
+    CountedBody, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding, InstanceClient,
     InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot, InstanceStatus,
-    LiveConfig, LiveSnapshot, SecretMask,
+    LiveConfig, LiveSnapshot, SecretMask, WorkLayer, WorkService,
 };
 pub use pages::{PAGE_SIZE_MAX, Pages};
 pub use precondition::CallPrecondition;

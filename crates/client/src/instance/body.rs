@@ -1,11 +1,17 @@
 //! Builds the body of a report, within the limits of the server.
 
 use super::condition::InstanceCondition;
-use super::signals::InstanceSignals;
+use super::signals::SIGNALS_MAX;
 use super::status::InstanceStatus;
-use guardian_api::{CandidateReportBody, CandidateStateBody, InstanceReportBody, RejectedKeyBody};
+use super::usage::KeyUsage;
+use guardian_api::{
+    BUILT_IN_SIGNALS, CandidateReportBody, CandidateStateBody, InstanceReportBody, RejectedKeyBody,
+    SignalCountsBody,
+};
+use std::collections::{BTreeMap, BTreeSet};
 
 const ITEMS_MAX: usize = 16;
+const UNUSED_MAX: usize = 100;
 const REASON_BYTES_MAX: usize = 500;
 /// The part of a long reason that is kept from its start, which says what failed. The end says why.
 const REASON_START_BYTES: usize = 140;
@@ -30,13 +36,34 @@ pub(super) fn basic(fixed: &InstanceReportBody, status: &InstanceStatus) -> Inst
 pub(super) fn extended(
     mut body: InstanceReportBody,
     condition: &InstanceCondition,
-    signals: &InstanceSignals,
+    signals: BTreeMap<String, SignalCountsBody>,
 ) -> InstanceReportBody {
     condition.describe(&mut body);
     body.changes.truncate(ITEMS_MAX);
     body.pending.truncate(ITEMS_MAX);
-    body.signals = signals.counts();
+    body.signals = signals;
+    if body.signals.len() > SIGNALS_MAX {
+        body.signals.retain(|name, _| !BUILT_IN_SIGNALS.contains(&name.as_str()));
+    }
     body
+}
+
+/// Adds the lists of version 2. Rejected keys beyond their limit count as held back, so that none looks applied.
+pub(super) fn add_usage(
+    body: &mut InstanceReportBody,
+    status: &InstanceStatus,
+    usage: &KeyUsage,
+    complete_revision: u64,
+) {
+    let others = usage.held_back.iter().filter(|key| !status.rejected.contains_key(*key));
+    let held_back: BTreeSet<&String> = others.chain(status.rejected.keys().skip(ITEMS_MAX)).collect();
+    if held_back.len() > ITEMS_MAX {
+        body.held_back_since = Some(usage.held_back_since.unwrap_or(complete_revision));
+    }
+
+    body.held_back = held_back.into_iter().take(ITEMS_MAX).cloned().collect();
+    body.unused = usage.unused.iter().take(UNUSED_MAX).cloned().collect();
+    body.needs_restart = usage.needs_restart.iter().take(ITEMS_MAX).cloned().collect();
 }
 
 /// A reason in the form that a report allows. A long one loses its middle.
@@ -53,6 +80,18 @@ pub(super) fn one_line(reason: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn rejected_keys_beyond_the_limit_are_held_back() {
+        for (count, since) in [(32, None), (33, Some(7))] {
+            let rejected = (0..count).map(|at| (format!("k{at:02}"), String::new())).collect();
+            let status = InstanceStatus { rejected, ..InstanceStatus::default() };
+            let mut body = InstanceReportBody::new("b", 9);
+            add_usage(&mut body, &status, &KeyUsage::default(), 7);
+            assert_eq!(body.held_back, (16..32).map(|at| format!("k{at}")).collect::<Vec<_>>());
+            assert_eq!(body.held_back_since, since);
+        }
+    }
 
     #[test]
     fn a_report_stays_within_the_limits() {

@@ -3,6 +3,7 @@
 use super::condition::{HealthFinding, InstanceCondition};
 use super::mask::SecretMask;
 use super::status::InstanceStatus;
+use super::usage::KeyUsage;
 use crate::snapshot::SnapshotState;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -37,7 +38,8 @@ pub(super) struct OfferLedger {
     blamed: Option<u64>,
     /// The stable configs that the application has left out of an accepted offer, with the reasons.
     pub(super) refused: BTreeMap<String, String>,
-    mask: SecretMask,
+    pub(super) usage: Arc<KeyUsage>,
+    pub(super) mask: SecretMask,
     status: InstanceStatus,
 }
 

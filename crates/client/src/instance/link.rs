@@ -37,6 +37,7 @@ impl InstanceLink {
             self.reporter.amend(|order| {
                 change(ledger, &mut order.condition);
                 order.status = Some(ledger.status());
+                order.usage = ledger.usage.clone();
             });
         });
     }

@@ -2,15 +2,21 @@
 
 mod body;
 mod condition;
+mod content;
+mod cpu;
+mod layer;
 mod ledger;
 mod link;
 mod live;
+mod lock;
 mod mask;
 mod options;
 mod reporter;
 mod sender;
 mod signals;
 mod status;
+mod usage;
+mod work;
 
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
@@ -27,6 +33,7 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 pub use condition::{HealthFinding, InstanceCondition};
+pub use layer::{CountedBody, WorkLayer, WorkService};
 pub use live::{FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot};
 pub use mask::SecretMask;
 pub use options::InstanceOptions;
@@ -84,6 +91,7 @@ impl InstanceClient {
         reporter: InstanceReporter,
     ) -> Self {
         let (sender, ledger) = watch::channel(OfferLedger::default());
+        reporter.measure_cpu(cpu::of_this_process);
         reporter.condition(|condition| {
             condition.has_check = options.health.is_some();
             condition.take(&BTreeSet::new());

@@ -1,21 +1,24 @@
 //! The handle through which a program says what its reports contain.
 
 use super::condition::{InstanceCondition, ProcessStage};
+use super::content::{InstanceEnd, ReportContent, ReportOrder};
+use super::cpu::CpuClock;
+use super::lock::locked;
 use super::options::InstanceOptions;
-use super::sender::{CLOSE_TIMEOUT, ReportOrder, ReportProgress, ReportSender};
+use super::sender::{CLOSE_TIMEOUT, ReportProgress, ReportSender};
 use super::signals::InstanceSignals;
 use super::status::InstanceStatus;
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::patience::patient;
 use crate::watch::Selection;
-use guardian_api::HealthStateBody;
+use guardian_api::{HealthStateBody, InstanceReportBody};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, timeout, timeout_at};
 
-/// The longest time for which a candidate waits for the report that announces it.
+/// The longest time for which a candidate, or the error of a bind, waits for the report that announces it.
 const ANNOUNCEMENT_TIMEOUT: Duration = Duration::from_secs(1);
 /// An application restarts without the permission if no node has answered for this time.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(15);
@@ -29,7 +32,7 @@ const START_CHECK_PAUSE: Duration = Duration::from_millis(250);
 pub struct InstanceReporter {
     wanted: watch::Sender<ReportOrder>,
     progress: watch::Receiver<ReportProgress>,
-    signals: InstanceSignals,
+    content: Arc<ReportContent>,
     check_wanted: Arc<Notify>,
 }
 
@@ -47,7 +50,7 @@ impl InstanceReporter {
         let reporter = Self {
             wanted,
             progress: sender.progress.subscribe(),
-            signals: sender.signals.clone(),
+            content: sender.content.clone(),
             check_wanted: sender.check_wanted.clone(),
         };
         sender.spawn(orders);
@@ -67,12 +70,18 @@ impl InstanceReporter {
 
     /// See [`InstanceSignals::observe`].
     pub fn observe(&self, name: &str, ok: bool) {
-        self.signals.observe(name, ok);
+        self.content.signals.observe(name, ok);
     }
 
     /// A handle that counts events on other tasks and threads.
     pub fn signals(&self) -> InstanceSignals {
-        self.signals.clone()
+        self.content.signals.clone()
+    }
+
+    /// Sets the source of the application's total CPU time, which is read now and for each report. Without it, reports
+    /// have no CPU time.
+    pub fn measure_cpu(&self, total: impl Fn() -> Option<Duration> + Send + 'static) {
+        *locked(&self.content.cpu) = Some(CpuClock::start(Box::new(total)));
     }
 
     /// Reports that the process was asked to stop. Its end then counts as a goodbye, even if it is killed.
@@ -149,11 +158,48 @@ impl InstanceReporter {
     /// each. No reports follow.
     pub async fn goodbye(&self) {
         self.flush().await;
+        self.end(InstanceEnd::Goodbye);
+        self.flush().await;
+    }
+
+    /// Reports that a failure ends the application, and waits at most 2 s. Neither reports nor a goodbye follow. The
+    /// reason must not quote secret values.
+    pub async fn crash(&self, reason: &str) {
+        self.end(InstanceEnd::Crash(reason.to_owned()));
+        self.flush().await;
+    }
+
+    /// Ends the reports, and returns that of a crash, for a caller whose runtime can no longer send it.
+    pub(super) fn crash_report(&self, reason: String) -> InstanceReportBody {
+        self.end(InstanceEnd::Silence);
+        let order = ReportOrder { end: Some(InstanceEnd::Crash(reason)), ..self.wanted.borrow().clone() };
+        self.content.forms(&order).measured
+    }
+
+    /// Reports why a key cannot be bound, and waits at most 1 s, because the process may end with this error.
+    pub(super) async fn bind_failed(&self, key: &str, reason: &str) {
+        locked(&self.content.failed_binds).insert(key.to_owned(), reason.to_owned());
+        self.repeat();
+        let _ = timeout(patient(ANNOUNCEMENT_TIMEOUT), self.flush()).await;
+    }
+
+    /// The reason of a bind that has failed since the last routine report.
+    pub(super) fn recent_bind_failure(&self) -> Option<String> {
+        locked(&self.content.failed_binds).values().next().cloned()
+    }
+
+    pub(super) fn bind_succeeded(&self, key: &str) {
+        let failure = locked(&self.content.failed_binds).remove(key);
+        if failure.is_some() {
+            self.repeat();
+        }
+    }
+
+    fn end(&self, end: InstanceEnd) {
         self.wanted.send_modify(|order| {
             order.number += 1;
-            order.is_goodbye = true;
+            order.end.get_or_insert(end);
         });
-        self.flush().await;
     }
 
     /// Changes the order in one step, so that no report has half of the change.
@@ -162,7 +208,13 @@ impl InstanceReporter {
         self.wanted.send_if_modified(|order| {
             let earlier = order.clone();
             result = Some(change(order));
-            let is_news = order.status != earlier.status || order.condition.is_news(&earlier.condition);
+            if let Some(status) = order.status.as_ref().filter(|status| status.rejected.is_empty()) {
+                order.complete_revision = status.revision;
+            }
+
+            let is_news = order.status != earlier.status
+                || order.usage != earlier.usage
+                || order.condition.is_news(&earlier.condition);
             order.number += u64::from(is_news);
             is_news || order.condition.passed_at() != earlier.condition.passed_at()
         });

@@ -1,10 +1,9 @@
 //! Sends the reports of an instance: after each change, when the server wants the next one, and a goodbye at the end.
 
-use super::body;
-use super::condition::{InstanceCondition, RestartRequest};
+use super::condition::RestartRequest;
+use super::content::{InstanceEnd, ReportContent, ReportForms, ReportOrder};
+use super::lock::locked;
 use super::options::InstanceOptions;
-use super::signals::InstanceSignals;
-use super::status::InstanceStatus;
 use crate::answer::ApiResponse;
 use crate::credential::Credential;
 use crate::environment::EnvironmentClient;
@@ -34,18 +33,10 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
 const CHECK_WAIT: Duration = Duration::from_secs(1);
 /// The time for the last report, and for the goodbye. A process that stops must not wait long for a cluster.
 pub(super) const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The time for the last counters, which must leave enough for the goodbye.
+const LAST_COUNTS_TIMEOUT: Duration = Duration::from_millis(700);
 
 type EnvironmentSource = Box<dyn Fn() -> EnvironmentClient + Send + Sync>;
-
-/// What the sender is asked to send.
-#[derive(Clone, Debug, Default)]
-pub(super) struct ReportOrder {
-    /// Grows with each change that must be sent at once.
-    pub(super) number: u64,
-    pub(super) status: Option<InstanceStatus>,
-    pub(super) condition: InstanceCondition,
-    pub(super) is_goodbye: bool,
-}
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct ReportProgress {
@@ -59,11 +50,11 @@ pub(super) struct ReportProgress {
 
 pub(super) struct ReportSender {
     pub(super) progress: watch::Sender<ReportProgress>,
-    pub(super) signals: InstanceSignals,
+    pub(super) content: Arc<ReportContent>,
     pub(super) check_wanted: Arc<Notify>,
     options: InstanceOptions,
-    /// The parts of a report that never change.
-    fixed: InstanceReportBody,
+    /// The sum of the counters in the last report that was answered.
+    reported_events: u64,
     environment: EnvironmentSource,
     /// The kind of the refusal that was announced last.
     refusal: Option<(u16, Option<Code>)>,
@@ -77,19 +68,12 @@ impl ReportSender {
         selection: &Selection,
         environment: EnvironmentSource,
     ) -> Self {
-        let mut fixed = InstanceReportBody::new(Uuid::now_v7().to_string(), 0);
-        fixed.labels.clone_from(&options.labels);
-        fixed.consumers = options.consumers.iter().cloned().collect();
-        if !selection.prefixes.iter().any(String::is_empty) {
-            fixed.keys.clone_from(&selection.keys);
-            fixed.prefixes.clone_from(&selection.prefixes);
-        }
         Self {
             progress: watch::Sender::default(),
-            signals: InstanceSignals::new(options.clone()),
+            content: Arc::new(ReportContent::new(&options, selection)),
             check_wanted: Arc::default(),
             options,
-            fixed,
+            reported_events: 0,
             environment,
             refusal: None,
             key: None,
@@ -107,27 +91,33 @@ impl ReportSender {
             let order = orders.borrow_and_update().clone();
             let environment = (self.environment)();
             let mut pause = INTERVAL;
-            match &order.status {
-                Some(_) if order.is_goodbye => self.say_goodbye(&environment).await,
-                Some(status) => {
+            let sent_binds = locked(&self.content.failed_binds).clone();
+            match order.end {
+                _ if order.status.is_none() => {}
+                Some(InstanceEnd::Silence) => {}
+                Some(InstanceEnd::Goodbye) => {
+                    self.send_last_counts(&environment, &order).await;
+                    self.say_goodbye(&environment).await;
+                }
+                None | Some(InstanceEnd::Crash(_)) => {
                     let wanted = tokio::select! {
-                        wanted = self.send(&environment, status, &order.condition) => wanted,
+                        wanted = self.send(&environment, &order) => wanted,
                         // The watch may have left a node that hangs.
                         () = environment.reconnected() => continue,
                     };
                     pause = wanted.unwrap_or_else(|| jittered(retry));
                     retry = if wanted.is_some() { RETRY_MIN } else { (retry * 2).min(RETRY_MAX) };
                 }
-                None => {}
             }
             self.progress.send_modify(|progress| progress.done = order.number);
-            if order.is_goodbye {
+            if order.end.is_some() {
                 return;
             }
+
             let due = self.due(pause, orders.clone());
             tokio::select! {
                 next = orders.wait_for(|next| next.number > order.number) => if next.is_err() { return },
-                () = due => {}
+                () = due => locked(&self.content.failed_binds).retain(|key, _| !sent_binds.contains_key(key)),
                 () = environment.reconnected() => {}
             }
         }
@@ -150,50 +140,62 @@ impl ReportSender {
     }
 
     /// Sends a report. Returns the time until the next one if the cluster has answered, be it with a refusal.
-    async fn send(
-        &mut self,
-        environment: &EnvironmentClient,
-        status: &InstanceStatus,
-        condition: &InstanceCondition,
-    ) -> Option<Duration> {
+    async fn send(&mut self, environment: &EnvironmentClient, order: &ReportOrder) -> Option<Duration> {
         self.follow_key(environment).await;
-        let sent = match self.put(environment, status, condition).await {
+        let forms = Box::new(self.content.forms(order));
+        let sent = match self.put(environment, &forms).await {
             Err(error) if error.is_temporary() => return None,
             sent => sent,
         };
+        self.reported_events = forms.events;
         self.note_refusal(environment, sent.as_ref().err());
         let after = sent.as_ref().ok().and_then(report_after);
         let must_wait = sent.as_ref().is_ok_and(|answer| answer.header(RESTART_HEADER) == Some("wait"));
         self.progress.send_modify(|progress| {
             progress.extended_answer_at = after.map(|_| Instant::now());
             if !must_wait {
-                progress.allowed = condition.restart;
+                progress.allowed = order.condition.restart;
             }
         });
         Some(after.unwrap_or(INTERVAL).clamp(INTERVAL_MIN, if must_wait { RETRY_MAX } else { INTERVAL }))
     }
 
-    /// Sends the form that the node is known to take, and then the other one if its answer says otherwise.
-    async fn put(
-        &self,
-        environment: &EnvironmentClient,
-        status: &InstanceStatus,
-        condition: &InstanceCondition,
-    ) -> Result<ApiResponse, Error> {
-        let put = |body: &InstanceReportBody| {
-            let call = environment.call(Method::PUT, &["instances", self.options.id()]);
-            Box::pin(call.body(body).timeout(patient(REPORT_TIMEOUT)).send())
-        };
-        let basic = body::basic(&self.fixed, status);
+    /// Sends the form that the node is known to take, and then another one if its answer says otherwise.
+    async fn put(&self, environment: &EnvironmentClient, forms: &ReportForms) -> Result<ApiResponse, Error> {
         if !self.is_extended(environment) {
-            let answer = put(&basic).await?;
+            let answer = self.put_form(environment, &forms.basic).await?;
             if report_after(&answer).is_none() {
                 return Ok(answer);
             }
         }
-        match put(&body::extended(basic.clone(), condition, &self.signals)).await {
-            Err(error) if is_not_understood(&error) => put(&basic).await,
+        if environment.transport.nodes.endpoints.takes_measures() {
+            match self.put_form(environment, &forms.measured).await {
+                Err(error) if is_not_understood(&error) => {}
+                sent => return sent,
+            }
+        }
+        match self.put_form(environment, &forms.extended).await {
+            Err(error) if is_not_understood(&error) => self.put_form(environment, &forms.basic).await,
             sent => sent,
+        }
+    }
+
+    async fn put_form(
+        &self,
+        environment: &EnvironmentClient,
+        body: &InstanceReportBody,
+    ) -> Result<ApiResponse, Error> {
+        let call = environment.call(Method::PUT, &["instances", self.options.id()]);
+        let answer = Box::pin(call.body(body).timeout(patient(REPORT_TIMEOUT)).send()).await?;
+        environment.transport.nodes.endpoints.note_report_version(&answer.headers);
+        Ok(answer)
+    }
+
+    /// Reports the work since the last report, which may be all that a short-lived process has done.
+    async fn send_last_counts(&mut self, environment: &EnvironmentClient, order: &ReportOrder) {
+        if self.content.signals.read().events() > self.reported_events {
+            // The goodbye matters more.
+            let _ = timeout(patient(LAST_COUNTS_TIMEOUT), self.send(environment, order)).await;
         }
     }
 
@@ -206,7 +208,7 @@ impl ReportSender {
         self.follow_key(environment).await;
         let call = environment.call(Method::DELETE, &["instances", self.options.id()]);
         let call = call.timeout(patient(CLOSE_TIMEOUT));
-        let boot_id = self.is_extended(environment).then_some(&self.fixed.boot_id);
+        let boot_id = self.is_extended(environment).then_some(&self.content.fixed.boot_id);
         let sent = Box::pin(call.another().query_if("boot_id", boot_id).send()).await;
         if sent.is_err_and(|error| is_not_understood(&error)) {
             let _ = Box::pin(call.send()).await;
@@ -230,7 +232,7 @@ impl ReportSender {
         let path = ["projects", environment.project(), "environments", environment.name(), "instances", id];
         let mut request = Request::new(Method::DELETE, operation::path(&path));
         if self.is_extended(environment) {
-            request.query.push(("boot_id".to_owned(), self.fixed.boot_id.clone()));
+            request.query.push(("boot_id".to_owned(), self.content.fixed.boot_id.clone()));
         }
         let request_id = Uuid::now_v7().to_string();
         let limit = patient(CLOSE_TIMEOUT);

@@ -1,13 +1,17 @@
-//! Counts the good and bad events of an application, for its reports.
+//! Counts the good and bad events and the work of an application, for its reports.
 
+use super::lock::locked;
 use super::options::{InstanceOptions, is_label_name};
-use guardian_api::SignalCountsBody;
+use super::work::{WorkOutcome, WorkTally};
+use guardian_api::{BUILT_IN_SIGNALS, SignalCountsBody, WorkBody};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::time::Duration;
 
-/// The number of signals that a report may have.
-const SIGNALS_MAX: usize = 8;
+/// The number of signals that a report may have, beside the built-in ones.
+pub(super) const SIGNALS_MAX: usize = 8;
+const SLOW_SIGNAL: &str = "http_slow";
 
 /// The signals of an instance. A rollout aborts if its candidate raises the share of bad events. Clones share their
 /// counts, and work on any thread.
@@ -17,6 +21,8 @@ pub struct InstanceSignals(Arc<SignalCounters>);
 #[derive(Debug)]
 struct SignalCounters {
     slots: [OnceLock<SignalCounter>; SIGNALS_MAX],
+    built_in: [SignalCounter; BUILT_IN_SIGNALS.len()],
+    work: Mutex<WorkTally>,
     options: InstanceOptions,
     has_warned: AtomicBool,
 }
@@ -29,10 +35,33 @@ struct SignalCounter {
     bad: AtomicU64,
 }
 
+/// The counters at one moment.
+pub(super) struct SignalsAndWork {
+    pub(super) signals: BTreeMap<String, SignalCountsBody>,
+    pub(super) work: Option<WorkBody>,
+}
+
+/// A request or a job, which is counted when this is dropped. A panic is a failure.
+pub(super) struct WorkTimer {
+    signals: InstanceSignals,
+    /// `None` for a probe, of which only a failure counts.
+    number: Option<u64>,
+    /// The signal that counts a failure. The owner counts a success, because a response may still be cut off.
+    signal: &'static str,
+    outcome: WorkOutcome,
+}
+
 impl InstanceSignals {
     pub(super) fn new(options: InstanceOptions) -> Self {
         let slots = [const { OnceLock::new() }; SIGNALS_MAX];
-        Self(Arc::new(SignalCounters { slots, options, has_warned: AtomicBool::new(false) }))
+        let built_in = BUILT_IN_SIGNALS.map(SignalCounter::new);
+        Self(Arc::new(SignalCounters {
+            slots,
+            built_in,
+            work: Mutex::default(),
+            options,
+            has_warned: AtomicBool::new(false),
+        }))
     }
 
     /// Counts one event, such as a response. After the first event of a name, it neither locks nor allocates.
@@ -50,18 +79,97 @@ impl InstanceSignals {
         }
     }
 
-    pub(super) fn counts(&self) -> BTreeMap<String, SignalCountsBody> {
-        let counts = self.0.slots.iter().filter_map(OnceLock::get).map(|counter| {
+    /// Runs a job, and counts it as work and in the signal `job`. An error or a panic is a failure. A job that is
+    /// cancelled is neither good nor bad.
+    pub async fn job<T, E>(&self, job: impl Future<Output = Result<T, E>>) -> Result<T, E> {
+        let timer = WorkTimer::begin(self, "job", None);
+        let result = job.await;
+        if result.is_ok() {
+            self.observe("job", true);
+            timer.end(WorkOutcome::Good);
+        } else {
+            timer.end(WorkOutcome::Failed);
+        }
+        result
+    }
+
+    pub(super) fn work(&self) -> MutexGuard<'_, WorkTally> {
+        locked(&self.0.work)
+    }
+
+    pub(super) fn read(&self) -> SignalsAndWork {
+        let slow = self.work().take_slow();
+        for _ in 0..slow {
+            self.observe(SLOW_SIGNAL, false);
+        }
+
+        let work = self.work();
+        SignalsAndWork { signals: self.counts(), work: work.counts() }
+    }
+
+    fn counts(&self) -> BTreeMap<String, SignalCountsBody> {
+        let counters = self.0.slots.iter().filter_map(OnceLock::get).chain(&self.0.built_in);
+        let counts = counters.map(|counter| {
             let bad = counter.bad.load(Ordering::Relaxed);
             (counter.name.clone(), SignalCountsBody::new(counter.good.load(Ordering::Relaxed) + bad, bad))
         });
-        counts.collect()
+        counts.filter(|(_, counts)| counts.total > 0).collect()
     }
 
     fn counter(&self, name: &str) -> Option<&SignalCounter> {
-        let new = || SignalCounter { name: name.to_owned(), ..SignalCounter::default() };
+        if let Some(counter) = self.0.built_in.iter().find(|counter| counter.name == name) {
+            return Some(counter);
+        }
+        let new = || SignalCounter::new(name);
         let usable = self.0.slots.iter().take_while(|slot| slot.get().is_some() || is_label_name(name));
         usable.map(|slot| slot.get_or_init(new)).find(|counter| counter.name == name)
+    }
+}
+
+impl SignalCounter {
+    fn new(name: &str) -> Self {
+        Self { name: name.to_owned(), ..Self::default() }
+    }
+}
+
+impl SignalsAndWork {
+    /// Grows whenever a counter does.
+    pub(super) fn events(&self) -> u64 {
+        let signals: u64 = self.signals.values().map(|counts| counts.total).sum();
+        signals + self.work.as_ref().map_or(0, |work| work.started + work.finished + work.failed)
+    }
+}
+
+impl WorkTimer {
+    pub(super) fn begin(
+        signals: &InstanceSignals,
+        signal: &'static str,
+        slow_after: Option<Duration>,
+    ) -> Self {
+        let number = Some(signals.work().begin(slow_after));
+        Self { signals: signals.clone(), number, signal, outcome: WorkOutcome::Abandoned }
+    }
+
+    pub(super) fn of_probe(signals: &InstanceSignals, signal: &'static str) -> Self {
+        Self { signals: signals.clone(), number: None, signal, outcome: WorkOutcome::Abandoned }
+    }
+
+    pub(super) fn end(mut self, outcome: WorkOutcome) {
+        self.outcome = outcome;
+    }
+}
+
+impl Drop for WorkTimer {
+    fn drop(&mut self) {
+        let outcome = if std::thread::panicking() { WorkOutcome::Failed } else { self.outcome };
+        if outcome == WorkOutcome::Failed {
+            self.signals.observe(self.signal, false);
+        }
+
+        let is_in_time = self.number.and_then(|number| self.signals.work().end(number, outcome));
+        if let Some(is_in_time) = is_in_time {
+            self.signals.observe(SLOW_SIGNAL, is_in_time);
+        }
     }
 }
 

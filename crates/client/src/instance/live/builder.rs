@@ -144,8 +144,8 @@ impl GuardianBuilder {
         let cache = StableCache::new(self.cache_dir.or_else(cache_folder), owner, self.cache_secrets);
         let slot = InstanceSlot::take(service.map_or("rust", String::as_str));
         options.id.clone_from(&slot.id);
-        let follower = OfferFollower { options, cache, slot };
-        Box::pin(follower.open(client.environment(project, name), selection, timeout)).await
+        let follower = OfferFollower { options, slot };
+        Box::pin(follower.open(client.environment(project, name), selection, cache, timeout)).await
     }
 }
 

@@ -1,8 +1,9 @@
-//! The file with the stable configs that were accepted last, for a start without a cluster.
+//! The file with the stable configs that were accepted last, for a start without a cluster. It also has the last
+//! version of each config that an application has bound, for a start on a config that it refuses.
 
-use super::lock::locked;
 use super::values::{DocumentSet, ReasonsByKey};
 use crate::instance::InstanceOptions;
+use crate::instance::lock::locked;
 use crate::private_file;
 use aws_lc_rs::digest::{SHA256, digest};
 use guardian_api::Document;
@@ -35,9 +36,11 @@ pub(super) struct CachedConfigs {
     revision: u64,
     /// `None` for a config whose secret values are not kept.
     configs: BTreeMap<String, Option<CachedDocument>>,
+    /// `None` in a file of release 0.3, in which any config may have been bound.
+    bound: Option<BTreeMap<String, CachedDocument>>,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Clone, Deserialize, Serialize)]
 struct CachedDocument {
     content: Document,
     secrets: Vec<String>,
@@ -60,19 +63,12 @@ impl StableCache {
 
     pub(super) fn read(&self) -> Result<CachedConfigs, String> {
         let path = self.path.as_ref().ok_or("there is no cache, because GUARDIAN_CACHE_DIR is not set")?;
-        let file = path.display();
-        let text = fs::read(path).map_err(|error| format!("there is no cache in {file}: {error}"))?;
-        // The parser's words could quote a secret value.
-        let cached: CachedConfigs =
-            serde_json::from_slice(&text).map_err(|_| format!("the cache {file} is damaged"))?;
-        if cached.owner != self.owner {
-            return Err(format!("the cache {file} belongs to another environment, service or selection"));
-        }
-        Ok(cached)
+        CachedConfigs::load(path, &self.owner)
     }
 
-    /// Replaces the file in the background. The first failure is a notice.
-    pub(super) fn write(&mut self, stable: &DocumentSet, options: &InstanceOptions) {
+    /// Replaces the file in the background. `bound` has the keys whose documents the application has parsed. The first
+    /// failure is a notice.
+    pub(super) fn write(&mut self, stable: &DocumentSet, bound: &[&str], options: &InstanceOptions) {
         let Some(path) = self.path.clone() else {
             return self.warning.call_once(|| options.notify("no cache is written: set GUARDIAN_CACHE_DIR"));
         };
@@ -80,14 +76,22 @@ impl StableCache {
             let cached = CachedDocument { content: content.clone(), secrets: content.secrets().to_vec() };
             (key.clone(), (self.keeps_secrets || cached.secrets.is_empty()).then_some(cached))
         });
-        let cached = CachedConfigs {
+        let configs: BTreeMap<_, _> = configs.collect();
+        let bound = bound.iter().filter_map(|key| Some(((*key).to_owned(), configs.get(*key)?.clone()?)));
+        let mut cached = CachedConfigs {
             owner: self.owner.clone(),
             revision: stable.revision,
-            configs: configs.collect(),
+            bound: Some(bound.collect()),
+            configs,
         };
-        if locked(&self.unwritten).replace(cached).is_some() {
+
+        if let Some(waiting) = locked(&self.unwritten).as_mut() {
+            cached.keep_bound(waiting);
+            *waiting = cached;
             return;
         }
+        *locked(&self.unwritten) = Some(cached);
+
         let unwritten = self.unwritten.clone();
         let warning = self.warning.clone();
         let options = options.clone();
@@ -111,11 +115,16 @@ impl StableCache {
 
 impl CachedConfigs {
     pub(super) fn documents(&self) -> DocumentSet {
-        let documents = self.configs.iter().filter_map(|(key, cached)| {
-            let CachedDocument { content, secrets } = cached.as_ref()?;
-            Some((key.clone(), content.clone().with_secrets(secrets.clone())))
-        });
+        let documents =
+            self.configs.iter().filter_map(|(key, cached)| Some((key.clone(), cached.as_ref()?.document())));
         DocumentSet { revision: self.revision, documents: documents.collect() }
+    }
+
+    /// For each config, the version that is most likely to bind.
+    pub(super) fn fallbacks(&self) -> BTreeMap<String, Document> {
+        let mut documents = self.documents().documents;
+        documents.extend(self.bound.iter().flatten().map(|(key, cached)| (key.clone(), cached.document())));
+        documents
     }
 
     pub(super) fn withheld(&self) -> ReasonsByKey {
@@ -125,8 +134,53 @@ impl CachedConfigs {
         missing.map(|(key, _)| (key.clone(), cause.to_owned())).collect()
     }
 
-    fn store(&self, path: &Path) -> io::Result<()> {
+    /// Takes over the bound versions of the configs that still exist and may be stored, unless it has its own.
+    fn keep_bound(&mut self, earlier: &Self) {
+        let bound = self.bound.get_or_insert_default();
+        for (key, _) in self.configs.iter().filter(|(_, cached)| cached.is_some()) {
+            if let Some(cached) = earlier.bound_version(key) {
+                bound.entry(key.clone()).or_insert_with(|| cached.clone());
+            }
+        }
+        // No secret stays on disk after its config has ceased to have any.
+        bound.retain(|key, cached| {
+            cached.secrets.is_empty()
+                || self.configs[key].as_ref().is_some_and(|newest| !newest.secrets.is_empty())
+        });
+    }
+
+    fn bound_version(&self, key: &str) -> Option<&CachedDocument> {
+        match &self.bound {
+            Some(bound) => bound.get(key),
+            None => self.configs.get(key)?.as_ref(),
+        }
+    }
+
+    fn load(path: &Path, owner: &Value) -> Result<Self, String> {
+        let file = path.display();
+        let text = fs::read(path).map_err(|error| format!("there is no cache in {file}: {error}"))?;
+        // The parser's words could quote a secret value.
+        let cached: Self =
+            serde_json::from_slice(&text).map_err(|_| format!("the cache {file} is damaged"))?;
+        if cached.owner != *owner {
+            return Err(format!("the cache {file} belongs to another environment, service or selection"));
+        }
+        Ok(cached)
+    }
+
+    fn store(mut self, path: &Path) -> io::Result<()> {
+        // Other workers share the file, and may bind other keys.
+        if let Ok(earlier) = Self::load(path, &self.owner) {
+            self.keep_bound(&earlier);
+        }
+
         path.parent().map_or(Ok(()), fs::create_dir_all)?;
-        private_file::replace(path, &serde_json::to_vec(self)?)
+        private_file::replace(path, &serde_json::to_vec(&self)?)
+    }
+}
+
+impl CachedDocument {
+    fn document(&self) -> Document {
+        self.content.clone().with_secrets(self.secrets.clone())
     }
 }

@@ -1,7 +1,7 @@
 //! Calls a function of the application that may fail, panic or hang. It never runs twice at once.
 
-use super::lock::locked;
 use super::values::AnyValue;
+use crate::instance::lock::locked;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -2,8 +2,8 @@
 
 use super::Guardian;
 use super::callback::ChangeCallback;
-use super::lock::locked;
 use super::values::{AnyValue, PublishedValues, ValueSet};
+use crate::instance::lock::locked;
 use std::fmt::{self, Display};
 use std::marker::PhantomData;
 use std::sync::Arc;

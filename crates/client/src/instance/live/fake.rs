@@ -36,6 +36,7 @@ impl FakeGuardian {
         let mut stable = running.accepted.clone();
         stable.revision += 1;
         stable.documents.extend([entry(key.to_owned(), &document)?]);
+        running.check_for_start(key, stable.documents.get(key)).map_err(Error::Invalid)?;
         running.take_stable(stable, &BTreeMap::new()).await;
         running.refused.pop_first().map_or(Ok(()), |(_, reason)| Err(Error::Invalid(reason)))
     }

@@ -1,25 +1,26 @@
 //! The task that connects, passes the offers of an instance to the running configs, and answers them.
 
 use super::cache::StableCache;
-use super::lock::locked;
+use super::crash::{CrashGuard, record_panics};
 use super::running::{CandidateDocuments, RunningConfigs};
 use super::slot::InstanceSlot;
 use super::values::{DocumentSet, ReasonsByKey};
 use super::{Guardian, GuardianStatus, LiveCore};
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
+use crate::flag::FLAG_SCHEMA;
 use crate::instance::link::InstanceLink;
+use crate::instance::lock::locked;
 use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot};
 use crate::patience::patient;
-use crate::snapshot::Snapshot;
+use crate::snapshot::{Snapshot, SnapshotState};
 use crate::watch::{NodeRounds, Selection, WatchCalls};
 use futures_util::FutureExt as _;
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, OptionFuture};
 use guardian_api::Code;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
-use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 /// Leaves a margin within the 2 s of `close`.
@@ -30,7 +31,7 @@ const WRONG_PATH: &str =
 /// What the handles need of the instance.
 #[derive(Default)]
 pub(super) struct FleetLink {
-    instance: Weak<InstanceLink>,
+    pub(super) instance: Weak<InstanceLink>,
     rounds: NodeRounds,
     from_cache: bool,
     /// The offer that was answered last.
@@ -42,23 +43,24 @@ pub(super) struct FleetLink {
 
 pub(super) struct OfferFollower {
     pub(super) options: InstanceOptions,
-    pub(super) cache: StableCache,
     pub(super) slot: InstanceSlot,
 }
 
 impl OfferFollower {
     /// Takes the first state, or the cache after `limit`, and starts the task.
     pub(super) async fn open(
-        mut self,
+        self,
         environment: EnvironmentClient,
         selection: Selection,
+        cache: StableCache,
         limit: Duration,
     ) -> Result<Guardian, Error> {
         let origin = format!("environment {} of project {}", environment.name(), environment.project());
         let rounds = NodeRounds::default();
         let calls = environment.instance_calls(&self.options, &selection)?;
         let calls = WatchCalls { wants_state: true, rounds: Some(rounds.clone()), ..calls };
-        let reporter = InstanceReporter::start(&self.options, &selection, move || environment.clone())?;
+        let target = environment.clone();
+        let reporter = InstanceReporter::start(&self.options, &selection, move || target.clone())?;
         let options = self.options.clone();
         let signals = reporter.signals();
         let mut connecting = Snapshot::start(calls.clone(), |_| {}).boxed();
@@ -66,46 +68,61 @@ impl OfferFollower {
         let instance = if let Ok(snapshot) = timeout(limit, &mut connecting).await {
             let snapshot = snapshot.map_err(|error| refused_start(error, &origin))?;
             let mut instance = InstanceClient::start(options.clone(), snapshot, reporter);
-            guardian =
-                Guardian::new(RunningConfigs::new(options, selection, DocumentSet::default()), signals);
+            let mut running = RunningConfigs::new(options, selection, DocumentSet::default());
+            running.fallbacks = cache.read().map(|cached| cached.fallbacks()).unwrap_or_default();
+            guardian = Guardian::new(running, signals);
+            *locked(&guardian.core.cache) = Some(cache);
             self.take(&guardian.core, instance.next().await).await;
             std::future::ready(instance).boxed()
         } else {
             let node = calls.watch.endpoints().current().1;
             let cause = rounds.failure().unwrap_or_else(|| format!("{node} has sent no state"));
             let cause = format!("no configs have arrived from Guardian within {limit:?} ({cause})");
-            let cached =
-                self.cache.read().map_err(|fault| Error::NotStarted(format!("{cause}, and {fault}")))?;
+            let cached = cache.read().map_err(|fault| Error::NotStarted(format!("{cause}, and {fault}")))?;
             options.notify(&format!("{cause}, so the application starts from the cache"));
             let mut running = RunningConfigs::new(options.clone(), selection, cached.documents());
             running.values.withheld = cached.withheld();
+            running.fallbacks = cached.fallbacks();
             guardian = Guardian::new(running, signals);
             locked(&guardian.core.fleet).from_cache = true;
+            *locked(&guardian.core.cache) = Some(cache);
             connect(connecting, calls, options, reporter).boxed()
         };
         guardian.core.running.lock().await.values.origin = origin;
         locked(&guardian.core.fleet).rounds = rounds;
-        tokio::spawn(self.run(guardian.core.clone(), instance, guardian.stop.subscribe()));
+
+        record_panics();
+        let guard = CrashGuard {
+            environment,
+            id: self.options.id().to_owned(),
+            demand: guardian.stop.0.subscribe(),
+            instance: locked(&guardian.core.fleet).instance.upgrade(),
+        };
+        tokio::spawn(self.run(guardian.core.clone(), instance, guard));
         Ok(guardian)
     }
 
     async fn run(
-        mut self,
+        self,
         core: Arc<LiveCore>,
         connecting: BoxFuture<'static, InstanceClient>,
-        mut stop: watch::Receiver<()>,
+        mut guard: CrashGuard,
     ) {
         let mut connected = None;
         let follow = async {
             let instance = connected.insert(connecting.await);
+            guard.instance = Some(instance.state.clone());
             loop {
                 self.take(&core, instance.next().await).await;
             }
         };
         // In this order, an instance that has reported is never dropped without a goodbye.
-        tokio::select! { biased; () = follow => {}, _ = stop.changed() => {} }
-        if let Some(instance) = connected {
-            let leave = async { tokio::join!(instance.goodbye(), self.cache.flush()) };
+        tokio::select! { biased; () = follow => {}, _ = guard.demand.changed() => {} }
+        if let Some(instance) = connected.filter(|_| !guard.has_failed()) {
+            guard.instance = None;
+            let mut cache = locked(&core.cache).take();
+            let flush = OptionFuture::from(cache.as_mut().map(StableCache::flush));
+            let leave = async { tokio::join!(instance.goodbye(), flush) };
             // Without the goodbye, the instance counts as lost later.
             let _ = timeout(patient(GOODBYE_TIMEOUT), leave).await;
         }
@@ -115,7 +132,7 @@ impl OfferFollower {
         drop(self.slot);
     }
 
-    async fn take(&mut self, core: &LiveCore, offer: InstanceSnapshot) {
+    async fn take(&self, core: &LiveCore, offer: InstanceSnapshot) {
         let mut running = core.running.lock().await;
         if !locked(&core.fleet).begin(&offer) {
             return;
@@ -123,13 +140,9 @@ impl OfferFollower {
         let stable = offer.stable();
         let documents = stable.iter().map(|(key, item)| (key.to_owned(), item.content.clone())).collect();
         let candidates = candidates_of(&offer);
-        let earlier = running.refused.clone();
+        running.fallbacks.retain(|key, cached| cached.secrets().is_empty() && may_fall_back(stable, key));
         running.values.withheld.clear();
         running.take_stable(DocumentSet { revision: stable.revision(), documents }, &candidates).await;
-        for reason in running.refused.values().filter(|_| running.refused != earlier) {
-            self.options.notify(&format!("the application rejects {reason}"));
-        }
-        self.cache.write(&running.accepted, &self.options);
         for (request, documents) in candidates {
             if let Err(reason) = running.take_candidate(request, documents).await {
                 self.options
@@ -137,9 +150,14 @@ impl OfferFollower {
                 locked(&core.fleet).reject_candidate(request, &reason);
             }
         }
-        let mut unrepaired = running.refused.clone();
-        unrepaired.retain(|key, _| running.candidate_with(key).is_none());
-        locked(&core.fleet).answer(offer, unrepaired);
+
+        let rejections = running.rejections();
+        let earlier = locked(&core.fleet).status().rejected;
+        for (_, reason) in rejections.iter().filter(|(key, reason)| earlier.get(*key) != Some(reason)) {
+            self.options.notify(&format!("the application rejects {reason}"));
+        }
+        core.store(&running);
+        locked(&core.fleet).answer(offer, &running, rejections);
     }
 }
 
@@ -155,6 +173,16 @@ impl FleetLink {
     pub(super) fn reject_candidate(&self, request: u64, reason: &str) {
         if let Some(instance) = self.instance.upgrade() {
             instance.record(|ledger, _| ledger.reject_candidate(request, reason));
+        }
+    }
+
+    /// Reports what a bind or a read has changed.
+    pub(super) fn describe(&self, running: &RunningConfigs, refused: ReasonsByKey) {
+        if let Some(instance) = self.instance.upgrade() {
+            instance.record(|ledger, _| {
+                ledger.refused = refused;
+                ledger.usage = Arc::new(running.usage());
+            });
         }
     }
 
@@ -184,10 +212,11 @@ impl FleetLink {
         self.instance.upgrade().is_some_and(|link| !link.ledger.borrow().has_rejected_candidate(&offer.offer))
     }
 
-    fn answer(&mut self, offer: InstanceSnapshot, refused: ReasonsByKey) {
+    fn answer(&mut self, offer: InstanceSnapshot, running: &RunningConfigs, refused: ReasonsByKey) {
         if let Some(instance) = self.instance.upgrade() {
             instance.record(|ledger, condition| {
                 ledger.refused = refused;
+                ledger.usage = Arc::new(running.usage());
                 ledger.accept(&offer.offer, condition);
                 if let Some(reason) = self.deferred.take() {
                     ledger.reject(&offer.offer, &reason, condition);
@@ -197,6 +226,13 @@ impl FleetLink {
         self.answered = Some(offer);
         self.is_changing = false;
     }
+}
+
+/// A cached version must bring back no deleted config, no old password, and no flag that was switched off.
+fn may_fall_back(stable: &SnapshotState, key: &str) -> bool {
+    let Some(item) = stable.item(key) else { return false };
+    let is_flag = item.schema.as_ref().is_some_and(|schema| schema.name == FLAG_SCHEMA);
+    !is_flag && item.content.secrets().is_empty() && stable.unreadable().all(|config| config.key != key)
 }
 
 /// Makes a refusal name the settings that may be wrong.

@@ -5,34 +5,40 @@ mod builder;
 mod cache;
 mod callback;
 mod config;
+mod crash;
 mod fake;
 mod follower;
-mod lock;
 mod running;
 mod slot;
+mod start;
 mod values;
 
-use super::InstanceSignals;
+use super::lock::locked;
+use super::{InstanceSignals, WorkLayer};
 use crate::error::Error;
+use cache::StableCache;
+use crash::{ConnectionDemand, StopSwitch};
 use follower::FleetLink;
-use lock::locked;
 use running::RunningConfigs;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt::{self, Display};
 use std::sync::{Arc, Mutex};
-use tokio::sync::watch;
-use values::{BoundType, PublishedValues};
+use tokio::sync::MutexGuard;
+use values::{AnyValue, BoundType, PublishedValues};
 
 pub use builder::GuardianBuilder;
 pub use config::{LiveConfig, LiveSnapshot};
 pub use fake::FakeGuardian;
 
+const KEY_BYTES_MAX: usize = 255;
+
 /// An application's configs as typed values that are always current. It takes part in rollouts, and rejects a change
 /// that a type, a check or a callback refuses.
 ///
 /// Clones share the connection. It ends with [`Self::close`], or when all clones and their [`LiveConfig`]s are dropped.
+/// A panic that unwinds out of `main` is reported as a crash.
 ///
 /// ```no_run
 #[doc = include_str!("../../../examples/live.rs")]
@@ -41,7 +47,7 @@ pub use fake::FakeGuardian;
 pub struct Guardian {
     core: Arc<LiveCore>,
     /// Asks the follower to end. It has the only receiver.
-    stop: watch::Sender<()>,
+    stop: Arc<StopSwitch>,
 }
 
 /// The state of a [`Guardian`], for a health endpoint.
@@ -66,6 +72,8 @@ struct LiveCore {
     /// Locked for the whole of a change, with its callbacks.
     running: tokio::sync::Mutex<RunningConfigs>,
     fleet: Mutex<FleetLink>,
+    /// `None` in a fake, and after the end.
+    cache: Mutex<Option<StableCache>>,
     signals: InstanceSignals,
 }
 
@@ -77,12 +85,19 @@ impl Guardian {
 
     fn new(running: RunningConfigs, signals: InstanceSignals) -> Self {
         let published = running.values.published.clone();
-        let core = LiveCore { published, running: running.into(), fleet: Mutex::default(), signals };
-        Self { core: Arc::new(core), stop: watch::Sender::default() }
+        let core = LiveCore {
+            published,
+            running: running.into(),
+            fleet: Mutex::default(),
+            cache: Mutex::default(),
+            signals,
+        };
+        Self { core: Arc::new(core), stop: Arc::default() }
     }
 
     /// Binds a key to a type, for the life of the connection. A change that deletes the config, or that the type
-    /// refuses, is then rejected. Fails if the stable config is missing or does not have the type.
+    /// refuses, is then rejected. Fails if the stable config is missing, or if neither it nor the cached version has the
+    /// type. A flag and a config with secret values never return to a cached version while a node answers.
     pub async fn bind<T: DeserializeOwned + Send + Sync + 'static>(
         &self,
         key: &str,
@@ -104,6 +119,27 @@ impl Guardian {
         Ok(LiveConfig::new(self.clone(), index))
     }
 
+    /// Reads a value that the application uses only at its start, such as the size of a pool. It is never a candidate.
+    /// A later change is rejected if the type refuses it, and shows the instance as needing a restart. Fails as
+    /// [`Self::bind`] does.
+    pub async fn at_start<T: DeserializeOwned + Send + Sync + 'static>(&self, key: &str) -> Result<T, Error> {
+        self.at_start_checked(key, |_| Ok::<_, Infallible>(())).await
+    }
+
+    /// As [`Self::at_start`], with a check of each value. The check must not block.
+    pub async fn at_start_checked<T: DeserializeOwned + Send + Sync + 'static, E: Display>(
+        &self,
+        key: &str,
+        check: impl Fn(&T) -> Result<(), E> + Send + Sync + 'static,
+    ) -> Result<T, Error> {
+        let core = self.core.clone();
+        let bound = BoundType::new(key, check);
+        // A task, as in `bind_checked`.
+        let value = tokio::spawn(async move { core.at_start(bound).await }).await;
+        let value = value.unwrap_or_else(|error| Err(error.to_string())).map_err(Error::Invalid)?;
+        Ok(value.downcast().ok().and_then(Arc::into_inner).expect("a new value of this type"))
+    }
+
     /// The values of all bindings at one revision.
     pub fn snapshot(&self) -> LiveSnapshot {
         LiveSnapshot::of(&self.core.published)
@@ -121,6 +157,16 @@ impl Guardian {
         self.core.signals.observe(name, ok);
     }
 
+    /// The middleware for axum, and for other servers that are built on tower.
+    pub fn layer(&self) -> WorkLayer {
+        self.core.signals.layer()
+    }
+
+    /// See [`InstanceSignals::job`].
+    pub async fn job<T, E>(&self, job: impl Future<Output = Result<T, E>>) -> Result<T, E> {
+        self.core.signals.job(job).await
+    }
+
     /// The revision, the state of the connection, and the rejections.
     pub fn status(&self) -> GuardianStatus {
         GuardianStatus { revision: self.snapshot().revision(), ..locked(&self.core.fleet).status() }
@@ -129,25 +175,89 @@ impl Guardian {
     /// Leaves the fleet within 2 s. It may be repeated, and the values stay readable. An exit without it looks like a
     /// crash to the cluster, and can abort a rollout.
     pub async fn close(&self) {
-        self.stop.send_replace(());
-        self.stop.closed().await;
+        self.stop.0.send_replace(ConnectionDemand::Close);
+        self.stop.0.closed().await;
     }
 }
 
 impl LiveCore {
     async fn bind(&self, bound: BoundType) -> Result<usize, String> {
+        let mut running = self.begin_read().await;
+        running.fall_back(&bound);
+        let mut result = running.values.bind(&bound);
+        if let Err(reason) = &result
+            && let Some(request) = running.candidate_with(&bound.key)
+        {
+            locked(&self.fleet).reject_candidate(request, reason);
+            running.drop_candidate(request).await;
+            result = running.values.bind(&bound);
+        }
+        self.end_read(running, &bound.key, result.as_ref().err()).await;
+        result
+    }
+
+    async fn at_start(&self, bound: BoundType) -> Result<AnyValue, String> {
+        let mut running = self.begin_read().await;
+        let result = running.read_for_start(&bound);
+        if let Some(request) = running.candidate_with(&bound.key) {
+            let candidate = running.values.documents.get(&bound.key).cloned();
+            if let Err(reason) = running.check_for_start(&bound.key, candidate.as_ref()) {
+                locked(&self.fleet).reject_candidate(request, &reason);
+                running.drop_candidate(request).await;
+            }
+        }
+        self.end_read(running, &bound.key, result.as_ref().err()).await;
+        result
+    }
+
+    async fn begin_read(&self) -> MutexGuard<'_, RunningConfigs> {
         let mut running = self.running.lock().await;
         if let Some(unreadable) = locked(&self.fleet).unreadable() {
             running.values.withheld = unreadable;
         }
-        let result = running.values.bind(&bound);
-        let (Err(reason), Some(request)) = (&result, running.candidate_with(&bound.key)) else {
-            return result;
-        };
-        locked(&self.fleet).reject_candidate(request, reason);
-        running.drop_candidate(request).await;
-        running.values.bind(&bound)
+        running
     }
+
+    /// Tells the cluster and the cache about the first read of a key.
+    async fn end_read(
+        &self,
+        mut running: MutexGuard<'_, RunningConfigs>,
+        key: &String,
+        failure: Option<&String>,
+    ) {
+        let Some(instance) = locked(&self.fleet).instance.upgrade() else { return };
+        let rejections = running.rejections();
+        locked(&self.fleet).describe(&running, rejections);
+
+        match failure {
+            None => {
+                instance.reporter.bind_succeeded(key);
+                self.store(&running);
+            }
+            Some(reason) if running.values.is_selected(key) && is_key(key) => {
+                drop(running);
+                instance.reporter.bind_failed(key, reason).await;
+            }
+            Some(_) => {}
+        }
+    }
+
+    fn store(&self, running: &RunningConfigs) {
+        if let Some(cache) = locked(&self.cache).as_mut() {
+            cache.write(&running.accepted, &running.parsed_keys(), &running.values.options);
+        }
+    }
+}
+
+/// A server refuses a whole report that names anything else as a key.
+fn is_key(text: &str) -> bool {
+    let is_plain = |c: char| c.is_ascii_alphanumeric();
+    let is_segment = |segment: &str| {
+        segment.starts_with(is_plain)
+            && segment.ends_with(is_plain)
+            && segment.chars().all(|c| is_plain(c) || "._:@+~-".contains(c))
+    };
+    text.len() <= KEY_BYTES_MAX && text.split('/').all(is_segment)
 }
 
 impl fmt::Debug for Guardian {

@@ -1,11 +1,13 @@
 //! Decides which documents an application runs. The stable configs and each candidate are tried apart, so that a
 //! failure is blamed on its cause.
 
-use super::values::{BoundValues, DocumentSet, ReasonsByKey, SwitchKind};
+use super::start::StartValues;
+use super::values::{AnyValue, BoundType, BoundValues, DocumentSet, ReasonsByKey, SwitchKind};
 use crate::instance::InstanceOptions;
+use crate::instance::usage::KeyUsage;
 use crate::watch::Selection;
 use guardian_api::Document;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The documents of a candidate by key; `None` for a config that it deletes.
 pub(super) type CandidateDocuments = BTreeMap<String, Option<Document>>;
@@ -16,6 +18,9 @@ pub(super) struct RunningConfigs {
     pub(super) accepted: DocumentSet,
     /// Why `newest` was refused; empty if it was not.
     pub(super) refused: ReasonsByKey,
+    /// The cached documents that may stand in for stable ones that fail their first read.
+    pub(super) fallbacks: BTreeMap<String, Document>,
+    starts: StartValues,
     newest: DocumentSet,
     candidates: BTreeMap<u64, CandidateDocuments>,
 }
@@ -26,6 +31,8 @@ impl RunningConfigs {
             values: BoundValues::new(options, selection, first.clone()),
             accepted: first.clone(),
             refused: ReasonsByKey::new(),
+            fallbacks: BTreeMap::new(),
+            starts: StartValues::default(),
             newest: first,
             candidates: BTreeMap::new(),
         }
@@ -62,6 +69,11 @@ impl RunningConfigs {
         request: u64,
         documents: CandidateDocuments,
     ) -> Result<(), String> {
+        if !self.candidates.contains_key(&request) {
+            for (key, document) in &documents {
+                self.check_for_start(key, document.as_ref())?;
+            }
+        }
         if self.candidates.insert(request, documents).is_none() {
             let failures = self.values.switch(self.covered(&self.newest), SwitchKind::Trial).await;
             if let Some(reason) = failures.into_values().next() {
@@ -72,6 +84,86 @@ impl RunningConfigs {
         Ok(())
     }
 
+    pub(super) fn check_for_start(&mut self, key: &str, document: Option<&Document>) -> Result<(), String> {
+        self.starts.check(&mut self.values, key, document)
+    }
+
+    /// Prepares the first bind of a key. If the type refuses the stable config, the cached one takes its place, as if the
+    /// application had run before that change. Under a candidate, it is what an abort returns to.
+    pub(super) fn fall_back(&mut self, bound: &BoundType) {
+        let key = &bound.key;
+        let is_covered = self.candidate_with(key).is_some();
+        let documents = if is_covered { &self.accepted.documents } else { &self.values.documents };
+        let stable = documents.get(key).cloned();
+        if self.fallbacks.get(key).is_none_or(|cached| Some(cached) == stable.as_ref()) || self.is_bound(key)
+        {
+            return;
+        }
+
+        let Err(reason) = self.values.try_parse(bound, stable.as_ref()) else { return };
+        let Some(cached) = self.cached_for(bound, &reason) else { return };
+        if stable.as_ref() == self.newest.documents.get(key) {
+            self.refused.insert(key.clone(), reason);
+        }
+        if !is_covered {
+            self.values.documents.insert(key.clone(), cached.clone());
+        }
+        self.accepted.documents.insert(key.clone(), cached);
+    }
+
+    /// Parses the newest stable config, or else the cached one, and checks later documents of the key from now on.
+    pub(super) fn read_for_start(&mut self, bound: &BoundType) -> Result<AnyValue, String> {
+        match self.values.try_parse(bound, self.newest.documents.get(&bound.key)) {
+            Ok(value) => {
+                self.starts.add(bound, self.newest.documents[&bound.key].clone());
+                Ok(value)
+            }
+            Err(reason) => {
+                let cached = self.cached_for(bound, &reason).ok_or(reason)?;
+                self.starts.add(bound, cached.clone());
+                self.values.try_parse(bound, Some(&cached))
+            }
+        }
+    }
+
+    /// The stable configs that the application refuses, unless a running candidate repairs them.
+    pub(super) fn rejections(&mut self) -> ReasonsByKey {
+        let mut rejections = self.starts.check_stable(&mut self.values, &self.newest);
+        rejections.extend(self.refused.clone());
+        rejections.retain(|key, _| self.candidate_with(key).is_none());
+        rejections
+    }
+
+    pub(super) fn usage(&self) -> KeyUsage {
+        let used = self.used_keys();
+        let offered = self.candidates.values().flat_map(BTreeMap::keys);
+        let mut usage = KeyUsage {
+            unused: offered.filter(|key| !used.contains(key.as_str())).cloned().collect(),
+            needs_restart: self.starts.outdated(&self.newest).collect(),
+            ..KeyUsage::default()
+        };
+
+        if !self.refused.is_empty() {
+            let wanted = self.covered(&self.newest).documents;
+            let running = &self.values.documents;
+            let differing =
+                wanted.keys().chain(running.keys()).filter(|key| wanted.get(*key) != running.get(*key));
+            usage.held_back = differing.filter(|key| !self.refused.contains_key(*key)).cloned().collect();
+            usage.held_back_since = Some(self.accepted.revision);
+        }
+        usage
+    }
+
+    /// The keys whose documents in `accepted` all their types have parsed.
+    pub(super) fn parsed_keys(&self) -> Vec<&str> {
+        let is_parsed = |key: &&str| {
+            let document = self.accepted.documents.get(*key);
+            (document == self.values.documents.get(*key) || !self.is_bound(key))
+                && self.starts.is_valid(key, document)
+        };
+        self.used_keys().into_iter().filter(is_parsed).collect()
+    }
+
     pub(super) fn candidate_with(&self, key: &str) -> Option<u64> {
         self.candidates.iter().find(|(_, documents)| documents.contains_key(key)).map(|(id, _)| *id)
     }
@@ -80,6 +172,24 @@ impl RunningConfigs {
         let mut others = self.candidates.clone();
         others.remove(&request);
         self.take_stable(self.newest.clone(), &others).await;
+    }
+
+    fn used_keys(&self) -> BTreeSet<&str> {
+        self.values.bound_keys().chain(self.starts.keys()).collect()
+    }
+
+    fn is_bound(&self, key: &str) -> bool {
+        self.values.bound_keys().any(|bound| bound == key)
+    }
+
+    /// The cached document, if the type accepts it. Warns with the reason why it is needed.
+    fn cached_for(&mut self, bound: &BoundType, reason: &str) -> Option<Document> {
+        let cached = self.fallbacks.get(&bound.key)?;
+        self.values.try_parse(bound, Some(cached)).ok()?;
+        self.values
+            .options
+            .notify(&format!("the application uses the version in its cache, and rejects {reason}"));
+        Some(cached.clone())
     }
 
     /// The application has not seen the stable documents that a candidate covers, so those are not accepted.

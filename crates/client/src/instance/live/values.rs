@@ -1,14 +1,14 @@
 //! Moves all bound values to other documents, or none of them. It knows no candidates and no cluster.
 
 use super::callback::{CALLBACKS_TIMEOUT, ChangeCallback, STILL_RUNNING, caught};
-use super::lock::locked;
 use crate::instance::body::one_line;
+use crate::instance::lock::locked;
 use crate::instance::{InstanceOptions, SecretMask};
 use crate::patience::patient;
 use crate::watch::Selection;
 use guardian_api::Document;
 use serde::de::DeserializeOwned;
-use std::any::Any;
+use std::any::{Any, TypeId};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
@@ -42,6 +42,8 @@ pub(super) struct PublishedValues {
 #[derive(Clone)]
 pub(super) struct BoundType {
     pub(super) key: String,
+    /// Tells apart the pairs of a type and a check.
+    pub(super) kind: TypeId,
     parser: ValueParser,
 }
 
@@ -60,9 +62,10 @@ pub(super) struct BoundValues {
     /// Where the configs are from, in words.
     pub(super) origin: String,
     bindings: Vec<BoundType>,
-    documents: BTreeMap<String, Document>,
+    /// The running documents. That of a bound key changes only in [`Self::switch`].
+    pub(super) documents: BTreeMap<String, Document>,
     mask: SecretMask,
-    options: InstanceOptions,
+    pub(super) options: InstanceOptions,
     selection: Selection,
 }
 
@@ -104,7 +107,7 @@ impl BoundType {
             check(&value).map_err(|error| format!("{error:#}"))?;
             Ok(Arc::new(value) as AnyValue)
         };
-        Self { key: key.to_owned(), parser: Arc::new(parser) }
+        Self { key: key.to_owned(), kind: parser.type_id(), parser: Arc::new(parser) }
     }
 }
 
@@ -133,6 +136,29 @@ impl BoundValues {
         self.bindings.push(bound.clone());
         self.published.replace(set);
         Ok(self.bindings.len() - 1)
+    }
+
+    pub(super) fn bound_keys(&self) -> impl Iterator<Item = &str> {
+        self.bindings.iter().map(|bound| bound.key.as_str())
+    }
+
+    /// Parses a document that need not be among the running ones.
+    pub(super) fn try_parse(
+        &mut self,
+        bound: &BoundType,
+        document: Option<&Document>,
+    ) -> Result<AnyValue, String> {
+        if let Some(document) = document {
+            self.mask.learn(&bound.key, document);
+        }
+        self.parse(bound, document)
+    }
+
+    pub(super) fn is_selected(&self, key: &String) -> bool {
+        let Selection { keys, prefixes } = &self.selection;
+        (keys.is_empty() && prefixes.is_empty())
+            || keys.contains(key)
+            || prefixes.iter().any(|prefix| key.starts_with(prefix))
     }
 
     /// Parses the documents that differ, calls their callbacks, and publishes the values. Returns the failures.
@@ -211,13 +237,9 @@ impl BoundValues {
     }
 
     fn why_missing(&self, key: &String) -> String {
-        let Selection { keys, prefixes } = &self.selection;
-        let is_selected = (keys.is_empty() && prefixes.is_empty())
-            || keys.contains(key)
-            || prefixes.iter().any(|prefix| key.starts_with(prefix));
         match self.withheld.get(key) {
             Some(cause) => cause.clone(),
-            None if is_selected => {
+            None if self.is_selected(key) => {
                 format!("the config is missing in {}, or the credential may not read it", self.origin)
             }
             None => "the key is outside the selection of keys and prefixes".to_owned(),

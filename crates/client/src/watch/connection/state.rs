@@ -32,6 +32,7 @@ impl WatchConnection {
         endpoints
             .takes_new_reports
             .store(response.headers().contains_key(REPORT_AFTER_HEADER), Ordering::Relaxed);
+        endpoints.note_report_version(response.headers());
         if self.delivered.synced().is_some() {
             endpoints.reconnected.notify_waiters();
         }

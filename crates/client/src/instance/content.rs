@@ -1,0 +1,108 @@
+//! What the next report of an instance says, in the form of each release of the server.
+
+use super::body;
+use super::condition::InstanceCondition;
+use super::cpu::CpuClock;
+use super::lock::locked;
+use super::options::InstanceOptions;
+use super::signals::InstanceSignals;
+use super::status::InstanceStatus;
+use super::usage::KeyUsage;
+use super::work::milliseconds;
+use crate::watch::Selection;
+use guardian_api::{InstanceReportBody, MeasuresBody};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+use tokio::time::Instant;
+use uuid::Uuid;
+
+/// What the sender is asked to send.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ReportOrder {
+    /// Grows with each change that must be sent at once.
+    pub(super) number: u64,
+    pub(super) status: Option<InstanceStatus>,
+    /// The revision of the last status that rejected no key.
+    pub(super) complete_revision: u64,
+    pub(super) condition: InstanceCondition,
+    pub(super) usage: Arc<KeyUsage>,
+    pub(super) end: Option<InstanceEnd>,
+}
+
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub(super) enum InstanceEnd {
+    Goodbye,
+    /// A last report has this reason.
+    Crash(String),
+    /// Nothing more is sent.
+    Silence,
+}
+
+/// The parts of a report that are read when it is sent.
+#[derive(Debug)]
+pub(super) struct ReportContent {
+    /// The parts that never change.
+    pub(super) fixed: InstanceReportBody,
+    pub(super) signals: InstanceSignals,
+    pub(super) cpu: Mutex<Option<CpuClock>>,
+    /// Why binds have failed, by key. They are rejected until the next routine report, because an application that lives
+    /// so long does not need the key.
+    pub(super) failed_binds: Mutex<BTreeMap<String, String>>,
+    began: Instant,
+}
+
+pub(super) struct ReportForms {
+    /// For every server with a fleet.
+    pub(super) basic: InstanceReportBody,
+    /// For a server that has sent `Guardian-Report-After-Ms`.
+    pub(super) extended: InstanceReportBody,
+    /// For a server that has announced version 2.
+    pub(super) measured: InstanceReportBody,
+    /// The sum of their counters of work and signals.
+    pub(super) events: u64,
+}
+
+impl ReportContent {
+    pub(super) fn new(options: &InstanceOptions, selection: &Selection) -> Self {
+        let mut fixed = InstanceReportBody::new(Uuid::now_v7().to_string(), 0);
+        fixed.labels.clone_from(&options.labels);
+        fixed.consumers = options.consumers.iter().cloned().collect();
+        if !selection.prefixes.iter().any(String::is_empty) {
+            fixed.keys.clone_from(&selection.keys);
+            fixed.prefixes.clone_from(&selection.prefixes);
+        }
+        Self {
+            fixed,
+            signals: InstanceSignals::new(options.clone()),
+            cpu: Mutex::default(),
+            failed_binds: Mutex::default(),
+            began: Instant::now(),
+        }
+    }
+
+    pub(super) fn forms(&self, order: &ReportOrder) -> ReportForms {
+        let mut status = order.status.clone().unwrap_or_default();
+        status.rejected.extend(locked(&self.failed_binds).clone());
+        let basic = body::basic(&self.fixed, &status);
+
+        let cpu = locked(&self.cpu).as_mut().and_then(CpuClock::read);
+        let reading = self.signals.read();
+        let events = reading.events();
+        let mut counters = MeasuresBody::new(milliseconds(self.began.elapsed()));
+        counters.cpu_ms = cpu.map(milliseconds);
+        counters.work = reading.work;
+
+        let mut extended = body::extended(basic.clone(), &order.condition, reading.signals.clone());
+        let mut measured = extended.clone();
+        measured.signals = reading.signals;
+        measured.measures = Some(counters);
+        body::add_usage(&mut measured, &status, &order.usage, order.complete_revision);
+
+        if let Some(InstanceEnd::Crash(reason)) = &order.end {
+            extended.stopping = false;
+            measured.stopping = false;
+            measured.crash = Some(body::one_line(reason));
+        }
+        ReportForms { basic, extended, measured, events }
+    }
+}

@@ -1,0 +1,114 @@
+//! Counts the requests and jobs of an application. It knows no signals and no framework.
+
+use guardian_api::{DURATION_BOUNDS_MS, WorkBody};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::time::Instant;
+
+#[derive(Debug, Default)]
+pub(super) struct WorkTally {
+    /// Whether the application has a layer, or has timed a job.
+    pub(super) is_used: bool,
+    counts: WorkBody,
+    /// By the order of their starts.
+    open: BTreeMap<u64, OpenWork>,
+}
+
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(super) enum WorkOutcome {
+    Good,
+    ClientError,
+    Throttled,
+    Failed,
+    /// The caller has left, so the work is neither open nor finished.
+    Abandoned,
+}
+
+#[derive(Debug)]
+struct OpenWork {
+    began: Instant,
+    /// `None` for a job, and for a request that was counted as slow.
+    slow_after: Option<Duration>,
+}
+
+impl WorkTally {
+    /// Returns the number for [`Self::end`].
+    pub(super) fn begin(&mut self, slow_after: Option<Duration>) -> u64 {
+        self.is_used = true;
+        self.counts.started += 1;
+        self.open.insert(self.counts.started, OpenWork { began: Instant::now(), slow_after });
+        self.counts.started
+    }
+
+    /// Returns whether the work was in time, if that is known and was not counted before.
+    pub(super) fn end(&mut self, number: u64, outcome: WorkOutcome) -> Option<bool> {
+        let work = self.open.remove(&number)?;
+        let took = work.began.elapsed();
+        let is_in_time = work.slow_after.map(|limit| took <= limit);
+
+        match outcome {
+            WorkOutcome::Good => {
+                let bucket = DURATION_BOUNDS_MS.partition_point(|ms| Duration::from_millis(*ms) < took);
+                self.counts.durations[bucket] += 1;
+            }
+            WorkOutcome::ClientError => self.counts.client_errors += 1,
+            WorkOutcome::Throttled => self.counts.throttled += 1,
+            WorkOutcome::Failed => self.counts.failed += 1,
+            WorkOutcome::Abandoned => return is_in_time.filter(|is_in_time| !is_in_time),
+        }
+        self.counts.finished += 1;
+        is_in_time
+    }
+
+    /// Counts the failure of a response that has started.
+    pub(super) fn cut_off(&mut self) {
+        self.counts.failed += 1;
+    }
+
+    /// The number of open requests that have become slow since the last call.
+    pub(super) fn take_slow(&mut self) -> usize {
+        let now = Instant::now();
+        self.open
+            .values_mut()
+            .filter_map(|work| work.slow_after.take_if(|limit| now - work.began > *limit))
+            .count()
+    }
+
+    pub(super) fn counts(&self) -> Option<WorkBody> {
+        let mut counts = self.is_used.then(|| self.counts.clone())?;
+        counts.oldest_open_ms =
+            self.open.values().next().map_or(0, |work| milliseconds(work.began.elapsed()));
+        Some(counts)
+    }
+}
+
+pub(super) fn milliseconds(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::time::advance;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_request_is_slow_once_and_an_abandoned_one_is_not_finished() {
+        let mut tally = WorkTally::default();
+        let limit = Some(Duration::from_millis(7));
+        let late = tally.begin(limit);
+        let left_early = tally.begin(limit);
+        let left_late = tally.begin(limit);
+        assert_eq!(tally.end(left_early, WorkOutcome::Abandoned), None);
+
+        advance(Duration::from_millis(10)).await;
+        assert_eq!(tally.end(left_late, WorkOutcome::Abandoned), Some(false));
+        assert_eq!(tally.take_slow(), 1);
+        assert_eq!(tally.take_slow(), 0);
+        assert_eq!(tally.counts().expect("work").oldest_open_ms, 10);
+        assert_eq!(tally.end(late, WorkOutcome::Good), None);
+
+        let counts = tally.counts().expect("work");
+        assert_eq!([counts.started, counts.finished, counts.oldest_open_ms], [3, 1, 0]);
+        assert_eq!(counts.durations[..3], [0, 1, 0], "a bound belongs to its bucket");
+    }
+}
