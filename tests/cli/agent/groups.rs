@@ -1,5 +1,6 @@
 //! Targets that share a reload with `all_or_nothing`: the application never gets a part of a transaction.
 
+use super::candidates::started;
 use super::link::Network;
 use super::machine::{Machine, SOON};
 use serde_json::{Value, json};
@@ -62,6 +63,26 @@ async fn listed(machine: &Machine) -> Value {
             return documents;
         }
     }
+}
+
+#[tokio::test]
+async fn an_instance_reports_the_key_that_its_group_holds_back() {
+    let reload = "reload = { command = ['true'], debounce_ms = 0, all_or_nothing = true }";
+    let (_machine, operator) = started(&format!(
+        "[instance]
+        [[file]]\nkey = 'web'\npath = 'web.json'\ncheck = ['grep', '-v', '13', '{{path}}']\n{reload}
+        [[tree]]\nprefix = 'ca/'\npath = 'ca'\nallow_empty = true\n{reload}"
+    ))
+    .await;
+    operator.set("web", json!(13)).await;
+    let revision = operator.set("ca/a", json!(1)).await;
+    let instance =
+        operator.sees("has seen both", |one| one["applied_revision"].as_u64() >= Some(revision)).await;
+    assert_eq!(instance["rejected"][0]["key"], "ca/a", "{instance}");
+    assert_eq!(instance["rejected"][0]["reason"], "ca: it is held back, because web.json is rejected");
+    assert!(instance["measures"]["uptime_ms"].is_u64() && instance["measures"]["cpu_ms"].is_null());
+
+    operator.sees_current(operator.set("web", json!(2)).await).await;
 }
 
 #[tokio::test]

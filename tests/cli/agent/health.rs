@@ -6,7 +6,7 @@ use super::machine::Machine;
 use crate::changes::team::Background;
 use crate::supervision::supervisor::{IDLE, Supervisor, signal, wrote};
 use axum::Router;
-use axum::http::StatusCode;
+use axum::http::{HeaderMap, StatusCode};
 use serde_json::json;
 use testkit::{EVENTUALLY, guardian, until};
 use tokio::net::TcpListener;
@@ -23,10 +23,12 @@ async fn a_plain_change_that_fails_the_health_url_fails_the_wait() {
     let url = format!("http://{}/health", listener.local_addr().expect("an address"));
     let mut machine = Machine::new(&format!("[instance]\nservice = 'shop'\nhealth = '{url}'\n{FILE}")).await;
     let file = machine.shell.path("web.json");
-    let answer = async move || match std::fs::read_to_string(&file).unwrap_or_default().trim() {
-        "0" => StatusCode::SERVICE_UNAVAILABLE,
-        _ => StatusCode::OK,
-    };
+    let answer =
+        async move |headers: HeaderMap| match std::fs::read_to_string(&file).unwrap_or_default().trim() {
+            "0" => StatusCode::SERVICE_UNAVAILABLE,
+            _ if headers["user-agent"].as_bytes().starts_with(b"guardian-health/") => StatusCode::OK,
+            _ => StatusCode::FORBIDDEN,
+        };
     tokio::spawn(axum::serve(listener, Router::new().fallback(answer)).into_future());
     let operator = Operator::of(&machine.shell).await;
     let revision = operator.set("web", json!(1)).await;

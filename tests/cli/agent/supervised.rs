@@ -10,7 +10,7 @@ async fn started() -> (Shell, Operator, Supervisor) {
     let shell = shell().await;
     let wait = "while [ -e config.toml ] && [ ! -e crash.$WEB ]; do sleep 0.05; done";
     shell.write("app.sh", format!("echo $WEB >> started; {wait}; exit 3"));
-    let line = "exec $G run --instance=web-1 --label zone=a --state-dir state -k web -- sh app.sh";
+    let line = "exec $G run --instance=web-1 --label zone=a --state-dir state -k web -- sh app.sh 2> log";
     let operator = Operator::of(&shell).await;
     let run = Supervisor::start(&shell, line);
     assert_eq!(operator.sees_current(1).await["labels"], json!({"zone": "a"}));
@@ -45,9 +45,48 @@ async fn an_abort_restarts_the_command_and_a_failure_on_stable_ends_the_run() {
     wrote(&shell, "started", "1\n2\n").await;
     operator.step(id, "abort").await;
     wrote(&shell, "started", "1\n2\n1\n").await;
+    wrote(&shell, "log", "the change was aborted").await;
     shell.write("crash.1", "");
     assert_eq!(run.end().await.code(), Some(3));
     assert_eq!(operator.instances().await.len(), 1, "it has said no goodbye");
+    let crashed = operator.sees("has crashed", |instance| instance["crash"].is_string()).await;
+    assert_eq!(crashed["crash"], "the command exited with status 3 on stable values");
+}
+
+#[tokio::test]
+async fn bad_stable_values_leave_the_copy_from_which_the_next_run_starts() {
+    let shell = shell().await;
+    let operator = Operator::of(&shell).await;
+    let run = |command: &str| {
+        shell.run_line(&format!("run --instance=a --health false --state-dir state -k web -- {command}"))
+    };
+    assert_eq!(run("printenv WEB").ok(), "1");
+    operator.set("web", json!(2)).await;
+    assert_eq!(run("false").status, 1);
+    operator.set("web", json!({"a-b": 1, "a_b": 2})).await;
+    assert_eq!(run("printenv WEB").ok(), "1");
+
+    shell.run_line("delete web").ok();
+    run("true").fails(125);
+    operator.sees("says why", |instance| instance["crash"] == "there is no config web").await;
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn the_cpu_time_includes_a_grandchild_that_has_ended() {
+    let shell = shell().await;
+    let operator = Operator::of(&shell).await;
+    // The limit ends the loop after one second of CPU time.
+    shell.write(
+        "app.sh",
+        format!(
+            "sh -c 'ulimit -t 1; while :; do :; done'; touch ready; {}",
+            crate::supervision::supervisor::IDLE
+        ),
+    );
+    let _run = Supervisor::start(&shell, "exec $G run --health 'test -e ready' -k web -- sh app.sh");
+    let instance = operator.sees_health("ok").await;
+    assert!(instance["measures"]["cpu_ms"].as_u64() >= Some(900), "{instance}");
 }
 
 #[tokio::test]

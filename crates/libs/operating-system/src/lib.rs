@@ -3,6 +3,7 @@
 //! The portable forms need only POSIX and `ps`, so they are also compiled and tested on Linux. Where one form serves
 //! both systems without loss, there is no other. `docs/install.md` lists the differences that users notice.
 
+pub mod cpu;
 pub mod environment;
 pub mod files;
 pub mod memory;

@@ -218,6 +218,11 @@ impl CandidateJudge {
         let Some(stable) = replica.stable() else { return rejected };
         for (at, target) in &self.targets {
             let entry = &entries[*at];
+            if entry.status.state == TargetState::Pending {
+                for (key, reason) in held_back(replica, target, entry) {
+                    rejected.entry(key).or_insert(reason);
+                }
+            }
             let reason = match (entry.status.state, &entry.status.reason, &entry.reload_failure) {
                 (TargetState::Rejected, Some(reason), _) => reason.clone(),
                 (_, _, Some(failure)) => format!("the reload failed: {failure}"),
@@ -228,6 +233,18 @@ impl CandidateJudge {
             rejected.extend(blamed_keys(&wanted, &accepted, &format!("{}: {reason}", entry.status.path)));
         }
         rejected
+    }
+}
+
+/// The changes that a target lacks while it waits for another target or config, each with the reason.
+fn held_back(replica: &Replica, target: &AgentTarget, entry: &Entry) -> BTreeMap<String, String> {
+    let wanted = replica.state.as_ref().map(|state| state.select(&target.patterns)).unwrap_or_default();
+    let written = entry.applied.clone().unwrap_or_default();
+    match &entry.status.reason {
+        Some(reason) if wanted != *written => {
+            blamed_keys(&wanted, &written, &format!("{}: {reason}", entry.status.path))
+        }
+        _ => BTreeMap::new(),
     }
 }
 

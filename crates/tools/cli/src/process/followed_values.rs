@@ -3,8 +3,9 @@
 use super::run_args::RunArgs;
 use crate::invocation::Invocation;
 use crate::output::note;
+use guardian_client::FLAG_SCHEMA;
 use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::follow::secrets::{first_withheld, not_stored, withhold};
+use guardian_toolkit::follow::secrets::{first_withheld, has_secrets, not_stored, refill, withhold};
 use guardian_toolkit::follow::{
     ClusterAcceptance, ClusterUpstream, ConfigsByKey, Follower, Participant, Pattern, Replica, ReplicaState,
     StateFolder, Upstream as _, log_outages, log_retention, selection,
@@ -14,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::timeout;
+use tokio::time::sleep;
 
 /// How often the copy's modification time is updated if the configs do not change. That time records when a server last
 /// confirmed the configs.
@@ -26,6 +27,10 @@ pub struct FollowedValues {
     replica: watch::Receiver<Replica>,
     /// Present with `--instance`.
     pub participant: Option<Participant>,
+    /// The copy that was on disk at the start.
+    earlier: Option<Arc<ReplicaState>>,
+    /// For an instance: the stable configs with which the command was ready last, or else those of the copy.
+    proven: watch::Sender<Option<Arc<ReplicaState>>>,
     _tasks: JoinSet<()>,
 }
 
@@ -49,6 +54,8 @@ impl FollowedValues {
         let names: Vec<String> = patterns.iter().map(ToString::to_string).collect();
         let copy = copy.filter(|((copied, _), _)| *copied == names).map(|((_, state), age)| (state, age));
         let replica = copy.map(|(state, age)| Replica::from_copy(state, age)).unwrap_or_default();
+        let earlier = replica.stable().cloned();
+        let proven = watch::Sender::new(earlier.clone().filter(|_| instance.is_some()));
         let (replica, mut receiver) = watch::channel(replica);
         let upstream = ClusterUpstream { environment, selection: selection(&patterns)?, instance };
         let participant =
@@ -73,7 +80,14 @@ impl FollowedValues {
             state.require_readable()?;
         }
         if let Some(folder) = folder {
-            let mut copy = ValuesCopy { folder, file, names, args: args.clone(), written: None };
+            let mut copy = ValuesCopy {
+                folder,
+                file,
+                names,
+                args: args.clone(),
+                written: None,
+                proven: proven.subscribe(),
+            };
             // Write the copy now, because the command may exit before anything changes.
             copy.update(&replica);
             tasks.spawn(save(copy, receiver.clone()));
@@ -83,12 +97,39 @@ impl FollowedValues {
             tasks.spawn(retention);
             tasks.spawn(log_outages(name, receiver.clone()));
         }
-        Ok(Self { replica: receiver, participant, _tasks: tasks })
+        Ok(Self { replica: receiver, participant, earlier, proven, _tasks: tasks })
     }
 
     /// The newest configs.
     pub fn replica(&self) -> Replica {
         self.replica.borrow().clone()
+    }
+
+    /// The copy from disk, unless it would bring back a deleted config, an old secret value or an old flag.
+    pub fn copy_in_place_of(&self, stable: &ReplicaState) -> Option<ReplicaState> {
+        let mut copy = self.earlier.as_deref()?.clone();
+        refill(&mut copy.configs, &stable.configs);
+        let is_harmless = copy.configs.iter().all(|(key, old)| {
+            let Some(new) = stable.configs.get(key) else { return false };
+            let is_flag = new.meta.schema.as_ref().is_some_and(|schema| schema.name == FLAG_SCHEMA);
+            old == new || !(is_flag || has_secrets(old) || has_secrets(new))
+        });
+        is_harmless.then_some(copy)
+    }
+
+    /// Lets the copy have the stable configs with which the command is ready. A change under a candidate is not proven.
+    pub fn prove(&self, taken: &Replica) {
+        let Some(stable) = taken.stable() else { return };
+        self.proven.send_if_modified(|proven| {
+            if let Some(known) = proven {
+                let hiding = taken.running_for(|key| known.configs.get(key) != stable.configs.get(key));
+                if known.configs == stable.configs || !hiding.is_empty() {
+                    return false;
+                }
+            }
+            *proven = Some(stable.clone());
+            true
+        });
     }
 
     /// Waits for a change.
@@ -115,14 +156,16 @@ struct ValuesCopy {
     names: Vec<String>,
     args: RunArgs,
     written: Option<ConfigsByKey>,
+    proven: watch::Receiver<Option<Arc<ReplicaState>>>,
 }
 
 impl ValuesCopy {
     /// Stores the age of the configs, and also the configs if they have changed. The previous copy stays after an
-    /// error, and if the command could not start with the new configs.
+    /// error, if the new configs cannot become variables, and until the command of an instance is ready with them.
     fn update(&mut self, replica: &Replica) {
         let Some(state) = replica.stable().filter(|_| replica.is_confirmed()) else { return };
-        if self.args.variables(state).is_err() {
+        let is_proven = self.proven.borrow().as_ref().is_none_or(|proven| proven.configs == state.configs);
+        if !is_proven || self.args.variables(state).is_err() {
             return;
         }
         let age = replica.age().unwrap_or_default();
@@ -145,7 +188,15 @@ impl ValuesCopy {
 
 /// Updates the copy until the follower ends.
 async fn save(mut copy: ValuesCopy, mut replica: watch::Receiver<Replica>) {
-    while !matches!(timeout(CONFIRM, replica.changed()).await, Ok(Err(_))) {
+    loop {
+        let changed = tokio::select! {
+            changed = replica.changed() => changed,
+            changed = copy.proven.changed() => changed,
+            () = sleep(CONFIRM) => Ok(()),
+        };
+        if changed.is_err() {
+            return;
+        }
         let now = replica.borrow_and_update().clone();
         copy.update(&now);
     }

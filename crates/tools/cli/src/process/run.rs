@@ -37,7 +37,7 @@ async fn supervise(invocation: &Invocation, args: &RunArgs, signals: &mut Proces
         values = FollowedValues::open(invocation, args) => values?,
         status = signals.end() => return Ok(status),
     };
-    let mut values = RunningValues::new(followed, args)?;
+    let mut values = RunningValues::new(followed, args).await?;
     let mut child = values.start().await?;
     let mut earliest = Instant::now();
     let is_stopping = |child: &Child| args.restarts() && child.received(&SHUTDOWN).is_some();

@@ -59,11 +59,27 @@ pub enum RunStep {
 }
 
 impl<'a> RunningValues<'a> {
-    /// Fails if the stable configs cannot be used.
-    pub fn new(mut followed: FollowedValues, args: &'a RunArgs) -> Result<Self> {
+    /// Fails if neither the stable configs nor their copy can be used.
+    pub async fn new(mut followed: FollowedValues, args: &'a RunArgs) -> Result<Self> {
         let chosen = followed.replica();
-        let state = chosen.stable().cloned().unwrap_or_default();
-        let variables = args.variables(&state)?;
+        let mut state = chosen.stable().cloned().unwrap_or_default();
+        if args.follows()
+            && args.variables(&state).is_err()
+            && let Some(copy) = followed.copy_in_place_of(&state).filter(|copy| args.variables(copy).is_ok())
+        {
+            note("starting with the last known good values");
+            state = Arc::new(copy);
+        }
+        let variables = match args.variables(&state) {
+            Ok(variables) => variables,
+            Err(failure) => {
+                if let Some(participant) = &followed.participant {
+                    participant.cannot_start(failure.message()).await;
+                }
+                return Err(failure);
+            }
+        };
+
         for prefix in &args.prefixes {
             if !state.configs.keys().any(|key| key.starts_with(prefix)) {
                 note(&format!("warning: there is no config with the prefix {prefix:?}"));
@@ -71,6 +87,7 @@ impl<'a> RunningValues<'a> {
         }
         let participant = followed.participant.take();
         if let Some(participant) = &participant {
+            participant.reporter().measure_cpu(operating_system::cpu::of_descendants);
             participant.reporter().condition(|condition| {
                 condition.has_check = args.health.is_some();
                 condition.reloads_by_restart = true;
@@ -168,6 +185,9 @@ impl<'a> RunningValues<'a> {
             HealthStep::Ended { began, result } => {
                 let took = self.started_at.take_if(|_| result.is_ok()).map(|at| at.elapsed());
                 self.slowest_start = self.slowest_start.max(took);
+                if result.is_ok() {
+                    self.followed.prove(participant.taken());
+                }
                 participant.conclude(began, result);
                 participant.processed(self.rejected.clone());
             }
@@ -199,9 +219,9 @@ impl<'a> RunningValues<'a> {
 
     async fn fail(&mut self, reason: String) {
         let Some(participant) = &mut self.participant else { return };
-        participant.exited(reason);
+        participant.exited(reason.clone());
         participant.processed(self.rejected.clone());
-        participant.reporter().flush().await;
+        participant.reporter().crash(&reason).await;
     }
 
     fn is_outdated(&self) -> bool {

@@ -187,6 +187,16 @@ impl Participant {
         }
     }
 
+    /// Reports as a crash that the application cannot be given any configs.
+    pub async fn cannot_start(&self, reason: &str) {
+        self.reporter.condition(|condition| {
+            condition.take(&BTreeSet::new());
+            condition.exited(reason);
+        });
+        self.report();
+        self.reporter.crash(reason).await;
+    }
+
     /// Reports that the application has the stable configs that were taken, except the `rejected` keys. Their revision
     /// is reported once the application is healthy with them, or rejects one.
     pub fn processed(&mut self, mut rejected: BTreeMap<String, String>) {

@@ -187,9 +187,8 @@ impl Replica {
         }
         let is_new_offer = earlier != candidates;
         for id in earlier.requests().filter(|id| !candidates.contains(*id)) {
-            note(&format!(
-                "change request {id}: the rollout has ended for this instance; the stable configs apply, with the change if it passed"
-            ));
+            let outcome = outcome(&earlier, id, &stable);
+            note(&format!("change request {id}: the rollout has ended for this instance; {outcome}"));
         }
         self.verdicts.retain(|id, _| candidates.contains(*id));
         self.state = Some(stable.clone());
@@ -243,5 +242,20 @@ impl Replica {
             self.cover();
         }
         !rejected.is_empty()
+    }
+}
+
+/// How a rollout has ended. The stream does not say it, but the state that ends a candidate has its documents if it passed.
+fn outcome(candidates: &OfferedCandidates, request: u64, stable: &ReplicaState) -> &'static str {
+    let is_stable = candidates.configs(request).all(|(key, candidate)| {
+        let present = stable.configs.get(key).filter(|_| !stable.retained.contains_key(key));
+        candidate.map(|config| &config.content) == present.map(|config| &config.content)
+    });
+    if candidates.error(request).is_some() {
+        "the stable configs apply, with the change if it passed"
+    } else if is_stable {
+        "the change is now stable"
+    } else {
+        "the change was aborted or taken from this instance, and the stable configs apply"
     }
 }

@@ -7,6 +7,9 @@ use reqwest::{Client, Url};
 use std::error::Error;
 use std::time::Duration;
 
+/// The middleware of the SDKs does not count requests with this name as work.
+const USER_AGENT: &str = concat!("guardian-health/", env!("CARGO_PKG_VERSION"));
+
 /// A URL that must answer a GET with a status from 200 to 399, as for a probe of Kubernetes.
 #[derive(Clone, Debug)]
 pub struct HealthUrl {
@@ -19,7 +22,11 @@ impl HealthUrl {
         let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
         let url = url.ok_or("expected a URL that begins with http:// or https://")?;
         // Each check connects anew: an old connection may lead to a worker that still has the previous configs.
-        let mut client = Client::builder().no_proxy().redirect(Policy::none()).pool_max_idle_per_host(0);
+        let mut client = Client::builder()
+            .user_agent(USER_AGENT)
+            .no_proxy()
+            .redirect(Policy::none())
+            .pool_max_idle_per_host(0);
         if url.scheme() == "http" {
             // A small container has no CA certificates.
             client = client.tls_certs_only(Vec::new());
