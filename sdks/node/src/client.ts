@@ -3,7 +3,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Bindings, Callback, Cell } from './bindings.js';
 import type { Connection } from './connection.js';
-import type { Binding, Guardian, Snapshot, Status } from './guardian.js';
+import type { Binding, Guardian, GuardianClient, Snapshot, Status } from './guardian.js';
 import type { Instance } from './instance.js';
 import { GuardianError, messageOf } from './log.js';
 import { type Middleware, type MiddlewareOptions, RequestTimer } from './middleware.js';
@@ -12,7 +12,7 @@ import { contract, type Frozen, isStandard, type Schema } from './schema.js';
 import { keepAlive } from './time.js';
 
 // All fields are private at run time too, so that logging a client or a binding prints no secret.
-export class Client implements Guardian {
+export class Client implements GuardianClient {
   readonly #instance: Instance;
   readonly #connection: Connection | undefined;
   readonly #bound: Binding<unknown>[] = [];

@@ -1,14 +1,14 @@
 /** A client for tests, with the logic of the real one, and without a server or a file. */
 
 import { Client } from './client.js';
-import type { Guardian } from './guardian.js';
+import type { GuardianClient } from './guardian.js';
 import { Instance } from './instance.js';
 import { isObject, stringifyJson } from './json.js';
 import { GuardianError, Log } from './log.js';
 import { type Config, EMPTY_STATE, overlay } from './state.js';
 import { keepAlive } from './time.js';
 
-export interface FakeGuardian extends Guardian {
+export interface FakeGuardian extends GuardianClient {
   /**
    * Changes a document, or deletes it with `undefined`. It resolves when the validators and callbacks have accepted
    * the change. A refused document is discarded, so it does not hold up later changes.

@@ -14,14 +14,6 @@ export interface Guardian {
    */
   bind<T>(key: string, schema: Schema<T>): Promise<Binding<Frozen<T>>>;
 
-  /**
-   * Reads a value that the application uses only at its start, such as the size of a pool. It is never a candidate.
-   * Later changes are validated as for `bind`, and the fleet then shows that the instance needs a restart.
-   *
-   * @throws {GuardianError} as `bind` does.
-   */
-  atStart<T>(key: string, schema: Schema<T>): Promise<Frozen<T>>;
-
   /** The current values of all bindings. Reads without an `await` between them are of one revision anyway. */
   snapshot(): Snapshot;
 
@@ -36,9 +28,6 @@ export interface Guardian {
 
   /** Counts an event of one of up to 8 signals. A rollout aborts if its candidate raises the share of bad events. */
   observe(name: string, ok: boolean): void;
-
-  /** Calls `refresh`, runs a job, and counts it as work and in the signal `job`. An error is bad, and is thrown on. */
-  job<T>(run: () => T | PromiseLike<T>): Promise<T>;
 
   /** Middleware for Express and Connect. It calls `refresh`, and counts work and the signals `http` and `http_slow`. */
   middleware(options?: MiddlewareOptions): Middleware;
@@ -57,6 +46,20 @@ export interface Guardian {
    * be repeated, and the values stay readable.
    */
   close(): Promise<void>;
+}
+
+/** What `openGuardian` returns. Later releases add their methods here, so implement `Guardian` instead. */
+export interface GuardianClient extends Guardian {
+  /**
+   * Reads a value that the application uses only at its start, such as the size of a pool. It is never a candidate.
+   * Later changes are validated as for `bind`, and the fleet then shows that the instance needs a restart.
+   *
+   * @throws {GuardianError} as `bind` does.
+   */
+  atStart<T>(key: string, schema: Schema<T>): Promise<Frozen<T>>;
+
+  /** Calls `refresh`, runs a job, and counts it as work and in the signal `job`. An error is bad, and is thrown on. */
+  job<T>(run: () => T | PromiseLike<T>): Promise<T>;
 }
 
 /** A config as a value of the application's type. */
