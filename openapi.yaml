@@ -2680,6 +2680,7 @@ paths:
           description: Stored
           headers:
             Guardian-Report-After-Ms: {$ref: '#/components/headers/Guardian-Report-After-Ms'}
+            Guardian-Report-Version: {$ref: '#/components/headers/Guardian-Report-Version'}
             Guardian-Restart: {$ref: '#/components/headers/Guardian-Restart'}
         default:
           $ref: '#/components/responses/Refusal'
@@ -2891,6 +2892,9 @@ paths:
             Guardian-Report-After-Ms:
               schema: {type: [integer, 'null'], format: int64, minimum: 0}
               description: 'With `form=state`: the longest time between two reports'
+            Guardian-Report-Version:
+              schema: {type: [integer, 'null'], format: int32, minimum: 0}
+              description: 'With `form=state`: the newest form of a report that the node accepts'
             Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
           content: {text/event-stream: {schema: {$ref: '#/components/schemas/WatchEvent'}}}
         default:
@@ -4455,14 +4459,17 @@ components:
         count: {type: integer, format: int64, description: How often it was caused while it was open., minimum: 0}
         created_at: {type: string, format: date-time, description: When it opened.}
         environment: {type: string, description: The environment that it concerns.}
+        harm:
+          $ref: '#/components/schemas/Harm'
+          description: 'For the kind `harm_after_change`: the changes that may be the cause.'
         id: {type: integer, format: int64, description: The number within the project., minimum: 0}
         kind:
           type: string
           description: |-
             `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
             `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
-            `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue` or `api_key_expiring`.
-            Later releases may add kinds.
+            `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue`, `api_key_expiring`,
+            `harm_after_change` or `shared_failure`. Later releases may add kinds.
         message: {type: string, description: 'What happened, such as the reason of the last emergency change.'}
         names:
           type: object
@@ -5241,6 +5248,10 @@ components:
         counts: {$ref: '#/components/schemas/CohortCounts', description: 'Its instances, by standing.'}
         environment: {type: string, description: The environment that they read.}
         keys: {type: array, items: {type: string}, description: The first 5 changed keys that they read.}
+        measures:
+          type: array
+          items: {$ref: '#/components/schemas/MeasureResult'}
+          description: 'The cohort beside the stable instances. Empty with `signals: false`, and for requests from before format version 5.'
         name:
           type: string
           description: The `service` label, or else the credential; `others` for single instances and small groups.
@@ -5255,7 +5266,7 @@ components:
         environment: {type: string, description: The environment that it reads.}
         group: {type: string, description: The name of its group.}
         id: {type: string, description: The id of the instance.}
-        reason: {type: string, description: 'What it said about its rejection, or why it is sick.'}
+        reason: {type: string, description: 'What it said about its rejection or its crash, or why it is sick.'}
         state:
           type: string
           description: '`applied`, `pending`, `rejected`, `lost`, `restarted`, `stable`, or `sick` if it was unwell before the change.'
@@ -5583,6 +5594,27 @@ components:
       description: A new join token with its text.
     CreatedJoinTokenResult:
       allOf: [{$ref: '#/components/schemas/CreatedJoinToken'}, {$ref: '#/components/schemas/DryRun'}]
+    Detection:
+      type: object
+      description: What a plan can detect in the first cohort of one group, at the present traffic.
+      required: [group, environment, instances, events_per_second, detects, warns, untested]
+      properties:
+        detects: {type: array, items: {type: string}, description: The measures that can stop the change.}
+        enough_bake_seconds:
+          type: integer
+          format: int32
+          description: The bake that sees 100 events, which is enough for all measures. Absent without work.
+          minimum: 0
+        environment: {type: string, description: The environment that it reads.}
+        error_rate:
+          type: number
+          format: double
+          description: The lowest share of failed work that the bake would very likely notice, from 0 to 1.
+        events_per_second: {type: number, format: double, description: The requests and jobs of the cohort.}
+        group: {type: string, description: The name of the group.}
+        instances: {type: integer, format: int32, description: The size of the cohort., minimum: 0}
+        untested: {type: array, items: {type: string}, description: The measures that would remain untested.}
+        warns: {type: array, items: {type: string}, description: The measures that can only warn.}
     Diagnostics:
       type: object
       description: The diagnostics of a node, for support.
@@ -6064,6 +6096,9 @@ components:
       description: The time after the last stage in which a failure undoes the change.
       required: [state, ends_at]
       properties:
+        ended_early:
+          type: boolean
+          description: True if the state is `passed` only because something, such as a later change, ended the guard before its time.
         ends_at:
           type: string
           format: date-time
@@ -6073,6 +6108,29 @@ components:
           type: string
           description: '`watching`, `passed`, `undone`, or `failed` if the undo was refused. Later releases may add states.'
         undone_revision: {type: integer, format: int64, description: The revision that undid the change., minimum: 0}
+    Harm:
+      type: object
+      description: Harm that began within five minutes of a change without stages.
+      required: [symptoms, revisions, changes, changes_total, truncated]
+      properties:
+        changes:
+          type: array
+          items: {$ref: '#/components/schemas/SuspectChange'}
+          description: The changes that the caller may read, the newest first.
+        changes_total:
+          type: integer
+          format: int64
+          description: The number of changes in the alert, including those that the caller may not read. At most 20.
+          minimum: 0
+        revisions:
+          type: array
+          items: {type: integer, format: int64, minimum: 0}
+          description: The revisions of the changes, including those that the caller may not read.
+        symptoms:
+          type: array
+          items: {type: string}
+          description: '`error_rate`, `crashed`, `repeated_exits`, `hang` or `client_errors`. Later releases may add symptoms.'
+        truncated: {type: boolean, description: Whether more configs were changed than an alert can hold.}
     HeaderLine:
       type: object
       description: The header of an export.
@@ -6214,7 +6272,9 @@ components:
         warnings:
           type: array
           items: {type: string}
-          description: 'In a dry run: the texts of the header `Guardian-Warning`, which name the scheduled requests that the change stops.'
+          description: |-
+            In a dry run: the texts of the header `Guardian-Warning`, which name the scheduled requests that the change stops,
+            and a rollout of the same content that Guardian has stopped.
     ImportCounts:
       type: object
       description: The counts of one kind of item.
@@ -6281,6 +6341,9 @@ components:
           type: array
           items: {$ref: '#/components/schemas/CandidateReport'}
           description: What it did with candidates, as far as the caller may read them.
+        crash:
+          type: string
+          description: The uncaught error that ended the process. It is empty unless the caller may read all configs.
         credential: {type: string, description: The actor that reports it.}
         duplicate: {type: boolean, description: Whether two processes report with this id.}
         enrolled: {type: boolean, description: Whether a join token or a trust rule fixed its id and labels.}
@@ -6301,11 +6364,17 @@ components:
           type: string
           format: date-time
           description: When it last reported, by the clock of this node.
+        measure_fault: {type: string, description: Why a measure or a signal of its last report was dropped.}
+        measures: {$ref: '#/components/schemas/Measures', description: What the process has done since its start.}
+        needs_restart:
+          type: array
+          items: {type: string}
+          description: The keys whose changes it takes only at its next start, as far as the caller may read them.
         prefixes: {type: array, items: {type: string}, description: The prefixes of the keys that it reads.}
         rejected:
           type: array
           items: {$ref: '#/components/schemas/RejectedKey'}
-          description: The stable configs that it refuses, as far as the caller may read them.
+          description: The stable configs that it refuses or holds back, as far as the caller may read them.
         restarts:
           type: integer
           format: int32
@@ -6362,7 +6431,11 @@ components:
       properties:
         behind: {type: integer, format: int64, description: They have not applied a change yet., minimum: 0}
         current: {type: integer, format: int64, description: They run the newest configs., minimum: 0}
-        lost: {type: integer, format: int64, description: They have been silent for 45 seconds., minimum: 0}
+        lost:
+          type: integer
+          format: int64
+          description: They have been silent for 45 seconds, or have reported a crash.
+          minimum: 0
         rejected: {type: integer, format: int64, description: They refuse a config or a candidate., minimum: 0}
     InstanceHealth:
       type: object
@@ -6411,7 +6484,8 @@ components:
       type: object
       description: |-
         The whole state of an instance. It replaces the previous report. Send the members from `health` on, and `proven_ms`,
-        only to a server that has responded with `Guardian-Report-After-Ms`.
+        only to a server that has responded with `Guardian-Report-After-Ms`. Those from `measures` on need
+        `Guardian-Report-Version: 2`.
       required: [boot_id, applied_revision]
       properties:
         applied_revision:
@@ -6431,11 +6505,26 @@ components:
           items: {type: string}
           description: 'The consumers whose contracts it relies on. Default: all contracts of its keys.'
           maxItems: 16
+        crash:
+          type: [string, 'null']
+          description: The uncaught error that is ending the process, or why its start has failed, in at most 500 bytes.
+          maxLength: 500
         health:
           oneOf:
           - $ref: '#/components/schemas/InstanceHealth'
             description: 'The result of its health check, on stable configs too. Default: `ok`.'
           - type: 'null'
+        held_back:
+          type: array
+          items: {type: string}
+          description: The first 16 keys whose newest stable version the application lacks because it refuses another key.
+          maxItems: 16
+        held_back_since:
+          type: [integer, 'null']
+          format: int64
+          description: 'If it holds back more keys: the revision of the stable configs that it runs.'
+          maximum: 9223372036854775807
+          minimum: 0
         keys:
           type: array
           items: {type: string}
@@ -6446,6 +6535,16 @@ components:
           description: The same labels as in `Guardian-Instance`.
           additionalProperties: {type: string}
           propertyNames: {type: string}
+        measures:
+          oneOf:
+          - $ref: '#/components/schemas/Measures'
+            description: What the process has done. A client that sends it must send `held_back` too.
+          - type: 'null'
+        needs_restart:
+          type: array
+          items: {type: string}
+          description: The first 16 keys that the application read at its start, and that have changed since.
+          maxItems: 16
         pending:
           type: array
           items: {type: integer, format: int64, minimum: 0}
@@ -6475,10 +6574,17 @@ components:
           minLength: 1
         signals:
           type: object
-          description: At most 8 kinds of events, counted since the start of the process. A name has the form of a label's name.
+          description: |-
+            At most 8 kinds of events beside `job` and `flags`, counted since the start of the process. A name has the form
+            of a label's name.
           additionalProperties: {$ref: '#/components/schemas/SignalCounts'}
           propertyNames: {type: string}
         stopping: {type: boolean, description: Whether the process was asked to stop. Its end then counts as a goodbye.}
+        unused:
+          type: array
+          items: {type: string}
+          description: The first 100 keys of its candidates that the application has never bound, read or evaluated.
+          maxItems: 100
       additionalProperties: false
       example: {applied_revision: 1042, boot_id: 7f3a9c, labels: {zone: a}}
     InstancesByKey:
@@ -6879,6 +6985,42 @@ components:
           type: boolean
           description: Whether the readable environments that are not abstract get different documents, or only some get one.
         key: {type: string, description: The config key.}
+    MeasurePoint:
+      type: object
+      description: The values of a measure at one time.
+      required: [at, worse]
+      properties:
+        at: {type: string, format: date-time, description: When they were measured.}
+        cohort: {type: number, format: double, description: The value of the cohort.}
+        stable: {type: number, format: double, description: The value of the instances outside the cohort.}
+        worse: {type: boolean, description: Whether the cohort was worse.}
+    MeasureResult:
+      type: object
+      description: |-
+        One measure of a group. `errors` and `4xx` are shares from 0 to 1. `hang` is finished work and `traffic` is started
+        work, per second and instance. `duration` is the median in milliseconds, and `cpu` is cores per instance.
+      required: [name, state, events, history]
+      properties:
+        cohort: {type: number, format: double, description: The recent value of the cohort.}
+        earlier: {type: number, format: double, description: The value of the cohort before the change.}
+        events:
+          type: integer
+          format: int64
+          description: The events of the cohort that the state rests on.
+          minimum: 0
+        history:
+          type: array
+          items: {$ref: '#/components/schemas/MeasurePoint'}
+          description: The last values, the oldest first.
+        name:
+          type: string
+          description: '`errors`, `hang`, `4xx`, `duration`, `traffic` or `cpu`. Later releases may add measures.'
+        stable: {type: number, format: double, description: The recent value of the instances outside the cohort.}
+        state:
+          type: string
+          description: |-
+            `pending`, `passing`, `worse`, `warning` if it is worse but cannot hold or abort, `untested` with too little work
+            or no reference, or `ignored`. Later releases may add states.
     Measurement:
       type: object
       description: One value of a signal or of a metric check.
@@ -6887,6 +7029,26 @@ components:
         at: {type: string, format: date-time, description: When it was measured.}
         failing: {type: boolean, description: Whether it was out of bounds.}
         value: {type: number, format: double, description: Absent without data.}
+    Measures:
+      type: object
+      description: Counters since the start of the process. Malformed or falling ones are dropped, and the rest of the report counts.
+      required: [uptime_ms]
+      properties:
+        cpu_ms:
+          type: [integer, 'null']
+          format: int64
+          description: The user and system time of the process.
+          minimum: 0
+        uptime_ms:
+          type: integer
+          format: int64
+          description: The time since the start, by a steady clock.
+          minimum: 0
+        work:
+          oneOf:
+          - {$ref: '#/components/schemas/Work', description: Absent without a middleware or a job timer.}
+          - type: 'null'
+      additionalProperties: false
     Member:
       type: object
       description: A member of the cluster.
@@ -8462,6 +8624,10 @@ components:
           type: array
           items: {$ref: '#/components/schemas/ContractVerdict'}
           description: The contracts of the changed configs, as far as the caller may read them.
+        detection:
+          type: array
+          items: {$ref: '#/components/schemas/Detection'}
+          description: 'With a plan: what it can detect in each group, as far as the caller may read the group''s configs.'
         dialects:
           type: array
           items: {type: string}
@@ -8680,6 +8846,10 @@ components:
           type: array
           items: {$ref: '#/components/schemas/CohortInstance'}
           description: 'At most 200 of them: failed ones first, then the rest of the cohort. After the end, the failed ones.'
+        not_recovered:
+          type: array
+          items: {$ref: '#/components/schemas/CohortInstance'}
+          description: 'After an abort or an undo: the first 200 instances that are back on the stable configs, but still fail or hang.'
         phase:
           type: string
           description: |-
@@ -8707,7 +8877,7 @@ components:
         untested:
           type: array
           items: {$ref: '#/components/schemas/UntestedKey'}
-          description: The first 100 changed configs that no instance reads.
+          description: The first 100 changed configs that no instance reads or has used.
     RolloutPlan:
       type: object
       description: How a change reaches the instances, stage by stage.
@@ -8733,6 +8903,12 @@ components:
           description: 'For how long a failure after the last stage undoes the change. Default: 0.'
           maximum: 604800
           minimum: 0
+        ignore:
+          type: [array, 'null']
+          items: {type: string}
+          description: |-
+            The measures that decide nothing: `errors`, `hang`, `4xx`, `duration`, `traffic` or `cpu`. Without this member, a
+            minimum plan keeps those that it has.
         max_unavailable_percent:
           type: [integer, 'null']
           format: int32
@@ -8747,7 +8923,7 @@ components:
           minimum: 0
         signals:
           type: [boolean, 'null']
-          description: 'Whether the error rates that instances report are judged. Default: true.'
+          description: 'Whether the error rates and measures that instances report are judged. Default: true.'
         stages:
           type: array
           items: {$ref: '#/components/schemas/Stage'}
@@ -8790,7 +8966,9 @@ components:
         version:
           type: integer
           format: int64
-          description: The stable version. Absent if the config did not exist, its history is pruned, or the instance rejects it.
+          description: |-
+            The stable version. Absent if the config did not exist, its history is pruned, or the instance rejects it,
+            holds it back or needs a restart for it.
           minimum: 0
     SchemaChange:
       type: object
@@ -9329,6 +9507,40 @@ components:
           minimum: 0
         started_at: {type: string, format: date-time, description: When it began.}
         state: {type: string, description: '`pending`, `running`, `passed`, or `stopped` if the rollout ended in it.'}
+    SuspectChange:
+      type: object
+      description: A change to a config that the harmed instances read.
+      required: [environment, key, revision, version, changed_again]
+      properties:
+        changed_again: {type: boolean, description: 'Whether a later change, such as a rollback, has replaced it.'}
+        environment:
+          type: string
+          description: The environment in which it was made. It may be a base of the alert's environment.
+        key: {type: string, description: The config key.}
+        revision: {type: integer, format: int64, description: The revision of the change., minimum: 0}
+        undo:
+          $ref: '#/components/schemas/SuspectUndo'
+          description: Absent if it was changed again, the earlier version was pruned, or the alert is resolved.
+        version: {type: integer, format: int64, description: The version that it made., minimum: 0}
+    SuspectUndo:
+      type: object
+      description: How to take a change back.
+      required: [action, expected_version, command]
+      properties:
+        action:
+          type: string
+          description: '`rollback`, `delete` for a config that was created, or `undelete` for one that was deleted.'
+        command: {type: string, description: The command that does it. It fails if the config has changed meanwhile.}
+        expected_version:
+          type: integer
+          format: int64
+          description: The present version, for a precondition; 0 for `undelete`.
+          minimum: 0
+        to_version:
+          type: integer
+          format: int64
+          description: The version to restore; absent for `delete`.
+          minimum: 0
     Suspension:
       type: object
       description: The suspension of a project.
@@ -9907,6 +10119,40 @@ components:
         principals: {type: integer, format: int64, description: The number of principals that have one., minimum: 0}
         source: {type: string, description: 'The kind of the grants, as a phrase.'}
       example: {needs: 'platform:group:read on the platform', principals: 4, source: groups}
+    Work:
+      type: object
+      description: Numbers of requests and jobs, without those of probes.
+      required: [started, finished, failed, client_errors, throttled, oldest_open_ms, durations]
+      properties:
+        client_errors:
+          type: integer
+          format: int64
+          description: Responses with a status from 400 to 499, except 429.
+          minimum: 0
+        durations:
+          type: array
+          items: {type: integer, format: int64, minimum: 0}
+          description: |-
+            30 counts of good work by its duration: up to 5, 10, 15, 20, 30, 50, 70, 100, 150, 200, 300, 500 and 700 ms; up
+            to 1, 1.5, 2, 3, 5, 7, 10, 15, 20, 30, 60, 120, 300, 600, 1800 and 3600 s; and longer. They are not cumulative.
+        failed:
+          type: integer
+          format: int64
+          description: Responses with a status from 500, exceptions and failed jobs.
+          minimum: 0
+        finished:
+          type: integer
+          format: int64
+          description: Those whose response started, or whose handler or job ended.
+          minimum: 0
+        oldest_open_ms:
+          type: integer
+          format: int64
+          description: The age of the oldest open work; 0 without any.
+          minimum: 0
+        started: {type: integer, format: int64, description: Those that began., minimum: 0}
+        throttled: {type: integer, format: int64, description: Responses with the status 429., minimum: 0}
+      additionalProperties: false
   responses:
     AccessRoleResponse:
       description: The role
@@ -10504,6 +10750,9 @@ components:
     Guardian-Report-After-Ms:
       schema: {type: integer, format: int64, minimum: 0}
       description: When to report again, in milliseconds.
+    Guardian-Report-Version:
+      schema: {type: [integer, 'null'], format: int32, minimum: 0}
+      description: 'The newest form of a report that the node accepts: 2.'
     Guardian-Restart: {schema: {type: string}, description: 'For `restart_for`: `now`, or `wait` while others restart.'}
     Guardian-Revision: {schema: {type: integer}, description: The revision of the state in the response}
     Guardian-Stale-For-Ms:

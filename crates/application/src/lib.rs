@@ -94,7 +94,10 @@ pub use request::{
     AtRevision, BlockingThreads, ChangeRoute, DetachedWork, EnrolledCaller, Env, INLINE_BYTES_MAX, Origin,
     Page, PageRequest, RequestContext,
 };
-pub use review::{Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, Policies};
+pub use review::{
+    Alerts, ChangeDetail, ChangeFilter, ChangeOffer, ChangeRequests, ChangeStates, Policies, SuspectUndo,
+    VisibleAlert, VisibleHarm, VisibleSuspect,
+};
 pub use rollout_rules::InstanceIdentity;
 pub use rollouts::Rollouts;
 pub use schemas::{

@@ -161,6 +161,8 @@ pub const PERSONAL_FORMAT_VERSION: u32 = 4;
 pub const SEALED_WEBHOOK_FORMAT_VERSION: u32 = 4;
 /// The format version from which a stopped rollout has a code for its reason.
 pub const STOP_CODE_FORMAT_VERSION: u32 = 5;
+/// The format version from which rollouts are judged by the work that instances measure.
+pub const MEASURE_FORMAT_VERSION: u32 = 5;
 /// Maximum number of approvals that a policy demands.
 pub const APPROVALS_MAX: usize = 10;
 /// Maximum number of approvers that a policy lists, and of approvals of one change request.
@@ -187,6 +189,8 @@ pub const COMMENTS_PER_CHANGE_MAX: usize = 100;
 pub const COMMENT_BYTES_MAX: usize = 4000;
 /// Maximum number of retained alerts in one project.
 pub const ALERTS_PER_PROJECT_MAX: usize = 1000;
+/// Maximum number of changed configs that one alert lists, and of harmed service groups.
+pub const CHANGES_PER_ALERT_MAX: usize = 20;
 /// Maximum number of webhooks in one project.
 pub const WEBHOOKS_PER_PROJECT_MAX: usize = 20;
 /// Maximum number of labels of an instance, and of a selector.

@@ -91,8 +91,9 @@ fn choose_step(
     let StageEvidence { moment, leader, survey, .. } = *evidence;
     let hold = |reason| (StageVerdict::Hold(reason), None);
 
+    let has_passed = verdict == StageVerdict::Pass;
     let has_reports = memory.await_reports(leader, moment.now);
-    if let Some(reason) = refused_untested_keys(evidence) {
+    if let Some(reason) = refused_untested_keys(evidence, has_passed) {
         let is_certain = has_reports && !leader.may_lack_instances;
         return (if is_certain { StageVerdict::Abort(reason) } else { verdict }, None);
     }
@@ -100,7 +101,6 @@ fn choose_step(
         return (verdict, None);
     }
 
-    let has_passed = verdict == StageVerdict::Pass;
     let step =
         if has_reports { memory.stage.steps.choose(evidence, has_passed, uses_thresholds) } else { None };
     let Some(step) = step else {

@@ -38,19 +38,13 @@
 //!
 //! # Adding a measure
 //!
-//! `judging/signals` is the model.
-//!
-//! 1. Add what instances report to [`InstanceVitals`]. A fact about a single instance becomes a field of
-//!    [`ClassifiedInstance`].
-//! 2. Add a module to `judging`. What it remembers, such as since when the cohort has been worse, is a type with private
-//!    fields. It is a field of `GroupMemory`, whose `begin_stage` resets it.
-//!    The value from before the change belongs in [`domain::GroupBaseline`], which a new leader gets too. Measure it in
-//!    `GroupMemory::new`; `choosing/wave.rs` can refine it with each wave.
-//! 3. Call it in `judging/group.rs`: in `judge` to abort and to give the earliest time for that, and in `suspicion` to
-//!    hold the stage and admit nobody. Both also run during a guard. A mere condition for passing belongs in
-//!    `judging/passing.rs`, where a guard has its own. Every hold for an [`Obstacle`] aborts at the plan's timeout.
-//! 4. Give it an [`AbortReason`] with a [`domain::StopCode`], and an [`Obstacle`]. The compiler then asks for their
-//!    sentences in `application`.
+//! 1. Add what instances report to [`MeasureCounters`], and its difference between two reports to [`WorkSample`].
+//! 2. Add it to [`domain::Measure`]. The compiler then asks for its value, for its comparison in
+//!    `judging/measures/comparison.rs`, for its [`domain::StopCode`], and for its sentences in `application`.
+//! 3. A rule of another kind gets a module in `judging`, and its memory is a field of `GroupMemory`. Call it in
+//!    `judging/group.rs`: in `judge` to abort, and in `suspicion` to hold the stage and admit nobody.
+//! 4. Give such a rule an [`AbortReason`] and an [`Obstacle`]. A hold aborts at the plan's timeout, unless the obstacle has
+//!    a limit of its own.
 //! 5. Add its name to the manual, a table of cases, and a [planted fault](RolloutFault) for the fleet simulation.
 
 mod choosing;
@@ -68,17 +62,21 @@ mod verdict;
 pub use choosing::NextStep;
 pub use decision::{RolloutDecision, decide};
 pub use invariant::Invariant;
-pub use judging::{CHECK_FAILURES_MAX, SampleVerdict, StageTimes, judge_samples, pending_result};
+pub use judging::{
+    CHECK_FAILURES_MAX, SampleVerdict, StageTimes, fails_more_than, judge_samples, pending_result,
+};
 pub use memory::RolloutMemory;
 pub use observations::{
-    CandidateTrial, CandidateVerdict, CheckAnswer, CheckQuery, EndKind, EnvironmentReports, InstanceHealth,
-    InstanceHistory, InstanceIdentity, InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER,
-    LeaderKnowledge, OVERDUE, Observations, PacedChanges, ProcessEnd, ProcessSpan, RecalledChange,
-    RefusedStep, RolloutMoment,
+    CandidateTrial, CandidateVerdict, CheckAnswer, CheckQuery, DURATION_BOUNDS_MS, DURATION_BUCKETS, EndKind,
+    EnvironmentReports, InstanceHealth, InstanceHistory, InstanceIdentity, InstanceReport, InstanceVitals,
+    KnownInstance, LOST_AFTER, LeaderKnowledge, MeasureCounters, OVERDUE, Observations, PacedChanges,
+    ProcessEnd, ProcessSpan, RecalledChange, RefusedStep, RolloutMoment, WorkCounters, WorkHistory,
+    WorkSample,
 };
 pub use planted::RolloutFault;
 pub use survey::{
-    ClassifiedInstance, EnvironmentPace, FleetSurvey, RolloutForecast, ServiceGroup, StandingCause, count,
+    ClassifiedInstance, EnvironmentPace, FleetSurvey, GroupDetection, RolloutForecast, ServiceGroup,
+    StandingCause, count,
 };
 pub use time::{ClockOffset, SteadyTime};
 pub use verdict::{

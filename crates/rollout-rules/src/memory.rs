@@ -5,7 +5,7 @@ use crate::judging::{CheckMemory, GroupJudgement, GroupMemory, WaitMemory};
 use crate::observations::{CheckAnswer, LeaderKnowledge, RefusedStep, RolloutMoment};
 use crate::survey::{FleetSurvey, InstanceMemory};
 use crate::time::SteadyTime;
-use domain::{CohortTag, CohortWave, MetricResult, SignalResult};
+use domain::{CohortTag, CohortWave, MeasureResult, MetricResult, SignalResult};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -54,6 +54,12 @@ impl RolloutMemory {
             .iter()
             .map(|(tag, group)| (*tag, group.signal_results().cloned().collect::<Vec<_>>()));
         results.filter(|(_, signals)| !signals.is_empty()).collect()
+    }
+
+    /// The measures of each service group, if the rollout is judged by them.
+    pub fn measure_results(&self) -> BTreeMap<CohortTag, Vec<MeasureResult>> {
+        let results = self.groups.iter().map(|(tag, group)| (*tag, group.measure_results()));
+        results.filter(|(_, measures)| !measures.is_empty()).collect()
     }
 
     /// Takes in what has become of the earlier actions. What belongs to an earlier stage is dropped.

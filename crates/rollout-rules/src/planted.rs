@@ -1,6 +1,8 @@
 //! Deliberate bugs in the rules of rollouts, which show that the fleet simulation finds them. Without the feature
 //! `testing` there are none.
 
+use domain::Measure;
+
 macro_rules! faults {
     ($($(#[$doc:meta])+ $variant:ident,)+) => {
         #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -47,6 +49,30 @@ faults! {
     SicknessIgnored,
     /// No end of a process is usual.
     NoUsualRate,
+    /// A hang does not count.
+    HangIgnored,
+    /// 4xx responses do not count.
+    ClientErrorsIgnored,
+    /// The CPU time does not count.
+    CpuIgnored,
+    /// The duration does not count.
+    DurationIgnored,
+    /// Lost traffic does not count.
+    TrafficIgnored,
+    /// A measure is compared only with the past.
+    StableIgnored,
+    /// A measure aborts as soon as the bake ends.
+    NoWarmUp,
+    /// The fix for an outage must be as quick as its failures were.
+    RepairUnnoticed,
+    /// A stage passes before its cohort has done work.
+    NoWaitForWork,
+    /// A cohort without work proves a stage.
+    IdleCohortKept,
+    /// Instances that shut down are replaced at once, again and again.
+    ExitsUnbounded,
+    /// Shared errors last until the timeout.
+    SharedFailureIgnored,
 }
 
 #[cfg(feature = "testing")]
@@ -63,6 +89,18 @@ impl RolloutFault {
 
     pub fn is_planted(self) -> bool {
         Self::planted() == Some(self)
+    }
+
+    pub(crate) fn blinds(measure: Measure) -> bool {
+        let fault = match measure {
+            Measure::Errors => Self::SignalsIgnored,
+            Measure::Hang => Self::HangIgnored,
+            Measure::ClientErrors => Self::ClientErrorsIgnored,
+            Measure::Cpu => Self::CpuIgnored,
+            Measure::Duration => Self::DurationIgnored,
+            Measure::Traffic => Self::TrafficIgnored,
+        };
+        fault.is_planted()
     }
 
     pub(crate) fn planted() -> Option<Self> {

@@ -2,7 +2,10 @@
 //! is ever renamed.
 
 use crate::invariant::Invariant;
-use domain::{CheckName, CohortTag, ConfigKey, InstanceName, LabelName, MetricValue, SignalResult, StopCode};
+use domain::{
+    CheckName, CohortTag, ConfigKey, InstanceName, LabelName, Measure, MeasureResult, MetricValue,
+    SignalResult, StopCode,
+};
 use std::collections::BTreeSet;
 
 /// Maximum number of names in a reason.
@@ -23,6 +26,12 @@ pub enum AbortReason {
     FailedInstances(Box<FailedInstances>),
     /// See the rule `failed_signal`.
     ErrorRate { group: String, signal: Box<SignalResult> },
+    /// See the rule `shared_failure`.
+    SharedFailure { group: String, signal: Box<SignalResult> },
+    /// See the rules `confirmed_measure` and `hang_explains`.
+    WorseMeasure { group: String, result: Box<MeasureResult>, cohort: NameSample<InstanceName> },
+    /// See the rule `repeated_exits`.
+    RepeatedExits(NameSample<InstanceName>),
     /// See the rule `restart_loop`.
     RestartLoop(NameSample<InstanceName>),
     /// See the rule `repeated_bakes`.
@@ -31,7 +40,7 @@ pub enum AbortReason {
     TooManyReplacements { group: String, replacements: u32 },
     /// See the rule `failed_check`. The value is `None` if it is infinite.
     FailedCheck { check: CheckName, value: Option<MetricValue> },
-    /// See the rule `refused_untested_keys`.
+    /// See the rules `refused_untested_keys` and `unused_keys`.
     UntestedKeys(NameSample<ConfigKey>),
     /// See the rule `timeout`, and the rule of the obstacle.
     Timeout(StageWait),
@@ -41,7 +50,7 @@ pub enum AbortReason {
 pub struct FailedInstances {
     /// They rejected the change, or failed their health check with it.
     pub rejected: NameSample<InstanceName>,
-    /// They crashed, and a new process took their id.
+    /// They reported a crash, or a new process took their id.
     pub crashed: NameSample<InstanceName>,
     /// They stopped reporting without a shutdown, which counts as a crash too.
     pub lost: NameSample<InstanceName>,
@@ -56,7 +65,7 @@ pub struct FailedInstances {
 pub enum HoldReason {
     /// It may also be waiting, and that wait can still time out.
     Paused,
-    /// It aborts if this lasts until the timeout.
+    /// It aborts if this lasts until the timeout, unless the obstacle has a limit of its own.
     Waiting(StageWait),
     /// Instances may not have reported to this leader yet.
     NewLeader,
@@ -97,6 +106,14 @@ pub enum Obstacle {
     SuspiciousSignal { group: String, signal: LabelName },
     /// The stable instances have more errors too. See the rule `suspicious_signal`, which has an example.
     SharedErrors { group: String, signal: LabelName },
+    /// As `SharedErrors`, and they began with the change. See the rule `shared_failure`.
+    SharedFailure { group: String, signal: LabelName },
+    /// See the rule `confirmed_measure`.
+    WorseMeasure { group: String, measure: Measure },
+    /// See the rule `too_little_work`.
+    AwaitingWork { group: String },
+    /// See the rules `repeated_exits` and `last_stable_instance`.
+    UnexplainedExits(NameSample<InstanceName>),
     /// See the rule `most_must_run`.
     MostFailed { failed: usize, cohort_size: usize },
     /// They do not run the change yet, or are not ready with it. See the rules `bake_begins` and `health_after_bake`.
@@ -192,7 +209,10 @@ impl AbortReason {
             Self::FailedInstances(failed) if failed.crashed.count > 0 => StopCode::Crashed,
             Self::FailedInstances(failed) if failed.lost.count > 0 => StopCode::Lost,
             Self::FailedInstances(_) => StopCode::DuplicateId,
-            Self::ErrorRate { .. } => StopCode::ErrorRate,
+            Self::ErrorRate { signal, .. } => code_of(Measure::of_signal(&signal.name)),
+            Self::WorseMeasure { result, .. } => code_of(result.measure),
+            Self::SharedFailure { .. } => StopCode::SharedFailure,
+            Self::RepeatedExits(_) => StopCode::RepeatedExits,
             Self::RestartLoop(_) => StopCode::RestartLoop,
             Self::RepeatedBakes(_) => StopCode::RepeatedBakes,
             Self::TooManyReplacements { .. } => StopCode::TooManyReplacements,
@@ -200,6 +220,17 @@ impl AbortReason {
             Self::UntestedKeys(_) => StopCode::UntestedKeys,
             Self::Timeout(_) => StopCode::Timeout,
         }
+    }
+}
+
+fn code_of(measure: Measure) -> StopCode {
+    match measure {
+        Measure::Errors => StopCode::ErrorRate,
+        Measure::Hang => StopCode::Hang,
+        Measure::ClientErrors => StopCode::ClientErrors,
+        Measure::Cpu => StopCode::CpuUsage,
+        Measure::Duration => StopCode::Slowdown,
+        Measure::Traffic => StopCode::LostTraffic,
     }
 }
 
@@ -228,6 +259,10 @@ impl Obstacle {
             Self::OverdueReports(_) => "overdue_reports",
             Self::SuspiciousSignal { .. } => "suspicious_signal",
             Self::SharedErrors { .. } => "shared_errors",
+            Self::SharedFailure { .. } => "shared_failure",
+            Self::WorseMeasure { .. } => "worse_measure",
+            Self::AwaitingWork { .. } => "awaiting_work",
+            Self::UnexplainedExits(_) => "unexplained_exits",
             Self::MostFailed { .. } => "most_failed",
             Self::NotApplied(_) => "not_applied",
             Self::NoHealthReport(_) => "no_health_report",
@@ -237,6 +272,11 @@ impl Obstacle {
             Self::EmptyCohort(_) => "empty_cohort",
             Self::Check(..) => "awaiting_check",
         }
+    }
+
+    /// Whether its own rule ends the wait, so that the timeout does not run.
+    pub(crate) fn has_own_limit(&self) -> bool {
+        matches!(self, Self::WorseMeasure { .. } | Self::AwaitingWork { .. } | Self::UnexplainedExits(_))
     }
 
     /// Whether the wait may need another instance in the cohort to end, which a pause prevents.

@@ -186,7 +186,7 @@ fn may_break(ctx: &RequestContext, state: &State, consumer: &ConsumerName) -> bo
         ChangeRoute::Direct | ChangeRoute::Undo(_) => false,
         ChangeRoute::Emergency(_) => true,
         ChangeRoute::Propose(terms) => terms.waive.contains(consumer),
-        ChangeRoute::Apply(id) | ChangeRoute::Finish(id, _) | ChangeRoute::Review(id) => {
+        ChangeRoute::Apply(id) | ChangeRoute::Finish(id, ..) | ChangeRoute::Review(id) => {
             state.change(id).is_some_and(|request| request.waive.contains(consumer))
         }
     }

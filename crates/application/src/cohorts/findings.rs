@@ -2,7 +2,8 @@
 
 use super::sentences;
 use domain::{
-    CohortCounts, CohortMember, CohortStanding, GroupFindings, SignalVerdict, StageFindings, State,
+    CohortCounts, CohortMember, CohortStanding, GroupFindings, MeasureVerdict, SignalVerdict, StageFindings,
+    State,
 };
 use rollout_rules::{FleetSurvey, RolloutMoment, count};
 
@@ -11,7 +12,7 @@ const RETAINED_MAX: usize = 10;
 
 /// How every instance and group stands, without signals and checks. Failed instances come first.
 pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> StageFindings {
-    let mut findings = StageFindings::default();
+    let mut findings = StageFindings { untested: survey.untested.clone(), ..StageFindings::default() };
     for group in &survey.groups {
         let mut counts = CohortCounts::default();
         for instance in &group.instances {
@@ -37,6 +38,7 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
                 counts,
                 is_untested: group.is_all_unhealthy && !group.has_tried_candidate,
                 signals: Vec::new(),
+                measures: Vec::new(),
             });
         }
     }
@@ -51,7 +53,7 @@ pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> S
     findings
 }
 
-/// What a request keeps of its findings when it is stopped.
+/// What a request keeps of its findings at its end.
 pub(crate) fn retained(mut findings: StageFindings, state: &State) -> StageFindings {
     let has_failures = findings.counts.failed() > 0;
     findings.members.retain(|instance| match instance.standing {
@@ -60,9 +62,17 @@ pub(crate) fn retained(mut findings: StageFindings, state: &State) -> StageFindi
     });
     findings.members.truncate(RETAINED_MAX);
 
+    for measure in findings.groups.iter_mut().flat_map(|group| &mut group.measures) {
+        if measure.verdict == MeasureVerdict::Pending {
+            measure.verdict = MeasureVerdict::Untested;
+        }
+    }
     findings.groups.sort_by_key(|group| {
-        group.counts.failed() == 0
+        let lacks = |verdict| group.measures.iter().all(|measure| measure.verdict != verdict);
+        let is_well = group.counts.failed() == 0
             && group.signals.iter().all(|signal| signal.verdict != SignalVerdict::Failing)
+            && lacks(MeasureVerdict::Worse);
+        (is_well, lacks(MeasureVerdict::Warning), lacks(MeasureVerdict::Untested))
     });
     findings.groups.truncate(RETAINED_MAX);
 

@@ -1,7 +1,10 @@
 //! The leader's note on a rollout: what the other nodes cannot see in their own tables.
 
 use crate::exchange::NOTE_BYTES_MAX;
-use domain::{ChangeRequest, CohortTag, MetricResult, Revision, SignalResult, SignalVerdict, Timestamp};
+use domain::{
+    ChangeRequest, CohortTag, MeasureResult, MeasureVerdict, MetricResult, Revision, SignalResult,
+    SignalVerdict, Timestamp,
+};
 use rollout_rules::HoldReason;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -69,6 +72,8 @@ pub(crate) struct StageNote {
     /// By group.
     #[serde(default)]
     pub(crate) signals: BTreeMap<CohortTag, Vec<SignalResult>>,
+    #[serde(default)]
+    pub(crate) measures: BTreeMap<CohortTag, Vec<MeasureResult>>,
 }
 
 impl StageNote {
@@ -78,12 +83,14 @@ impl StageNote {
         request.guard().map(|guard| guard.revision).or(stepped).unwrap_or_default()
     }
 
-    /// A note that is too large loses the ends of its queries, then the past of its passing signals, then signals.
+    /// A note that is too large loses the ends of its queries, then the past of what passes, then service groups.
     pub(crate) fn text(mut self) -> Arc<str> {
         let mut round = 0;
         loop {
             let text = serde_json::to_string(&self).expect("notes always serialise");
-            if text.len() <= NOTE_BYTES_MAX || (round > 0 && self.signals.is_empty()) {
+            if text.len() <= NOTE_BYTES_MAX
+                || (round > 0 && self.signals.is_empty() && self.measures.is_empty())
+            {
                 return text.into();
             }
             for check in self.checks.iter_mut().filter(|check| check.query.len() > 400) {
@@ -95,13 +102,25 @@ impl StageNote {
             for signal in self.signals.values_mut().flatten().filter(|signal| is_good(signal)) {
                 signal.history.clear();
             }
+            let is_harmless = |measure: &MeasureResult| measure.verdict != MeasureVerdict::Worse;
+            for measure in self.measures.values_mut().flatten().filter(|measure| is_harmless(measure)) {
+                measure.history.clear();
+            }
             if round > 0 {
-                let mut groups: Vec<_> = self.signals.into_iter().collect();
-                groups.sort_by_key(|(_, signals)| signals.iter().all(is_good));
-                groups.truncate(groups.len() / 2);
-                self.signals = groups.into_iter().collect();
+                self.signals = worse_half(self.signals, is_good);
+                self.measures = worse_half(self.measures, is_harmless);
             }
             round += 1;
         }
     }
+}
+
+fn worse_half<T>(
+    groups: BTreeMap<CohortTag, Vec<T>>,
+    is_good: impl Fn(&T) -> bool,
+) -> BTreeMap<CohortTag, Vec<T>> {
+    let mut groups: Vec<_> = groups.into_iter().collect();
+    groups.sort_by_key(|(_, results)| results.iter().all(&is_good));
+    groups.truncate(groups.len() / 2);
+    groups.into_iter().collect()
 }

@@ -22,6 +22,9 @@ pub(super) struct BootSpan {
     /// When it first said that it is stopping.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) stopping: Option<SteadyTime>,
+    /// Whether it has reported its crash.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) has_crashed: bool,
     /// Since when it has been starting, if it still is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) starting: Option<SteadyTime>,
@@ -57,6 +60,7 @@ impl BootSpan {
             first: arrival,
             last: arrival,
             was_never_ready: !report.is_ready(),
+            has_crashed: vitals.crash.is_some(),
             stopping: vitals.is_stopping.then_some(arrival.at),
             starting: (vitals.health == Some(InstanceHealth::Starting)).then_some(arrival.at),
             trials: Arc::new(report.changes.keys().chain(&vitals.pending).map(trial).collect()),
@@ -74,6 +78,7 @@ impl BootSpan {
             self.starting = other.starting.and(earliest(self.starting, other.starting));
         }
         self.was_never_ready &= other.was_never_ready;
+        self.has_crashed |= other.has_crashed;
         self.stopping = earliest(self.stopping, other.stopping);
         let trials = Arc::make_mut(&mut self.trials);
         for (number, new) in &*other.trials {

@@ -10,7 +10,7 @@ use super::report::{differs_only_in_progress, report_bytes};
 use domain::{Actor, Revision};
 use rollout_rules::{
     ClockOffset, EndKind, InstanceReport, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan,
-    SteadyTime,
+    SteadyTime, WorkHistory,
 };
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -65,6 +65,8 @@ pub(crate) struct InstanceRecord {
     named_goodbyes: Vec<(String, Arrival)>,
     #[serde(skip)]
     pub(super) marks: Option<Arc<CounterMarks>>,
+    #[serde(skip)]
+    pub(super) work: Option<Arc<WorkHistory>>,
 }
 
 impl InstanceRecord {
@@ -206,6 +208,12 @@ impl InstanceRecord {
                 new.arrival.at,
             );
         }
+        // A process that reports beside its successor would have all its work counted again with each report.
+        let is_next = old.report.boot_id == new.report.boot_id
+            || place(&new).is_some_and(|at| self.boots[at].first.is_after(old.arrival));
+        if is_next && (self.work.is_some() || new.report.vitals.measures.is_some()) {
+            Arc::make_mut(self.work.get_or_insert_default()).follow(&old.report, &new.report);
+        }
         self.last = Some(new);
         change
     }
@@ -276,6 +284,7 @@ impl InstanceRecord {
             let successor = next.filter(|next| next.first.is_after(boot.last)).map(|next| next.first.at);
             let goodbye = self.goodbye_of(boot, next);
             let end = match (goodbye, successor) {
+                _ if boot.has_crashed => Some((EndKind::CrashAndRestart, boot.last.at)),
                 (Some(at), _) => Some((EndKind::Shutdown, at)),
                 (None, Some(at)) if now.since(at) < RESTART_CONFIRMED_AFTER => {
                     Some((EndKind::Suspected, at.min(overdue)))

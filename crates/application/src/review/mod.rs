@@ -9,11 +9,13 @@ mod retry;
 mod schedule;
 mod undo;
 mod unsealing;
+mod visible_alert;
 
 pub use alerts::Alerts;
 pub(crate) use apply::is_about_change;
 pub use detail::{ChangeDetail, ChangeOffer};
 pub use policies::Policies;
+pub use visible_alert::{SuspectUndo, VisibleAlert, VisibleHarm, VisibleSuspect};
 
 use crate::cohorts::Cohorts;
 use crate::commit::{ChangeResult, Committer};

@@ -7,8 +7,8 @@ use crate::error::Error;
 use crate::request::{ChangeRoute, RequestContext};
 use crate::review::is_about_change;
 use domain::{
-    ChangeRequest, ChangeRequestId, Command, Message, Rejection, Revision, RolloutAction, RolloutCommand,
-    StageFindings, State, StopCode,
+    AlertCommand, ChangeRequest, ChangeRequestId, Command, Message, Rejection, Revision, RolloutAction,
+    RolloutCommand, StageFindings, State, StopCode,
 };
 use rollout_rules::{NextStep, RolloutDecision, RolloutMoment, StageVerdict};
 
@@ -16,9 +16,10 @@ pub(super) enum ControllerAction {
     /// Aborts the rollout, or undoes the change during its guard.
     Stop(Message, StageFindings),
     Step(RolloutAction),
+    Alert(AlertCommand),
     PassGuard(StageFindings),
-    /// With the revision of the last step.
-    Apply(Revision),
+    /// With the revision of the last step, and the findings if the request keeps them.
+    Apply(Revision, Option<Box<StageFindings>>),
 }
 
 impl ControllerAction {
@@ -31,7 +32,11 @@ impl ControllerAction {
         Some(match decision.step.clone()? {
             NextStep::Admit(wave) => Self::Step(RolloutAction::Admit(wave)),
             NextStep::Place(placement) => Self::Step(RolloutAction::Place(placement)),
-            NextStep::Apply => Self::Apply(moment.rollout.stepped),
+            NextStep::Apply => {
+                let findings =
+                    moment.request.has_measure_rules().then(|| retained(evidence(decision, moment), state));
+                Self::Apply(moment.rollout.stepped, findings.map(Box::new))
+            }
             NextStep::PassGuard => Self::PassGuard(retained(evidence(decision, moment), state)),
         })
     }
@@ -40,8 +45,8 @@ impl ControllerAction {
     pub(super) fn order(&self) -> u8 {
         match self {
             Self::Stop(..) => 0,
-            Self::Step(_) | Self::PassGuard(_) => 1,
-            Self::Apply(_) => 2,
+            Self::Step(_) | Self::Alert(_) | Self::PassGuard(_) => 1,
+            Self::Apply(..) => 2,
         }
     }
 
@@ -66,8 +71,11 @@ impl Rollouts {
                 self.commit_step(id, RolloutAction::Abort { reason, findings }).await
             }
             ControllerAction::Step(step) => self.commit_step(id, step).await,
+            ControllerAction::Alert(command) => {
+                self.committer.commit(&self.replica.system_context(), Command::Alert(command)).await.map(drop)
+            }
             ControllerAction::PassGuard(findings) => self.pass_guard(id, findings).await,
-            ControllerAction::Apply(after) => self.apply_or_abort(id, after, state).await,
+            ControllerAction::Apply(after, findings) => self.apply_or_abort(id, after, findings, state).await,
         }
     }
 
@@ -76,10 +84,13 @@ impl Rollouts {
         &self,
         id: &ChangeRequestId,
         after: Revision,
+        findings: Option<Box<StageFindings>>,
         state: &State,
     ) -> Result<(), Error> {
-        let ctx =
-            RequestContext { route: ChangeRoute::Finish(id.clone(), after), ..self.replica.system_context() };
+        let ctx = RequestContext {
+            route: ChangeRoute::Finish(id.clone(), after, findings),
+            ..self.replica.system_context()
+        };
         let cause = match self.requests.check_and_commit(&ctx, id).await {
             Err(Error::Rejected(Rejection::QuotaExceeded { .. })) => "it would exceed a quota of the project",
             Err(error @ Error::Rejected(Rejection::Review(_))) => return Err(error),
@@ -113,8 +124,10 @@ pub(super) fn evidence(decision: &RolloutDecision, moment: &RolloutMoment<'_>) -
     findings.checks = decision.memory.check_results();
 
     let mut signals = decision.memory.signal_results();
+    let mut measures = decision.memory.measure_results();
     for group in &mut findings.groups {
         group.signals = signals.remove(&group.tag).unwrap_or_default();
+        group.measures = measures.remove(&group.tag).unwrap_or_default();
     }
     findings
 }

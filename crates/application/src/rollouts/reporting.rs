@@ -78,6 +78,7 @@ impl VerdictReporter {
             earliest_abort_at: earliest_abort.map(on_wall_clock),
             checks: decision.memory.check_results(),
             signals: decision.memory.signal_results(),
+            measures: decision.memory.measure_results(),
         })
     }
 }
@@ -119,10 +120,28 @@ fn numbers(findings: &StageFindings) -> Value {
             })
         })
     });
+    let measures = findings.groups.iter().flat_map(|group| {
+        group.measures.iter().filter(|measure| measure.cohort.is_some()).map(|measure| {
+            json!({
+                "environment": group.environment,
+                "group": group.name,
+                "name": measure.measure.name(),
+                "state": measure.verdict.name(),
+                "cohort": number(measure.cohort),
+                "earlier": number(measure.earlier),
+                "stable": number(measure.stable),
+            })
+        })
+    });
     let checks = findings
         .checks
         .iter()
         .map(|check| json!({"name": check.name, "value": number(check.value), "failures": check.failures}));
 
-    json!({"instances": findings.counts, "signals": signals.collect::<Value>(), "checks": checks.collect::<Value>()})
+    json!({
+        "instances": findings.counts,
+        "signals": signals.collect::<Value>(),
+        "measures": measures.collect::<Value>(),
+        "checks": checks.collect::<Value>(),
+    })
 }

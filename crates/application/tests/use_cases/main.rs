@@ -8,6 +8,7 @@ mod drop_in;
 mod failures;
 mod fleet;
 mod fleet_time;
+mod harm;
 mod inherited_bindings;
 mod kept_values;
 mod large_documents;

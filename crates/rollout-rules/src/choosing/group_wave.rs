@@ -4,7 +4,8 @@ use crate::judging::{GroupJudgement, GroupVerdict};
 use crate::observations::RolloutMoment;
 use crate::planted::RolloutFault;
 use crate::survey::{
-    ClassifiedInstance, CohortPlaces, PaceRoom, ServiceGroup, count, serves_earlier_configs,
+    ClassifiedInstance, CohortPlaces, PaceRoom, ServiceGroup, Workload, Workloads, count,
+    serves_earlier_configs,
 };
 use domain::{GroupBaseline, Rollout};
 use std::cmp::Reverse;
@@ -56,15 +57,25 @@ impl<'a> GroupWave<'a> {
                 !places.freed.is_empty() || judgement.bake_end.is_some() || judgement.has_unusual_ends;
             let is_replacing = was_complete && !begins_stage;
             if places.vacant > 0 {
-                places
-                    .eligible
-                    .sort_by_cached_key(|instance| admission_order(instance, is_replacing, moment.rollout));
+                let workloads = moment.request.has_measure_rules().then(|| Workloads::of(group));
+                places.eligible.sort_by_cached_key(|instance| {
+                    let is_successor = is_replacing
+                        && judgement.has_unusual_ends
+                        && instance.process().began > moment.stage_began;
+                    let workload =
+                        workloads.as_ref().filter(|_| !is_successor).map(|all| all.of_instance(instance));
+                    admission_order(instance, workload, is_replacing, moment)
+                });
+            }
+            if !begins_stage {
+                places.vacant = places.vacant.min(judgement.admissions_max);
             }
 
             wave.fill(&places, pace, judgement.bake_end.is_some());
             wave.baseline.replacements += unusual_replacements(&places, judgement.has_unusual_ends);
             wave.removed = places.freed;
         }
+        wave.removed.extend(&judgement.idle);
 
         wave.admits_everyone =
             wave.admitted.len() == places.eligible.len() && !places.expects_more && !places.is_late;
@@ -116,18 +127,33 @@ fn next_baseline(
 }
 
 /// Rule `admission_order`: instances without another candidate go first, so that a failure has one cause. The newest
-/// process replaces an instance, because a deploy will not stop it again, but a failing liveness probe will.
-fn admission_order(instance: &ClassifiedInstance, is_replacing: bool, rollout: &Rollout) -> impl Ord + use<> {
+/// process replaces an instance, because a deploy will not stop it again, but a failing liveness probe will. If none has
+/// started during the rollout, the oldest does, because a scale-in stops the newest.
+fn admission_order(
+    instance: &ClassifiedInstance,
+    workload: Option<Workload>,
+    is_replacing: bool,
+    moment: &RolloutMoment<'_>,
+) -> impl Ord + use<> {
     let has_other_candidate = !instance.report().changes.is_empty();
+    let began = instance.process().began;
+    let is_new = began > moment.rollout_began() || !moment.request.has_measure_rules();
     let recency = if instance.is_healthy_by_itself() {
-        is_replacing.then_some(instance.process().began)
+        (is_replacing && is_new).then_some(began)
     } else {
         // Of unhealthy instances, the one that was heard last is the likeliest to take the change.
         Some(instance.process().last_report)
     };
 
-    let random_rank = Rollout::rank(rollout.revision, instance.name());
-    (instance.membership.unhealthy, has_other_candidate, Reverse(recency), random_rank)
+    let random_rank = Rollout::rank(moment.rollout.revision, instance.name());
+    (
+        instance.membership.unhealthy,
+        workload,
+        has_other_candidate,
+        Reverse(recency),
+        is_replacing.then_some(began),
+        random_rank,
+    )
 }
 
 /// The replacements that count for the rule `too_many_replacements`: those during unusual ends, and those of instances

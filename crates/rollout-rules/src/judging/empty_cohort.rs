@@ -34,13 +34,17 @@ pub(super) fn empty_cohort(evidence: &StageEvidence<'_>) -> Option<EmptyCohort> 
 }
 
 /// Rule `refused_untested_keys`: with `untested: refuse`, the first stage does not begin if any key is untested.
-pub(crate) fn refused_untested_keys(evidence: &StageEvidence<'_>) -> Option<AbortReason> {
+/// A stage does not pass either if a key has stayed unused.
+pub(crate) fn refused_untested_keys(evidence: &StageEvidence<'_>, has_passed: bool) -> Option<AbortReason> {
     let StageEvidence { moment, survey, .. } = evidence;
-    let is_refused = moment.plan.untested == Some(UntestedRule::Refuse)
-        && moment.is_before_first_stage()
-        && !survey.untested.is_empty();
+    let keys = if moment.is_before_first_stage() {
+        &survey.untested
+    } else if has_passed && moment.request.has_measure_rules() {
+        &survey.unused
+    } else {
+        return None;
+    };
 
-    is_refused.then(|| {
-        AbortReason::UntestedKeys(NameSample::of(survey.untested.iter().map(|id| &id.key).collect()))
-    })
+    (moment.plan.untested == Some(UntestedRule::Refuse) && !keys.is_empty())
+        .then(|| AbortReason::UntestedKeys(NameSample::of(keys.iter().map(|id| &id.key).collect())))
 }

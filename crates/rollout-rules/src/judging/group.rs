@@ -3,19 +3,23 @@
 use super::bake::BakeMemory;
 use super::group_facts::GroupFacts;
 use super::group_verdict::{GroupJudgement, GroupVerdict};
+use super::idle_cohort::IdleMemory;
+use super::measures::MeasureMemory;
 use super::passing::{judge_after_bake, reports_after_guard};
-use super::restarts::{earlier_ends, is_recycled};
+use super::restarts::{ExitMemory, Refill, earlier_ends, is_recycled};
 use super::signals::{SignalMemory, add_earlier_rates};
 use crate::observations::RolloutMoment;
 use crate::planted::RolloutFault;
 use crate::survey::{CRASH_LOOP_PAUSE_MAX, ServiceGroup, names_of};
 use crate::time::SteadyTime;
 use crate::verdict::{AbortReason, Obstacle};
-use domain::{GroupBaseline, SignalResult};
+use domain::{GroupBaseline, Measure, MeasureResult, MeasureVerdict, SignalResult, SignalVerdict};
 
 /// A stage may replace so many instances for each place, and [`EXTRA_REPLACEMENTS`] more.
 const REPLACEMENTS_PER_PLACE: usize = 2;
 const EXTRA_REPLACEMENTS: usize = 3;
+/// A signal with fewer events has shown nothing.
+const SHOWN_EVENTS_MIN: u64 = 5;
 
 /// What the leader remembers about one service group.
 #[derive(Debug)]
@@ -23,7 +27,10 @@ pub(crate) struct GroupMemory {
     /// How it behaved before the change. Each wave replicates it.
     baseline: GroupBaseline,
     signals: SignalMemory,
+    measures: MeasureMemory,
     bake: BakeMemory,
+    exits: ExitMemory,
+    idle: IdleMemory,
 }
 
 impl GroupMemory {
@@ -38,16 +45,45 @@ impl GroupMemory {
         };
         add_earlier_rates(&mut baseline.signals, group);
 
-        Self { baseline, signals: SignalMemory::default(), bake: BakeMemory::new(moment.now) }
+        Self {
+            baseline,
+            signals: SignalMemory::default(),
+            measures: MeasureMemory::default(),
+            bake: BakeMemory::new(moment.now),
+            exits: ExitMemory::default(),
+            idle: IdleMemory::default(),
+        }
     }
 
     pub(crate) fn begin_stage(&mut self, now: SteadyTime) {
         self.bake = BakeMemory::new(now);
+        self.exits = ExitMemory::default();
+        self.idle = IdleMemory::default();
         self.signals.begin_stage();
+        self.measures.begin_stage();
     }
 
     pub(crate) fn signal_results(&self) -> impl Iterator<Item = &SignalResult> {
         self.signals.results()
+    }
+
+    /// A measure is shown with the verdicts of its signals, which notice much smaller rises.
+    pub(crate) fn measure_results(&self) -> Vec<MeasureResult> {
+        let mut results: Vec<_> = self.measures.results().cloned().collect();
+        for result in results.iter_mut().filter(|result| result.verdict != MeasureVerdict::Ignored) {
+            for signal in
+                self.signals.results().filter(|signal| Measure::of_signal(&signal.name) == result.measure)
+            {
+                let is_open = matches!(result.verdict, MeasureVerdict::Pending | MeasureVerdict::Untested);
+                if matches!(signal.verdict, SignalVerdict::Failing | SignalVerdict::Shared) {
+                    result.verdict = MeasureVerdict::Worse;
+                } else if is_open && result.measure == Measure::Errors && signal.events >= SHOWN_EVENTS_MIN {
+                    result.verdict = MeasureVerdict::Passing;
+                    result.events = result.events.max(signal.events);
+                }
+            }
+        }
+        results
     }
 
     pub(crate) fn judge<'a>(
@@ -61,26 +97,56 @@ impl GroupMemory {
         }
         let facts = GroupFacts::new(group, &self.baseline, moment);
         let is_in_stage = self.is_in_stage(&facts);
+        if moment.plan.judges_signals() && moment.request.has_measure_rules() {
+            self.measures.count_and_judge(&facts, self.bake.end());
+        }
 
-        let failure = self.signals.failure(group).or_else(|| self.judge_restarts(&facts, is_in_stage));
-        let verdict = if let Some(reason) = failure {
-            GroupVerdict::Failed(reason)
-        } else {
-            // The bake goes on during a suspicion.
-            let progress = self.progress(&facts, is_in_stage);
-            self.suspicion(&facts).map_or(progress, GroupVerdict::Suspicious)
+        let failure = self
+            .signals
+            .failure(group, moment)
+            .or_else(|| self.measures.failure(&facts))
+            .or_else(|| self.judge_restarts(&facts, is_in_stage));
+        let mut admissions_max = usize::MAX;
+        let mut verdict = match failure.map_or_else(|| self.judge_exits(&facts), Err) {
+            Err(reason) => GroupVerdict::Failed(reason),
+            Ok(refill) => {
+                // The bake goes on during a suspicion.
+                let mut progress = self.progress(&facts, is_in_stage);
+                match refill {
+                    Refill::Freely => {}
+                    Refill::AtMost(instances) => admissions_max = instances,
+                    Refill::Held(obstacle) => progress = GroupVerdict::Suspicious(obstacle),
+                }
+                self.suspicion(&facts).map_or(progress, GroupVerdict::Suspicious)
+            }
         };
+
+        if verdict == GroupVerdict::Passed && !moment.is_guard() {
+            verdict = self.judge_work(&facts);
+        }
+        let idle = self.idle.leaving(&facts);
+        if !idle.is_empty() && !matches!(verdict, GroupVerdict::Failed(_) | GroupVerdict::Suspicious(_)) {
+            self.bake = BakeMemory::new(moment.now);
+            verdict = GroupVerdict::Admitting;
+        }
         if verdict == GroupVerdict::Passed {
             self.bake.record_pass(moment.now);
         }
 
-        let aborts = [self.signals.earliest_abort(), facts.unusual.crashes.earliest_abort()];
+        let aborts = [
+            self.signals.earliest_abort(moment),
+            self.measures.earliest_abort(moment),
+            facts.unusual.crashes.earliest_abort(),
+        ];
         GroupJudgement {
             group,
             verdict,
             baseline: self.baseline.clone(),
             bake_end: self.bake.end(),
             has_unusual_ends: self.bake.has_unusual_ends(),
+            admissions_max,
+            idle,
+            hang: self.measures.recent_hang(moment.now),
             failures: facts.failures,
             has_signals: !self.signals.is_empty(),
             earliest_abort: aborts.into_iter().flatten().min(),
@@ -111,6 +177,29 @@ impl GroupMemory {
         selected.any(|instance| !instance.is_gone || instance.is_in_cohort() || self.bake.has_unusual_ends())
     }
 
+    fn judge_exits(&mut self, facts: &GroupFacts<'_>) -> Result<Refill, AbortReason> {
+        let moment = facts.moment;
+        let leaves_stable =
+            (moment.stage().percent < 100 || facts.places.is_late) && !moment.is_cohort_open();
+        let applies = leaves_stable
+            && moment.request.has_measure_rules()
+            && !facts.group.is_all_unhealthy
+            && !is_untested(facts)
+            && !RolloutFault::ExitsUnbounded.is_planted();
+        if applies { self.exits.judge(facts) } else { Ok(Refill::Freely) }
+    }
+
+    /// The verdict on a service group that has shown its health.
+    fn judge_work(&mut self, facts: &GroupFacts<'_>) -> GroupVerdict {
+        let awaited = self.measures.awaited_work(facts);
+        if awaited.is_none() && self.measures.is_cohort_idle() && facts.moment.judges(Measure::Traffic) {
+            self.idle.dismiss(facts);
+        }
+        awaited
+            .or_else(|| self.measures.demanded_work(facts))
+            .map_or(GroupVerdict::Passed, GroupVerdict::Waiting)
+    }
+
     /// Begins the bake again after unusual ends, and says when they abort the rollout. Single crashes do so in the
     /// judgement of the stage, which counts them over all service groups.
     fn judge_restarts(&mut self, facts: &GroupFacts<'_>, is_in_stage: bool) -> Option<AbortReason> {
@@ -130,7 +219,8 @@ impl GroupMemory {
     fn suspicion(&self, facts: &GroupFacts<'_>) -> Option<Obstacle> {
         unheard_node(facts)
             .or_else(|| facts.unusual.crashes.suspicion())
-            .or_else(|| self.signals.suspicion(facts.group))
+            .or_else(|| self.signals.suspicion(facts.group, facts.moment))
+            .or_else(|| self.measures.suspicion(facts.group, facts.moment))
     }
 
     fn progress(&mut self, facts: &GroupFacts<'_>, is_in_stage: bool) -> GroupVerdict {

@@ -14,7 +14,7 @@ const LIFETIME_PERCENT: u32 = 60;
 const LIFETIME_ENDS_MIN: u64 = 3;
 
 #[derive(Debug)]
-pub(super) struct GroupFacts<'a> {
+pub(crate) struct GroupFacts<'a> {
     pub(super) moment: &'a RolloutMoment<'a>,
     pub(super) group: &'a ServiceGroup,
     pub(super) places: CohortPlaces<'a>,

@@ -114,9 +114,10 @@ fn whole_bake(facts: &GroupFacts<'_>, bake_end: SteadyTime) -> Option<GroupVerdi
 }
 
 /// Rule `min_events`: in a service group with signals, the cohort has counted the plan's `min_events` in this stage.
+/// One request can be in several signals, so the largest counts.
 fn min_events(facts: &GroupFacts<'_>, signals: &SignalMemory) -> Option<GroupVerdict> {
     let wanted = u64::from(facts.moment.plan.min_events?);
-    let counted = signals.results().map(|signal| signal.events).sum();
+    let counted = signals.results().map(|signal| signal.events).max().unwrap_or(0);
 
     (counted < wanted && !signals.is_empty()).then(|| {
         GroupVerdict::Waiting(Obstacle::TooFewEvents { group: facts.group.name.clone(), wanted, counted })

@@ -8,7 +8,7 @@ use super::metric_checks::CheckMemory;
 use super::timeout::WaitMemory;
 use crate::time::{SteadyTime, seconds};
 use crate::verdict::{AbortReason, HoldReason, Obstacle, StageVerdict, StageWait};
-use domain::CohortTag;
+use domain::{CohortTag, StopCode};
 
 #[derive(Debug)]
 pub(crate) struct StageJudgement {
@@ -52,7 +52,7 @@ pub(crate) fn judge_stage(
         .or_else(|| failed_group(evidence))
         .or_else(|| checks.iter().find_map(CheckMemory::failure));
     if let Some(reason) = failure {
-        return abort(reason);
+        return abort(hang_behind(&reason, evidence).unwrap_or(reason));
     }
 
     let wait = wait_for_groups(evidence).or_else(|| wait_of_stage(evidence, checks, bake_end));
@@ -96,6 +96,26 @@ fn bake_end(evidence: &StageEvidence<'_>, watched_since: SteadyTime) -> Option<S
     tested.try_fold(earliest, |latest, group| Some(latest.max(group.bake_end?)))
 }
 
+/// Rule `hang_explains`: hung requests also count as slow, and a probe ends a hung process. If such a rule aborts the
+/// rollout first, the hang is still the reason.
+fn hang_behind(reason: &AbortReason, evidence: &StageEvidence<'_>) -> Option<AbortReason> {
+    const CONSEQUENCES: [StopCode; 7] = [
+        StopCode::Slowdown,
+        StopCode::Crashed,
+        StopCode::Lost,
+        StopCode::RestartLoop,
+        StopCode::RepeatedBakes,
+        StopCode::RepeatedExits,
+        StopCode::TooManyReplacements,
+    ];
+
+    let mut failed = evidence
+        .groups
+        .iter()
+        .filter(|group| matches!(group.verdict, GroupVerdict::Failed(_)) || group.failures.count > 0);
+    failed.find_map(|group| group.hang.clone()).filter(|_| CONSEQUENCES.contains(&reason.code()))
+}
+
 fn failed_group(evidence: &StageEvidence<'_>) -> Option<AbortReason> {
     evidence.verdicts().find_map(|verdict| {
         if let GroupVerdict::Failed(reason) = verdict { Some(reason.clone()) } else { None }
@@ -113,7 +133,10 @@ fn wait_for_groups(evidence: &StageEvidence<'_>) -> Option<StageWait> {
             others.push(obstacle);
         }
     }
-    others.sort_by_key(|obstacle| obstacle.needs_admission());
+    suspicions.sort_by_key(|obstacle| {
+        (!matches!(obstacle, Obstacle::SharedFailure { .. }), obstacle.has_own_limit())
+    });
+    others.sort_by_key(|obstacle| (obstacle.has_own_limit(), obstacle.needs_admission()));
 
     let mut obstacles = suspicions.into_iter().chain(others);
     Some(StageWait { obstacle: obstacles.next()?.clone(), has_other_groups: obstacles.next().is_some() })

@@ -51,6 +51,7 @@ impl WaitMemory {
             // These two waits are not the fault of the change.
             Some(_) if evidence.leader.may_lack_instances => None,
             Some(obstacle) if is_paused && obstacle.needs_admission() => None,
+            Some(obstacle) if obstacle.has_own_limit() => None,
             Some(_) => self.deadline.or(Some(moment.now + moment.timeout())),
             // After the bake, a replacement is no break, or instances that keep leaving would hold the stage for ever.
             None if is_replacing => self.deadline,

@@ -1,6 +1,7 @@
 //! An instance with its recent processes. An *instance* is an id that reports; each start under that id is a *process*.
 
 use super::report::{InstanceReport, KnownInstance, OVERDUE};
+use super::work_history::WorkHistory;
 use crate::time::SteadyTime;
 use domain::{CohortTag, ConfigKey, SignalCounts};
 use serde::{Deserialize, Serialize};
@@ -15,6 +16,10 @@ pub struct InstanceHistory {
     pub processes: Vec<ProcessSpan>,
     /// The counters of its signals a few minutes ago, or when it gave up an aborted candidate.
     pub earlier_counters: Option<Arc<SignalCounts>>,
+    /// `None` if it reports no measures.
+    pub work: Option<Arc<WorkHistory>>,
+    /// Whether an aborted or undone change still harms it.
+    pub is_victim: bool,
     /// Whether it fell silent together with its node, so that it may still report there.
     pub is_node_unheard: bool,
     /// Later news of it may be missing. This is when its node was last heard; after a shutdown, it is the earliest such
@@ -46,7 +51,7 @@ pub struct ProcessEnd {
 pub enum EndKind {
     /// It has reported that it stops.
     Shutdown,
-    /// A crash: another process took its id, although it had reported no shutdown.
+    /// A crash: it has reported that, or another process took its id although it had reported no shutdown.
     CrashAndRestart,
     /// A crash: it has been silent for [`LOST_AFTER`](crate::LOST_AFTER).
     Silence,
@@ -76,7 +81,16 @@ impl InstanceHistory {
 
     /// Whether it reports, and is not about to leave.
     pub fn is_present(&self) -> bool {
-        !self.latest.has_left && self.latest.silent < OVERDUE && !self.report().vitals.is_stopping
+        let vitals = &self.report().vitals;
+        !self.latest.has_left && self.latest.silent < OVERDUE && !vitals.is_stopping && vitals.crash.is_none()
+    }
+
+    /// Whether its present process has given up this candidate, and still fails or hangs on the stable configs.
+    pub fn is_harmed_by(&self, candidate: u64) -> bool {
+        self.process().trials.contains_key(&candidate)
+            && !self.process().holds_a_candidate()
+            && self.is_present()
+            && self.work.as_ref().is_some_and(|work| work.is_worse_than_before(candidate))
     }
 
     pub fn reads_any(&self, keys: &BTreeSet<ConfigKey>) -> bool {

@@ -2,12 +2,16 @@
 
 mod history;
 mod input;
+mod measures;
 mod moment;
 mod recalled;
 mod report;
+mod work_history;
+mod work_sample;
 
 pub use history::{CandidateTrial, EndKind, InstanceHistory, ProcessEnd, ProcessSpan};
 pub use input::{CheckAnswer, CheckQuery, EnvironmentReports, LeaderKnowledge, Observations, RefusedStep};
+pub use measures::{DURATION_BOUNDS_MS, DURATION_BUCKETS, MeasureCounters, WorkCounters};
 pub use moment::RolloutMoment;
 pub(crate) use moment::elapsed;
 pub use recalled::{PacedChanges, RecalledChange};
@@ -16,3 +20,6 @@ pub use report::{
     CandidateVerdict, InstanceHealth, InstanceIdentity, InstanceReport, InstanceVitals, KnownInstance,
     LOST_AFTER, OVERDUE,
 };
+pub use work_history::WorkHistory;
+pub use work_sample::WorkSample;
+pub(crate) use work_sample::{ABORT_EVENTS, STUCK_AFTER_MIN_MS, VERDICT_EVENTS};

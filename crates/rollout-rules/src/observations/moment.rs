@@ -1,7 +1,10 @@
 //! A rollout or its guard at one moment: its replicated state, and the time.
 
+use crate::planted::RolloutFault;
 use crate::time::{SteadyTime, seconds};
-use domain::{ChangeRequest, Cohort, CohortSeat, CohortTag, PlanStage, Rollout, RolloutPlan, Timestamp};
+use domain::{
+    ChangeRequest, Cohort, CohortSeat, CohortTag, Measure, PlanStage, Rollout, RolloutPlan, Timestamp,
+};
 use std::time::Duration;
 
 /// Wall clocks that differ by no more count as equal.
@@ -42,6 +45,14 @@ impl<'a> RolloutMoment<'a> {
     /// The number of stages that have begun, with one more for the guard.
     pub fn stage_number(&self) -> usize {
         self.rollout.stages.len() + usize::from(self.is_guard())
+    }
+
+    /// Rule `ignored_measure`: a plan can ignore measures. An undo or a rollback is judged only by errors and hangs, because
+    /// the earlier configs may well be slower or stricter.
+    pub(crate) fn judges(&self, measure: Measure) -> bool {
+        let is_way_back = self.request.has_measure_rules() && self.request.is_way_back();
+        let applies = !is_way_back || matches!(measure, Measure::Errors | Measure::Hang);
+        applies && !self.plan.ignores(measure) && !RolloutFault::blinds(measure)
     }
 
     pub(crate) fn stage_index(&self) -> usize {

@@ -1,6 +1,7 @@
 //! What an instance reports, and what a node knows about an instance. Nodes exchange reports, so their fields keep
 //! their names.
 
+use super::measures::MeasureCounters;
 use domain::{Actor, ConfigKey, ConsumerName, InstanceName, KeyFilter, Labels, Revision, SignalCounts};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -61,6 +62,26 @@ pub struct InstanceVitals {
     pub reloads_by_restart: bool,
     /// The revision for which it asks to restart.
     pub restart_for: Option<Revision>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub measures: Option<Box<MeasureCounters>>,
+    /// Why the node has dropped a measure or a signal of this report.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub measure_fault: Option<String>,
+    /// The keys whose newest stable version it lacks, because it refuses another key.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub held_back: BTreeSet<ConfigKey>,
+    /// If that list is cut: the revision of the stable configs that it runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub held_back_since: Option<Revision>,
+    /// The keys of its candidates that the application has neither bound nor read.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub unused: BTreeSet<ConfigKey>,
+    /// The keys that it has read only at its start, and that have changed since.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub needs_restart: BTreeSet<ConfigKey>,
+    /// The error that ends the process.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub crash: Option<String>,
 }
 
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -121,6 +142,11 @@ impl InstanceReport {
         matches!(self.vitals.health, Some(InstanceHealth::Failing(_)))
     }
 
+    /// The change requests whose candidates it has or takes.
+    pub(crate) fn candidates(&self) -> impl Iterator<Item = u64> {
+        self.changes.keys().chain(&self.vitals.pending).copied()
+    }
+
     /// Whether it comes from a client of format version 3, which does not announce the candidates that it takes.
     pub(crate) fn is_older_client(&self) -> bool {
         self.vitals.sdk.is_none()
@@ -131,6 +157,7 @@ impl InstanceReport {
     pub fn is_routine(&self) -> bool {
         self.is_ready()
             && !self.vitals.is_stopping
+            && self.vitals.crash.is_none()
             && self.vitals.pending.is_empty()
             && self.changes.values().all(|verdict| *verdict == CandidateVerdict::Applied)
     }

@@ -109,7 +109,26 @@ fn present_failure<'a>(instance: &'a InstanceHistory, moment: &RolloutMoment<'_>
         return Some(words);
     }
 
-    // A guard leaves the failure to any other rollout whose candidate the instance runs.
-    let mut candidates = report.changes.keys().chain(&report.vitals.pending);
-    report.unexplained_failure().filter(|_| candidates.all(|number| *number == moment.candidate()))
+    report.unexplained_failure().filter(|_| !is_left_to_newer_rollout(instance, instance.process(), moment))
+}
+
+/// Rule `newer_candidate`: a guard leaves the failure of a process to a rollout whose candidate the instance took after
+/// the guarded change. An older one, such as that of a paused rollout, has run well before.
+pub(crate) fn is_left_to_newer_rollout(
+    instance: &InstanceHistory,
+    process: &ProcessSpan,
+    moment: &RolloutMoment<'_>,
+) -> bool {
+    if !moment.is_guard() {
+        return false;
+    }
+
+    let first_took = |number| instance.trials_of(number).map(|trial| trial.took).min();
+    let mut held = process.trials.iter().filter(|(_, trial)| trial.is_held).map(|(number, _)| *number);
+    // An instance that started with both has only their numbers to go by.
+    let own = first_took(moment.candidate());
+    held.any(|number| match own {
+        Some(own) if first_took(number) != Some(own) => first_took(number) > Some(own),
+        Some(_) | None => number > moment.candidate(),
+    })
 }

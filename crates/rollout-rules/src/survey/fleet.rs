@@ -3,10 +3,11 @@
 use super::forecast::add_cohort_sizes;
 use super::grouping::service_groups;
 use super::instance::ClassifiedInstance;
+use super::jobs::job_instances;
 use super::membership::{CohortMembership, InstanceMemory};
 use super::pace::{EnvironmentPace, PaceRoom};
 use super::service_group::ServiceGroup;
-use super::untested::{KeyCoverage, untested_keys};
+use super::untested::{KeyCoverage, UNTESTED_MAX, untested_keys, unused_keys};
 use crate::observations::{EnvironmentReports, RolloutMoment};
 use crate::planted::RolloutFault;
 use domain::{ConfigId, ConfigKey, EnvironmentName, InstanceName, RolloutPlan};
@@ -16,8 +17,10 @@ use std::time::Duration;
 #[derive(Debug, Default)]
 pub struct FleetSurvey {
     pub groups: Vec<ServiceGroup>,
-    /// The changed configs that no instance reads.
+    /// The changed configs that no instance reads or uses.
     pub untested: Vec<ConfigId>,
+    /// Those of them that instances have, but do not use.
+    pub(crate) unused: Vec<ConfigId>,
     /// The room in each service of each environment.
     pub(crate) pace: Vec<PaceRoom>,
     /// The environments whose effective documents change.
@@ -42,8 +45,18 @@ impl FleetSurvey {
         let mut survey = Self::default();
         let mut coverage = Vec::new();
 
+        let mut classified = Vec::new();
         for mut environment in environments {
-            let mut readers = survey.classify_readers(&mut environment, moment, memory, has_led_for);
+            let readers = survey.classify_readers(&mut environment, moment, memory, has_led_for);
+            let jobs = job_instances(&readers, moment);
+            classified.push((environment, readers, jobs));
+        }
+        // If only jobs read the change, they must test it.
+        let omits_jobs = moment.request.has_measure_rules()
+            && classified.iter().any(|(_, readers, jobs)| readers.len() > jobs.len());
+
+        for (environment, mut readers, jobs) in classified {
+            readers.retain(|reader| !(omits_jobs && jobs.contains(&reader.tag())));
             let name = &environment.id.name;
             survey.changed_environments.insert(name.clone());
 
@@ -56,6 +69,13 @@ impl FleetSurvey {
         }
 
         survey.untested = untested_keys(&coverage);
+        survey.unused = unused_keys(&survey.groups, &changed, moment);
+        survey.untested.extend(survey.unused.iter().cloned());
+        if let Some(findings) = moment.rollout.findings.as_ref().filter(|_| moment.is_guard()) {
+            // Instances name unused keys only while they have a candidate.
+            survey.untested.clone_from(&findings.untested);
+        }
+        survey.untested.truncate(UNTESTED_MAX);
         survey
     }
 

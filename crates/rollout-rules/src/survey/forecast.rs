@@ -1,5 +1,6 @@
 //! Whom a change would reach, for dry runs and for stages that have not begun. No decision depends on this.
 
+use super::detection::GroupDetection;
 use super::grouping::service_groups;
 use super::service_group::{count, share_of};
 use super::untested::{KeyCoverage, untested_keys};
@@ -13,6 +14,8 @@ pub struct RolloutForecast {
     /// The size of the cohort in each stage; empty without a plan.
     pub cohort_sizes: Vec<u32>,
     pub untested: Vec<ConfigId>,
+    /// For each service group; empty without a plan that judges signals.
+    pub detection: Vec<GroupDetection>,
 }
 
 impl RolloutForecast {
@@ -21,6 +24,7 @@ impl RolloutForecast {
         let mut reader_count = 0;
         let mut cohort_sizes = vec![0; plan.map_or(0, |plan| plan.stages.len())];
         let mut coverage = Vec::new();
+        let mut detection = Vec::new();
 
         for environment in environments {
             let mut readers: Vec<_> = environment
@@ -36,10 +40,16 @@ impl RolloutForecast {
             readers.retain(|reader| reader.report().identity.is_enrolled || !plan.enrolled_only);
             for group in service_groups(&environment.id.name, &changed, &readers) {
                 let instances = group.readers.iter().map(|index| readers[*index]);
-                add_cohort_sizes(&mut cohort_sizes, plan, &environment.id.name, instances);
+                add_cohort_sizes(&mut cohort_sizes, plan, &environment.id.name, instances.clone());
+
+                let present: Vec<_> = instances.filter(|instance| instance.is_present()).collect();
+                detection.extend(
+                    GroupDetection::of(&group, &environment.id.name, &present, plan)
+                        .filter(|_| plan.judges_signals()),
+                );
             }
         }
-        Self { readers: count(reader_count), cohort_sizes, untested: untested_keys(&coverage) }
+        Self { readers: count(reader_count), cohort_sizes, untested: untested_keys(&coverage), detection }
     }
 }
 

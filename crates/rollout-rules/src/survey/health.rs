@@ -15,7 +15,9 @@ const LOOP_LIFE_OF_TWO_CRASHES: Duration = Duration::from_mins(5);
 /// Why the instance is unhealthy now.
 pub(super) fn symptom(instance: &InstanceHistory, now: SteadyTime) -> Option<Sickness> {
     let latest = &instance.latest;
-    if is_in_crash_loop(instance) {
+    if is_in_crash_loop(instance)
+        || (latest.report.vitals.crash.is_some() && !instance.process().holds_a_candidate())
+    {
         Some(Sickness::Restarting)
     } else if latest.report.is_failing() || !latest.report.rejected.is_empty() {
         Some(Sickness::Failing)
@@ -32,9 +34,10 @@ pub(super) fn symptom(instance: &InstanceHistory, now: SteadyTime) -> Option<Sic
     }
 }
 
-/// Whether it rejects a stable config, but works with the one before. It is unhealthy, yet a restart takes it away.
+/// Whether it works with the config before one that it rejects or that has harmed it. It is unhealthy, yet a restart takes
+/// it away.
 pub(crate) fn serves_earlier_configs(instance: &InstanceHistory) -> bool {
-    is_serving(instance) && !instance.report().rejected.is_empty()
+    is_serving(instance) && (instance.is_victim || !instance.report().rejected.is_empty())
 }
 
 /// Whether it still counts as restarting, but serves now.

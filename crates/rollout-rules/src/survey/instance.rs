@@ -51,7 +51,7 @@ pub(crate) enum CohortRole {
     Excused,
     /// It has rejected the change, or has failed its health check.
     Rejecting,
-    /// It is stopping, has shut down or is lost. The rules about restarts judge that.
+    /// It is stopping, has ended or is lost. The rules about restarts judge that.
     Leaving,
     /// Two processes report with its id.
     Duplicate,
@@ -102,7 +102,11 @@ impl ClassifiedInstance {
             CohortRole::Excused
         } else if self.rejection.is_some() {
             CohortRole::Rejecting
-        } else if self.is_gone || self.is_lost || self.report().vitals.is_stopping {
+        } else if self.is_gone
+            || self.is_lost
+            || self.report().vitals.is_stopping
+            || self.report().vitals.crash.is_some()
+        {
             CohortRole::Leaving
         } else if self.is_healthy_by_itself() && self.history.latest.is_duplicate {
             CohortRole::Duplicate

@@ -68,6 +68,8 @@ impl CohortMembership {
             remembered
                 .filter(|_| moment.cohort().is_some())
                 .or(symptom(instance, moment.now))
+                // Rule `victims`: an instance that an aborted change still harms would excuse the retry of that change.
+                .or(instance.is_victim.then_some(Sickness::Failing))
                 .or(is_stuck.then_some(Sickness::Stuck))
         };
 

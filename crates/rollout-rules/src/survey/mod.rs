@@ -2,19 +2,24 @@
 //! this result instead of the reports. Any node can make a survey, to show the progress of a rollout.
 
 mod candidate_run;
+mod detection;
 mod fleet;
 mod forecast;
 mod grouping;
 mod health;
 mod instance;
+mod jobs;
 mod membership;
 mod pace;
 mod places;
 mod service_group;
 mod standing;
 mod untested;
+mod workload;
 
-pub(crate) use candidate_run::CandidateRun;
+pub(crate) use candidate_run::{CandidateRun, is_left_to_newer_rollout};
+pub use detection::GroupDetection;
+pub(crate) use detection::{CPU_SECONDS_MIN, needs_stable_instances};
 pub use fleet::FleetSurvey;
 pub use forecast::RolloutForecast;
 pub(crate) use health::{has_recovered, serves_earlier_configs};
@@ -26,3 +31,4 @@ pub(crate) use pace::PaceRoom;
 pub(crate) use places::{CRASH_LOOP_PAUSE_MAX, CohortPlaces};
 pub use service_group::{ServiceGroup, count};
 pub use standing::StandingCause;
+pub(crate) use workload::{Workload, Workloads};

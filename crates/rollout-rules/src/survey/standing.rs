@@ -24,7 +24,7 @@ impl ClassifiedInstance {
             let words = self.rejection.as_deref().filter(|words| !words.is_empty());
             (CohortStanding::Rejected, words.map(StandingCause::OwnWords))
         } else if self.has_crashed(EndKind::CrashAndRestart, moment) {
-            (CohortStanding::Restarted, None)
+            (CohortStanding::Restarted, self.report().vitals.crash.as_deref().map(StandingCause::OwnWords))
         } else if self.is_gone {
             return None;
         } else if self.is_lost && self.has_crashed(EndKind::Silence, moment) {

@@ -1,11 +1,13 @@
-//! Finds the changed configs that no instance reads.
+//! Finds the changed configs that no instance reads or uses.
 
-use crate::observations::{EnvironmentReports, InstanceHistory};
+use super::instance::ClassifiedInstance;
+use super::service_group::ServiceGroup;
+use crate::observations::{EnvironmentReports, InstanceHistory, RolloutMoment};
 use domain::{ConfigId, ConfigKey, EnvironmentId};
 use std::collections::BTreeSet;
 
 /// Maximum number of untested configs that are named.
-const UNTESTED_MAX: usize = 100;
+pub(super) const UNTESTED_MAX: usize = 100;
 
 /// Which of the changed keys of one environment have a reader.
 pub(super) struct KeyCoverage<'a> {
@@ -54,4 +56,40 @@ pub(super) fn untested_keys(environments: &[KeyCoverage<'_>]) -> Vec<ConfigId> {
         keys.map(|key| coverage.environment.config(key))
     });
     untested.take(UNTESTED_MAX).collect()
+}
+
+/// Rule `unused_keys`: a key is untested too if, in every service group that reads it, all instances with the candidate
+/// say that their application has never used it. Older clients do not say so.
+pub(super) fn unused_keys(
+    groups: &[ServiceGroup],
+    changed: &BTreeSet<&ConfigKey>,
+    moment: &RolloutMoment<'_>,
+) -> Vec<ConfigId> {
+    let has_candidate =
+        |instance: &&ClassifiedInstance| instance.report().changes.contains_key(&moment.candidate());
+    let may_use = |group: &ServiceGroup, key: &ConfigKey| {
+        let mut readers = group.instances.iter().filter(|instance| instance.report().reads.covers(key));
+        let mut holders = readers.clone().filter(has_candidate).peekable();
+        if holders.peek().is_none() {
+            return readers.any(|reader| !reader.is_gone);
+        }
+        holders.any(|holder| !holder.report().vitals.unused.contains(key))
+    };
+
+    let mut named = BTreeSet::new();
+    for group in groups {
+        let holders = group.instances.iter().filter(|instance| !instance.is_gone).filter(has_candidate);
+        let keys =
+            holders.flat_map(|holder| &holder.report().vitals.unused).filter(|key| changed.contains(key));
+        named.extend(keys.map(|key| (&group.environment, key)));
+    }
+
+    named.retain(|(environment, key)| {
+        !groups.iter().any(|group| group.environment == **environment && may_use(group, key))
+    });
+    let project = &moment.request.id.project;
+    let ids = named
+        .into_iter()
+        .map(|(name, key)| EnvironmentId { project: project.clone(), name: name.clone() }.config(key));
+    ids.collect()
 }

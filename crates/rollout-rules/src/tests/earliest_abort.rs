@@ -42,7 +42,7 @@ fn no_abort_is_announced_without_a_suspected_failure() {
     let announced = |scenario: Scenario| scenario.at(30).times.earliest_abort;
     cases! {
         "a check has recovered": announced(web(2).check(&[Failing, Passing])) => None;
-        "the errors are shared": announced(web(2).all(Counts(0, 1000)).at(0).all(Counts(50, 100))) => None;
+        "shared errors began later": announced(web(2).all(Counts(0, 1000)).at(31).all(Counts(50, 100))) => None;
         "a node is not heard": announced(web(2).cohort_at(&[0], LosesNode)) => None;
     }
 }

@@ -1,15 +1,38 @@
 //! Why a rollout was aborted. The request, its alert and the audit keep this text.
 
+use super::measure::{harm, values};
 use super::obstacle::awaited;
 use super::words::{instances, listed};
-use domain::SignalResult;
+use domain::{Measure, SignalResult};
 use rollout_rules::{AbortReason, CHECK_FAILURES_MAX, FailedInstances, RolloutMoment};
 
 /// A clause that can follow a colon.
 pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> String {
     match reason {
         AbortReason::FailedInstances(failed) => failed_instances(failed),
+        AbortReason::ErrorRate { group, signal }
+            if Measure::of_signal(&signal.name) == Measure::Duration
+                && moment.request.has_measure_rules() =>
+        {
+            format!("{}; if slower responses are intended, use --ignore duration", error_rates(group, signal))
+        }
         AbortReason::ErrorRate { group, signal } => error_rates(group, signal),
+        AbortReason::SharedFailure { group, signal } => {
+            format!(
+                "the stable instances began to fail too when the cohort took the change; {}",
+                error_rates(group, signal)
+            )
+        }
+        AbortReason::WorseMeasure { group, result, cohort } => format!(
+            "{} in group {group}; {}; if that is intended, use --ignore {}; the cohort was {}",
+            harm(result.measure),
+            values(result),
+            result.measure.name(),
+            listed(cohort)
+        ),
+        AbortReason::RepeatedExits(names) => {
+            instances(names, "shut down with the change, and so did a replacement")
+        }
         AbortReason::RestartLoop(names) => instances(
             names,
             "kept stopping and restarting with the change, as under a failing liveness probe",
@@ -27,7 +50,8 @@ pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> 
             format!("check {check} failed {CHECK_FAILURES_MAX} times in a row; its last value was {value}")
         }
         AbortReason::UntestedKeys(keys) => {
-            format!("no instance reads {}, and the plan refuses untested keys", listed(keys))
+            let verb = if moment.rollout.stages.is_empty() { "reads" } else { "has used" };
+            format!("no instance {verb} {}, and the plan refuses untested keys", listed(keys))
         }
         AbortReason::Timeout(wait) => {
             let subject = if moment.is_guard() { "guard" } else { "stage" };
@@ -39,7 +63,7 @@ pub(crate) fn abort_reason(reason: &AbortReason, moment: &RolloutMoment<'_>) -> 
 fn failed_instances(failed: &FailedInstances) -> String {
     let kinds = [
         (&failed.rejected, "rejected the change"),
-        (&failed.crashed, "crashed and restarted"),
+        (&failed.crashed, "crashed and restarted, or reported a crash"),
         (&failed.lost, "went silent"),
         (&failed.duplicate, "shared an id with another process"),
     ];

@@ -4,6 +4,7 @@
 mod abort;
 mod ending;
 mod hold;
+mod measure;
 mod obstacle;
 mod words;
 

@@ -1,5 +1,6 @@
 //! What a stage waits for, and what a person can do about it.
 
+use super::measure::harm;
 use super::words::{command, instances, listed};
 use domain::CheckName;
 use rollout_rules::{CHECK_FAILURES_MAX, CheckObstacle, EmptyCohort, Obstacle, RolloutMoment, StageWait};
@@ -14,8 +15,19 @@ pub(super) fn awaited(wait: &StageWait) -> String {
             "lost instances to return; instances outside the cohort are silent too".to_owned()
         }
         Obstacle::OverdueReports(names) => instances(names, "to report again"),
-        Obstacle::SuspiciousSignal { group, signal } | Obstacle::SharedErrors { group, signal } => {
+        Obstacle::SuspiciousSignal { group, signal }
+        | Obstacle::SharedErrors { group, signal }
+        | Obstacle::SharedFailure { group, signal } => {
             format!("the error rate of signal {signal} in group {group} to fall")
+        }
+        Obstacle::WorseMeasure { group, measure } => {
+            format!("the cohort of group {group} to recover, where {}", harm(*measure))
+        }
+        Obstacle::AwaitingWork { group } => {
+            format!("the cohort of group {group} to finish some work with the change")
+        }
+        Obstacle::UnexplainedExits(names) => {
+            format!("the fleet to settle, because {}", instances(names, "shut down with the change"))
         }
         Obstacle::MostFailed { failed, cohort_size } => {
             format!("most of the cohort to run the change; {failed} of {cohort_size} failed")
@@ -62,6 +74,22 @@ pub(super) fn advice(obstacle: &Obstacle, moment: &RolloutMoment<'_>) -> String 
         }
         Obstacle::SharedErrors { .. } => {
             "The stable instances have more errors too, so look for an outage of something that they share."
+                .to_owned()
+        }
+        Obstacle::SharedFailure { .. } => format!(
+            "The stable instances began to fail too when the cohort took the change. If that goes on, Guardian takes \
+             the change back by itself; {stop} does so now."
+        ),
+        Obstacle::WorseMeasure { measure, .. } => format!(
+            "If that goes on, Guardian takes the change back by itself; {stop} does so now. If it is intended, propose \
+             the change again with --ignore {}.",
+            measure.name()
+        ),
+        Obstacle::AwaitingWork { .. } => {
+            "If too little comes, the stage passes, and its measures are shown as untested.".to_owned()
+        }
+        Obstacle::UnexplainedExits(_) => {
+            "After a scale-in or a deploy, the rollout goes on by itself. Otherwise look at their logs."
                 .to_owned()
         }
         Obstacle::MostFailed { .. } => format!("Read their reasons, and stop the change with {stop}."),

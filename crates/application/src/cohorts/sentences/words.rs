@@ -30,7 +30,7 @@ pub(crate) fn standing_cause(cause: StandingCause<'_>) -> &str {
     match cause {
         StandingCause::OwnWords(words) => words,
         StandingCause::Symptom(Sickness::Failing) => {
-            "it failed its health check or rejected a config before the change"
+            "it failed its health check or its work, or rejected a config, before the change"
         }
         StandingCause::Symptom(Sickness::Restarting) => "it kept restarting before the change",
         StandingCause::Symptom(Sickness::Duplicate) => "two processes report with this id",

@@ -31,11 +31,11 @@ pub(super) struct WatchedGroup {
     /// The reports up to which work is counted.
     counted: BTreeMap<CohortTag, Arc<InstanceReport>>,
     /// The oldest first.
-    changes: Vec<WatchedChange>,
+    changes: Vec<RecentChange>,
 }
 
 /// The writes between two rounds.
-struct WatchedChange {
+struct RecentChange {
     before: HarmRound,
     work: EarlierWork,
     processes: usize,
@@ -66,7 +66,7 @@ impl WatchedGroup {
     /// Keeps the past for a change after this round. Must be called before [`Self::follow`].
     pub(super) fn watch(&mut self, before: HarmRound) {
         let work = EarlierWork::before(&self.timeline, before.at);
-        self.changes.push(WatchedChange { before, work, processes: self.exits.running_since(before.at) });
+        self.changes.push(RecentChange { before, work, processes: self.exits.running_since(before.at) });
     }
 
     /// Takes note of what has happened since the round at `last_at`.

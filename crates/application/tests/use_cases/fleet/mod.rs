@@ -3,7 +3,7 @@
 
 mod alerts;
 mod exchange;
-mod members;
+pub mod members;
 mod reports;
 mod sickness;
 mod signals;

@@ -55,7 +55,7 @@ async fn the_signals_of_older_clients_are_enough() {
     assert_eq!(
         shop.alerts_for(&shop.world.test.admin).await[0].alert.cause.message,
         format!(
-            "the http error rate of checkout rose from 0.0% to 20.0% after the change at revision {revision}"
+            "the requests error rate of checkout rose from 0.0% to 20.0% after the change at revision {revision}"
         )
     );
 }

@@ -145,7 +145,7 @@ pub fn count_work(instance: &mut InstanceReport, conduct: Conduct) {
     work.started = work.finished + u64::from(work.oldest_open_ms > 0);
 
     let signals = &mut instance.vitals.signals;
-    signals.insert(label("http"), domain::EventCounts { total: work.finished, bad: work.failed });
+    signals.insert(label("requests"), domain::EventCounts { total: work.finished, bad: work.failed });
     // A busy, healthy signal must not hide the failures of another.
     signals.entry(label("cache")).or_default().total += 100_000;
 }

@@ -223,7 +223,12 @@ impl ChangeRequest {
         if is_held { Err(ReviewRefusal::StageHeld) } else { Ok(()) }
     }
 
-    pub(super) fn stepped(&self, step: RolloutStep) -> Event {
+    pub(super) fn alert_cause(&self, kind: AlertKind, message: String) -> AlertCause {
+        let environment = self.environments.first().filter(|_| self.environments.len() == 1).cloned();
+        AlertCause { change: Some(self.id.number), ..AlertCause::new(kind, environment, message) }
+    }
+
+    pub(crate) fn stepped(&self, step: RolloutStep) -> Event {
         Event::Rollout(Box::new(RolloutEvent { label: self.label(), step }))
     }
 }
@@ -271,9 +276,7 @@ impl Decision<'_> {
         message: String,
         events: &mut Vec<Event>,
     ) {
-        let environment = request.environments.first().filter(|_| request.environments.len() == 1).cloned();
-        let cause =
-            AlertCause { change: Some(request.id.number), ..AlertCause::new(kind, environment, message) };
+        let cause = request.alert_cause(kind, message);
         self.state.add_alerts(events, &request.id.project, &self.proposal.actor, vec![cause]);
     }
 }

@@ -1,9 +1,12 @@
-//! What the instances, their signals and the metrics say about a stage. A request retains it when it is stopped.
+//! What the instances, their signals and the metrics say about a stage. A request retains it at its end.
 
+use super::measure::MeasureResult;
 use super::plan::MetricValue;
 use super::stop_code::StopCode;
-use crate::limits::{COHORT_FORMAT_VERSION, REVIEW_FORMAT_VERSION, STOP_CODE_FORMAT_VERSION};
-use crate::{CheckName, ConfigKey, EnvironmentName, InstanceName, LabelName, Timestamp};
+use crate::limits::{
+    COHORT_FORMAT_VERSION, MEASURE_FORMAT_VERSION, REVIEW_FORMAT_VERSION, STOP_CODE_FORMAT_VERSION,
+};
+use crate::{CheckName, ConfigId, ConfigKey, EnvironmentName, InstanceName, LabelName, Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// What the instances and the metrics say about a stage.
@@ -17,6 +20,9 @@ pub struct StageFindings {
     /// `None` unless Guardian itself has stopped the change, and before format version 5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stop_code: Option<StopCode>,
+    /// The changed configs that no instance has used.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub untested: Vec<ConfigId>,
 }
 
 /// The instances that read a key of a rollout, by standing.
@@ -99,6 +105,8 @@ pub struct GroupFindings {
     /// Whether all of them are sick, and none has taken the candidate.
     pub is_untested: bool,
     pub signals: Vec<SignalResult>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub measures: Vec<MeasureResult>,
 }
 
 /// The rate of bad events of one kind in a group.
@@ -180,7 +188,13 @@ impl StageFindings {
         let members = self.members.iter().map(|one| 256 + one.reason.as_ref().map_or(0, String::len));
         let checks = self.checks.iter().map(|one| 256 + one.query.len() + 64 * one.history.len());
         let signals = self.groups.iter().flat_map(|one| &one.signals).map(|one| 256 + 64 * one.history.len());
-        members.chain(checks).chain(signals).sum::<usize>() + 512 * self.groups.len()
+        let measures = self
+            .groups
+            .iter()
+            .flat_map(|group| &group.measures)
+            .map(|measure| 128 + 64 * measure.history.len());
+        members.chain(checks).chain(signals).chain(measures).sum::<usize>()
+            + 512 * (self.groups.len() + self.untested.len())
     }
 
     /// The first format version that can store all of it.
@@ -194,6 +208,12 @@ impl StageFindings {
     pub fn in_format(mut self, version: u32) -> Self {
         if version < STOP_CODE_FORMAT_VERSION {
             self.stop_code = None;
+        }
+        if version < MEASURE_FORMAT_VERSION {
+            self.untested.clear();
+            for group in &mut self.groups {
+                group.measures.clear();
+            }
         }
         if version < COHORT_FORMAT_VERSION {
             self.groups.clear();

@@ -19,6 +19,13 @@ pub enum StopCode {
     Timeout,
     /// Every stage had passed, but the change was then refused like any other write.
     ApplyRefused,
+    Hang,
+    ClientErrors,
+    Slowdown,
+    LostTraffic,
+    CpuUsage,
+    RepeatedExits,
+    SharedFailure,
 }
 
 impl StopCode {
@@ -37,6 +44,13 @@ impl StopCode {
             Self::UntestedKeys => "untested_keys",
             Self::Timeout => "timeout",
             Self::ApplyRefused => "apply_refused",
+            Self::Hang => "hang",
+            Self::ClientErrors => "client_errors",
+            Self::Slowdown => "slowdown",
+            Self::LostTraffic => "lost_traffic",
+            Self::CpuUsage => "cpu_usage",
+            Self::RepeatedExits => "repeated_exits",
+            Self::SharedFailure => "shared_failure",
         }
     }
 }

@@ -1,8 +1,8 @@
 //! The processes of a service group that ended while they had the change.
 
-use crate::observations::{EndKind, ProcessSpan, RolloutMoment};
+use crate::observations::{EndKind, RolloutMoment};
 use crate::planted::RolloutFault;
-use crate::survey::{CandidateRun, ClassifiedInstance, ServiceGroup};
+use crate::survey::{CandidateRun, ClassifiedInstance, ServiceGroup, is_left_to_newer_rollout};
 use crate::time::SteadyTime;
 use std::time::Duration;
 
@@ -47,7 +47,7 @@ impl<'a> CohortEnds<'a> {
 
                 if let Some(end) = process.end
                     && end.at >= counted_from
-                    && !is_left_to_other_rollout(process, moment)
+                    && !is_left_to_newer_rollout(&instance.history, process, moment)
                 {
                     ends.add(CohortEnd {
                         instance,
@@ -84,10 +84,4 @@ impl<'a> CohortEnds<'a> {
             EndKind::Silence | EndKind::Suspected => self.overdue.push(end.instance),
         }
     }
-}
-
-/// A guard leaves the end of a process to any other rollout whose candidate it held.
-fn is_left_to_other_rollout(process: &ProcessSpan, moment: &RolloutMoment<'_>) -> bool {
-    moment.is_guard()
-        && process.trials.iter().any(|(number, trial)| trial.is_held && *number != moment.candidate())
 }

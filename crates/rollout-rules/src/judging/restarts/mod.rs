@@ -12,14 +12,18 @@
 //! For example, 20 instances had 2 crashes in the last hour, and a cohort of 3 has run for 5 minutes. At twice that rate,
 //! 0.05 crashes are expected. One crash then has a chance of 4.9 %, two have 0.12 %, and the third is unexplained. If
 //! there was no crash in that hour, the first is.
+//!
+//! `exits` limits the replacements after unexplained shutdowns.
 
 mod cohort_ends;
 mod crashes;
+mod exits;
 mod shutdowns;
 mod unusual_ends;
 mod usual_rate;
 
 pub(super) use cohort_ends::CohortEnd;
 pub(super) use crashes::UnusualCrashes;
+pub(super) use exits::{ExitMemory, Refill};
 pub(super) use unusual_ends::UnusualEnds;
 pub(super) use usual_rate::{earlier_ends, is_recycled};

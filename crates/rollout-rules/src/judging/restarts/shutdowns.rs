@@ -30,6 +30,7 @@ pub(crate) struct UnusualShutdowns<'a> {
     pub(crate) replaced: usize,
     /// How many of those stopped a process that was a successor itself.
     pub(crate) repeated: usize,
+    pub(crate) are_unexplained: bool,
     pub(crate) is_restart_loop: bool,
 }
 
@@ -63,7 +64,8 @@ impl<'a> UnusualShutdowns<'a> {
 
         let has_pattern = total >= LOOP_SHUTDOWNS_MIN && repeated >= LOOP_REPETITIONS_MIN;
         let is_lasting = repeated >= LOOP_GENERATIONS * group.size().max(1);
-        let is_restart_loop = has_pattern && (is_lasting || expected.unexplained(total) > 0);
-        Self { ends: shutdowns, replaced, repeated, is_restart_loop }
+        let are_unexplained = expected.unexplained(total) > 0;
+        let is_restart_loop = has_pattern && (is_lasting || are_unexplained);
+        Self { ends: shutdowns, replaced, repeated, are_unexplained, is_restart_loop }
     }
 }

@@ -1,12 +1,14 @@
 //! Turns the counters in the reports of a service group into events of its cohort and of its stable instances.
 
 use super::rates::{InstanceEvents, error_rate};
+use super::shared::SharedOnset;
 use super::windows::SignalWindows;
 use crate::observations::{InstanceReport, OVERDUE, RolloutMoment};
+use crate::planted::RolloutFault;
 use crate::survey::{ClassifiedInstance, ServiceGroup};
 use crate::time::SteadyTime;
 use crate::verdict::{AbortReason, Obstacle};
-use domain::{CohortTag, EventCounts, LabelName, SignalCounts, SignalResult, SignalVerdict};
+use domain::{CohortTag, EventCounts, LabelName, Measure, SignalCounts, SignalResult, SignalVerdict};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -19,6 +21,7 @@ pub(crate) struct SignalMemory {
     readings: BTreeMap<CohortTag, CounterReading>,
     last_counted: Option<SteadyTime>,
     signals: BTreeMap<LabelName, SignalWindows>,
+    onset: SharedOnset,
 }
 
 /// The last report of an instance that was counted.
@@ -63,27 +66,62 @@ impl SignalMemory {
                 );
             }
         }
+
+        if moment.request.has_measure_rules() && !RolloutFault::SharedFailureIgnored.is_planted() {
+            let has_errors = self.suspicious(moment).is_some();
+            self.onset.observe(has_errors, group, moment);
+        }
     }
 
-    pub(crate) fn failure(&self, group: &ServiceGroup) -> Option<AbortReason> {
-        let failed = self.signals.values().find(|signal| signal.has_failed())?;
-        Some(AbortReason::ErrorRate { group: group.name.clone(), signal: Box::new(failed.result().clone()) })
-    }
+    pub(crate) fn failure(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<AbortReason> {
+        if let Some(failed) = self.judged(moment).find(|signal| signal.has_failed()) {
+            return Some(AbortReason::ErrorRate {
+                group: group.name.clone(),
+                signal: Box::new(failed.result().clone()),
+            });
+        }
 
-    pub(crate) fn suspicion(&self, group: &ServiceGroup) -> Option<Obstacle> {
-        self.results().find_map(|result| match result.verdict {
-            SignalVerdict::Failing => {
-                Some(Obstacle::SuspiciousSignal { group: group.name.clone(), signal: result.name.clone() })
-            }
-            SignalVerdict::Shared => {
-                Some(Obstacle::SharedErrors { group: group.name.clone(), signal: result.name.clone() })
-            }
-            SignalVerdict::Pending | SignalVerdict::Passing => None,
+        let signal = self.suspicious(moment)?;
+        (self.shared_abort_time(moment)? <= moment.now).then(|| AbortReason::SharedFailure {
+            group: group.name.clone(),
+            signal: Box::new(signal.clone()),
         })
     }
 
-    pub(crate) fn earliest_abort(&self) -> Option<SteadyTime> {
-        self.signals.values().filter_map(SignalWindows::earliest_abort).min()
+    pub(crate) fn suspicion(&self, group: &ServiceGroup, moment: &RolloutMoment<'_>) -> Option<Obstacle> {
+        let result = self.suspicious(moment)?;
+        let group = group.name.clone();
+        let signal = result.name.clone();
+
+        Some(if result.verdict == SignalVerdict::Failing {
+            Obstacle::SuspiciousSignal { group, signal }
+        } else if self.shared_abort_time(moment).is_some() {
+            Obstacle::SharedFailure { group, signal }
+        } else {
+            Obstacle::SharedErrors { group, signal }
+        })
+    }
+
+    pub(crate) fn earliest_abort(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+        self.judged(moment)
+            .filter_map(SignalWindows::earliest_abort)
+            .chain(self.shared_abort_time(moment))
+            .min()
+    }
+
+    /// An ignored signal is still counted and shown.
+    fn judged(&self, moment: &RolloutMoment<'_>) -> impl Iterator<Item = &SignalWindows> {
+        self.signals.values().filter(|signal| moment.judges(Measure::of_signal(&signal.result().name)))
+    }
+
+    fn suspicious(&self, moment: &RolloutMoment<'_>) -> Option<&SignalResult> {
+        let mut results = self.judged(moment).map(SignalWindows::result);
+        results.find(|result| matches!(result.verdict, SignalVerdict::Failing | SignalVerdict::Shared))
+    }
+
+    fn shared_abort_time(&self, moment: &RolloutMoment<'_>) -> Option<SteadyTime> {
+        let is_shared = self.suspicious(moment)?.verdict == SignalVerdict::Shared;
+        self.onset.abort_time(moment).filter(|_| is_shared)
     }
 
     /// Adds the new events of one instance to the open windows. Returns whether it had a new report that counts.

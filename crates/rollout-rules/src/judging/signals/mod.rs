@@ -19,7 +19,9 @@
 mod counting;
 mod earlier;
 mod rates;
+mod shared;
 mod windows;
 
 pub(super) use counting::SignalMemory;
 pub(crate) use earlier::{add_earlier_rates, own_earlier_rates};
+pub use windows::fails_more_than;

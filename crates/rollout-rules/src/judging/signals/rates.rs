@@ -118,9 +118,10 @@ impl EventSum {
         other.as_reference().filter(|other| other.rate() > self.rate()).unwrap_or(self)
     }
 
-    /// The highest rate of these events that passes.
+    /// The highest rate of these events that passes. Where most events fail already, the good ones must not halve.
     pub(super) fn limit(self, reference: Self) -> f64 {
-        LIMIT_FACTOR * self.expected_rate(reference) + LIMIT_MARGIN
+        let expected = self.expected_rate(reference);
+        (LIMIT_FACTOR * expected + LIMIT_MARGIN).min(expected.midpoint(1.0))
     }
 
     /// Rule `signal_evidence`: the rate is above the limit, and explains the events at least `likelihood_ratio` times as
@@ -146,8 +147,10 @@ impl EventSum {
 
     /// A reference with few events may have been lucky. An assumed one has no such uncertainty.
     fn highest_plausible_rate(self) -> f64 {
-        self.as_reference()
-            .map_or(0.0, |sum| (sum.bad + REFERENCE_DEVIATIONS * (sum.bad + 1.0).sqrt()) / sum.total)
+        self.as_reference().map_or(0.0, |sum| {
+            let rarer = sum.bad.min(sum.total - sum.bad);
+            (sum.bad + REFERENCE_DEVIATIONS * (rarer + 1.0).sqrt()) / sum.total
+        })
     }
 
     fn as_reference(self) -> Option<Self> {

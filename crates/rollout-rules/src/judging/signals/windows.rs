@@ -215,6 +215,13 @@ fn suspicious_signal(
     }
 }
 
+/// Whether the error rate has risen by so much that it would abort a rollout. False with too few earlier events.
+pub fn fails_more_than(counts: EventCounts, earlier: EventCounts) -> bool {
+    let reference = ReferenceRates::new(earlier, EventSum::default()).earlier;
+    let events = EventSum::weighted([InstanceEvents { counts, own_earlier_rate: 0.0 }].into_iter(), false);
+    reference.is_some_and(|reference| events.exceeds(reference, ABORT_LIKELIHOOD_RATIO))
+}
+
 fn shown(rate: f64) -> Option<MetricValue> {
     MetricValue::new((rate.min(1.0) * SHOWN_RATE_STEPS).round() / SHOWN_RATE_STEPS)
 }

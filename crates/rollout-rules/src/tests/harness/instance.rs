@@ -1,6 +1,7 @@
 //! An instance that does what a case says, and the history that a node would have of it.
 
 use super::values::{CANDIDATE, OTHER_CANDIDATE, Second, name, steady};
+use super::work::{FakeLoad, FakeWork};
 use crate::{
     CandidateTrial, CandidateVerdict, EndKind, InstanceHealth, InstanceHistory, InstanceIdentity,
     InstanceReport, InstanceVitals, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan, SteadyTime,
@@ -49,6 +50,12 @@ pub(crate) enum InstanceEvent {
 
     /// So many bad events of so many, once.
     Counts(u64, u64),
+    /// Its work from now on. The first one before the rollout is also that of the last minutes.
+    Serves(FakeLoad),
+    LeavesUnused(&'static str),
+    /// It begins to run the other candidate now, or gives it up after an abort.
+    TakesOtherCandidate,
+    DropsOtherCandidate,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -70,6 +77,7 @@ pub(super) struct FakeInstance {
     contact: Contact,
     is_check_hanging: bool,
     is_duplicate: bool,
+    work: Option<FakeWork>,
 }
 
 impl FakeInstance {
@@ -98,6 +106,7 @@ impl FakeInstance {
             contact: Contact::Reporting,
             is_check_hanging: false,
             is_duplicate: false,
+            work: None,
         }
     }
 
@@ -158,6 +167,14 @@ impl FakeInstance {
                 self.record_contact(steady(now));
                 self.contact = Contact::ShutDown;
             }
+            Serves(load) => self.work.get_or_insert_with(|| FakeWork::new(load, report, now)).load = load,
+            LeavesUnused(key) => report.vitals.unused.extend([name(key)]),
+            TakesOtherCandidate => {
+                report.changes.insert(OTHER_CANDIDATE, CandidateVerdict::Applied);
+                let trial = CandidateTrial { took: steady(now), is_held: true, ..CandidateTrial::default() };
+                Arc::make_mut(&mut self.process.trials).insert(OTHER_CANDIDATE, trial);
+            }
+            DropsOtherCandidate => self.drop_candidate(OTHER_CANDIDATE),
             Counts(bad, total) => {
                 let counters = report.vitals.signals.entry(name("requests")).or_default();
                 counters.bad += bad;
@@ -171,6 +188,23 @@ impl FakeInstance {
             return;
         }
         self.record_contact(now);
+
+        self.answer_candidate(request, now);
+        if let Some(work) = &mut self.work {
+            work.count(Arc::make_mut(&mut self.report), now.as_millis() / 1000);
+        }
+    }
+
+    fn drop_candidate(&mut self, number: u64) {
+        Arc::make_mut(&mut self.report).changes.remove(&number);
+        Arc::make_mut(&mut self.process.trials).entry(number).and_modify(|trial| trial.is_held = false);
+    }
+
+    fn answer_candidate(&mut self, request: &ChangeRequest, now: SteadyTime) {
+        if request.is_rolling() && !self.is_in_cohort(request) && self.report.changes.contains_key(&CANDIDATE)
+        {
+            self.drop_candidate(CANDIDATE);
+        }
 
         let Some(answer) = self.answer.clone().filter(|_| self.is_in_cohort(request)) else { return };
         let report = Arc::make_mut(&mut self.report);
@@ -203,7 +237,7 @@ impl FakeInstance {
 
         let mut processes = self.ended.clone();
         processes.push(ProcessSpan { end, ..self.process.clone() });
-        InstanceHistory {
+        let history = InstanceHistory {
             latest: KnownInstance {
                 credential: Actor::System,
                 report: self.report.clone(),
@@ -218,7 +252,10 @@ impl FakeInstance {
             earlier_counters: None,
             is_node_unheard: self.contact == Contact::NodeUnheard && silent >= OVERDUE,
             known_until: now,
-        }
+            work: self.work.as_ref().map(|work| work.history.clone().into()),
+            is_victim: false,
+        };
+        InstanceHistory { is_victim: history.is_harmed_by(OTHER_CANDIDATE), ..history }
     }
 
     fn record_contact(&mut self, at: SteadyTime) {
@@ -237,6 +274,7 @@ impl FakeInstance {
         report.boot_id = self.ended.len().to_string();
         report.changes.clear();
         report.vitals.signals.clear();
+        report.vitals.measures = None;
     }
 }
 

@@ -9,8 +9,10 @@ mod request;
 mod results;
 mod scenario;
 mod values;
+mod work;
 
 pub(super) use instance::InstanceEvent::*;
 pub(super) use scenario::StageOutcome::{Aborted, Held, Passed};
 pub(super) use scenario::{Scenario, web};
 pub(super) use values::{Second, metric_check, name, steady};
+pub(super) use work::{FakeLoad, HUNG, IDLE, NORMAL};

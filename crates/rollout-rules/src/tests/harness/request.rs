@@ -61,6 +61,7 @@ pub(super) fn rolling_request(keys: &BTreeSet<ConfigKey>) -> ChangeRequest {
         end: None,
         body_bytes: 0,
         has_cohort_rules: true,
+        direction: Some(domain::ChangeDirection::Forward),
         retries: None,
         follows: Vec::new(),
     }

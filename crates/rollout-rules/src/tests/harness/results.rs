@@ -5,7 +5,7 @@ use super::request::close;
 use super::scenario::Scenario;
 use super::values::{Second, steady, wall_time};
 use crate::{EnvironmentPace, FleetSurvey, Observations, PacedChanges, RecalledChange, StandingCause};
-use domain::{Ending, Sickness, SignalResult};
+use domain::{Ending, Measure, MeasureVerdict, Sickness, SignalResult};
 
 impl Scenario {
     pub(crate) fn cohort_ids(self) -> Vec<String> {
@@ -44,6 +44,12 @@ impl Scenario {
 
     pub(crate) fn signal(self) -> SignalResult {
         self.at(0).memory.signal_results().into_values().flatten().next().expect("a signal")
+    }
+
+    /// The verdict at the end of the stage.
+    pub(crate) fn shown(self, measure: Measure) -> MeasureVerdict {
+        let mut results = self.at(3600).memory.measure_results().into_values().flatten();
+        results.find(|result| result.measure == measure).expect("a measure").verdict
     }
 
     /// Aborts the rollout. Returns how many instances must wait to give up the change, if none has after so long.

@@ -99,6 +99,12 @@ impl Scenario {
         self
     }
 
+    /// `None` for a request from before format version 5.
+    pub(crate) fn direction(mut self, direction: Option<domain::ChangeDirection>) -> Self {
+        self.request.direction = direction;
+        self
+    }
+
     pub(crate) fn cluster(mut self, edit: impl FnOnce(&mut FakeCluster)) -> Self {
         edit(&mut self.cluster);
         self

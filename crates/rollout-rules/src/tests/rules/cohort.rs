@@ -40,6 +40,7 @@ fn admission_order() {
         "the first runs another candidate": busy("web-1").cohort_ids() => ["web-2"];
         "the second does": busy("web-2").cohort_ids() => ["web-1"];
         "a new process is the replacement": vacant().with(1, "web").at(15).cohort_ids() => ["web-9"];
+        "without one, the oldest": vacant().with(1, "web").named("web-9", StartedAt(-9000)).at(15).cohort_ids() => ["web-9"];
         "the newest of two": vacant().with(1, "web").at(12).with(1, "web").at(15).cohort_ids() => ["web-10"];
     }
 }

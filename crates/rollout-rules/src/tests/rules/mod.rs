@@ -1,7 +1,9 @@
 //! One test for each rule, with the rule's name. The expected values come from `docs/rollout-rules.md`.
 
 mod cohort;
+mod exits;
 mod failures;
+mod measures;
 mod metric_checks;
 mod pace;
 mod passing;

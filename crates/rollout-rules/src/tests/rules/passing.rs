@@ -68,6 +68,7 @@ fn min_events() {
         "the cohort counts 99 of 100": counting(demanding(100), 99).by(60) => Held("too_few_events");
         "it counts 100": counting(demanding(100), 100).end() => Passed(60);
         "another service group has no signal": counting(demanding(100).with(2, "api"), 100).end() => Passed(60);
+        "two signals do not add up": counting(demanding(100).all(Serves(FakeLoad { good: 1, ..IDLE })), 60).by(60) => Held("too_few_events");
         "each stage counts anew": counting(demanding(100), 100).next_stage().by(120) => Held("too_few_events");
     }
 }

@@ -78,7 +78,7 @@ fn restart_loop() {
     cases! {
         "two shutdowns": twice().end() => Passed(80);
         "three": twice().cohort_at(&[30], Restarts).end() => Aborted("restart_loop", 30);
-        "the third has no successor": twice().cohort_at(&[30], ShutsDown).by(40) => Held("baking");
+        "the third has no successor": twice().cohort_at(&[30], ShutsDown).by(40) => Held("unexplained_exits");
         "a deploy stops each process once": web(4).percent(100).at(10).all(Restarts).end() => Passed(70);
         "only unusual, with four repeated replacements": recycled().by(60) => Held("baking");
         "with five": recycled().cohort_at(&[60], Restarts).end() => Aborted("restart_loop", 60);
@@ -99,7 +99,8 @@ fn repeated_bakes() {
 
 #[test]
 fn too_many_replacements() {
-    let five = || web(8).percent(10).cohort_at(&[1, 7, 13, 19, 25], ShutsDown);
+    // From format version 5, the rule `repeated_exits` stops these shutdowns sooner.
+    let five = || web(8).direction(None).percent(10).cohort_at(&[1, 7, 13, 19, 25], ShutsDown);
     cases! {
         "five for one place": five().by(40) => Held("baking");
         "six": five().cohort_at(&[31], ShutsDown).end() => Aborted("too_many_replacements", 31 + 5);

@@ -70,6 +70,7 @@ fn reference_rate() {
         "20 are, with a higher rate": limit(serving().stable(1, Counts(4, 20))) => 0.41;
         "an earlier outage, and 499 good stable events": limit(earlier(41, 1000).stable(1, Counts(0, 499))) => 0.092;
         "and 500": limit(earlier(41, 1000).stable(1, Counts(0, 500))) => 0.01;
+        "above a third, the good events must not halve": limit(earlier(55, 100)) => 0.775;
         "four percentage points are no outage": limit(earlier(40, 1000).stable(1, Counts(0, 500))) => 0.09;
     }
 }
@@ -126,7 +127,7 @@ fn suspicious_signal() {
         "the recent windows are above the limit": per_mille(&[200, 0, 0]).by(60) => Held("suspicious_signal");
         "only the newest two are": per_mille(&[0, 0, 0, 50, 50]).by(60) => Held("suspicious_signal");
         "a burst has passed": per_mille(&[900, 900, 0, 0, 0, 0, 0, 0]).end() => Passed(60);
-        "the stable instances are worse too": serving().all(Counts(200, 1000)).by(60) => Held("shared_errors");
+        "the stable instances are worse too": serving().all(Counts(200, 1000)).by(60) => Held("shared_failure");
         "a scale-out during a suspicion": per_mille(&[200]).with(6, "web").at(15).size() => 1;
         "and without one": per_mille(&[10]).with(6, "web").at(15).size() => 2;
     }

@@ -100,6 +100,7 @@ fn guard_text(guard: &GuardBody) -> String {
         ("watching", _) => format!(", and its guard watches until {}", guard.ends_at),
         ("failed", _) => format!(", and its guard could not undo it{reason}"),
         ("passed", _) if reason.is_empty() => ", and has passed its guard".to_owned(),
+        ("passed", _) if reason.starts_with(": ended early") => format!(", and its guard{}", &reason[1..]),
         _ => format!(", and its guard has ended{reason}"),
     }
 }

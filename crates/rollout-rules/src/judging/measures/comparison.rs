@@ -1,0 +1,199 @@
+//! The work of a cohort in one window, beside its own past and the stable instances, and the verdict on each measure.
+
+use super::windows::{WINDOW_MAX, has_work};
+use crate::observations::{ABORT_EVENTS, STUCK_AFTER_MIN_MS, VERDICT_EVENTS, WorkSample};
+use crate::planted::RolloutFault;
+use crate::survey::{CPU_SECONDS_MIN, needs_stable_instances};
+use domain::{Measure, MeasureVerdict};
+use std::time::Duration;
+
+/// A change repairs an outage if the share of good work has risen by this.
+const REPAIR_MARGIN: f64 = 0.2;
+/// A stable instance has kept its traffic if it has more than this share of it.
+const KEPT_TRAFFIC_MIN: f64 = 0.25;
+
+#[derive(Debug, Default)]
+pub(super) struct WorkComparison {
+    pub(super) instances: usize,
+    /// False if the application has neither a middleware nor a timer.
+    pub(super) counts_work: bool,
+    pub(super) cohort: WorkSample,
+    pub(super) own_past: WorkSample,
+    /// Its own past, or if that has too little work, the work of its peers.
+    pub(super) usual: Option<WorkSample>,
+    pub(super) stable: WorkSample,
+    /// How the traffic has changed on the stable instances that had any. It is the lower quartile, because a leader that
+    /// was elected after a switch from blue to green counts both among them.
+    pub(super) stable_traffic_ratio: Option<f64>,
+    /// Of the busiest stable instance, now or before.
+    pub(super) peak_cores: f64,
+    /// Up to this age, open work may be one of the long jobs that the service has now and then.
+    pub(super) long_job_ms: u64,
+}
+
+/// Whether the cohort is worse than each reference.
+struct Deviation {
+    from_past: bool,
+    /// `None` without stable instances that have work.
+    from_stable: Option<bool>,
+}
+
+impl WorkComparison {
+    /// Seen or expected.
+    pub(super) fn events(&self) -> f64 {
+        let expected = self.usual.as_ref().map_or(0.0, |usual| self.cohort.expected_events(usual));
+        expected.max(self.cohort.work.finished as f64)
+    }
+
+    pub(super) fn may_abort(&self) -> bool {
+        self.events() >= ABORT_EVENTS || !self.counts_work
+    }
+
+    /// Rule `too_little_work`: a stage waits for five events, but only if the usual rate gives twenty before the
+    /// timeout. It also waits while all work is open, until that ends or is stuck.
+    pub(super) fn awaits_work(&self, time_left: Duration) -> bool {
+        if has_work(&self.cohort) || time_left.is_zero() {
+            return false;
+        }
+
+        let until_stuck =
+            Duration::from_millis(self.stuck_after_ms().saturating_sub(self.cohort.work.oldest_open_ms));
+        let may_be_stuck =
+            self.cohort.work.finished == 0 && self.cohort.work.oldest_open_ms > 0 && until_stuck < time_left;
+        self.will_have_events(time_left) && (self.events() < ABORT_EVENTS || may_be_stuck)
+    }
+
+    /// Whether the cohort has next to no work, although the stable instances have.
+    pub(super) fn is_idle(&self) -> bool {
+        // An application may begin to count only with its first job.
+        let cohort = WorkSample { work_elapsed_ms: self.cohort.elapsed_ms, ..self.cohort.clone() };
+        !has_work(&cohort)
+            && cohort.expected_events(&self.stable) >= VERDICT_EVENTS
+            && cohort.has_ended_beside(&self.stable)
+    }
+
+    /// Rule `worse_measure`: a measure is worse if it is so beside both the cohort's own past and the stable instances.
+    /// Without the latter, only errors, a hang and 4xx responses can be. Anything less is a warning.
+    pub(super) fn verdict(&self, measure: Measure, time_left: Duration) -> MeasureVerdict {
+        let Some(deviation) = self.deviation(measure) else { return MeasureVerdict::Untested };
+        if !deviation.from_past {
+            return self.verdict_without_harm(measure);
+        }
+
+        let is_of_change = deviation.from_stable.unwrap_or(!needs_stable_instances(measure))
+            || RolloutFault::StableIgnored.is_planted();
+        let is_excused = needs_stable_instances(measure) && self.is_repair();
+        if is_of_change && !is_excused && (self.may_abort() || self.will_have_events(time_left)) {
+            MeasureVerdict::Worse
+        } else {
+            MeasureVerdict::Warning
+        }
+    }
+
+    fn verdict_without_harm(&self, measure: Measure) -> MeasureVerdict {
+        let is_shown = match measure {
+            Measure::Cpu => true,
+            Measure::Duration => self.cohort.good() as f64 >= VERDICT_EVENTS,
+            Measure::Errors | Measure::Hang | Measure::ClientErrors | Measure::Traffic => {
+                has_work(&self.cohort)
+            }
+        };
+        let is_throttled = self.usual.as_ref().is_some_and(|usual| self.cohort.throttles_beside(usual));
+
+        if !is_shown {
+            MeasureVerdict::Untested
+        } else if measure == Measure::ClientErrors && is_throttled {
+            MeasureVerdict::Warning
+        } else {
+            MeasureVerdict::Passing
+        }
+    }
+
+    /// `None` if there is too little to compare.
+    fn deviation(&self, measure: Measure) -> Option<Deviation> {
+        let usual = self.usual.as_ref().filter(|_| self.events() >= VERDICT_EVENTS);
+        let beside_both = |is_worse: fn(&WorkSample, &WorkSample) -> bool| {
+            Some(Deviation {
+                from_past: is_worse(&self.cohort, usual?),
+                from_stable: has_work(&self.stable).then(|| is_worse(&self.cohort, &self.stable)),
+            })
+        };
+
+        match measure {
+            Measure::Errors => beside_both(WorkSample::fails_beside),
+            // Stable instances that hang too are no excuse: one instance can hold a lock that all need.
+            Measure::Hang => Some(Deviation { from_past: self.hangs_beside(usual?), from_stable: None }),
+            Measure::ClientErrors => Some(Deviation {
+                from_past: self.cohort.floods_beside(usual?),
+                from_stable: has_work(&self.stable).then(|| self.cohort.refuses_more_than(&self.stable)),
+            }),
+            Measure::Duration => beside_both(WorkSample::is_slow_beside)
+                .filter(|_| usual.is_some_and(|usual| usual.good() > 0)),
+            Measure::Traffic => usual.and_then(|_| self.lost_traffic()),
+            Measure::Cpu => self.cpu_usage(),
+        }
+    }
+
+    fn hangs_beside(&self, usual: &WorkSample) -> bool {
+        let mut cohort = self.cohort.clone();
+        if self.has_long_job() {
+            cohort.work.oldest_open_ms = 0;
+        }
+        cohort.hangs_beside(usual)
+    }
+
+    /// Rule `lost_traffic`: work starts at under a tenth of the cohort's own earlier rate, while over three quarters
+    /// of the peers that had work keep it. In a switch from blue to green, they lose it too.
+    fn lost_traffic(&self) -> Option<Deviation> {
+        let earlier = self.own_past.traffic();
+        let from_past = !self.cohort.keeps_traffic(earlier);
+        let from_stable = self
+            .stable_traffic_ratio
+            .map(|ratio| ratio > KEPT_TRAFFIC_MIN && !self.cohort.keeps_traffic(earlier * ratio));
+
+        let is_busy = from_past && self.has_long_job();
+        (has_work(&self.own_past) && !is_busy).then_some(Deviation { from_past, from_stable })
+    }
+
+    /// Rule `cpu_usage`: it is twice as high and half a core more, and also twice as high for each unit of good work.
+    /// Where no work is counted, any instance may have a batch job, so the busiest stable one is the reference.
+    fn cpu_usage(&self) -> Option<Deviation> {
+        let is_known = |sample: &WorkSample| sample.cpu_elapsed_ms >= u64::from(CPU_SECONDS_MIN) * 1000;
+        let past = [&self.own_past, &self.stable].into_iter().find(|sample| is_known(sample))?;
+        let has_events = has_work(&self.cohort) || (self.events() >= VERDICT_EVENTS && !self.has_long_job());
+        if !is_known(&self.cohort) || (self.counts_work && !has_events) {
+            return None;
+        }
+
+        let cost = |sample: &WorkSample| sample.cores() / sample.per_second(sample.good()).max(f64::EPSILON);
+        let stable_cores = if self.counts_work { self.stable.cores() } else { self.peak_cores };
+        Some(Deviation {
+            from_past: self.cohort.is_busier_than(past.cores()) && cost(&self.cohort) >= 2.0 * cost(past),
+            from_stable: is_known(&self.stable).then(|| self.cohort.is_busier_than(stable_cores)),
+        })
+    }
+
+    /// Rule `repair`: failures are quick and cheap, and their retries are traffic. So where a change ends them, the
+    /// duration, the traffic and the CPU only warn.
+    fn is_repair(&self) -> bool {
+        let good_share =
+            |sample: &WorkSample| sample.good() as f64 / sample.work.started.max(sample.good()).max(1) as f64;
+        self.stable.work.started as f64 >= VERDICT_EVENTS
+            && good_share(&self.cohort) >= good_share(&self.stable) + REPAIR_MARGIN
+            && !RolloutFault::RepairUnnoticed.is_planted()
+    }
+
+    fn has_long_job(&self) -> bool {
+        (STUCK_AFTER_MIN_MS + 1..=self.stuck_after_ms()).contains(&self.cohort.work.oldest_open_ms)
+    }
+
+    fn stuck_after_ms(&self) -> u64 {
+        self.usual.as_ref().map_or(0, WorkSample::stuck_after_ms).max(self.long_job_ms)
+    }
+
+    fn will_have_events(&self, within: Duration) -> bool {
+        let Some(usual) = self.usual.as_ref().filter(|_| self.counts_work) else { return false };
+        let rate = usual.per_second(usual.work.finished) * self.instances as f64;
+        (self.events() + rate * within.as_secs_f64()).min(rate * WINDOW_MAX.as_secs_f64()) >= ABORT_EVENTS
+    }
+}
