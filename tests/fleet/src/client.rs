@@ -3,12 +3,14 @@
 
 use crate::cluster::{Served, TIMEOUT, config, environment};
 use crate::scenario::{SECOND, START, Weather};
+use crate::work::ProcessWork;
 use crate::world::{Ailment, PRESENT, ProcessEvent, World};
 use application::KeyFilter;
 use application::fleet::{CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals};
 use domain::{ConfigKey, EventCounts, LabelName, Revision};
 use futures::executor::block_on;
 use rand::Rng;
+use rollout_rules::MeasureCounters;
 use std::collections::{BTreeMap, BTreeSet};
 
 const INTERVAL: u32 = 15 * SECOND;
@@ -35,7 +37,8 @@ pub struct Process {
     pub errs_since: Option<u32>,
     checked_at: u32,
     counted_at: u32,
-    events: EventCounts,
+    pub events: EventCounts,
+    pub work: ProcessWork,
 }
 
 /// What a process does with one change.
@@ -64,6 +67,7 @@ impl World<'_> {
             watch_node: node,
             report_node: node,
             is_starting: true,
+            counted_at: self.now,
             ..Process::default()
         });
         self.note_of(slot, format_args!("starts at node {node}"));
@@ -145,6 +149,7 @@ impl World<'_> {
         process.is_hung = false;
         let runs = process.changes.map(|one| one.since.is_some());
         process.errs_since = process.errs_since.filter(|_| runs[0]);
+        process.work.harmed_since = process.work.harmed_since.filter(|_| runs[0]);
         let load = process.loads;
         let startup = if process.is_starting { deployment.startup } else { 0 };
         self.oracle.has_news = true;
@@ -204,7 +209,7 @@ impl World<'_> {
             |report| block_on(fleet.report(&self.slots[slot].ctx, &within, report)).expect("a stored report");
         if self.slots[slot].ailment == Some(Ailment::Duplicate) {
             // The twin outlives the process, so it cannot share its counters.
-            let vitals = InstanceVitals { signals: BTreeMap::new(), ..report.vitals.clone() };
+            let vitals = InstanceVitals { signals: BTreeMap::new(), measures: None, ..report.vitals.clone() };
             send(InstanceReport { boot_id: "twin".to_owned(), vitals, ..report.clone() });
         }
         let reply = send(report);
@@ -247,7 +252,15 @@ impl World<'_> {
             restart_for: process.restart_for,
             ..InstanceVitals::default()
         };
-        if deployment.events_per_second > 0 {
+        let counts_work = deployment.work.is_some_and(|work| work.per_second > 0.0);
+        vitals.measures = deployment.work.map(|_| {
+            Box::new(MeasureCounters {
+                uptime_ms: (now - process.started).into(),
+                cpu_ms: Some(process.work.cpu_ms),
+                work: counts_work.then(|| process.work.counters.clone()),
+            })
+        });
+        if deployment.events_per_second > 0 || counts_work {
             vitals.signals.insert(LabelName::parse("http").expect("a name"), process.events);
         }
         let mut changes = BTreeMap::new();
@@ -281,16 +294,18 @@ impl World<'_> {
     /// Counts the events since the last call. Each is bad by chance.
     pub fn count_events(&mut self, slot: usize) {
         let deployment = self.deployment(slot);
+        let rate = self.error_rate(slot, self.slots[slot].process.as_ref().expect("the slot has a process"));
         let process = self.slots[slot].process.as_mut().expect("the slot has a process");
         let since = std::mem::replace(&mut process.counted_at, self.now);
+        if let Some(profile) = deployment.work {
+            return self.serve(slot, profile, since);
+        }
         if process.is_starting || process.is_hung {
             return;
         }
         let until = |time: u32| time / 10 * deployment.events_per_second / 100;
         let total = until(self.now) - until(since);
         process.events.total += u64::from(total);
-        let harm = self.scenario.harm.filter(|_| process.errs_since.is_some());
-        let rate = harm.map_or(deployment.error_rate, |harm| harm.error_rate);
         let mut left = f64::from(total);
         while rate > 0.0 && left > 0.0 {
             // The gaps between bad events are geometric.

@@ -1,8 +1,8 @@
 //! What the new value of a harmful change does to a process that runs it.
 
 use crate::promises::{Symptom, Victim};
-use crate::scenario::{HarmKind, START};
-use crate::world::{ProcessEvent, World};
+use crate::scenario::{HarmKind, SECOND, START};
+use crate::world::{FleetEvent, ProcessEvent, World};
 
 impl World<'_> {
     /// Schedules the harm, if the process runs the new value and is open to it.
@@ -59,8 +59,29 @@ impl World<'_> {
                 let load = process.loads;
                 self.after(harm.probe, slot, ProcessEvent::Probe { load });
             }
-            (HarmKind::Errors, _) => {
+            (HarmKind::PoliteExit, _) => {
+                self.record_victim(slot, Symptom::Goodbye);
+                self.say_goodbye(slot);
+                self.end(slot);
+                let pause = if deployment.has_health { 10 } else { 300 } * SECOND;
+                self.schedule(now + pause, FleetEvent::Boot { slot, is_renamed: !deployment.keeps_names });
+            }
+            (
+                HarmKind::Stall
+                | HarmKind::ClientErrors
+                | HarmKind::Slowdown
+                | HarmKind::LostTraffic
+                | HarmKind::CpuSpin,
+                _,
+            ) => {
+                process.work.harmed_since.get_or_insert(now);
+                self.record_victim(slot, Symptom::Work);
+            }
+            (HarmKind::Errors | HarmKind::SharedErrors, _) => {
                 process.errs_since.get_or_insert(now);
+                if harm.kind == HarmKind::SharedErrors {
+                    self.broken_deployments.insert(self.slots[slot].deployment);
+                }
                 let has_signals = deployment.events_per_second > 0;
                 self.record_victim(slot, if has_signals { Symptom::Errors } else { Symptom::Uncounted });
             }
@@ -83,6 +104,7 @@ impl World<'_> {
         let at = self.now;
         let process = self.process(slot);
         let victim = Victim {
+            slot,
             symptom,
             at,
             ran_for: at - process.changes[0].since.expect("it runs the new value"),

@@ -14,11 +14,16 @@ mod promises;
 mod scenario;
 mod summary;
 mod weather;
+mod work;
+mod work_promises;
+mod workload;
 mod world;
 
 use bounds::Bounds;
 use clap::Parser;
 use oracle::{RunResult, Violation};
+use rand::SeedableRng;
+use rand::rngs::SmallRng;
 use rollout_rules::RolloutFault;
 use scenario::Scenario;
 use std::ops::Range;
@@ -32,7 +37,8 @@ use world::{Recording, World};
 const LARGE_COMMANDS_MAX: u64 = 50;
 /// The seeds of every CI run, besides the rare ones.
 const FIXED_SEEDS: Range<u64> = 0..100;
-/// Situations that occur in about one of 10,000 scenarios, and that only a rule of their own gets right.
+/// Situations that occur in about one of 10,000 scenarios, and that only a rule of their own gets right. Their
+/// clients report no measures.
 const RARE_SEEDS: &[u64] = &[
     106_811, // A hang in the guard less than triples the goodbyes of recycled workers.
     107_637, // A deploy says its goodbyes to a node that is cut off.
@@ -78,6 +84,8 @@ enum FleetCommand {
         /// The most seeds to try for each fault.
         #[arg(long, default_value_t = 2000)]
         count: u64,
+        /// Only the faults with these names.
+        names: Vec<String>,
     },
     /// Counts the commands of a whole rollout to 10,000 instances.
     Large,
@@ -90,15 +98,23 @@ fn main() -> ExitCode {
         FleetCommand::Digests { count, jobs } => digests(count, jobs),
         FleetCommand::Rare => judge(&run_all(RARE_SEEDS, 1, Recording::Nothing)),
         FleetCommand::One { seed } => one(seed),
-        FleetCommand::Mutants { count } => mutants(count),
+        FleetCommand::Mutants { count, names } => mutants(count, &names),
         FleetCommand::Large => large(),
     };
     if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
+fn scenario_of(seed: u64) -> Scenario {
+    let mut scenario = Scenario::new(seed);
+    if !RARE_SEEDS.contains(&seed) {
+        scenario.add_work(&mut SmallRng::seed_from_u64(seed.rotate_left(32) ^ u64::from(u32::MAX)));
+    }
+    scenario
+}
+
 fn run(seed: u64, fault: Option<RolloutFault>, recording: Recording) -> SeedRun {
     RolloutFault::plant(fault);
-    let scenario = Scenario::new(seed);
+    let scenario = scenario_of(seed);
     let result =
         std::panic::catch_unwind(|| World::run(&scenario, recording)).unwrap_or_else(|_| RunResult {
             violations: [(Violation::Panic, "the message is on standard error".to_owned())].into(),
@@ -159,9 +175,9 @@ fn judge(runs: &[SeedRun]) -> bool {
 }
 
 fn one(seed: u64) -> bool {
-    let scenario = Scenario::new(seed);
-    let Scenario { layout, changes, weather, harm, plan, .. } = &scenario;
-    println!("{layout:?}, changes {changes:?}, weather {weather:?}\nharm: {harm:?}");
+    let scenario = scenario_of(seed);
+    let Scenario { layout, changes, weather, disturbance, harm, plan, .. } = &scenario;
+    println!("{layout:?}, changes {changes:?}, weather {weather:?}, {disturbance:?}\nharm: {harm:?}");
     let stages: Vec<_> = plan.stages.iter().map(|stage| (stage.percent, &stage.environments)).collect();
     println!(
         "stages {stages:?}, bake {} ms, pace {} %, guard {:?}",
@@ -182,10 +198,17 @@ fn one(seed: u64) -> bool {
     result.violations.is_empty()
 }
 
-fn mutants(count: u64) -> bool {
+fn mutants(count: u64, names: &[String]) -> bool {
+    let is_named = |fault: &&RolloutFault| names.is_empty() || names.contains(&format!("{fault:?}"));
+    let faults: Vec<_> = RolloutFault::ALL.iter().filter(is_named).collect();
+    if faults.len() < names.len() {
+        println!("A name is unknown or repeated. The faults are {:?}.", RolloutFault::ALL);
+        return false;
+    }
+
     let fails = |run: &SeedRun| run.has_violation() || run.is_false_alarm();
     let mut are_all_found = true;
-    for fault in RolloutFault::ALL {
+    for fault in faults {
         let mut planted = (0..count).map(|seed| run(seed, Some(*fault), Recording::Nothing));
         if let Some(found) =
             planted.find(|one| fails(one) && !fails(&run(one.scenario.seed, None, Recording::Nothing)))

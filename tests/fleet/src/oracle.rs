@@ -21,6 +21,9 @@ pub enum Violation {
     HarmLeftStage,
     HarmPassedGuard,
     Unproven,
+    NoWorkShown,
+    ExitsSpread,
+    SharedFailureLasted,
     NotBackOnStable,
     FixAborted,
     NeverEnded,
@@ -35,6 +38,8 @@ pub struct RunResult {
     pub excuse: Option<Excuse>,
     /// By change: the server's reason for its abort or undo.
     pub stops: BTreeMap<usize, String>,
+    /// Whether the first change was stopped before its last stage.
+    pub is_stopped_early: bool,
     pub duration_ratio: Option<f64>,
     pub commands: u64,
     pub trace: Vec<String>,
@@ -49,6 +54,8 @@ pub struct Oracle {
     pub sizes: Vec<u32>,
     /// By deployment and change: the longest run in one process.
     pub runs: Vec<[u32; 2]>,
+    /// By deployment: the requests that were served with the first change.
+    pub work_with_change: Vec<u64>,
     /// Those of the present stage.
     pub victims: Vec<Victim>,
     pub ordinary_ends: Vec<OrdinaryEnd>,
@@ -74,7 +81,12 @@ pub struct RolloutCourse {
 impl Oracle {
     pub fn new(scenario: &Scenario) -> Self {
         let count = scenario.deployments.len();
-        Self { sizes: vec![0; count], runs: vec![[0; 2]; count], ..Self::default() }
+        Self {
+            sizes: vec![0; count],
+            runs: vec![[0; 2]; count],
+            work_with_change: vec![0; count],
+            ..Self::default()
+        }
     }
 
     pub fn begin(&mut self, commands: u64) {
@@ -187,6 +199,12 @@ impl World<'_> {
         self.note(format_args!("#{} IS STOPPED: {reason}", change + 1));
         self.oracle.rollouts[change].stopped_at = Some(self.now);
         self.oracle.result.stops.insert(change, reason.to_owned());
+        if change == 0 {
+            self.check_spread();
+            self.broken_deployments.clear();
+            self.oracle.result.is_stopped_early =
+                self.oracle.rollouts[0].stages < self.scenario.plan.stages.len();
+        }
         if self.scenario.has(Weather::BrokenStable) {
             self.violate(Violation::FixAborted, format_args!("{reason}"));
         }
@@ -203,8 +221,10 @@ impl World<'_> {
         }
         if !stage.is_guard {
             self.check_proof(change, stage.stages);
+            self.check_work(stage.stages);
         }
         if change == 0 && self.scenario.harm.is_some_and(|harm| harm.is_in_guard == stage.is_guard) {
+            self.check_spread();
             self.check_victims(stage);
             self.oracle.victims.clear();
         }

@@ -2,12 +2,13 @@
 //! use only what really happened, and every escape under them is counted.
 
 use crate::groups::Group;
-use crate::scenario::{CHURN, SECOND, START, Weather};
+use crate::scenario::{CHURN, HarmKind, SECOND, START, Weather};
 use crate::world::World;
 
 /// A process that has suffered the harm.
 #[derive(Clone, Copy, Debug)]
 pub struct Victim {
+    pub slot: usize,
     pub deployment: usize,
     pub symptom: Symptom,
     pub at: u32,
@@ -32,6 +33,8 @@ pub enum Symptom {
     Death,
     Goodbye,
     Errors,
+    /// In a measure of its work.
+    Work,
     WrongBlame,
     Unchecked,
     Uncounted,
@@ -60,6 +63,16 @@ pub enum Excuse {
     ErrorsOfOneMember,
     /// Less than 10 % of the members' events were bad, or less than 20 events a second were counted for 30 seconds.
     WeakSignal,
+    /// The client is of an earlier release.
+    NoMeasures,
+    /// No member had two requests a second.
+    LittleWork,
+    /// Some members were not harmed, or only for a few seconds.
+    PartOfCohort,
+    /// The measure needs stable instances or the cohort's own past, and there were none.
+    NoReference,
+    /// A disturbance has raised the reference.
+    MaskedByDisturbance,
 }
 
 /// A stage, or the guard, that has just passed.
@@ -88,6 +101,7 @@ impl World<'_> {
             group.has(other.deployment) && other.symptom == victim.symptom && !other.was_sick
         });
         let count = alike.clone().count();
+        let is_shared = self.scenario.harm.is_some_and(|harm| harm.kind == HarmKind::SharedErrors);
         match victim.symptom {
             Symptom::Unchecked => Some(Excuse::NoHealthCheck),
             Symptom::Uncounted => Some(Excuse::NoSignals),
@@ -102,6 +116,10 @@ impl World<'_> {
                 let needed = if stage.stages == self.scenario.plan.stages.len() { 3 } else { 2 };
                 (count < 3 || alike.filter(|one| one.is_young).count() < needed)
                     .then_some(Excuse::FewGoodbyes)
+            }
+            Symptom::Work => self.excuse_work(stage, group, victim),
+            Symptom::Errors if is_shared && self.scenario.deployments[victim.deployment].is_late => {
+                Some(Excuse::NoReference)
             }
             Symptom::Errors => self.excuse_errors(group),
         }

@@ -1,5 +1,6 @@
 //! What a seed stands for: a fleet, a plan, the weather and the harm. All times are in milliseconds.
 
+use crate::workload::{Disturbance, WorkProfile};
 use domain::{EnvironmentName, PlanStage, RolloutPlan};
 use rand::rngs::SmallRng;
 use rand::{Rng, SeedableRng};
@@ -20,6 +21,7 @@ pub struct Scenario {
     pub changes: Vec<&'static [&'static str]>,
     pub plan: RolloutPlan,
     pub weather: BTreeSet<Weather>,
+    pub disturbance: Option<Disturbance>,
     pub harm: Option<Harm>,
 }
 
@@ -50,6 +52,8 @@ pub struct Deployment {
     pub is_late: bool,
     pub startup: u32,
     pub events_per_second: u32,
+    /// `None` if its client reports no measures.
+    pub work: Option<WorkProfile>,
     pub error_rate: f64,
 }
 
@@ -117,9 +121,20 @@ pub enum HarmKind {
     Rejection,
     Exit,
     Unhealthy,
+    /// A liveness probe ends it.
     Hang,
     Death,
     Errors,
+    /// A hang that no probe notices.
+    Stall,
+    ClientErrors,
+    Slowdown,
+    LostTraffic,
+    CpuSpin,
+    /// A crash in which the client still reports a shutdown.
+    PoliteExit,
+    /// One harmed process gives errors to its whole deployment.
+    SharedErrors,
 }
 
 pub fn pick<T: Copy>(rng: &mut SmallRng, choices: &[T]) -> T {
@@ -155,6 +170,7 @@ impl Scenario {
             changes,
             plan: plan(rng, layout),
             weather,
+            disturbance: None,
             harm: None,
         };
         if !scenario.has(Weather::BrokenStable) && rng.random() {
@@ -175,6 +191,7 @@ impl Scenario {
             changes: vec![&["a"]],
             plan: RolloutPlan::new([1, 10, 50].map(|percent| PlanStage::new(percent, 60)).into()),
             weather: BTreeSet::new(),
+            disturbance: None,
             harm: None,
         }
     }
@@ -228,7 +245,7 @@ impl Scenario {
         let after = match kind {
             Rejection | Errors => 0,
             Hang => rng.random_range(100..span - probe),
-            Exit | Unhealthy | Death => rng.random_range(100..span),
+            _ => rng.random_range(100..span),
         };
         let error_rate = pick(rng, &[0.05, 0.1, 0.25, 0.5]);
         Harm {
@@ -269,6 +286,7 @@ impl Deployment {
             has_health: rng.random_ratio(2, 3),
             keeps_names: rng.random(),
             is_late: false,
+            work: None,
             startup: rng.random_range(if is_slow { 20..=60 } else { 1..=6 }) * SECOND,
             events_per_second: if is_old { 0 } else { pick(rng, &[0, 2, 20, 20, 50]) },
             error_rate: pick(rng, &[0.0, 0.002, 0.01]),

@@ -31,6 +31,10 @@ impl SeedRun {
         if names.is_empty() { vec!["Calm".to_owned()] } else { names }
     }
 
+    fn disturbance(&self) -> Vec<String> {
+        self.scenario.disturbance.iter().map(|disturbance| format!("{:?}", disturbance.kind)).collect()
+    }
+
     fn clients(&self) -> Vec<String> {
         let has_old = self.scenario.deployments.iter().any(|one| one.is_old);
         let kind = if has_old { "with old clients" } else { "only new clients" };
@@ -48,6 +52,12 @@ pub fn print(runs: &[SeedRun]) {
     }
 
     println!("Harmful changes that were stopped: {}", share(&harmful, SeedRun::is_stopped_harm));
+    for (kind, runs) in
+        grouped(&harmful, |run| run.scenario.harm.iter().map(|harm| format!("{:?}", harm.kind)).collect())
+    {
+        let early = runs.iter().filter(|run| run.result.is_stopped_early).count();
+        println!("  {kind:23} {}; {early} before the last stage", share(&runs, SeedRun::is_stopped_harm));
+    }
     println!("Harm that left a stage, and is not promised to be caught:");
     for (excuse, runs) in grouped(&harmful, |run| run.result.excuse.into_iter().collect()) {
         let stopped = runs.iter().filter(|run| run.is_stopped_harm()).count();
@@ -61,8 +71,10 @@ pub fn print(runs: &[SeedRun]) {
         println!("  {reason}: {}", seeds(&runs));
     }
     println!("Harmless changes: how many were stopped, and their duration over bakes and restarts:");
-    for (name, runs) in
-        grouped(&harmless, SeedRun::clients).into_iter().chain(grouped(&harmless, SeedRun::weather))
+    for (name, runs) in grouped(&harmless, SeedRun::clients)
+        .into_iter()
+        .chain(grouped(&harmless, SeedRun::weather))
+        .chain(grouped(&harmless, SeedRun::disturbance))
     {
         let ratios = spread(runs.iter().filter_map(|run| run.result.duration_ratio).collect());
         println!("  {name:23} {:24} {ratios}", share(&runs, SeedRun::is_false_alarm));

@@ -9,7 +9,7 @@ use application::{InstanceIdentity, RequestContext};
 use domain::{InstanceName, LabelName, LabelValue, Labels, Revision};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Arguments;
 use std::sync::Arc;
 
@@ -29,6 +29,8 @@ pub struct World<'a> {
     pub worker_life: u32,
     /// The mean life of a host under [`Weather::SpotLosses`], in seconds.
     pub host_life_seconds: u32,
+    /// Those that have the errors of a harmed process.
+    pub broken_deployments: BTreeSet<usize>,
     queue: BTreeMap<u32, Vec<FleetEvent>>,
     /// By service; services with a label share one.
     credentials: BTreeMap<Option<usize>, RequestContext>,
@@ -131,6 +133,7 @@ impl<'a> World<'a> {
             now,
             worker_life: 0,
             host_life_seconds: 0,
+            broken_deployments: BTreeSet::new(),
             queue: BTreeMap::new(),
             credentials: BTreeMap::new(),
             announced: Revision(0),
