@@ -25,12 +25,13 @@ use oracle::{RunResult, Violation};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use rollout_rules::RolloutFault;
-use scenario::Scenario;
+use scenario::{HarmKind, SECOND, Scenario};
 use std::ops::Range;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 use summary::SeedRun;
+use workload::DisturbanceKind;
 use world::{Recording, World};
 
 /// The most commands that a rollout to 10,000 instances may write.
@@ -83,7 +84,7 @@ enum FleetCommand {
     Mutants {
         /// The most seeds to try for each fault.
         #[arg(long, default_value_t = 2000)]
-        count: u64,
+        count: usize,
         /// Only the faults with these names.
         names: Vec<String>,
     },
@@ -198,7 +199,7 @@ fn one(seed: u64) -> bool {
     result.violations.is_empty()
 }
 
-fn mutants(count: u64, names: &[String]) -> bool {
+fn mutants(count: usize, names: &[String]) -> bool {
     let is_named = |fault: &&RolloutFault| names.is_empty() || names.contains(&format!("{fault:?}"));
     let faults: Vec<_> = RolloutFault::ALL.iter().filter(is_named).collect();
     if faults.len() < names.len() {
@@ -209,7 +210,8 @@ fn mutants(count: u64, names: &[String]) -> bool {
     let fails = |run: &SeedRun| run.has_violation() || run.is_false_alarm();
     let mut are_all_found = true;
     for fault in faults {
-        let mut planted = (0..count).map(|seed| run(seed, Some(*fault), Recording::Nothing));
+        let seeds = (0..u64::MAX).filter(|seed| can_show(&scenario_of(*seed), *fault));
+        let mut planted = seeds.take(count).map(|seed| run(seed, Some(*fault), Recording::Nothing));
         if let Some(found) =
             planted.find(|one| fails(one) && !fails(&run(one.scenario.seed, None, Recording::Nothing)))
         {
@@ -222,6 +224,21 @@ fn mutants(count: u64, names: &[String]) -> bool {
         }
     }
     are_all_found
+}
+
+/// Some faults matter only in rare scenarios, so the search skips the others.
+fn can_show(scenario: &Scenario, fault: RolloutFault) -> bool {
+    let is_calm_with = |kind| scenario.weather.is_empty() && scenario.harm.map(|harm| harm.kind) == kind;
+    let has_little_work = scenario.deployments[0].events_per_second == 0 && scenario.bake() < 60 * SECOND;
+    match fault {
+        RolloutFault::NoWaitForWork => is_calm_with(None) && has_little_work,
+        RolloutFault::IdleCohortKept => {
+            is_calm_with(None) && scenario.is_disturbed_by(DisturbanceKind::BlueToGreen)
+        }
+        RolloutFault::ExitsUnbounded => is_calm_with(Some(HarmKind::PoliteExit)),
+        RolloutFault::SharedFailureIgnored => is_calm_with(Some(HarmKind::SharedErrors)),
+        _ => true,
+    }
 }
 
 fn large() -> bool {
