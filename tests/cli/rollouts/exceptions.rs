@@ -26,7 +26,7 @@ async fn a_config_without_readers_gets_advice_at_once_that_runs_as_printed() {
     let text = elsewhere
         .run_line(&format!("flag off sale -p {project} --propose --wait --wait-timeout 0"))
         .fails(15);
-    assert!(text.contains("Untested: no instance reads default/sale."), "{text}");
+    assert!(text.contains("Untested: no instance uses default/sale."), "{text}");
     assert!(text.contains(&format!("again: guardian change wait 1 --project {project}\n")), "{text}");
     for words in ["change abort 1", "policy exception set"] {
         elsewhere.run_line(hinted(&text, words)).ok();

@@ -68,8 +68,7 @@ async fn a_key_that_only_spring_reads_is_named_as_untested() {
     shell.write("config/default/billing.json", r#"{"rate":2}"#);
     let planned = shell.run_line("plan -f config").fails(0);
     let mut apply = Background::start(shell, &format!("apply -f config --yes {STAGED}"));
-    for text in ["Untested: no instance reads default/billing.", "through spring get the change all at once"]
-    {
+    for text in ["Untested: no instance uses default/billing.", "through spring get the change all at once"] {
         assert!(planned.contains(text), "{planned}");
         apply.prints(text).await;
         let page = shell.run_line("rollout show 1").ok();

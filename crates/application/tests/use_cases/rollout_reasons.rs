@@ -60,7 +60,7 @@ async fn run_stable_configs(campus: &mut Campus, names: &[&'static str]) {
     campus.pass(2, 1).await;
 }
 
-async fn shown(campus: &Campus) -> RolloutProgress {
+pub async fn shown(campus: &Campus) -> RolloutProgress {
     let test = &campus.world.test;
     let found = Box::pin(test.application.changes.get(&test.admin, &first(), Freshness::STALE)).await;
     *found.expect("a request").item.progress.expect("a rollout")

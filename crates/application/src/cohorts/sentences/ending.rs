@@ -2,7 +2,7 @@
 
 use super::words::{command, counted, listed};
 use crate::cohorts::returning::ReturnProgress;
-use domain::{Actor, ChangeRequest, Ending, GuardState, Message, UntestedRule};
+use domain::{Actor, ChangeRequest, Ending, GuardState, Message, StopCode, UntestedRule};
 use rollout_rules::NameSample;
 
 pub(crate) fn ending(request: &ChangeRequest, returning: &ReturnProgress) -> String {
@@ -67,7 +67,17 @@ fn after_stop(request: &ChangeRequest, returning: &ReturnProgress) -> String {
     } else {
         "All instances are back on the stable configs."
     };
-    format!("{state} Correct the change, or try it again with {retry}.")
+    // It takes a few reports to know whether they work again.
+    let stop_code = request.rollout.as_ref().and_then(|rollout| rollout.findings.as_ref()?.stop_code);
+    let caution = if stop_code == Some(StopCode::Hang) {
+        format!(
+            " That does not end work that already hangs; within a minute, {} names the instances to restart, if any.",
+            command(request, "rollout show")
+        )
+    } else {
+        String::new()
+    };
+    format!("{state}{caution} Correct the change, or try it again with {retry}.")
 }
 
 /// Whether Guardian aborted the rollout because it found no instance for it.

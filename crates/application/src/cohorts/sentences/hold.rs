@@ -31,7 +31,8 @@ pub(crate) fn hold(reason: &HoldReason, moment: &RolloutMoment<'_>) -> String {
             moment.plan.pace_percent()
         ),
         HoldReason::Baking => {
-            "The cohort runs the change, and the stage bakes; there is nothing to do.".to_owned()
+            "The cohort runs the change, and the stage bakes; Guardian goes on or aborts by itself."
+                .to_owned()
         }
         HoldReason::BakingUntested => {
             "No instance tests the change in this stage, which passes after its bake and its checks."

@@ -1,11 +1,12 @@
-//! The alert about a shared failure, and the warning about content that was aborted before.
+//! What a request keeps of its measures, the alert about a shared failure, and the warning about content that was aborted before.
 
 use super::shop::{Conduct, count_work};
 use crate::fleet_time::{Campus, first, plan};
+use crate::rollout_reasons::shown;
 use crate::world::put_request;
 use application::fleet::CandidateVerdict;
 use application::{RequestContext, WriteOutcome};
-use domain::{BindingChange, Ending, Permission, Precondition};
+use domain::{BindingChange, Ending, MeasureVerdict, Permission, Precondition};
 
 async fn work(campus: &mut Campus, seconds: u64, conduct: Conduct) {
     for _ in 0..seconds / 10 {
@@ -72,4 +73,47 @@ async fn an_abort_by_a_person_causes_no_warning() {
     Box::pin(test.application.rollouts.abort(&test.admin, &first())).await.expect("aborted");
 
     assert!(warnings(&campus, &test.admin, "2").await.is_empty());
+}
+
+#[tokio::test]
+async fn an_applied_request_says_what_it_has_shown_and_what_not() {
+    let mut campus = rolling(CandidateVerdict::Applied).await;
+    work(&mut campus, 610, Conduct::Works).await;
+    for report in campus.live.values_mut() {
+        report.changes.insert(1, CandidateVerdict::Applied);
+    }
+    work(&mut campus, 630, Conduct::Works).await;
+    assert_eq!(campus.progress(), (2, Some(Ending::Applied)));
+
+    let measures = shown(&campus).await.findings.groups.remove(0).measures;
+    let with = |verdict| -> Vec<_> {
+        measures
+            .iter()
+            .filter(|result| result.verdict == verdict)
+            .map(|result| result.measure.name())
+            .collect()
+    };
+    assert_eq!(with(MeasureVerdict::Passing), ["errors", "hang", "4xx", "duration", "traffic"]);
+    assert_eq!(with(MeasureVerdict::Untested), ["cpu"]);
+}
+
+#[tokio::test]
+async fn an_instance_that_still_hangs_after_the_abort_is_named_until_it_recovers() {
+    let mut campus = rolling(CandidateVerdict::Applied).await;
+    work(&mut campus, 220, Conduct::Hangs).await;
+    assert_eq!(shown(&campus).await.reason_code.as_deref(), Some("hang"));
+
+    let revision = campus.report("a1").applied;
+    let canary = campus.live.get_mut("a1").expect("an instance");
+    canary.changes.clear();
+    canary.applied = revision;
+    campus.pass(1, 1).await;
+    assert!(shown(&campus).await.detail.contains("does not end work that already hangs"));
+
+    work(&mut campus, 20, Conduct::Hangs).await;
+    let victims = shown(&campus).await.not_recovered;
+    assert_eq!(victims.iter().map(|victim| victim.name.as_str()).collect::<Vec<_>>(), ["a1"]);
+
+    work(&mut campus, 20, Conduct::Works).await;
+    assert!(shown(&campus).await.not_recovered.is_empty());
 }

@@ -46,7 +46,12 @@ impl RolloutPlan {
             at_least("guard_seconds", self.guard_seconds, min.guard_seconds),
             at_most("max_unavailable_percent", self.pace_percent().into(), min.pace_percent().into()),
             set("signals", self.judges_signals(), min.judges_signals()),
-            wrongly_ignored.map(|measure| format!("ignore must not include {}", measure.name())),
+            wrongly_ignored.map(|measure| {
+                format!(
+                    "ignore must not include {}, unless the policy is changed to ignore it too",
+                    measure.name()
+                )
+            }),
             at_least("min_events", self.min_events, min.min_events),
             (caution(self) < caution(min)).then(|| format!("untested {untested}")),
         ];

@@ -14,7 +14,7 @@ fn group_lines(group: &DetectionBody) -> Vec<String> {
     let work = if group.events_per_second > 0.0 {
         format!("about {} a second", counted(&short_number(group.events_per_second), "event"))
     } else {
-        "no requests or jobs that Guardian sees".to_owned()
+        "no requests or jobs reported so far".to_owned()
     };
     let place = inert(&format!("{} in {}", group.group, group.environment));
     let instances = counted(&group.instances, "instance");

@@ -48,7 +48,8 @@ pub fn worse_measures(group: &CohortGroupBody) -> impl Iterator<Item = String> {
     in_states(group, &["worse", "warning"]).map(|measure| {
         let references = [("stable", measure.stable), ("before", measure.earlier)];
         let known = references.into_iter().filter(|(_, value)| value.is_some());
-        let mut values = vec![amount(measure, measure.cohort)];
+        let mut values =
+            vec![measure.cohort.map_or("no value".to_owned(), |value| amount(measure, Some(value)))];
         values.extend(known.map(|(label, value)| format!("{label} {}", amount(measure, value))));
         format!("{} of {} is worse: {}", inert(&measure.name), place(group), values.join(", "))
     })

@@ -109,7 +109,7 @@ pub fn reader_lines(impact: &ImpactBody) -> Vec<String> {
 /// Names the changed configs that no instance reads.
 pub fn untested_line(untested: &[UntestedKeyBody]) -> Option<String> {
     let configs = named(untested.iter().map(|one| format!("{}/{}", one.environment, one.key)))?;
-    Some(format!("Untested: no instance reads {configs}."))
+    Some(format!("Untested: no instance uses {configs}."))
 }
 
 /// The readers that get a change all at once, whatever its plan.
