@@ -36,8 +36,8 @@ async fn pods_that_a_probe_replaces_under_new_names_stop_a_change() {
         assert!(hung.len() <= before + 1, "more than the share at one time: {hung:?}");
     };
     let aborted = timed.run(&request, "aborted", turn).await;
-    assert_mentions(&aborted["reason"], &["liveness probe"]);
-    assert_eq!((hung.len(), &aborted["stage"]), (3, &json!(1)), "{hung:?}");
+    assert_mentions(&aborted["reason"], &["shut down with the change, and so did a replacement"]);
+    assert_eq!((hung.len(), &aborted["stage"]), (2, &json!(1)), "{hung:?}");
 }
 
 /// Each of four pods dies without a word, this long after it got the change.

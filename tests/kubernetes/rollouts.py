@@ -119,7 +119,8 @@ class ProbedService:
         hung = {pod for pod, mode in self.starts() if mode == "hanging"}
         step(f"{len(hung)} of {PODS} pods ran it, and all are back on the stable config")
         # A member whose container is slow to return may be replaced once.
-        if request["stage"] != 1 or "liveness probe" not in request["reason"] or not 0 < len(hung) <= 2 * COHORT:
+        is_by_exits = request["rollout"].get("reason_code") in ("restart_loop", "repeated_exits")
+        if request["stage"] != 1 or not is_by_exits or not 0 < len(hung) <= 2 * COHORT:
             raise Failure("the change was not stopped in its first stage because of the probe")
 
     def pass_harmless_change(self):

@@ -76,14 +76,8 @@ async fn bad_stable_values_leave_the_copy_from_which_the_next_run_starts() {
 async fn the_cpu_time_includes_a_grandchild_that_has_ended() {
     let shell = shell().await;
     let operator = Operator::of(&shell).await;
-    // The limit ends the loop after one second of CPU time.
-    shell.write(
-        "app.sh",
-        format!(
-            "sh -c 'ulimit -t 1; while :; do :; done'; touch ready; {}",
-            crate::supervision::supervisor::IDLE
-        ),
-    );
+    shell.write("spin.py", "import time\nwhile time.process_time() < 1: pass\n");
+    shell.write("app.sh", format!("python3 spin.py; touch ready; {}", crate::supervision::supervisor::IDLE));
     let _run = Supervisor::start(&shell, "exec $G run --health 'test -e ready' -k web -- sh app.sh");
     let instance = operator.sees_health("ok").await;
     assert!(instance["measures"]["cpu_ms"].as_u64() >= Some(900), "{instance}");
