@@ -1,7 +1,7 @@
 /** Puts a client together. */
 
 import { Client } from './client.js';
-import type { GuardianClient } from './guardian.js';
+import type { Guardian, GuardianClient } from './guardian.js';
 import { Instance } from './instance.js';
 import { LiveConnection } from './live.js';
 import { Log } from './log.js';
@@ -16,6 +16,9 @@ import { keepAlive } from './time.js';
  *
  * @throws {GuardianError} if a setting is invalid, the credential is refused, or neither a node nor the cache answers.
  */
+export function openGuardian(options?: GuardianOptions): Promise<GuardianClient>;
+/** `ReturnType` and typed mocks see this signature, so their stubs need only implement `Guardian`. */
+export function openGuardian(options?: GuardianOptions): Promise<Guardian>;
 export function openGuardian(options: GuardianOptions = {}): Promise<GuardianClient> {
   return keepAlive(open(options));
 }
