@@ -37,6 +37,9 @@ class Crate:
                 return ""
             case list():
                 return ", ".join(self.text(one) for one in node)
+            case {"path": name, "id": number, "args": arguments} if str(number) not in self.paths:
+                # A hidden type, such as the one in the bounds that `pin_project!` writes.
+                return str(name) + self.text(arguments)
             case {"path": _, "id": number, "args": arguments}:
                 return self.path(number) + self.text(arguments)
             case {"angle_bracketed": {"args": arguments, "constraints": constraints}}:
