@@ -24,9 +24,15 @@ function generics(parameters = []) {
   return parameters.length > 0 ? `<${parameters.map(bounded).join(', ')}>` : '';
 }
 
+/** To a caller, `name?: T` is the same as `name: T = value`. */
+function parameterType(parameter) {
+  const { questionToken, type } = parameter.valueDeclaration;
+  return questionToken && type ? checker.getTypeFromTypeNode(type) : checker.getTypeOfSymbol(parameter);
+}
+
 function listSignature(name, signature) {
   const parameters = signature.parameters.map((one) => one.valueDeclaration);
-  const types = signature.parameters.map((one) => text(checker.getTypeOfSymbol(one)));
+  const types = signature.parameters.map((one) => text(parameterType(one)));
   const required = parameters.filter((one) => !checker.isOptionalParameter(one) && !one.dotDotDotToken).length;
 
   for (let count = required; count <= parameters.length; count++) {
