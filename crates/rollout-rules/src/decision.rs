@@ -6,7 +6,7 @@ use crate::judging::{CheckMemory, StageEvidence, StageTimes, judge_stage, refuse
 use crate::memory::RolloutMemory;
 use crate::observations::{CheckQuery, Observations};
 use crate::planted::RolloutFault;
-use crate::survey::{ClassifiedInstance, FleetSurvey};
+use crate::survey::{ClassifiedInstance, FleetSurvey, has_ended_long_life};
 use crate::time::SteadyTime;
 use crate::verdict::{Blocker, HoldReason, StageVerdict};
 use domain::Sickness;
@@ -38,6 +38,8 @@ pub fn decide(observations: Observations<'_>, mut memory: RolloutMemory) -> Roll
     // Classify the instances.
     let moment = &memory.with_known_start(moment);
     let survey = FleetSurvey::new(environments, moment, &memory.instances, leader.has_led_for);
+    let long_lived = survey.instances().filter(|instance| has_ended_long_life(instance, moment));
+    memory.instances.long_lived.extend(long_lived.map(ClassifiedInstance::tag));
     let uses_thresholds = uses_thresholds(moment, format_version);
     if uses_thresholds {
         memory.record_health_outside_cohort(&survey);

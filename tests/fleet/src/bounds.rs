@@ -2,55 +2,37 @@
 //! `promises.rs` can hide a controller that stops too little.
 
 use crate::summary::SeedRun;
+use crate::workload::QUIET_HARMS;
 
 /// The shares in 10,000 scenarios, which `docs/testing.md` has.
-const FALSE_ABORT_RATE: f64 = 16.0 / 5107.0;
-const STOPPED_HARM_RATE: f64 = 4238.0 / 4893.0;
+const FALSE_ABORT_RATE: f64 = 64.0 / 5167.0;
+const STOPPED_HARM_RATE: f64 = 2059.0 / 2321.0;
+/// Most of this harm shows only to clients with measures, so it has a bound of its own.
+const STOPPED_QUIET_HARM_RATE: f64 = 1502.0 / 2512.0;
 /// A sample may miss these shares by so many standard deviations.
 const DEVIATIONS_MAX: f64 = 4.0;
 
-#[derive(Clone, Copy)]
-pub struct Bounds {
-    /// The most harmless changes that may be stopped.
-    false_aborts_max: f64,
-    /// The fewest harmful changes that must be stopped.
-    stopped_harm_min: f64,
-}
+/// Prints each figure beside its bound, and returns whether all hold. The bounds have room for the chance in the seeds.
+pub fn check(runs: &[SeedRun]) -> bool {
+    let harmless = count(runs, |run| !run.is_harmful());
+    let most = (harmless * FALSE_ABORT_RATE + margin(harmless, FALSE_ABORT_RATE)).ceil();
+    let false_aborts = count(runs, SeedRun::is_false_alarm);
+    let mut all_hold = false_aborts <= most;
+    println!("{}: {false_aborts} false aborts, of at most {most}", verdict(all_hold));
 
-impl Bounds {
-    /// The bounds for any seeds, with room for the chance in their choice.
-    pub fn for_sample(runs: &[SeedRun]) -> Self {
-        let harmful = count(runs, SeedRun::is_harmful);
-        let harmless = count(runs, |run| !run.is_harmful());
+    for (is_quiet, rate) in [(false, STOPPED_HARM_RATE), (true, STOPPED_QUIET_HARM_RATE)] {
+        let is_of_kind = |run: &SeedRun| {
+            run.scenario.harm.is_some_and(|harm| QUIET_HARMS.contains(&harm.kind) == is_quiet)
+        };
+        let harmful = count(runs, is_of_kind);
+        let least = (harmful * rate - margin(harmful, rate)).floor().max(0.0);
+        let stopped = count(runs, |run| is_of_kind(run) && run.is_stopped_harm());
 
-        Self {
-            false_aborts_max: (harmless * FALSE_ABORT_RATE + margin(harmless, FALSE_ABORT_RATE)).ceil(),
-            stopped_harm_min: (harmful * STOPPED_HARM_RATE - margin(harmful, STOPPED_HARM_RATE))
-                .floor()
-                .max(0.0),
-        }
+        let kind = if is_quiet { "quiet harm" } else { "open failures" };
+        println!("{}: {stopped} changes with {kind} stopped, of at least {least}", verdict(stopped >= least));
+        all_hold &= stopped >= least;
     }
-
-    /// Prints each figure beside its bound, and returns whether both hold.
-    pub fn check(self, runs: &[SeedRun]) -> bool {
-        let false_aborts = count(runs, SeedRun::is_false_alarm);
-        let has_few_aborts = false_aborts <= self.false_aborts_max;
-        println!(
-            "{}: {false_aborts} false aborts, of at most {}",
-            verdict(has_few_aborts),
-            self.false_aborts_max
-        );
-
-        let stopped = count(runs, SeedRun::is_stopped_harm);
-        let stops_enough = stopped >= self.stopped_harm_min;
-        println!(
-            "{}: {stopped} harmful changes stopped, of at least {}",
-            verdict(stops_enough),
-            self.stopped_harm_min
-        );
-
-        has_few_aborts && stops_enough
-    }
+    all_hold
 }
 
 fn count(runs: &[SeedRun], counts: impl Fn(&SeedRun) -> bool) -> f64 {

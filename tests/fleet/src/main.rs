@@ -19,7 +19,6 @@ mod work_promises;
 mod workload;
 mod world;
 
-use bounds::Bounds;
 use clap::Parser;
 use oracle::{RunResult, Violation};
 use rand::SeedableRng;
@@ -49,6 +48,14 @@ const RARE_SEEDS: &[u64] = &[
     207_336, // A host dies just before the stage in which three members do.
     208_278, // A young worker loses its host, and serves again when the cohort opens.
     209_721, // A single recycled worker hangs in the guard, and only its last processes are remembered.
+];
+/// The same with measures.
+const RARE_WORK_SEEDS: &[u64] = &[
+    500_403, // Old clients keep exiting before they report the change, and the leader changes.
+    503_738, // Another rollout restarts a hung instance.
+    504_207, // A scanner on a stable instance looks like an outage that the change repairs.
+    505_044, // An instance that was dismissed as idle looks busy by its past.
+    506_911, // An instance spins that has only just got its traffic.
 ];
 
 /// Simulates rollouts to fleets in virtual time.
@@ -97,7 +104,7 @@ fn main() -> ExitCode {
         FleetCommand::Many { count, first, jobs } => many(count, first, jobs),
         FleetCommand::Fixed { jobs } => fixed(jobs),
         FleetCommand::Digests { count, jobs } => digests(count, jobs),
-        FleetCommand::Rare => judge(&run_all(RARE_SEEDS, 1, Recording::Nothing)),
+        FleetCommand::Rare => judge(&run_all(&[RARE_SEEDS, RARE_WORK_SEEDS].concat(), 1, Recording::Nothing)),
         FleetCommand::One { seed } => one(seed),
         FleetCommand::Mutants { count, names } => mutants(count, &names),
         FleetCommand::Large => large(),
@@ -146,7 +153,7 @@ fn many(count: u64, first: u64, jobs: usize) -> bool {
 }
 
 fn fixed(jobs: usize) -> bool {
-    let seeds: Vec<_> = RARE_SEEDS.iter().copied().chain(FIXED_SEEDS).collect();
+    let seeds: Vec<_> = RARE_SEEDS.iter().chain(RARE_WORK_SEEDS).copied().chain(FIXED_SEEDS).collect();
     run_within_bounds(&seeds, jobs)
 }
 
@@ -156,7 +163,7 @@ fn run_within_bounds(seeds: &[u64], jobs: usize) -> bool {
     println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
 
     let breaks_no_rule = judge(&runs);
-    Bounds::for_sample(&runs).check(&runs) && breaks_no_rule
+    bounds::check(&runs) && breaks_no_rule
 }
 
 fn digests(count: u64, jobs: usize) -> bool {

@@ -71,7 +71,7 @@ impl World<'_> {
         if process.is_hung || conditions.harm == Some(HarmKind::Stall) {
             let limit = if profile.has_pool { counters.finished + POOL_THREADS } else { u64::MAX };
             counters.started = (counters.started + draw(conditions.per_second)).min(limit);
-            *hung_since = hung_since.or((counters.started > before.started).then_some(since));
+            *hung_since = hung_since.or((counters.started > counters.finished).then_some(since));
             counters.oldest_open_ms = hung_since.map_or(0, |at| (self.now - at).into());
             return;
         }

@@ -6,6 +6,17 @@ use rand::Rng;
 use rand::rngs::SmallRng;
 use std::ops::Range;
 
+/// The harm in which the cohort does not fail openly, or not alone.
+pub const QUIET_HARMS: [HarmKind; 7] = [
+    HarmKind::Stall,
+    HarmKind::ClientErrors,
+    HarmKind::Slowdown,
+    HarmKind::LostTraffic,
+    HarmKind::CpuSpin,
+    HarmKind::PoliteExit,
+    HarmKind::SharedErrors,
+];
+
 /// The work of one instance whose client reports measures.
 #[derive(Clone, Copy, Debug)]
 pub struct WorkProfile {
@@ -53,14 +64,11 @@ pub enum DisturbanceKind {
 impl Scenario {
     /// Has its own random numbers, so that the fleet and the weather of a seed do not depend on it.
     pub fn add_work(&mut self, rng: &mut SmallRng) {
-        use HarmKind::{ClientErrors, CpuSpin, LostTraffic, PoliteExit, SharedErrors, Slowdown, Stall};
-
         for deployment in self.deployments.iter_mut().filter(|deployment| !deployment.is_old) {
             deployment.work = rng.random_ratio(7, 8).then(|| WorkProfile::of(deployment, rng));
         }
         if let Some(harm) = self.harm.as_mut().filter(|_| rng.random()) {
-            let kind =
-                pick(rng, &[Stall, ClientErrors, Slowdown, LostTraffic, CpuSpin, PoliteExit, SharedErrors]);
+            let kind = pick(rng, &QUIET_HARMS);
             *harm = Harm {
                 kind,
                 after: rng.random_range(0..3 * SECOND),
@@ -71,7 +79,8 @@ impl Scenario {
         }
 
         // What is promised about error rates depends on a known number of events.
-        let has_errors = self.harm.is_some_and(|harm| matches!(harm.kind, HarmKind::Errors | SharedErrors));
+        let has_errors =
+            self.harm.is_some_and(|harm| matches!(harm.kind, HarmKind::Errors | HarmKind::SharedErrors));
         if !has_errors && !self.has(Weather::BrokenStable) && rng.random_ratio(4, 5) {
             self.disturbance = Some(self.choose_disturbance(rng));
         }

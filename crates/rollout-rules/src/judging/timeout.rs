@@ -3,7 +3,7 @@
 use super::evidence::StageEvidence;
 use super::group_verdict::GroupVerdict;
 use crate::observations::RolloutMoment;
-use crate::time::SteadyTime;
+use crate::time::{SteadyTime, seconds};
 use crate::verdict::Obstacle;
 use domain::CohortTag;
 
@@ -46,7 +46,11 @@ impl WaitMemory {
         }
 
         let is_paused = moment.rollout.is_paused;
-        let is_replacing = is_bake_over && !is_paused && evidence.any_group_is(&GroupVerdict::Admitting);
+        // A bake never begins if each instance leaves before it has applied the change.
+        let is_overdue =
+            moment.now.since(moment.stage_began) > seconds(moment.stage().bake_seconds) + moment.timeout();
+        let is_replacing =
+            (is_bake_over || is_overdue) && !is_paused && evidence.any_group_is(&GroupVerdict::Admitting);
         self.deadline = match obstacle {
             // These two waits are not the fault of the change.
             Some(_) if evidence.leader.may_lack_instances => None,

@@ -48,12 +48,14 @@ impl FleetSurvey {
         let mut classified = Vec::new();
         for mut environment in environments {
             let readers = survey.classify_readers(&mut environment, moment, memory, has_led_for);
-            let jobs = job_instances(&readers, moment);
+            let jobs = job_instances(&readers, memory, moment);
             classified.push((environment, readers, jobs));
         }
         // If only jobs read the change, they must test it.
         let omits_jobs = moment.request.has_measure_rules()
-            && classified.iter().any(|(_, readers, jobs)| readers.len() > jobs.len());
+            && classified.iter().any(|(_, readers, jobs)| {
+                readers.iter().any(|reader| !reader.is_gone && !jobs.contains(&reader.tag()))
+            });
 
         for (environment, mut readers, jobs) in classified {
             readers.retain(|reader| !(omits_jobs && jobs.contains(&reader.tag())));

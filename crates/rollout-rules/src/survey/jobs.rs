@@ -1,6 +1,7 @@
 //! Finds the services that only run now and then, such as a job that a timer starts.
 
 use super::instance::ClassifiedInstance;
+use super::membership::InstanceMemory;
 use crate::observations::{EndKind, ProcessSpan, RolloutMoment};
 use domain::CohortTag;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +17,7 @@ const FIRST_RUN_LEAD: Duration = Duration::from_secs(10);
 /// Rule `short_jobs`: a service takes no part if it is absent most of the time, and all its processes have ended cleanly.
 pub(super) fn job_instances(
     readers: &[ClassifiedInstance],
+    memory: &InstanceMemory,
     moment: &RolloutMoment<'_>,
 ) -> BTreeSet<CohortTag> {
     let has_an_end = |reader: &&ClassifiedInstance| reader.history.processes[0].end.is_some();
@@ -36,9 +38,18 @@ pub(super) fn job_instances(
     services
         .into_values()
         .filter(|instances| is_job(instances, moment))
+        .filter(|instances| instances.iter().all(|instance| !memory.long_lived.contains(&instance.tag())))
         .flatten()
         .map(ClassifiedInstance::tag)
         .collect()
+}
+
+/// Whether a process from well before the rollout has ended with the change. The leader must remember that: the nodes keep
+/// only the last few processes, after which a loop of exits looks like a job.
+pub(crate) fn has_ended_long_life(instance: &ClassifiedInstance, moment: &RolloutMoment<'_>) -> bool {
+    instance.runs().any(|(process, run)| {
+        run.is_some() && process.end.is_some() && process.began + RUNNING_JOB_AGE_MAX < moment.rollout_began()
+    })
 }
 
 fn is_job(instances: &[&ClassifiedInstance], moment: &RolloutMoment<'_>) -> bool {

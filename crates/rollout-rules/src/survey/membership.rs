@@ -6,7 +6,7 @@ use crate::observations::{InstanceHistory, RolloutMoment};
 use crate::planted::RolloutFault;
 use crate::time::SteadyTime;
 use domain::{CohortTag, Revision, Sickness, Timestamp};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 /// An instance that still lacks an earlier change this long after the start of a rollout is stuck.
@@ -37,6 +37,8 @@ pub(crate) struct FormerPlace {
 pub(crate) struct InstanceMemory {
     unhealthy: BTreeMap<CohortTag, Sickness>,
     former: BTreeMap<CohortTag, FormerPlace>,
+    /// Those whose service is known to be no job.
+    pub(crate) long_lived: BTreeSet<CohortTag>,
 }
 
 impl CohortMembership {

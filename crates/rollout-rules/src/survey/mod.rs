@@ -25,6 +25,7 @@ pub use forecast::RolloutForecast;
 pub(crate) use health::{has_recovered, serves_earlier_configs};
 pub use instance::ClassifiedInstance;
 pub(crate) use instance::{CohortRole, awaited, names_of};
+pub(crate) use jobs::has_ended_long_life;
 pub(crate) use membership::InstanceMemory;
 pub use pace::EnvironmentPace;
 pub(crate) use pace::PaceRoom;

@@ -31,6 +31,8 @@ impl Workloads {
     /// Rule `busy_first`: instances with at least half of the median work are admitted first.
     pub(crate) fn of_instance(&self, instance: &ClassifiedInstance) -> Workload {
         match present_rate(instance).zip(self.median_rate) {
+            // It has lost its place for want of work, whatever it had before the candidate.
+            Some(_) if instance.trial.is_some() && !instance.is_in_cohort() => Workload::Idle,
             Some((rate, median)) if 2.0 * rate >= median => Workload::Busy,
             Some(_) => Workload::Idle,
             None => Workload::Unknown,

@@ -166,9 +166,11 @@ impl WorkComparison {
         }
 
         let cost = |sample: &WorkSample| sample.cores() / sample.per_second(sample.good()).max(f64::EPSILON);
+        // A past with little work has a high cost for each unit.
+        let usual_cost = if has_work(&self.stable) { cost(past).min(cost(&self.stable)) } else { cost(past) };
         let stable_cores = if self.counts_work { self.stable.cores() } else { self.peak_cores };
         Some(Deviation {
-            from_past: self.cohort.is_busier_than(past.cores()) && cost(&self.cohort) >= 2.0 * cost(past),
+            from_past: self.cohort.is_busier_than(past.cores()) && cost(&self.cohort) >= 2.0 * usual_cost,
             from_stable: is_known(&self.stable).then(|| self.cohort.is_busier_than(stable_cores)),
         })
     }
@@ -178,7 +180,13 @@ impl WorkComparison {
     fn is_repair(&self) -> bool {
         let good_share =
             |sample: &WorkSample| sample.good() as f64 / sample.work.started.max(sample.good()).max(1) as f64;
+        // A scanner adds 4xx responses to the stable instances, but takes none of their good work.
+        let good_rate = |sample: &WorkSample| sample.per_second(sample.good());
+        let is_scanned = self.stable.share(self.stable.work.client_errors) >= REPAIR_MARGIN
+            && 2.0 * good_rate(&self.stable) > good_rate(&self.cohort);
+
         self.stable.work.started as f64 >= VERDICT_EVENTS
+            && !is_scanned
             && good_share(&self.cohort) >= good_share(&self.stable) + REPAIR_MARGIN
             && !RolloutFault::RepairUnnoticed.is_planted()
     }

@@ -2,7 +2,7 @@
 
 use super::comparison::WorkComparison;
 use super::course::MeasureCourse;
-use super::windows::{SHORT_WINDOW, WINDOW, WorkWindows};
+use super::windows::{SHORT_WINDOW, WINDOW, WorkWindows, has_work};
 use crate::judging::group_facts::GroupFacts;
 use crate::observations::RolloutMoment;
 use crate::planted::RolloutFault;
@@ -100,7 +100,11 @@ impl MeasureMemory {
     /// The work that the stage still waits for after its bake.
     pub(crate) fn awaited_work(&self, facts: &GroupFacts<'_>) -> Option<Obstacle> {
         let time_left = self.time_left(facts);
-        let is_awaited = self.comparisons.iter().any(|comparison| comparison.awaits_work(time_left));
+        // A restart ends the signs of a hang, but shows no recovery.
+        let has_hung = self.recent_hang(facts.moment.now).is_some() && !time_left.is_zero();
+        let is_awaited = self.comparisons.iter().any(|comparison| {
+            comparison.awaits_work(time_left) || (has_hung && !has_work(&comparison.cohort))
+        });
         (is_awaited && !facts.bake_time.is_zero() && !RolloutFault::NoWaitForWork.is_planted())
             .then(|| Obstacle::AwaitingWork { group: facts.group.name.clone() })
     }

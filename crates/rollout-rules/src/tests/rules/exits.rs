@@ -38,7 +38,9 @@ fn last_stable_instance() {
 fn short_jobs() {
     let run = |end| web(4).at(10).with(1, "report").at(12).named("report", end);
     let young_service = web(4).with(1, "mail").named("mail", StartedAt(-20)).at(1).named("mail", ShutsDown);
+    let deployed = web(4).with(1, "mail").named("mail", StartedAt(-80)).named("mail", RestartedAt(&[-70]));
     cases! {
+        "a long life ends with the change": deployed.at(1).named("mail", ShutsDown).by(100) => Held("no_instance_available");
         "it ends cleanly": run(ShutsDown).end() => Passed(60);
         "it crashes": run(Crashes).end() => Aborted("crashed", 12);
         "a service that ended only with the change": young_service.by(100) => Held("no_instance_available");

@@ -136,6 +136,7 @@ fn too_little_work() {
         "it waits for them": serving(one_in(20)).by(99) => Held("awaiting_work");
         "twenty would come too late": serving(one_in(20)).timeout(100).end() => Passed(60);
         "a stage without a bake": serving(one_in(20)).bake(0).end() => Passed(0);
+        "no work since a hang": changed(NORMAL, HUNG).at(20).all(Serves(IDLE)).by(100) => Held("awaiting_work");
         "no work at all": serving(IDLE).end() => Passed(60);
         "that shows nothing": serving(IDLE).shown(Measure::Hang) => Untested;
         "jobs of ten minutes": serving(BLOCKED).end() => Passed(60);
@@ -158,6 +159,7 @@ fn repair() {
     let failing = |failed| FakeLoad { good: 20 - failed, failed, ..NORMAL };
     cases! {
         "slower, but without the errors": changed(failing(10), SLOW).end() => Passed(60);
+        "a scanner on the stable instances": changed(NORMAL, SLOW).stable(3, Serves(FakeLoad { refused: 20, ..NORMAL })).end() => Aborted("slowdown", 180);
         "there were few errors": changed(failing(2), SLOW).end() => Aborted("slowdown", 180);
     }
 }
