@@ -316,7 +316,9 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
             "etag" | "location" => answer.header("guardian-dry-run").is_none(),
             "guardian-stale-for-ms" => answer.header("guardian-consistency") == Some("stale"),
             "guardian-heartbeat-ms" => answer.request.contains("form=state"),
-            "guardian-report-after-ms" => answer.status == 204 || answer.request.contains("form=state"),
+            "guardian-report-after-ms" | "guardian-report-version" => {
+                answer.status == 204 || answer.request.contains("form=state")
+            }
             _ => true,
         };
         if expected && answer.header(&name).is_none() {
