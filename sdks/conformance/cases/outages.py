@@ -1,9 +1,9 @@
-"""The loss of a node and of the whole cluster. An instance of each language lives through the same outage."""
+"""The loss of a node, a majority and the whole cluster. An instance of each language lives through each outage."""
 import os
 import signal
 
-from harness.checks import eventually
-from harness.driver import Client
+from harness.checks import equal, eventually
+from harness.driver import PATIENCE, Client
 from harness.live import Project
 from harness.states import limits
 from harness.trial import Trial, outage
@@ -55,6 +55,41 @@ def the_leader_is_killed(trials: list[Trial]) -> None:
     finally:
         leader.start(cluster.program)
         leader.ready()
+
+
+@outage
+def a_start_without_a_majority_during_a_rollout(trials: list[Trial]) -> None:
+    cluster, project = trials[0].cluster(), trials[0].project()
+    *lost, survivor = cluster.leader_first()
+    cluster.entry = survivor
+    project.put("a", limits(1))
+    project.put("db", limits(5, "the password"), secrets=["/note"])
+    running = {t.language: t.open(project, cache_dir=str(t.folder / "other")).bind("a") for t in trials}
+    all_run(project, running, 1)
+    rollout = project.roll_out({"a": limits(2)})
+    all_run(project, running, 2)
+    # A linearizable read makes the survivor catch up.
+    project.call("GET", "configs/db")
+    for t in trials:
+        # Lifts the limit of 2 s on the request for stale configs.
+        t.own_driver(**PATIENCE)
+
+    for node in lost:
+        node.kill()
+    try:
+        new = {f"{t.language} new": t.open(project, timeout_ms=200).bind("a", "db") for t in trials}
+        equal("the starts", {name: (app.call("source"), app.max("a"), app.note("db")) for name, app in new.items()},
+              dict.fromkeys(new, ("stale", 1, "the password")))
+    finally:
+        for node in lost:
+            node.start(cluster.program)
+        for node in lost:
+            node.ready()
+
+    project.abort(rollout)
+    project.put("a", limits(3))
+    all_run(project, running | new, 3)
+    equal("the sources", {name: app.call("source") for name, app in new.items()}, dict.fromkeys(new, "cluster"))
 
 
 @outage

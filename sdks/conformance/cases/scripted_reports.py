@@ -8,6 +8,7 @@ import urllib.parse
 from harness.checks import contains, equal, eventually, lacks
 from harness.states import Secret, Unreadable, limits
 from harness.trial import Trial, case
+from harness.wire import Request
 
 
 @case()
@@ -94,3 +95,33 @@ def the_mask_confirms_no_guess(t: Trial) -> None:
     script.publish({"a": limits(2, "refuse correct-ho")})
     script.hears(rejected=["a"])
     contains("the reason", script.reason("a"), "refuse correct-ho")
+
+
+@case()
+def reports_share_one_kept_connection(t: Trial) -> None:
+    script = t.script()
+    script.report_after_ms = 15000
+    t.open(script)
+    script.hears()
+    script.publish({"a": limits(2)})
+    script.hears()
+    changed_at = script.reports[-1].received_at
+    eventually("a routine report", lambda: script.reports[-1].received_at > changed_at + 10)
+    equal("the connections", len({report.connection for report in script.reports}), 1)
+
+
+@case()
+def a_kept_connection_that_was_closed_loses_nothing(t: Trial) -> None:
+    def answer_and_close(request: Request) -> None:
+        script.acknowledge(request)
+        request.drop()
+
+    script = t.script()
+    script.on_report = answer_and_close
+    app = t.open(script).bind("a")
+    script.hears()
+    script.offer({7: {"a": limits(2)}})
+    script.hears(applied=[7])
+    equal("7 was reported as pending", [7] in [json.loads(it.body).get("pending") for it in script.reports], True)
+    app.call("close")
+    equal("the goodbyes", len(script.goodbyes), 1)

@@ -1,28 +1,15 @@
 """Settings, credentials, and the start with and without a cache."""
 import json
+import os
 import secrets
 import socket
-from pathlib import Path
 
 from harness.checks import DEADLINE_S, FAILING_START_MS, contains, equal, eventually, lacks, until_passes
 from harness.script import Script
+from harness.starts import BIG, ENDLESS_MS, SHORT_MS, fill_cache
 from harness.states import Secret, limits
 from harness.trial import Trial, case
 from harness.wire import Request
-
-# For a start that can only end by its timeout, and for one that must end before it.
-SHORT_MS, ENDLESS_MS = 300, 3_000_000
-BIG = 2**53 + 1
-
-
-def fill_cache(t: Trial, script: Script, **options: object) -> Path:
-    """Leaves a cache in which `max` of `a` is `BIG`."""
-    app = t.open(script, **options).bind("a")
-    eventually("there is a cache", lambda: bool(t.cached()))
-    script.publish({"a": limits(BIG)})
-    until_passes(lambda: contains("the cache", t.cached(), str(BIG)))
-    app.call("close")
-    return next(t.cache.iterdir())
 
 
 def accept_only(script: Script, token: str) -> None:
@@ -214,6 +201,37 @@ def the_cache_of_another_environment_is_not_used(t: Trial) -> None:
     script.on_stream = Request.drop
     contains("the error", t.open_fails(script, environment="prod", timeout_ms=SHORT_MS), "belongs to another")
     contains("the error", t.open_fails(script, environment="test", timeout_ms=SHORT_MS), "no cache")
+
+
+@case()
+def the_newest_cache_with_a_shared_address_fits(t: Trial) -> None:
+    script = t.script(nodes=4)
+    first, second, third, fourth = script.urls
+    older = fill_cache(t, script, servers=[first])
+    aside = older.rename(t.folder / "older")
+    script.publish({"a": limits(1), "b": limits(2)})
+    newer = fill_cache(t, script, servers=[first, second])
+    os.utime(aside.rename(older), (0, newer.stat().st_mtime - 60))
+    script.on_stream = Request.drop
+
+    for other in ({"servers": [third, fourth]}, {"environment": "prod"}, {"service": "other"}, {"keys": ["a"]}):
+        contains(f"the error with {other}", t.open_fails(script, timeout_ms=SHORT_MS, **other), "no cache")
+    app = t.open(script, servers=[third, first], timeout_ms=SHORT_MS).bind("a", "b")
+    equal("the values", app.snapshot(), {"a": BIG, "b": 2})
+    equal("the source", app.call("source"), "cache")
+
+
+@case()
+def a_bind_uses_the_cached_version_of_a_shared_address(t: Trial) -> None:
+    script = t.script(nodes=2)
+    file = fill_cache(t, script, servers=script.urls[:1])
+    script.publish({"a": limits(-1)})
+    app = t.open(script).bind("a")
+    equal("the value", app.max("a"), BIG)
+    script.publish({"a": limits(3)})
+    app.runs("a", 3)
+    app.call("close")
+    contains("the cache of the old list", file.read_text(), str(BIG))
 
 
 @case()

@@ -4,6 +4,7 @@ import subprocess
 from pathlib import Path
 
 from harness.checks import DEADLINE_S, FAILING_START_MS, contains, equal
+from harness.starts import ENDLESS_MS, SHORT_MS
 from harness.states import limits
 from harness.trial import Trial, case
 
@@ -26,7 +27,7 @@ def certify(folder: Path) -> ssl.SSLContext:
 
 
 def trust(t: Trial) -> dict[str, str]:
-    """The variable that docs/languages.md gives for the language."""
+    """The variable that changes the trust of the whole process."""
     if t.language == "java":
         run(t.folder, "keytool -importcert -noprompt -file ca.pem -keystore ca.p12 -storepass changeit")
         option = "-Djavax.net.ssl.trustStore"
@@ -45,3 +46,29 @@ def a_private_authority_is_refused_until_it_is_trusted(t: Trial) -> None:
     script.publish({"a": limits(2)})
     script.hears()
     app.runs("a", 2)
+
+
+@case()
+def a_ca_file_is_trusted_by_its_client_alone(t: Trial) -> None:
+    elsewhere, bundle, token = t.folder / "elsewhere", t.folder / "bundle.pem", t.folder / "token"
+    elsewhere.mkdir()
+    certify(elsewhere)
+    script = t.script(tls=certify(t.folder))
+    bundle.write_text((elsewhere / "ca.pem").read_text() + (t.folder / "ca.pem").read_text())
+    token.write_text("pod.token")
+    t.own_driver(GUARDIAN_CA_FILE=str(bundle), GUARDIAN_TRUST_RULE="pods", GUARDIAN_OIDC_TOKEN_FILE=str(token))
+
+    t.open(script, token=None).bind("a").runs("a", 1)
+    script.hears()
+    equal("the exchanges", len(script.exchanges), 1)
+    error = t.open_fails(script, ca_file=str(elsewhere / "ca.pem"), service="other", timeout_ms=SHORT_MS)
+    contains("the error with another authority", error, "certifica")
+
+
+@case()
+def an_unusable_ca_file_is_named(t: Trial) -> None:
+    script = t.script(tls=certify(t.folder))
+    for file in (str(t.folder / "missing.pem"), str(t.folder / "ca.key")):
+        contains("the error", t.open_fails(script, ca_file=file, timeout_ms=ENDLESS_MS), file, "GUARDIAN_CA_FILE")
+    equal("requests", len(script.streams), 0)
+    t.open(script, ca_file=str(t.folder / "ca.pem")).bind("a").runs("a", 1)

@@ -18,6 +18,10 @@ from .wire import Listener, Request, requests
 Action = Callable[[Request], object]
 
 
+def no_leader(request: Request) -> None:
+    request.refuse(503, "no_leader", "next-node", f"node {request.port} has no leader")
+
+
 class Script(Source):
     def __init__(self, configs: Configs, nodes: int, tls: ssl.SSLContext | None = None) -> None:
         self.name, self.token, self.revision = f"shop-{secrets.token_hex(4)}", f"gdn_{secrets.token_hex(16)}", 10
@@ -27,10 +31,12 @@ class Script(Source):
         # How the nodes answer. `next_streams` go before `on_stream`, each once.
         self.next_streams: deque[Action] = deque()
         self.on_stream: Action = self.follow
+        self.on_stale_stream: Action = no_leader
         self.on_report: Action = self.acknowledge
         self.write: Callable[[Request, bytes], None] = Request.write
         # What they have received.
         self.streams: list[Request] = []
+        self.stale_streams: list[Request] = []
         self.reports: list[Request] = []
         self.refused_reports: list[Request] = []
         self.goodbyes: list[Request] = []
@@ -127,6 +133,13 @@ class Script(Source):
             self.refused_reports.append(request)
             request.refuse(422, "unknown_field", "never")
 
+    def _take_stale_stream(self, request: Request) -> None:
+        for header in ("Guardian-Instance", "Last-Event-ID"):
+            if header in request.headers:
+                self.faults.add(f"a request for stale configs has {header}")
+        self.stale_streams.append(request)
+        self.on_stale_stream(request)
+
     def _serve(self, connection: socket.socket) -> None:
         for request in requests(connection):
             if request.path != "/api/v1/auth/exchange" and f"/projects/{self.name}/" not in request.path:
@@ -134,7 +147,9 @@ class Script(Source):
                 continue
             if not re.fullmatch(r"[a-z]+/\d\S*", request.headers.get("Guardian-Client", "")):
                 self.faults.add(f"{request.method} has Guardian-Client: {request.headers['Guardian-Client']}")
-            if request.method == "GET":
+            if request.query.get("consistency") == ["stale"]:
+                self._take_stale_stream(request)
+            elif request.method == "GET":
                 self.streams.append(request)
                 (self.next_streams.popleft() if self.next_streams else self.on_stream)(request)
             elif request.method == "PUT":
