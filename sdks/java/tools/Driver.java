@@ -90,7 +90,8 @@ public final class Driver {
   private Object query(JsonNode command, String key) throws Exception {
     return switch (command.path("op").asText()) {
       case "get" -> bound.get(key).get().shown();
-      case "at_start" -> guardian.atStart(key, Limits.class).shown();
+      case "at_start" -> atStart(key, defaultOf(command)).shown();
+      case "source" -> guardian.status().source();
       case "serve" -> serve(duration(command.path("slow_after_ms")));
       case "snapshot" -> snapshot();
       case "calls" -> List.copyOf(calls);
@@ -108,7 +109,7 @@ public final class Driver {
       case "fake" -> guardian = FakeGuardian.of(map(command.path("documents"), JsonNode::toString));
       case "set" -> ((FakeGuardian) guardian).set(key, command.get("document").toString());
       case "bind" -> {
-        bound.put(key, guardian.bind(key, Limits.class));
+        bound.put(key, bind(key, defaultOf(command)));
         bound.get(key).onChange(next -> changed(key, next));
       }
       case "release" -> release.getAndSet(new CountDownLatch(1)).countDown();
@@ -142,11 +143,23 @@ public final class Driver {
         .prefixes(texts(options.get("prefixes")))
         .timeout(duration(options.path("timeout_ms")))
         .maxAge(duration(options.path("max_age_ms")))
-        .cacheDir(
-            options.hasNonNull("cache_dir") ? Path.of(options.get("cache_dir").asText()) : null)
+        .cacheDir(path(options.path("cache_dir")))
+        .caFile(path(options.path("ca_file")))
         .cacheSecrets(options.path("cache_secrets").asBoolean())
         .health(options.path("health").asBoolean() ? this::check : null)
         .open();
+  }
+
+  private Live<Limits> bind(String key, Limits defaultValue) {
+    return defaultValue == null
+        ? guardian.bind(key, Limits.class)
+        : guardian.bindOr(key, Limits.class, defaultValue);
+  }
+
+  private Limits atStart(String key, Limits defaultValue) {
+    return defaultValue == null
+        ? guardian.atStart(key, Limits.class)
+        : guardian.atStartOr(key, Limits.class, defaultValue);
   }
 
   private int serve(Duration slow) throws Exception {
@@ -212,6 +225,14 @@ public final class Driver {
 
   private static String[] texts(JsonNode list) {
     return Objects.requireNonNullElse(JSON.convertValue(list, String[].class), new String[0]);
+  }
+
+  private static Limits defaultOf(JsonNode command) {
+    return JSON.convertValue(command.get("default"), Limits.class);
+  }
+
+  private static Path path(JsonNode text) {
+    return text.isTextual() ? Path.of(text.asText()) : null;
   }
 
   private static Duration duration(JsonNode millis) {

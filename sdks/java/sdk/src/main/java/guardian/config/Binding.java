@@ -1,16 +1,29 @@
 package guardian.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
-/** Some keys, and the parser of their documents. */
-record Binding(List<String> keys, Guardian.Parser<?> parser) {
+/**
+ * Some keys, and the parser of their documents, among which the optional ones may be missing. A
+ * framework validates its values itself, and gets no callback for an equal one.
+ */
+record Binding(
+    List<String> keys, Set<String> optional, boolean isForFramework, Guardian.Parser<?> parser) {
+  Binding(List<String> keys, Guardian.Parser<?> parser) {
+    this(keys, Set.of(), false, parser);
+  }
+
+  static <T> Binding withDefault(String key, Class<T> type, T defaultValue) {
+    return new Binding(
+        List.of(key), Set.of(key), false, new DefaultParser<>(key, type, defaultValue));
+  }
+
   List<String> changedKeys(Map<String, State.Config> before, Map<String, State.Config> after) {
     return keys.stream()
-        .filter(key -> !Objects.equals(content(before, key), content(after, key)))
+        .filter(key -> !Objects.equals(State.content(before, key), State.content(after, key)))
         .toList();
   }
 
@@ -19,21 +32,20 @@ record Binding(List<String> keys, Guardian.Parser<?> parser) {
       throws Refusal {
     ObjectNode documents = Json.object();
     for (String key : keys) {
-      if (!configs.containsKey(key)) {
+      if (configs.containsKey(key)) {
+        documents.set(key, configs.get(key).content().deepCopy());
+      } else if (!optional.contains(key)) {
         throw new Refusal(List.of(key), "the config is missing in " + origin);
       }
-      documents.set(key, content(configs, key).deepCopy());
     }
     try {
       Object value = Objects.requireNonNull(parser.parse(documents), "the value is null");
-      Constraints.check(value);
+      if (!isForFramework) {
+        Constraints.check(value);
+      }
       return value;
     } catch (Exception | Error e) {
       throw new Refusal(suspects.isEmpty() ? List.of("the binding") : suspects, Log.describe(e));
     }
-  }
-
-  private static JsonNode content(Map<String, State.Config> configs, String key) {
-    return configs.containsKey(key) ? configs.get(key).content() : null;
   }
 }

@@ -180,7 +180,11 @@ final class Bindings {
     }
 
     List<String> changedKeys(Snapshot before, Snapshot after) {
-      return bound.get(index).changedKeys(before.configs, after.configs);
+      Binding binding = bound.get(index);
+      if (binding.isForFramework() && Objects.equals(before.values[index], after.values[index])) {
+        return List.of();
+      }
+      return binding.changedKeys(before.configs, after.configs);
     }
 
     /** Returns the cause of a failure. */

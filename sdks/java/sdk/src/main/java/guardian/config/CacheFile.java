@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -25,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class CacheFile implements Cache {
   /** The file marks the keys that were not bound, so all keys of an older file count as bound. */
-  private record Content(State state, Set<String> unbound) {}
+  private record Content(JsonNode owner, State state, Set<String> unbound) {}
 
   private static final String WITHHELD =
       "it has secret values, which the cache keeps only with the option cacheSecrets";
@@ -40,6 +42,10 @@ final class CacheFile implements Cache {
 
   private State last = State.EMPTY;
   private boolean hasWarned;
+  private boolean hasSearched;
+
+  /** What a client with another list of servers has left, or null. */
+  private Content inherited;
 
   CacheFile(Settings settings) {
     owner.put("language", "java").put("service", settings.service);
@@ -52,8 +58,11 @@ final class CacheFile implements Cache {
     keepsSecrets = settings.cacheSecrets;
   }
 
+  /** Returns the saved state, whose versions are also the fallbacks of a stale start. */
   State read() throws IOException {
-    return load().state();
+    State saved = load().state();
+    fallbacks.putAll(saved.configs());
+    return saved;
   }
 
   @Override
@@ -65,8 +74,9 @@ final class CacheFile implements Cache {
   public void write(State state, Set<String> bound) {
     boolean isFirst = last == State.EMPTY;
     Set<String> changed = state.keysChangedSince(last);
+    boolean isSame = changed.isEmpty() && state.errors().equals(last.errors());
     last = state;
-    if (!isFirst && changed.isEmpty() && savedAsBound.containsAll(bound)) {
+    if (!isFirst && isSame && savedAsBound.containsAll(bound)) {
       return;
     }
 
@@ -97,21 +107,72 @@ final class CacheFile implements Cache {
       }
     }
     fallbacks.putAll(kept);
-    return new Content(state.with(kept), unbound);
+    return new Content(owner, state.with(kept), unbound);
   }
 
   private Content loadOrEmpty() {
     try {
       return load();
     } catch (IOException e) {
-      return new Content(State.EMPTY, Set.of());
+      return new Content(owner, State.EMPTY, Set.of());
     }
   }
 
   private Content load() throws IOException {
-    if (!Files.isReadable(file)) {
+    if (Files.isReadable(file)) {
+      Content own = parse(file);
+      if (!owner.equals(own.owner())) {
+        throw new IOException("the cache " + file + " belongs to another environment");
+      }
+      return own;
+    }
+    if (!hasSearched && !Files.exists(file)) {
+      hasSearched = true;
+      inherited = search();
+    }
+    if (inherited == null) {
       throw new IOException("there is no cache at " + file);
     }
+    return inherited;
+  }
+
+  /** Returns the newest file of the folder that fits, or null. */
+  private Content search() {
+    File[] others = file.getParent().toFile().listFiles((folder, name) -> name.endsWith(".json"));
+    Content newest = null;
+    long newestMs = Long.MIN_VALUE;
+    for (File other : Objects.requireNonNullElse(others, new File[0])) {
+      long writtenMs = other.lastModified();
+      if (!other.isFile() || writtenMs <= newestMs) {
+        continue;
+      }
+      try {
+        Content content = parse(other.toPath());
+        if (fits(content.owner())) {
+          newest = content;
+          newestMs = writtenMs;
+        }
+      } catch (IOException ignored) {
+        // It is damaged, or from the SDK of another language.
+      }
+    }
+    return newest;
+  }
+
+  /** Returns whether an owner differs only in its servers, of which it shares at least one. */
+  private boolean fits(JsonNode other) {
+    var shared = texts(other.path("servers"));
+    shared.retainAll(texts(owner.path("servers")));
+    return !shared.isEmpty() && other.equals(owner.deepCopy().set("servers", other.get("servers")));
+  }
+
+  private static Set<String> texts(JsonNode list) {
+    var texts = new HashSet<String>();
+    list.forEach(item -> texts.add(item.asText()));
+    return texts;
+  }
+
+  private static Content parse(Path file) throws IOException {
     var state = new StateAssembler(State.EMPTY);
     JsonNode content;
     try {
@@ -120,12 +181,8 @@ final class CacheFile implements Cache {
     } catch (IOException e) {
       throw new IOException("the cache " + file + " is damaged", e);
     }
-    if (!owner.equals(content.get("owner"))) {
-      throw new IOException("the cache " + file + " belongs to another environment");
-    }
-    var unbound = new HashSet<String>();
-    content.path("unbound").forEach(key -> unbound.add(key.asText()));
-    return new Content(state.finish(true), unbound);
+    Set<String> unbound = texts(content.path("unbound"));
+    return new Content(content.path("owner"), state.finish(Status.Source.CACHE), unbound);
   }
 
   private void save(Content next) {
@@ -144,6 +201,12 @@ final class CacheFile implements Cache {
         }
       } else {
         errors.addObject().put("key", key).put("detail", WITHHELD);
+      }
+    }
+    // An unreadable config must not look deleted, or a default would hide it.
+    for (String key : state.errors().keySet()) {
+      if (!state.configs().containsKey(key)) {
+        errors.addObject().put("key", key).put("detail", state.errors().get(key));
       }
     }
     try {

@@ -63,8 +63,8 @@ final class Changes {
     due.wake();
   }
 
-  boolean isFromCache() {
-    return state.isCached();
+  Status.Source source() {
+    return state.source();
   }
 
   void reject(String cause) {
@@ -100,9 +100,9 @@ final class Changes {
         });
   }
 
-  /** Returns the accepted document of a key that has passed {@link #validate}. */
+  /** Returns the accepted document of a key that was validated, or the missing node. */
   JsonNode stable(String key) {
-    return accepted.configs().get(key).content();
+    return State.content(accepted.configs(), key);
   }
 
   /** Returns the cached version that may replace the accepted one. */
@@ -252,7 +252,7 @@ final class Changes {
 
   /** Tells the cache and the ledger what the application has. */
   private void publish(boolean isNew) {
-    if (!accepted.isCached()) {
+    if (accepted.isFromCluster()) {
       Set<String> bound = bindings.keys();
       bound.removeIf(
           key -> isStarting || !runs(accepted, key) || bindings.unparsed().containsKey(key));

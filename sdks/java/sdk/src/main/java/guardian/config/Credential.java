@@ -19,15 +19,16 @@ final class Credential {
   private volatile Lease lease;
   private volatile String apiKey;
 
-  Credential(String token, String project, UnaryOperator<String> variables) {
+  Credential(String token, Path tokenFile, String project, UnaryOperator<String> variables) {
     this.project = project;
+    String path = tokenFile == null ? null : Settings.first(tokenFile.toString());
     String key =
         Settings.first(
-            token, variables.apply("GUARDIAN_TOKEN"), variables.apply("GUARDIAN_TOKEN_FILE"));
+            token, path, variables.apply("GUARDIAN_TOKEN"), variables.apply("GUARDIAN_TOKEN_FILE"));
     rule = key == null ? Settings.first(variables.apply("GUARDIAN_TRUST_RULE")) : null;
     variable = rule == null ? "GUARDIAN_TOKEN" : "GUARDIAN_OIDC_TOKEN";
-    text = Settings.first(token, variables.apply(variable));
-    file = Settings.first(variables.apply(variable + "_FILE"));
+    text = Settings.first(token, path == null ? variables.apply(variable) : null);
+    file = Settings.first(path, variables.apply(variable + "_FILE"));
     Settings.require(
         text != null || file != null, "no token: set " + variable + " or " + variable + "_FILE");
     try {

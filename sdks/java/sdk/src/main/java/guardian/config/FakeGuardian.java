@@ -12,6 +12,7 @@ public final class FakeGuardian extends Guardian {
 
   private FakeGuardian() {
     super(new Changes(new Ledger(false), new Cache() {}), new Signals(), new Link() {});
+    deliver(Map.of());
   }
 
   /** Returns a client with these documents, each as JSON text under its key. */
@@ -38,13 +39,17 @@ public final class FakeGuardian extends Guardian {
   private synchronized void take(String key, State.Config config) {
     var configs = new HashMap<>(changes.bindings.current().configs);
     // Undoes a refused document, which would otherwise not be tried again.
-    changes.offer(new State(revision, Map.copyOf(configs), Map.of(), Map.of(), false));
-    changes.settle();
+    deliver(Map.copyOf(configs));
     configs.put(key, config);
-    changes.offer(new State(++revision, configs, Map.of(), Map.of(), false));
-    changes.settle();
+    revision++;
+    deliver(configs);
     if (!config.equals(changes.bindings.current().configs.get(key))) {
       throw new GuardianException(changes.ledger.rejectedKeys().get(key));
     }
+  }
+
+  private void deliver(Map<String, State.Config> configs) {
+    changes.offer(new State(revision, configs, Map.of(), Map.of(), Status.Source.CLUSTER));
+    changes.settle();
   }
 }

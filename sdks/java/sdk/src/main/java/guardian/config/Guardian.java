@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
@@ -22,6 +23,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   final Changes changes;
   final Signals signals;
   final Link link;
+  volatile Optional<String> startWarning = Optional.empty();
 
   Guardian(Changes changes, Signals signals, Link link) {
     this.changes = changes;
@@ -53,12 +55,20 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     return bindAll(List.of(key), documents -> parser.parse(documents.get(key)));
   }
 
+  /**
+   * Binds a config as {@link #bind(String, Class)} does, with a default that serves while the
+   * config does not exist, also after its deletion. The default never replaces an invalid or
+   * unreadable config.
+   *
+   * @throws GuardianException if the config or the default is refused
+   */
+  public <T> Live<T> bindOr(String key, Class<T> type, T defaultValue) {
+    return live(Binding.withDefault(key, type, defaultValue));
+  }
+
   /** Binds several configs to one value. The parser gets an object of their documents by key. */
   public <T> Live<T> bindAll(Collection<String> keys, Parser<T> parser) {
-    List<String> bound = List.copyOf(keys);
-    bound.forEach(link::requireSelected);
-    link.refresh();
-    return new Live<>(changes.bindings, changes.bind(new Binding(bound, parser)), link);
+    return live(new Binding(List.copyOf(keys), parser));
   }
 
   /**
@@ -68,13 +78,14 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
    *
    * @throws GuardianException if the config is missing, or refused without a usable cached version
    */
-  @SuppressWarnings("unchecked") // Class.cast would refuse the class of a primitive.
   public <T> T atStart(String key, Class<T> type) {
-    link.requireSelected(key);
-    link.refresh();
-    return (T)
-        changes.atStart(
-            new Binding(List.of(key), documents -> Json.convert(documents.get(key), type)));
+    return startValue(
+        new Binding(List.of(key), documents -> Json.convert(documents.get(key), type)));
+  }
+
+  /** Reads a value as {@link #atStart} does, with a default as for {@link #bindOr}. */
+  public <T> T atStartOr(String key, Class<T> type, T defaultValue) {
+    return startValue(Binding.withDefault(key, type, defaultValue));
   }
 
   /** Runs a job, and counts it as work and in the signal {@code job}. An exception is a failure. */
@@ -120,7 +131,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   public Status status() {
     return new Status(
         changes.bindings.current().revision(),
-        changes.isFromCache(),
+        changes.source(),
         link.failure(),
         changes.ledger.rejectedKeys(),
         changes.ledger.rejectedCandidates());
@@ -133,6 +144,19 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
   @Override
   public void close() {
     link.close();
+  }
+
+  <T> Live<T> live(Binding binding) {
+    binding.keys().forEach(link::requireSelected);
+    link.refresh();
+    return new Live<>(changes.bindings, changes.bind(binding), link);
+  }
+
+  @SuppressWarnings("unchecked") // Class.cast would refuse the class of a primitive.
+  private <T> T startValue(Binding binding) {
+    binding.keys().forEach(link::requireSelected);
+    link.refresh();
+    return (T) changes.atStart(binding);
   }
 
   /** Turns a document into a value. It must not block. */
@@ -162,7 +186,10 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     String service;
     Duration timeout;
     Duration maxAge;
+    Path tokenFile;
+    Path caFile;
     Path cacheDir;
+    boolean mayStartEmpty;
     boolean cacheSecrets;
     HealthCheck health;
     HealthCheck defaultHealth;
@@ -190,6 +217,21 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     /** Sets the API key. Default: {@code GUARDIAN_TOKEN}, a token file, or a pod's token. */
     public Builder token(String token) {
       this.token = token;
+      return this;
+    }
+
+    /** Reads the API key from a file for each connection. Default: {@code GUARDIAN_TOKEN_FILE}. */
+    public Builder tokenFile(Path tokenFile) {
+      this.tokenFile = tokenFile;
+      return this;
+    }
+
+    /**
+     * Trusts only the certificates of a PEM file. Default: {@code GUARDIAN_CA_FILE}, or the JVM's
+     * trust store.
+     */
+    public Builder caFile(Path caFile) {
+      this.caFile = caFile;
       return this;
     }
 
@@ -257,12 +299,37 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     }
 
     /**
-     * Waits for the configs until the timeout, and then starts from the cache.
+     * Waits for the configs until the timeout, and then for up to 2 seconds for the stale configs
+     * of any node. It takes those or the cache, whichever is newer. With {@code
+     * GUARDIAN_OFFLINE_FILE}, it reads only that file.
      *
      * @throws GuardianException if a setting is invalid, the credential is refused, or there is
      *     neither a server nor a cache
      */
     public Guardian open() {
+      String file = Settings.first(System.getenv(OfflineLink.VARIABLE));
+      Guardian guardian = file == null ? online() : offline(Path.of(file));
+      try {
+        guardian.startWarning = guardian.link.start();
+        guardian.startWarning.ifPresent(Log::warn);
+        return guardian;
+      } catch (InterruptedException e) {
+        guardian.close();
+        Thread.currentThread().interrupt();
+        throw new GuardianException("the start was interrupted");
+      } catch (RuntimeException e) {
+        guardian.close();
+        throw e;
+      }
+    }
+
+    private Guardian offline(Path file) {
+      var changes = new Changes(new Ledger(false), new Cache() {});
+      var link = new OfflineLink(file, new Selection(keys, prefixes), changes);
+      return new Guardian(changes, new Signals(), link);
+    }
+
+    private Guardian online() {
       var settings = new Settings(this, System::getenv);
       var cache = new CacheFile(settings);
       var changes = new Changes(new Ledger(settings.health != null), cache);
@@ -271,19 +338,9 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
       var signals = new Signals();
       Link link =
           maxAge == null
-              ? new WatchingLink(settings, changes, signals)
-              : new PollingLink(settings, changes);
-      try {
-        link.start(cache);
-        return new Guardian(changes, signals, link);
-      } catch (InterruptedException e) {
-        link.close();
-        Thread.currentThread().interrupt();
-        throw new GuardianException("the start was interrupted");
-      } catch (RuntimeException e) {
-        link.close();
-        throw e;
-      }
+              ? new WatchingLink(settings, cache, changes, signals)
+              : new PollingLink(settings, cache, changes);
+      return new Guardian(changes, signals, link);
     }
   }
 }

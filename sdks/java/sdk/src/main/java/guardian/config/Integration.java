@@ -1,10 +1,13 @@
 package guardian.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -14,6 +17,7 @@ import java.util.function.Supplier;
 public final class Integration {
   private final Guardian guardian;
   private final Changes changes;
+  private final Set<String> optionalKeys = ConcurrentHashMap.newKeySet();
 
   /** Begins a start. Until {@link #finishStart}, the cache keeps the versions of the last one. */
   public Integration(Guardian guardian) {
@@ -36,16 +40,56 @@ public final class Integration {
   }
 
   /**
+   * Opens a client as {@link #open} does. With neither a node nor a cache, it starts without
+   * configs and goes on connecting.
+   */
+  public static Guardian openOptional(Guardian.Builder builder, Guardian.HealthCheck health) {
+    builder.mayStartEmpty = true;
+    try {
+      return open(builder, health);
+    } finally {
+      builder.mayStartEmpty = false;
+    }
+  }
+
+  /** Returns the warning that the start has logged, for a framework whose logging starts later. */
+  public Optional<String> startWarning() {
+    return guardian.startWarning;
+  }
+
+  /**
    * Follows the stable document that was accepted last. Its deletion is rejected from now on.
    *
    * @throws GuardianException if the config is missing
    */
   public Supplier<JsonNode> stable(String key) {
-    validate(List.of(key), documents -> true);
-    return () -> {
-      guardian.link.refresh();
-      return changes.stable(key);
-    };
+    if (changes.source() == Status.Source.NONE) {
+      throw new GuardianException(
+          "cannot start: "
+              + key
+              + " is required, but the client is "
+              + startWarning().orElseThrow());
+    }
+    optionalKeys.remove(key);
+    return follow(key);
+  }
+
+  /**
+   * Follows a document as {@link #stable} does, but the config may be missing or deleted. It is
+   * then an empty object, also for {@link #validate} and {@link #bindAll}.
+   */
+  public Supplier<JsonNode> optional(String key) {
+    optionalKeys.add(key);
+    return follow(key);
+  }
+
+  /**
+   * Binds as {@link Guardian#bindAll} does, but allows {@link #optional} configs to be missing.
+   * Bean Validation is left to the parser, and callbacks do not run for a value that equals the
+   * last one.
+   */
+  public <T> Live<T> bindAll(Collection<String> keys, Guardian.Parser<T> parser) {
+    return guardian.live(binding(keys, parser));
   }
 
   /** Returns the cached document that would replace the stable one if that were refused. */
@@ -60,7 +104,7 @@ public final class Integration {
    */
   public void validate(Collection<String> keys, Guardian.Parser<?> parser) {
     keys.forEach(guardian.link::requireSelected);
-    changes.validate(new Binding(List.copyOf(keys), parser));
+    changes.validate(binding(keys, parser));
   }
 
   /** Records that the application runs, and how it uses these keys. */
@@ -71,6 +115,30 @@ public final class Integration {
   /** Closes the client, and reports a crash in place of the goodbye. */
   public void crash(String reason) {
     guardian.link.crash(reason);
+  }
+
+  private Supplier<JsonNode> follow(String key) {
+    validate(List.of(key), documents -> true);
+    JsonNode empty = Json.object();
+    return () -> {
+      guardian.link.refresh();
+      JsonNode document = changes.stable(key);
+      return document.isMissingNode() ? empty : document;
+    };
+  }
+
+  private Binding binding(Collection<String> keys, Guardian.Parser<?> parser) {
+    List<String> bound = List.copyOf(keys);
+    return new Binding(
+        bound,
+        Set.copyOf(optionalKeys),
+        true,
+        documents -> {
+          ObjectNode all = Json.object();
+          bound.forEach(
+              key -> all.set(key, documents.has(key) ? documents.get(key) : Json.object()));
+          return parser.parse(all);
+        });
   }
 
   /** How an application uses a config that it has read for its start. Methods must not block. */

@@ -139,7 +139,7 @@ final class Ledger {
   /** Records that a state is processed, with the stable configs that are refused. */
   synchronized void settled(State state, boolean isNew, Map<String, String> reasons) {
     boolean hasEnded = verdicts.keySet().retainAll(state.candidates().keySet());
-    long reached = state.isCached() ? revision : state.revision();
+    long reached = state.isFromCluster() ? state.revision() : revision;
     if (isChanging || hasEnded || (isNew && revision != reached) || !refused.equals(reasons)) {
       news.wake();
     }

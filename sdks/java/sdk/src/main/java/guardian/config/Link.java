@@ -1,9 +1,13 @@
 package guardian.config;
 
+import java.util.Optional;
+
 /** How a client gets its states. The defaults are those of the fake, which has no cluster. */
 interface Link {
-  /** Returns when the first state is taken. */
-  default void start(CacheFile cache) throws InterruptedException {}
+  /** Returns when the first state is taken, with a warning unless it is from a leader. */
+  default Optional<String> start() throws InterruptedException {
+    return Optional.empty();
+  }
 
   /** Runs before values are used. */
   default void refresh() {}

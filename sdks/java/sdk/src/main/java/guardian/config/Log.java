@@ -15,6 +15,10 @@ final class Log {
     LOGGER.log(Level.WARNING, message);
   }
 
+  static void info(String message) {
+    LOGGER.log(Level.INFO, message);
+  }
+
   static void debug(String message) {
     LOGGER.log(Level.DEBUG, message);
   }

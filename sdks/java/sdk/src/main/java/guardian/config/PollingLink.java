@@ -1,12 +1,13 @@
 package guardian.config;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Revalidates old values on the thread that uses them. Other threads read on meanwhile. */
 final class PollingLink implements Link {
   private final Settings settings;
+  private final CacheFile cache;
   private final Changes changes;
   private final Transport transport;
   private final StateStream stream;
@@ -17,23 +18,25 @@ final class PollingLink implements Link {
 
   private volatile boolean isClosed;
 
-  PollingLink(Settings settings, Changes changes) {
+  PollingLink(Settings settings, CacheFile cache, Changes changes) {
     this.settings = settings;
+    this.cache = cache;
     this.changes = changes;
     transport = new Transport(settings);
     stream = new StateStream(settings, transport, changes, null);
   }
 
   @Override
-  public void start(CacheFile cache) throws InterruptedException {
+  public Optional<String> start() throws InterruptedException {
     Deadline end = Deadline.after(settings.timeout);
-    while (stream.answered.getCount() > 0 && !end.hasPassed()) {
-      Duration pause = stream.attempt(end);
-      stream.answered.await(end.within(pause).nanosLeft(), TimeUnit.NANOSECONDS);
+    Duration pause = Duration.ZERO;
+    while (!stream.awaitAnswer(end.within(pause)) && !end.hasPassed()) {
+      pause = stream.attempt(end);
     }
-    stream.finishStart(cache);
+    Optional<String> warning = stream.finishStart(cache);
     changes.settle();
     polledAtMs = System.currentTimeMillis();
+    return warning;
   }
 
   @Override

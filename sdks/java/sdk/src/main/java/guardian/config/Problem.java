@@ -24,9 +24,16 @@ final class Problem extends IOException {
   }
 
   private static String detail(JsonNode body) {
-    return body.path("code").asText().equals("route_not_found")
-        ? "there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers"
-        : body.path("detail").asText("unexpected response");
+    return switch (body.path("code").asText()) {
+      case "route_not_found" ->
+          "there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers";
+      case "unknown_parameter" -> "this SDK needs Guardian 0.3 or later";
+      default -> body.path("detail").asText("unexpected response");
+    };
+  }
+
+  boolean isOutdated() {
+    return code.equals("unknown_parameter");
   }
 
   boolean isInvalid() {

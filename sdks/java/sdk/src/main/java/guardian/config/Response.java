@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -37,13 +38,19 @@ final class Response implements Flow.Subscriber<List<ByteBuffer>>, AutoCloseable
     return header(name).matches("\\d{1,9}") ? Long.parseLong(header(name)) : absent;
   }
 
+  void requireEventStream() throws IOException {
+    if (!header("Content-Type").startsWith("text/event-stream")) {
+      throw new IOException("the response is not an event stream");
+    }
+  }
+
   /** Returns the next bytes, or null if the body has ended or broken off. */
   byte[] read(Deadline deadline) throws IOException, InterruptedException {
     subscription.thenAccept(source -> source.request(1));
     byte[] chunk =
         deadline.hasPassed() ? null : chunks.poll(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
     if (chunk == null) {
-      throw new IOException("the node is silent");
+      throw new HttpTimeoutException("the node is silent");
     }
     return chunk == END ? null : chunk;
   }

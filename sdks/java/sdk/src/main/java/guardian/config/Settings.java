@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /** The options and variables of a client, checked. */
 final class Settings {
@@ -29,7 +31,11 @@ final class Settings {
   final Duration maxAge;
   final Path cacheDir;
   final boolean cacheSecrets;
+  final boolean mayStartEmpty;
   final Guardian.HealthCheck health;
+
+  /** Null for the trust store of the JVM. */
+  final SSLContext tls;
 
   /** A framework's check may query databases. */
   final boolean isHealthExpensive;
@@ -41,7 +47,7 @@ final class Settings {
     project = first(options.project, variables.apply("GUARDIAN_PROJECT"));
     require(project != null, "no project: set GUARDIAN_PROJECT, or the option project");
     environment = first(options.environment, variables.apply("GUARDIAN_ENVIRONMENT"), "default");
-    credential = new Credential(options.token, project, variables);
+    credential = new Credential(options.token, options.tokenFile, project, variables);
     service = first(options.service, "java");
     keys = limited("keys", options.keys, 100);
     prefixes = limited("prefixes", options.prefixes, 100);
@@ -53,15 +59,16 @@ final class Settings {
     require(maxAge == null || !maxAge.isNegative(), "maxAge must not be negative");
     cacheDir = options.cacheDir != null ? options.cacheDir : cacheDir(variables);
     cacheSecrets = options.cacheSecrets;
+    mayStartEmpty = options.mayStartEmpty;
+    String caFile =
+        first(Objects.toString(options.caFile, null), variables.apply("GUARDIAN_CA_FILE"));
+    tls = caFile == null ? null : PrivateCa.context(Path.of(caFile));
     health = options.health != null ? options.health : options.defaultHealth;
     isHealthExpensive = options.health == null;
   }
 
   void requireSelected(String key) {
-    boolean readsAll = keys.isEmpty() && prefixes.isEmpty();
-    require(
-        readsAll || keys.contains(key) || prefixes.stream().anyMatch(key::startsWith),
-        key + " is outside the selection: add it to the keys or prefixes of the client");
+    new Selection(keys, prefixes).require(key);
   }
 
   /** Returns the first text that is set and not empty, or null. */

@@ -1,7 +1,5 @@
 package guardian.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,16 +20,12 @@ final class StartValues {
         .filter(
             key ->
                 usages.get(key).stream()
-                    .anyMatch(usage -> usage.needsRestart(content(stable, key))))
+                    .anyMatch(usage -> usage.needsRestart(State.content(stable, key))))
         .collect(Collectors.toSet());
   }
 
   boolean hasTested(String key, Map<String, State.Config> running) {
     return usages.getOrDefault(key, List.of()).stream()
-        .allMatch(usage -> usage.hasTested(content(running, key)));
-  }
-
-  private static JsonNode content(Map<String, State.Config> configs, String key) {
-    return configs.containsKey(key) ? configs.get(key).content() : MissingNode.getInstance();
+        .allMatch(usage -> usage.hasTested(State.content(running, key)));
   }
 }

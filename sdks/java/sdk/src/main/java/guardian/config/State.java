@@ -1,6 +1,7 @@
 package guardian.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,8 +19,8 @@ record State(
     Map<String, Config> configs,
     Map<String, String> errors,
     Map<Long, Candidate> candidates,
-    boolean isCached) {
-  static final State EMPTY = new State(0, Map.of(), Map.of(), Map.of(), false);
+    Status.Source source) {
+  static final State EMPTY = new State(0, Map.of(), Map.of(), Map.of(), Status.Source.NONE);
 
   /** A document, with the JSON Pointers of its secret values. */
   record Config(JsonNode content, List<String> secrets, boolean isFlag) {
@@ -39,18 +40,28 @@ record State(
     }
   }
 
+  /** Only such a state is reported and cached. */
+  boolean isFromCluster() {
+    return source == Status.Source.CLUSTER;
+  }
+
+  /** Returns a document, or the missing node. */
+  static JsonNode content(Map<String, Config> configs, String key) {
+    return configs.containsKey(key) ? configs.get(key).content() : MissingNode.getInstance();
+  }
+
   State at(long newRevision) {
-    return new State(newRevision, configs, errors, candidates, isCached);
+    return new State(newRevision, configs, errors, candidates, source);
   }
 
   State with(Map<String, Config> replacements) {
     var merged = new HashMap<>(configs);
     merged.putAll(replacements);
-    return new State(revision, merged, errors, candidates, isCached);
+    return new State(revision, merged, errors, candidates, source);
   }
 
   State withoutCandidates() {
-    return new State(revision, configs, errors, Map.of(), isCached);
+    return new State(revision, configs, errors, Map.of(), source);
   }
 
   /** Returns the configs as these candidates change them. */

@@ -50,9 +50,9 @@ final class StateAssembler {
     return needsOtherNode;
   }
 
-  State finish(boolean isCached) {
+  State finish(Status.Source source) {
     errors.keySet().forEach(key -> configs.computeIfAbsent(key, previous.configs()::get));
-    return new State(revision, configs, errors, candidates, isCached);
+    return new State(revision, configs, errors, candidates, source);
   }
 
   static long number(JsonNode object, String name) throws IOException {
@@ -61,18 +61,7 @@ final class StateAssembler {
 
   private void collect(JsonNode part, State.Candidate into) throws IOException {
     for (JsonNode item : member(part, "put", StateAssembler::isList)) {
-      var secrets = new ArrayList<String>();
-      for (JsonNode pointer : item.path("secrets")) {
-        if (!pointer.asText().isEmpty() && !pointer.asText().startsWith("/")) {
-          throw new IOException("a state has an invalid member secrets");
-        }
-        secrets.add(pointer.asText());
-      }
-      JsonNode content = member(item, "content", node -> !node.isMissingNode());
-      JsonNode schema = item.path("schema");
-      boolean isFlag =
-          schema.path("name").asText().equals(FLAG_SCHEMA) && schema.path("version").asLong() == 0;
-      into.put().put(key(item), new State.Config(content, secrets, isFlag));
+      into.put().put(key(item), config(item));
     }
     for (JsonNode item : member(part, "delete", StateAssembler::isList)) {
       into.delete().add(key(item));
@@ -83,7 +72,22 @@ final class StateAssembler {
     }
   }
 
-  private static String key(JsonNode item) throws IOException {
+  static State.Config config(JsonNode item) throws IOException {
+    var secrets = new ArrayList<String>();
+    for (JsonNode pointer : item.path("secrets")) {
+      if (!pointer.asText().isEmpty() && !pointer.asText().startsWith("/")) {
+        throw new IOException("a state has an invalid member secrets");
+      }
+      secrets.add(pointer.asText());
+    }
+    JsonNode content = member(item, "content", node -> !node.isMissingNode());
+    JsonNode schema = item.path("schema");
+    boolean isFlag =
+        schema.path("name").asText().equals(FLAG_SCHEMA) && schema.path("version").asLong() == 0;
+    return new State.Config(content, secrets, isFlag);
+  }
+
+  static String key(JsonNode item) throws IOException {
     return member(item, "key", JsonNode::isTextual).asText();
   }
 

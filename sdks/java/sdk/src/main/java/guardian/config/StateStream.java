@@ -9,8 +9,12 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Reads the state stream, and moves between the nodes. One thread at a time drives it. */
 final class StateStream {
@@ -20,8 +24,8 @@ final class StateStream {
   private static final Duration STAY_TIME = Duration.ofSeconds(4);
   private static final Duration STREAM_TIME_MAX = Duration.ofDays(365);
 
-  /** Opens at the first state, or at a refusal that is final. */
-  final CountDownLatch answered = new CountDownLatch(1);
+  /** Completes at the first state, or at a refusal that is final. */
+  private final CompletableFuture<Void> answered = new CompletableFuture<>();
 
   private final Settings settings;
   private final Transport transport;
@@ -34,6 +38,7 @@ final class StateStream {
   private final Set<String> leaderless = new HashSet<>();
   private final Set<String> keyless = new HashSet<>();
   private final List<String> order;
+  private final NodeFailures failures;
   private int position;
   private String lastId;
   private boolean hasWarned;
@@ -48,6 +53,7 @@ final class StateStream {
     this.transport = transport;
     this.changes = changes;
     this.instanceHeader = instanceHeader;
+    failures = new NodeFailures(settings.servers);
     // With a random order, the clients of a lost node spread over all others.
     order = new ArrayList<>(settings.servers);
     Collections.shuffle(order);
@@ -67,22 +73,35 @@ final class StateStream {
     }
   }
 
-  /** Ends the wait of the start: offers the cache, unless a node has answered. */
-  synchronized void finishStart(CacheFile cache) {
-    if (state != State.EMPTY) {
-      return;
-    }
-    String cause = Settings.first(failure, String.join(", ", settings.servers) + ": timed out");
-    if (isRefused) {
-      throw new GuardianException("cannot read " + changes.bindings.origin + ": " + cause);
-    }
+  /** Waits for the first state or a final refusal, and returns whether it has come. */
+  boolean awaitAnswer(Deadline end) throws InterruptedException {
     try {
-      publish(cache.read());
-    } catch (IOException e) {
-      throw new GuardianException("cannot start: " + cause + "; " + e.getMessage());
+      answered.get(end.nanosLeft(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException | ExecutionException e) {
+      return false;
     }
-    failure = cause;
-    Log.warn("starting from the cache: " + cause);
+  }
+
+  /** Ends the start. If no state has come, it offers another one, and returns a warning. */
+  Optional<String> finishStart(CacheFile cache) throws InterruptedException {
+    Optional<StaleRead.Answer> stale =
+        answered.isDone()
+            ? Optional.empty()
+            : new StaleRead(transport, failures).newest(settings.servers, answered);
+
+    synchronized (this) {
+      if (state != State.EMPTY) {
+        return Optional.empty();
+      }
+      if (isRefused) {
+        throw new GuardianException("cannot read " + changes.bindings.origin + ": " + failure);
+      }
+      String cause = failures.describe();
+      var fallback = StartFallback.choose(stale, cache, settings.mayStartEmpty, cause);
+      publish(fallback.state(), cause);
+      return Optional.of(fallback.warning());
+    }
   }
 
   /** Reads from one node, and returns the pause before the next attempt. */
@@ -96,11 +115,13 @@ final class StateStream {
       read(node, response, end);
       return Duration.ZERO;
     } catch (Problem problem) {
+      failures.add(node, problem);
       refused(node, problem);
       if (problem.isBusy()) {
         return backoff.next().plus(problem.retryAfter);
       }
     } catch (IOException | RuntimeException e) {
+      failures.add(node, e);
       // The end of the caller's time says less than the failure before it.
       if (failure == null || !end.hasPassed()) {
         failed(node, Log.describe(e));
@@ -112,10 +133,7 @@ final class StateStream {
 
   private HttpRequest.Builder request(String node) throws IOException {
     settings.credential.reload();
-    var path = new StringBuilder("/watch?form=state&reveal=true");
-    settings.keys.forEach(key -> path.append("&key=").append(Transport.encode(key)));
-    settings.prefixes.forEach(prefix -> path.append("&prefix=").append(Transport.encode(prefix)));
-    var request = transport.request(node, path.toString()).header("Accept", "text/event-stream");
+    var request = transport.watchRequest(node, "");
     if (instanceHeader != null) {
       request.header("Guardian-Instance", instanceHeader);
     }
@@ -124,9 +142,7 @@ final class StateStream {
 
   private void read(String node, Response response, Deadline end)
       throws IOException, InterruptedException {
-    if (!response.header("Content-Type").startsWith("text/event-stream")) {
-      throw new IOException("the response is not an event stream");
-    }
+    response.requireEventStream();
     transport.learnReportVersion(response);
     long heartbeatMs = response.number("Guardian-Heartbeat-Ms", 15_000);
     var parser = new EventParser();
@@ -146,23 +162,23 @@ final class StateStream {
     throw new IOException("the stream has ended");
   }
 
-  private synchronized void publish(State next) {
+  private synchronized void publish(State next, String cause) {
+    failure = cause;
     state = next;
     changes.offer(next);
-    answered.countDown();
+    answered.complete(null);
   }
 
   private synchronized void refused(String node, Problem problem) {
-    boolean isOutdated = problem.code.equals("unknown_parameter");
-    boolean isFinal = isOutdated ? isLast(outdated, node) : problem.isFinal();
+    boolean isFinal = problem.isOutdated() ? isLast(outdated, node) : problem.isFinal();
     hasWarned |= isFinal;
-    failed(node, isOutdated ? "this SDK needs Guardian 0.3 or later" : problem.getMessage());
+    failed(node, problem.getMessage());
     if (problem.code.equals("behind") && isLast(behind, node)) {
       lastId = null;
     }
     if (isFinal && !isRefused) {
       isRefused = true;
-      answered.countDown();
+      answered.complete(null);
       if (state != State.EMPTY) {
         Log.warn("keeping only the stable configs: " + failure);
         changes.offer(state.withoutCandidates());
@@ -210,12 +226,11 @@ final class StateStream {
       }
       lastId = event.id() != null && event.id().matches("[ -~]+") ? event.id() : lastId;
       connectedNode = node;
-      failure = null;
       isRefused = false;
       hasWarned = false;
       behind.clear();
       outdated.clear();
-      publish(next);
+      publish(next, null);
       if (!isEstablished) {
         isEstablished = true;
         changes.ledger.news.wake();
@@ -246,7 +261,7 @@ final class StateStream {
       } else if (!keyless.contains(node) && !isLast(keyless, node)) {
         throw new IOException("the node lacks the key of a secret value");
       }
-      State complete = parts.finish(false);
+      State complete = parts.finish(Status.Source.CLUSTER);
       parts = null;
       return complete;
     }

@@ -6,7 +6,27 @@ import java.util.Optional;
 
 /** The status of a client at one moment. It has no secret values, and Jackson can write it. */
 public final class Status {
+  /** Where the configs of a client are from. */
+  public enum Source {
+    /** The cluster has sent them, although it may be unreachable now. A fake says this too. */
+    @JsonProperty("cluster")
+    CLUSTER,
+    /** A node has sent them at the start, without asking a leader. */
+    @JsonProperty("stale")
+    STALE,
+    /** An earlier process has left them in the cache. */
+    @JsonProperty("cache")
+    CACHE,
+    /** They are from {@code GUARDIAN_OFFLINE_FILE}. */
+    @JsonProperty("file")
+    FILE,
+    /** There are none yet, after {@link Integration#openOptional}. */
+    @JsonProperty("none")
+    NONE
+  }
+
   @JsonProperty private final long revision;
+  @JsonProperty private final Source source;
   @JsonProperty private final boolean fromCache;
   @JsonProperty private final String connectionError;
   @JsonProperty private final Map<String, String> rejectedKeys;
@@ -14,12 +34,13 @@ public final class Status {
 
   Status(
       long revision,
-      boolean fromCache,
+      Source source,
       String connectionError,
       Map<String, String> rejectedKeys,
       Map<Long, String> rejectedCandidates) {
     this.revision = revision;
-    this.fromCache = fromCache;
+    this.source = source;
+    this.fromCache = source == Source.CACHE;
     this.connectionError = connectionError;
     this.rejectedKeys = rejectedKeys;
     this.rejectedCandidates = rejectedCandidates;
@@ -28,6 +49,11 @@ public final class Status {
   /** Returns the revision of the running configs. */
   public long revision() {
     return revision;
+  }
+
+  /** Returns where the configs are from. */
+  public Source source() {
+    return source;
   }
 
   /** Returns whether the client started from its cache, and has reached no node since. */
@@ -52,7 +78,7 @@ public final class Status {
 
   @Override
   public String toString() {
-    return "Status[revision=%d, fromCache=%b, connectionError=%s, rejected=%s %s]"
-        .formatted(revision, fromCache, connectionError, rejectedKeys, rejectedCandidates);
+    return "Status[revision=%d, source=%s, fromCache=%b, connectionError=%s, rejected=%s %s]"
+        .formatted(revision, source, fromCache, connectionError, rejectedKeys, rejectedCandidates);
   }
 }

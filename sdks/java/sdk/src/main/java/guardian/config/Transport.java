@@ -4,25 +4,41 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLHandshakeException;
 
 /** Sends requests to a node. It does not choose the node. */
 final class Transport {
   static final String CLIENT = "java/0.4.0";
 
+  private static final Set<String> REPORT_METHODS = Set.of("PUT", "DELETE");
+
   private final Settings settings;
-  private final AtomicReference<HttpClient> client =
-      new AtomicReference<>(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
+  private final AtomicReference<HttpClient> client;
   private volatile long reportVersion = 1;
+
+  /** The node that answered the last report, to which the HTTP client thus keeps a connection. */
+  private String keptAuthority;
 
   Transport(Settings settings) {
     this.settings = settings;
+    var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    if (settings.tls != null) {
+      builder.sslContext(settings.tls);
+    }
+    client = new AtomicReference<>(builder.build());
   }
 
   /** Returns the form of reports that the latest stream or reply has announced. */
@@ -42,6 +58,14 @@ final class Transport {
             + "/environments/"
             + encode(settings.environment);
     return HttpRequest.newBuilder(URI.create(node + environment + path));
+  }
+
+  /** Begins a request for the state stream. Each further parameter begins with an ampersand. */
+  HttpRequest.Builder watchRequest(String node, String parameters) {
+    var path = new StringBuilder("/watch?form=state&reveal=true").append(parameters);
+    settings.keys.forEach(key -> path.append("&key=").append(encode(key)));
+    settings.prefixes.forEach(prefix -> path.append("&prefix=").append(encode(prefix)));
+    return request(node, path.toString()).header("Accept", "text/event-stream");
   }
 
   /** Returns a successful response. A short-lived token that is refused is renewed once. */
@@ -99,13 +123,8 @@ final class Transport {
 
   private Response call(HttpRequest.Builder request, Deadline deadline)
       throws IOException, InterruptedException {
-    HttpClient http = client.get();
-    if (http == null) {
-      throw new IOException("the client is closed");
-    }
-    request.setHeader("Guardian-Client", CLIENT);
-    request.timeout(Duration.ofNanos(Math.max(1, deadline.nanosLeft())));
-    var head = http.send(request.build(), HttpResponse.BodyHandlers.ofPublisher());
+    boolean isReport = REPORT_METHODS.contains(request.build().method());
+    var head = isReport ? transmitReport(request, deadline) : transmit(request, deadline);
     var response = new Response(head);
     if (head.statusCode() / 100 == 2) {
       return response;
@@ -115,6 +134,43 @@ final class Transport {
         throw new Problem(head.statusCode(), response, response.json(deadline));
       }
       throw new IOException("unexpected response with the status " + head.statusCode());
+    }
+  }
+
+  /** If a kept connection turns out closed, the JDK repeats only a GET. One thread calls this. */
+  private HttpResponse<Flow.Publisher<List<ByteBuffer>>> transmitReport(
+      HttpRequest.Builder request, Deadline deadline) throws IOException, InterruptedException {
+    String authority = request.build().uri().getAuthority();
+    boolean isKept = authority.equals(keptAuthority);
+    keptAuthority = null;
+    try {
+      var head = transmit(request, deadline);
+      boolean isClosing = head.headers().allValues("Connection").contains("close");
+      keptAuthority = isClosing ? null : authority;
+      return head;
+    } catch (IOException e) {
+      if (!isKept || e instanceof HttpTimeoutException || e instanceof ConnectException) {
+        throw e;
+      }
+      return transmitReport(request, deadline);
+    }
+  }
+
+  private HttpResponse<Flow.Publisher<List<ByteBuffer>>> transmit(
+      HttpRequest.Builder request, Deadline deadline) throws IOException, InterruptedException {
+    HttpClient http = client.get();
+    if (http == null) {
+      throw new IOException("the client is closed");
+    }
+    request.setHeader("Guardian-Client", CLIENT);
+    request.timeout(Duration.ofNanos(Math.max(1, deadline.nanosLeft())));
+    try {
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofPublisher());
+    } catch (SSLHandshakeException e) {
+      if (Log.describe(e).contains("PKIX")) {
+        throw new IOException("the certificate is not trusted: " + e.getMessage(), e);
+      }
+      throw e;
     }
   }
 }

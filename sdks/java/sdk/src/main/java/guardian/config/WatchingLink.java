@@ -1,6 +1,7 @@
 package guardian.config;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Owns the threads of an instance: for the stream, the changes, the reports and the health. */
@@ -8,6 +9,7 @@ final class WatchingLink implements Link {
   private static final Duration CLOSE_TIME = Patience.of(Duration.ofMillis(1800));
 
   private final Settings settings;
+  private final CacheFile cache;
   private final Changes changes;
   private final Transport transport;
   private final Identity identity;
@@ -21,8 +23,9 @@ final class WatchingLink implements Link {
   private final UncaughtErrors uncaught = new UncaughtErrors();
   private volatile boolean isClosed;
 
-  WatchingLink(Settings settings, Changes changes, Signals signals) {
+  WatchingLink(Settings settings, CacheFile cache, Changes changes, Signals signals) {
     this.settings = settings;
+    this.cache = cache;
     this.changes = changes;
     transport = new Transport(settings);
     identity = new Identity(settings);
@@ -36,10 +39,10 @@ final class WatchingLink implements Link {
   }
 
   @Override
-  public void start(CacheFile cache) throws InterruptedException {
+  public Optional<String> start() throws InterruptedException {
     reading.start();
-    stream.answered.await(settings.timeout.toMillis(), TimeUnit.MILLISECONDS);
-    stream.finishStart(cache);
+    stream.awaitAnswer(Deadline.after(settings.timeout));
+    Optional<String> warning = stream.finishStart(cache);
     changes.ledger.expectReports(true);
     reporting.start();
     changes.settle();
@@ -49,6 +52,7 @@ final class WatchingLink implements Link {
     }
     uncaught.install();
     Runtime.getRuntime().addShutdownHook(exitHook);
+    return warning;
   }
 
   @Override
