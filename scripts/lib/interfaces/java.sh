@@ -1,9 +1,10 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # `compare` sources this file.
 # The interface of the Java SDK and of its Spring Boot starter, by japicmp: for compiled programs and for their sources.
+# The starter for Spring Boot 4 has the same public classes, from the same files.
 
 sources=(sdks/java/sdk/src/main sdks/java/spring-boot-starter/src/main)
 readonly japicmp=$parts/japicmp.xml
-readonly poms=(sdks/java/pom.xml sdks/java/sdk/pom.xml sdks/java/spring-boot-starter/pom.xml)
+readonly poms=(sdks/java/pom.xml sdks/java/sdk/pom.xml sdks/java/spring-boot{,4}-starter/pom.xml)
 readonly light=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
 
 maven() { MAVEN_OPTS="${MAVEN_OPTS:-} ${light[*]}" mvn --batch-mode --quiet "$@"; }
@@ -12,7 +13,7 @@ maven() { MAVEN_OPTS="${MAVEN_OPTS:-} ${light[*]}" mvn --batch-mode --quiet "$@"
 install_libraries() {
     mkdir -p "$1/project" && cp --parents "${poms[@]}" "$1/project" || return
     maven --file "$1/project/sdks/java" compile dependency:copy-dependencies -DincludeScope=compile \
-        -DexcludeGroupIds=guardian.config -DoutputDirectory="$1/libraries" &&
+        --projects '!spring-boot4-starter' -DexcludeGroupIds=guardian.config -DoutputDirectory="$1/libraries" &&
         maven --file "$japicmp" dependency:copy-dependencies -DoutputDirectory="$1/japicmp"
 }
 

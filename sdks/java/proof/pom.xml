@@ -7,10 +7,24 @@
   </parent>
   <artifactId>guardian-proof</artifactId>
   <description>Tests the installed packages in a Spring Boot application, against a running server.</description>
+  <properties>
+    <starter>guardian-spring-boot-starter</starter>
+    <jasypt.version>3.0.5</jasypt.version>
+  </properties>
+  <profiles>
+    <profile>
+      <id>boot4</id>
+      <properties>
+        <spring-boot.version>${spring-boot4.version}</spring-boot.version>
+        <starter>guardian-spring-boot4-starter</starter>
+        <jasypt.version>4.0.4</jasypt.version>
+      </properties>
+    </profile>
+  </profiles>
   <dependencies>
     <dependency>
       <groupId>guardian.config</groupId>
-      <artifactId>guardian-spring-boot-starter</artifactId>
+      <artifactId>${starter}</artifactId>
       <version>0.4.0</version>
     </dependency>
     <dependency>
@@ -28,6 +42,17 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ulisesbocchio</groupId>
+      <artifactId>jasypt-spring-boot</artifactId>
+      <version>${jasypt.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

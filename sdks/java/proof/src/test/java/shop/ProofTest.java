@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
 import guardian.config.FakeGuardian;
 import guardian.config.Guardian;
 import guardian.config.GuardianException;
@@ -25,9 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jasypt.encryption.StringEncryptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -45,6 +49,12 @@ class ProofTest {
 
   @EnableAutoConfiguration
   static class Application {
+    public static void main(String[] arguments) throws IOException {
+      try (var context = start(null, arguments)) {
+        System.out.println("max " + get(context, "/") + get(context, "/actuator/health/guardian"));
+      }
+    }
+
     @Bean
     HealthIndicator queue(Live<Limits> limits) {
       return () -> Health.status(limits.get().maxItems() == 13 ? "DOWN" : "UP").build();
@@ -55,6 +65,9 @@ class ProofTest {
       return properties.bind(Limits.class);
     }
   }
+
+  @EnableEncryptableProperties
+  static class Jasypt {}
 
   @RestController
   record Endpoint(Live<Limits> limits) {
@@ -85,9 +98,67 @@ class ProofTest {
           guardian("set", "web", "{\"server.shutdown\": \"soon\"}", "--stages", "100%", "--wait");
       assertTrue(outcome.contains("web: server.shutdown: "), outcome);
       assertEquals("5", get(context, "/"));
+      assertTrue(get(context, "/actuator/configprops/limits").contains("\"maxItems\":5"));
       await(() -> guardian("instance", "list", "-o", "json"), "http_slow");
     }
     assertFalse(guardian("instance", "list").contains(":proof:"));
+  }
+
+  @Test
+  void changesPassThroughJasypt() throws Exception {
+    String document = "{\"limits.max-items\": \"%s\"}";
+    guardian("set", "coded", document.formatted("10"));
+    try (var context =
+        start(
+            null,
+            "--spring.config.import=guardian:coded",
+            "--spring.main.sources=" + Jasypt.class.getName(),
+            "--jasypt.encryptor.password=proof")) {
+      Object source = context.getEnvironment().getPropertySources().get("guardian:coded");
+      assertTrue(source.getClass().getName().contains("Encryptable"));
+      var encryptor = context.getBean(StringEncryptor.class);
+
+      guardian("set", "coded", document.formatted("ENC(" + encryptor.encrypt("20") + ")"));
+      await(() -> get(context, "/"), "20");
+
+      String invalid = document.formatted("ENC(" + encryptor.encrypt("0") + ")");
+      String outcome = guardian("set", "coded", invalid, "--stages", "100%", "--wait");
+      assertTrue(outcome.contains("maxItems must be greater than or equal to 1"), outcome);
+      outcome =
+          guardian("set", "coded", "{\"server.shutdown\": \"soon\"}", "--stages", "100%", "--wait");
+      assertTrue(outcome.contains("coded: server.shutdown: "), outcome);
+    }
+  }
+
+  @Test
+  void springBootRunsOnAnOfflineFile(@TempDir Path folder) throws Exception {
+    String file = folder.resolve("dev.ndjson").toString();
+    guardian("set", "offline", "{\"limits.max-items\": 4}");
+    guardian("export", file);
+    var command = java(Application.class.getName(), "--spring.config.import=guardian:offline");
+    command.environment().keySet().removeIf(name -> name.startsWith("GUARDIAN_"));
+    command.environment().put("GUARDIAN_OFFLINE_FILE", file);
+
+    String output = new String(command.start().getInputStream().readAllBytes(), UTF_8);
+    for (String part : List.of("GUARDIAN_OFFLINE_FILE", "max 4", "\"source\":\"file\"")) {
+      assertTrue(output.contains(part), output);
+    }
+  }
+
+  @Test
+  void theOtherStarterNamesTheRightOne() throws Exception {
+    var command = java(Application.class.getName());
+    command
+        .environment()
+        .compute(
+            "CLASSPATH",
+            (name, path) ->
+                path.replaceAll(
+                    "guardian-spring-boot4?-starter", System.getProperty("other.starter")));
+
+    String output = new String(command.start().getInputStream().readAllBytes(), UTF_8);
+    assertTrue(
+        output.contains("replace the dependency " + System.getProperty("other.starter")), output);
   }
 
   @Test
@@ -120,6 +191,7 @@ class ProofTest {
       JsonNode health = new ObjectMapper().readTree(get(context, "/actuator/health/guardian"));
       assertTrue(Files.readString(LOG).contains("starting from the cache"));
       assertEquals("UP", health.get("status").asText());
+      assertEquals("cache", health.at("/details/source").asText());
       assertTrue(health.at("/details/fromCache").asBoolean());
       assertTrue(health.at("/details/connectionError").asText().contains(server));
     } finally {
@@ -132,7 +204,7 @@ class ProofTest {
     var fake = FakeGuardian.of(Map.of("web", "{\"limits.max-items\": 0}"));
     String imports = "--spring.config.import=guardian:web,optional:guardian:absent";
     assertThrows(RuntimeException.class, () -> start(fake, imports));
-    assertTrue(Files.readString(LOG).contains("skipping guardian:absent"));
+    assertTrue(Files.readString(LOG).contains("guardian:absent has no properties yet"));
     assertTrue(fake.status().rejectedKeys().get("web").contains("the start failed"));
     try (var context = start(fake, imports, "--limits.max-items=7")) {
       assertEquals("7", get(context, "/"));
@@ -161,7 +233,7 @@ class ProofTest {
         guardian(
             "api-key",
             "create",
-            "checkout",
+            "checkout-" + SpringBootVersion.getVersion(),
             "-o",
             "raw",
             "--permission",
@@ -169,15 +241,9 @@ class ProofTest {
             "--permission",
             "fleet:instance:report");
     Path log = Path.of("target/readme.log");
-    var command =
-        new ProcessBuilder(
-            "java",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "Main.java");
+    var command = java("Main.java");
     command.environment().put("GUARDIAN_TOKEN", key.strip());
-    Process program = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    Process program = command.redirectOutput(log.toFile()).start();
     try {
       await(() -> Files.readString(log), "max_items=10");
       guardian("set", "checkout.limits", "{\"max_items\": 20}", "--wait");
@@ -206,12 +272,23 @@ class ProofTest {
             "logging.file.name",
             LOG.toString(),
             "management.endpoint.health.show-details",
-            "always"));
+            "always",
+            "management.endpoint.configprops.show-values",
+            "always",
+            "management.endpoints.web.exposure.include",
+            "health,configprops"));
     if (fake != null) {
       application.addBootstrapRegistryInitializer(
           registry -> registry.register(Guardian.class, context -> fake));
     }
     return application.run(arguments);
+  }
+
+  private static ProcessBuilder java(String... arguments) {
+    var command = new ProcessBuilder("java", "-XX:TieredStopAtLevel=1").redirectErrorStream(true);
+    command.command().addAll(List.of(arguments));
+    command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    return command;
   }
 
   private static String get(ConfigurableApplicationContext context, String path)

@@ -1,8 +1,8 @@
 package guardian.config.spring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import guardian.config.FakeGuardian;
 import guardian.config.Guardian;
 import guardian.config.GuardianException;
 import guardian.config.Integration;
@@ -13,6 +13,9 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.boot.ExitCodeEvent;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerGroups;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -26,18 +29,22 @@ import org.springframework.util.ClassUtils;
 /** Takes the client through the start, the run and the end of an application. */
 final class ApplicationLifecycle implements ApplicationListener<ApplicationEvent>, Ordered {
   private static final boolean HAS_ACTUATOR =
-      ClassUtils.isPresent(
-          "org.springframework.boot.actuate.health.HealthContributorRegistry",
-          ApplicationLifecycle.class.getClassLoader());
+      ClassUtils.isPresent(Boot.HEALTH_INDICATOR, ApplicationLifecycle.class.getClassLoader());
 
   final Guardian guardian;
+  final ImportedConfigs configs;
 
   private final Integration integration;
-  private final Map<String, GuardianPropertySource> sources = new HashMap<>();
   private ConfigurableApplicationContext context;
+
+  /** The imports that Spring Boot has put into the environment. */
+  private List<String> activeKeys;
 
   /** The documents from which the beans are created. */
   private JsonNode initial;
+
+  /** The logging levels that Spring Boot has applied. */
+  private Map<String, LogLevel> initialLevels;
 
   /** It is null during the start. */
   private volatile Guardian.HealthCheck health;
@@ -48,30 +55,45 @@ final class ApplicationLifecycle implements ApplicationListener<ApplicationEvent
   /** Takes a function that opens the client with a default health check. */
   ApplicationLifecycle(Function<Guardian.HealthCheck, Guardian> open) {
     guardian = open.apply(this::checkHealth);
-    integration = new Integration(guardian);
+    configs = new ImportedConfigs(guardian);
+    integration = configs.integration;
   }
 
-  GuardianPropertySource load(String key) {
-    return sources.computeIfAbsent(key, absent -> new GuardianPropertySource(integration, key));
+  /** Puts the documents of a fake in the places of imports that are switched off. */
+  static ApplicationLifecycle ofFake(FakeGuardian fake, ConfigurableApplicationContext context) {
+    var lifecycle = new ApplicationLifecycle(health -> fake);
+    lifecycle.initialLevels = LoggingLevels.read(context.getEnvironment());
+    for (String key : ImportedConfigs.keysIn(context.getEnvironment())) {
+      GuardianPropertySource source = lifecycle.configs.load(key, true);
+      context.getEnvironment().getPropertySources().replace(source.getName(), source);
+    }
+    lifecycle.attach(context);
+    return lifecycle;
   }
 
   /** Returns to the cached documents if the stable ones differ, and fail a trial. */
   void recover(ConfigurableEnvironment environment, Supplier<List<Trial>> trials) {
-    ObjectNode cached = stableDocuments();
-    for (String key : sources.keySet()) {
+    ObjectNode cached = configs.stableDocuments();
+    for (String key : configs.sources.keySet()) {
       integration.fallback(key).ifPresent(document -> cached.set(key, document));
     }
-    if (!cached.equals(stableDocuments())) {
-      validate(new Trials(environment, cached, trials.get()));
+    if (!cached.equals(configs.stableDocuments())) {
+      validate(new Trials(environment, configs, cached, trials.get()));
     }
-    initial = stableDocuments();
-    sources.forEach((key, source) -> source.usage.startWith(initial.get(key)));
+    initial = configs.stableDocuments();
+    configs.sources.forEach((key, source) -> source.usage.startWith(initial.get(key)));
   }
 
   void handOver(ConfigurableApplicationContext application) {
+    application.getBeanFactory().registerSingleton("guardian", guardian);
+    initialLevels = LoggingLevels.read(application.getEnvironment());
+    attach(application);
+  }
+
+  private void attach(ConfigurableApplicationContext application) {
     context = application;
-    initial = stableDocuments();
-    context.getBeanFactory().registerSingleton("guardian", guardian);
+    initial = configs.stableDocuments();
+    activeKeys = ImportedConfigs.keysIn(context.getEnvironment());
     context.getBeanFactory().registerSingleton("guardianLifecycle", this);
     context.addApplicationListener(this);
   }
@@ -79,8 +101,18 @@ final class ApplicationLifecycle implements ApplicationListener<ApplicationEvent
   void beforeBeans() {
     // A child context inherits this object, but has no part in the start.
     if (health == null) {
+      configs.findDecryption(context);
+      context.getBeanProvider(LoggingSystem.class).ifUnique(this::followLoggingLevels);
       recover(context.getEnvironment(), () -> new BeanTrials(context).find());
     }
+  }
+
+  private void followLoggingLevels(LoggingSystem system) {
+    ConfigurableEnvironment environment = context.getEnvironment();
+    LoggerGroups groups =
+        context.getBeanProvider(LoggerGroups.class).getIfUnique(LoggerGroups::new);
+    new LoggingLevels(system, groups, initialLevels)
+        .follow(configs.bind(environment, LoggingLevels::read));
   }
 
   void fail(Throwable failure) {
@@ -119,17 +151,22 @@ final class ApplicationLifecycle implements ApplicationListener<ApplicationEvent
   }
 
   private void finishStart() {
+    if (!ImportedConfigs.keysIn(context.getEnvironment()).containsAll(activeKeys)) {
+      throw new IllegalStateException(
+          "cannot follow " + activeKeys + ": a property source was removed or renamed");
+    }
+
     List<Trial> trials = new BeanTrials(context).find();
     try {
-      validate(new Trials(context.getEnvironment(), initial, trials));
+      validate(new Trials(context.getEnvironment(), configs, initial, trials));
     } catch (GuardianException e) {
       System.getLogger("guardian.config")
           .log(Level.WARNING, "an invalid change arrived during the start: " + e.getMessage());
-      validate(new Trials(context.getEnvironment(), stableDocuments(), trials));
+      validate(new Trials(context.getEnvironment(), configs, configs.stableDocuments(), trials));
     }
 
     var usages = new HashMap<String, PropertyUsage>();
-    sources.forEach((key, source) -> usages.put(key, source.usage));
+    configs.sources.forEach((key, source) -> usages.put(key, source.usage));
     usages.values().forEach(PropertyUsage::finishStart);
     health = HAS_ACTUATOR ? new ActuatorCheck(context) : () -> {};
     integration.finishStart(usages);
@@ -137,7 +174,7 @@ final class ApplicationLifecycle implements ApplicationListener<ApplicationEvent
 
   private void validate(Trials trials) {
     integration.validate(
-        sources.keySet(),
+        configs.sources.keySet(),
         documents -> {
           if (!hasEnded) {
             trials.check(documents);
@@ -151,11 +188,5 @@ final class ApplicationLifecycle implements ApplicationListener<ApplicationEvent
       throw new IllegalStateException("the application is starting");
     }
     health.check();
-  }
-
-  private ObjectNode stableDocuments() {
-    ObjectNode documents = JsonNodeFactory.instance.objectNode();
-    sources.forEach((key, source) -> documents.set(key, source.getSource().get()));
-    return documents;
   }
 }

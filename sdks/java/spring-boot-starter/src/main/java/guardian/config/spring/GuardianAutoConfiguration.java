@@ -4,11 +4,12 @@ import guardian.config.FakeGuardian;
 import guardian.config.Guardian;
 import guardian.config.GuardianFilter;
 import guardian.config.Status;
+import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -16,10 +17,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Adds {@link LiveProperties}, and for a client also the servlet filter and a health indicator. */
 @AutoConfiguration
@@ -28,16 +30,40 @@ public final class GuardianAutoConfiguration {
 
   /** Spring creates post-processors when all definitions are known, but before ordinary beans. */
   @Bean
-  static BeanPostProcessor guardianRecovery(ObjectProvider<ApplicationLifecycle> lifecycle) {
-    lifecycle.ifAvailable(ApplicationLifecycle::beforeBeans);
+  static BeanPostProcessor guardianRecovery(
+      ObjectProvider<ApplicationLifecycle> lifecycle,
+      ObjectProvider<Guardian> guardian,
+      ConfigurableApplicationContext context) {
+    ApplicationLifecycle connected = lifecycle.getIfAvailable();
+    if (connected != null) {
+      connected.beforeBeans();
+    } else if (!ImportedConfigs.keysIn(context.getEnvironment()).isEmpty()
+        && guardian.getIfUnique() instanceof FakeGuardian fake) {
+      ApplicationLifecycle.ofFake(fake, context).beforeBeans();
+    }
     return new BeanPostProcessor() {};
   }
 
   @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  @ConditionalOnProperty(name = "guardian.enabled", havingValue = "false")
+  @ConditionalOnMissingBean(Guardian.class)
+  static FakeGuardian guardianFake() {
+    return FakeGuardian.of(Map.of());
+  }
+
+  @Bean
   LiveProperties guardianLiveProperties(
-      ObjectProvider<Guardian> guardian, ConfigurableEnvironment environment) {
-    return new LiveProperties(
-        guardian.getIfAvailable(() -> FakeGuardian.of(Map.of())), environment);
+      ObjectProvider<ApplicationLifecycle> lifecycle,
+      ObjectProvider<Guardian> guardian,
+      ConfigurableApplicationContext context) {
+    ApplicationLifecycle imported = lifecycle.getIfAvailable();
+    if (imported != null) {
+      return new LiveProperties(imported.configs, context);
+    }
+    var none = new ImportedConfigs(guardian.getIfAvailable(() -> FakeGuardian.of(Map.of())));
+    none.integration.finishStart(Map.of());
+    return new LiveProperties(none, context);
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -56,25 +82,26 @@ public final class GuardianAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(HealthIndicator.class)
+  @ConditionalOnClass(name = Boot.HEALTH_INDICATOR)
   @ConditionalOnProperty(name = "management.health.guardian.enabled", matchIfMissing = true)
   static class HealthConfiguration {
     /** Always up: the application has valid values, and a restart could only lose them. */
     @Bean
     @ConditionalOnBean(Guardian.class)
     @ConditionalOnMissingBean(name = "guardianHealthIndicator")
-    HealthIndicator guardianHealthIndicator(Guardian guardian) {
-      return () -> {
-        Status status = guardian.status();
-        Health.Builder health = Health.up();
-        status.connectionError().ifPresent(error -> health.withDetail("connectionError", error));
-        return health
-            .withDetail("revision", status.revision())
-            .withDetail("fromCache", status.fromCache())
-            .withDetail("rejectedKeys", status.rejectedKeys())
-            .withDetail("rejectedCandidates", status.rejectedCandidates())
-            .build();
-      };
+    Boot.UpIndicator guardianHealthIndicator(Guardian guardian) {
+      return new Boot.UpIndicator(() -> details(guardian.status()));
+    }
+
+    private static Map<String, Object> details(Status status) {
+      var details = new LinkedHashMap<String, Object>();
+      status.connectionError().ifPresent(error -> details.put("connectionError", error));
+      details.put("revision", status.revision());
+      details.put("source", status.source().name().toLowerCase(Locale.ROOT));
+      details.put("fromCache", status.fromCache());
+      details.put("rejectedKeys", status.rejectedKeys());
+      details.put("rejectedCandidates", status.rejectedCandidates());
+      return details;
     }
   }
 }

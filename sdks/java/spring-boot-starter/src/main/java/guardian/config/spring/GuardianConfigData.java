@@ -2,7 +2,6 @@ package guardian.config.spring;
 
 import guardian.config.GuardianException;
 import java.util.List;
-import org.springframework.boot.ConfigurableBootstrapContext;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
@@ -11,34 +10,52 @@ import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
+import org.springframework.core.Ordered;
 
 /** Resolves and loads the locations {@code guardian:KEY} and {@code guardian:PROJECT/ENV/KEY}. */
 final class GuardianConfigData
     implements ConfigDataLocationResolver<GuardianConfigData.Config>,
-        ConfigDataLoader<GuardianConfigData.Config> {
-  private static final String PREFIX = "guardian:";
+        ConfigDataLoader<GuardianConfigData.Config>,
+        Ordered {
+  static final String PREFIX = "guardian:";
+
+  /** During a preview, this resolver must get the locations of the others. */
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
+  }
 
   @Override
   public boolean isResolvable(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    return location.hasPrefix(PREFIX);
+    return location.hasPrefix(PREFIX) || Preview.skips(location);
   }
 
   @Override
   public List<Config> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
-    bootstrap.registerIfAbsent(
-        Imports.class, ignored -> new Imports(bootstrap, context.getBinder()));
+    if (Preview.skips(location)) {
+      Preview.note(location);
+      return List.of(new Config(location.getValue(), true));
+    }
+
+    var bootstrap = context.getBootstrapContext();
+    if (!bootstrap.isRegistered(Imports.class)) {
+      var imports = new Imports(context);
+      bootstrap.register(Imports.class, ignored -> imports);
+    }
     String key = bootstrap.get(Imports.class).add(location.getNonPrefixedValue(PREFIX));
     return List.of(new Config(key, location.isOptional()));
   }
 
   @Override
   public ConfigData load(ConfigDataLoaderContext context, Config config) {
-    Imports imports = context.getBootstrapContext().get(Imports.class);
+    Imports imports = context.getBootstrapContext().getOrElse(Imports.class, null);
+    if (imports == null) {
+      return ConfigData.EMPTY; // This is a preview.
+    }
     try {
-      return new ConfigData(List.of(imports.load(config.key)));
+      return new ConfigData(List.of(imports.load(config.key, config.isOptional)));
     } catch (GuardianException e) {
       if (!config.isOptional) {
         throw e;

@@ -1,7 +1,6 @@
 package guardian.config.spring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import guardian.config.Integration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -20,8 +19,8 @@ final class GuardianPropertySource extends EnumerablePropertySource<Supplier<Jso
   final PropertyUsage usage;
   private volatile Version last;
 
-  GuardianPropertySource(Integration integration, String key) {
-    super("guardian:" + key, integration.stable(key));
+  GuardianPropertySource(String key, Supplier<JsonNode> stable) {
+    super(GuardianConfigData.PREFIX + key, stable);
     this.key = key;
     usage = new PropertyUsage(source);
   }
@@ -50,7 +49,9 @@ final class GuardianPropertySource extends EnumerablePropertySource<Supplier<Jso
 
   static Map<String, Object> flatten(JsonNode document) {
     var properties = new LinkedHashMap<String, Object>();
-    walk(document, document.isObject() ? "" : "document", properties);
+    if (!document.isMissingNode()) {
+      walk(document, document.isObject() ? "" : "document", properties);
+    }
     return properties;
   }
 

@@ -42,7 +42,8 @@ final class PropertyUsage implements Integration.Usage {
   }
 
   void readFromEnvironment(JsonNode document, String name) {
-    if (!hasStarted) {
+    // Spring Boot reads the logging levels at the start, but they follow changes.
+    if (!hasStarted && !name.startsWith("logging.level")) {
       synchronized (this) {
         readAtStart.computeIfAbsent(document, absent -> new HashSet<>()).add(uniform(name));
       }

@@ -1,7 +1,10 @@
 package guardian.config.spring;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -14,9 +17,16 @@ import org.springframework.core.env.PropertySource;
 
 /** The environment as it would be with other documents. It notes which properties are read. */
 final class TrialEnvironment extends AbstractEnvironment {
-  TrialEnvironment(ConfigurableEnvironment real, JsonNode documents) {
+  /** The imported values that were read, by the names of their source and property. */
+  final Map<List<String>, Object> inputs = new HashMap<>();
+
+  private final ImportedConfigs configs;
+
+  TrialEnvironment(ConfigurableEnvironment real, ImportedConfigs configs, JsonNode documents) {
+    this.configs = configs;
     for (PropertySource<?> source : real.getPropertySources()) {
-      if (source instanceof GuardianPropertySource imported) {
+      GuardianPropertySource imported = configs.named(source.getName()).orElse(null);
+      if (imported != null) {
         getPropertySources().addLast(new Replacement(imported, documents.get(imported.key)));
       } else if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
         getPropertySources().addLast(source);
@@ -40,7 +50,7 @@ final class TrialEnvironment extends AbstractEnvironment {
     return new IllegalArgumentException(failure.getName() + ": " + cause, failure);
   }
 
-  private static final class Replacement extends MapPropertySource {
+  private final class Replacement extends MapPropertySource {
     final PropertyUsage usage;
     final Set<String> read = new HashSet<>();
 
@@ -52,7 +62,11 @@ final class TrialEnvironment extends AbstractEnvironment {
     @Override
     public Object getProperty(String property) {
       read.add(property);
-      return super.getProperty(property);
+      Object value = super.getProperty(property);
+      if (value != null) {
+        inputs.put(List.of(getName(), property), value);
+      }
+      return configs.decrypt(value);
     }
   }
 }

@@ -11,12 +11,18 @@ import org.springframework.core.env.ConfigurableEnvironment;
  */
 final class Trials {
   private final ConfigurableEnvironment environment;
+  private final ImportedConfigs configs;
   private final JsonNode baseline;
   private final List<Trial> all;
   private List<Trial> reliable;
 
-  Trials(ConfigurableEnvironment environment, JsonNode baseline, List<Trial> all) {
+  Trials(
+      ConfigurableEnvironment environment,
+      ImportedConfigs configs,
+      JsonNode baseline,
+      List<Trial> all) {
     this.environment = environment;
+    this.configs = configs;
     this.baseline = baseline;
     this.all = all;
   }
@@ -27,7 +33,7 @@ final class Trials {
       return;
     }
     if (reliable == null) {
-      var known = new TrialEnvironment(environment, baseline);
+      var known = new TrialEnvironment(environment, configs, baseline);
       reliable = all.stream().filter(trial -> passes(trial, known)).toList();
       run(baseline); // Properties that a change removes are read only here.
     }
@@ -35,7 +41,7 @@ final class Trials {
   }
 
   private void run(JsonNode documents) {
-    var changed = new TrialEnvironment(environment, documents);
+    var changed = new TrialEnvironment(environment, configs, documents);
     try {
       reliable.forEach(trial -> trial.run(changed));
     } catch (BindException e) {

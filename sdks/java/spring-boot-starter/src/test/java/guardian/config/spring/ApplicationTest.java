@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import guardian.config.FakeGuardian;
 import guardian.config.Guardian;
 import guardian.config.Live;
 import jakarta.validation.constraints.Min;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,10 +23,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.actuate.health.DefaultHealthContributorRegistry;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthContributorRegistry;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
@@ -87,12 +85,12 @@ class ApplicationTest {
     }
 
     @Bean
-    HealthContributorRegistry health(Live<Limits> limits) {
-      HealthIndicator queue = () -> Health.status(limits.get().max() == 13 ? "DOWN" : "UP").build();
-      HealthIndicator ready = () -> Health.status(limits.get().max() == 7 ? "DOWN" : "UP").build();
-      HealthIndicator mail = () -> Health.down().build();
-      return new DefaultHealthContributorRegistry(
-          Map.of("queue", queue, "readinessState", ready, "mail", mail));
+    TestIndicators health(Live<Limits> limits) {
+      var indicators = new TestIndicators();
+      indicators.add("queue", () -> limits.get().max() != 13);
+      indicators.add("readinessState", () -> limits.get().max() != 7);
+      indicators.add("mail", () -> false);
+      return indicators;
     }
   }
 
@@ -139,7 +137,7 @@ class ApplicationTest {
       assertEquals(100, context.getBean("share"));
       assertFalse(needsRestart("{'shards': 1, 'limits.max': 3}"));
       assertTrue(needsRestart("{'shards': 2}"));
-      assertTrue(needsRestart("{'shards': 1, 'logging.level.shop': 'warn'}"));
+      assertFalse(needsRestart("{'shards': 1, 'logging.level.shop': 'warn'}"));
       assertFalse(needsRestart("{'shards': 1}"));
 
       SpringApplication.exit(context, () -> 3);
@@ -169,16 +167,89 @@ class ApplicationTest {
     }
   }
 
+  @Test
+  void aProfileChoosesTheSettingsAndAddsImports(@TempDir Path folder) throws Exception {
+    Files.writeString(folder.resolve("key"), "from-file");
+    Files.writeString(
+        folder.resolve("application.properties"),
+        """
+        spring.config.import=${import:guardian:web}
+        spring.profiles.active=prod
+        guardian.environment=test
+        """);
+    Files.writeString(
+        folder.resolve("application-prod.properties"),
+        """
+        spring.config.import=optional:guardian:extra
+        guardian.environment=live
+        guardian.token-file=%s/key
+        """
+            .formatted(folder));
+    String files = "--spring.config.location=" + folder + "/";
+    node.set("{'db.pool': 5}");
+
+    try (var context = run(builder(), files)) {
+      assertEquals(5, context.getBean(Database.class).pool());
+      for (String part : List.of("/live/", "extra", "Bearer from-file")) {
+        assertTrue(node.request().contains(part), node.request());
+      }
+    }
+
+    assertStartFails("write the import as guardian:KEY", files, "--import=guardian:p/test/web");
+    assertStartFails("absent.pem", files, "--guardian.ca-file=absent.pem");
+    node.set("{'guardian.project': 'other'}");
+    assertStartFails("guardian.project changed after the import", files);
+  }
+
+  @Test
+  void anOptionalImportConnectsLater() throws Exception {
+    var impatient = builder().token("t").timeout(Duration.ofMillis(50));
+    try (var context = run(impatient, "--spring.config.import=optional:guardian:web")) {
+      Live<?> limits = context.getBean(Live.class);
+      var indicator = context.getBean(Boot.UpIndicator.class);
+      assertEquals(new Limits(0), limits.get());
+      assertEquals("none", indicator.health().getDetails().get("source"));
+
+      assertFalse(needsRestart("{'limits.max': 3}"));
+      assertEquals(new Limits(3), limits.get());
+      assertEquals("cluster", indicator.health().getDetails().get("source"));
+      assertRejected("{'db.pool': 0}", "db.pool");
+    }
+  }
+
+  @Test
+  void aDisabledImportHasAnEmptyFake() {
+    try (var context =
+        run(builder(), "--spring.config.import=guardian:web", "--guardian.enabled=false")) {
+      context.getBean(FakeGuardian.class).set("web", "{\"limits.max\": 3}");
+      assertEquals(new Limits(3), context.getBean(Live.class).get());
+    }
+  }
+
+  private void assertStartFails(String words, String... arguments) {
+    var failure = assertThrows(RuntimeException.class, () -> run(builder(), arguments));
+    assertTrue(failure.getMessage().contains(words), failure.toString());
+  }
+
   private ConfigurableApplicationContext start() {
-    var builder = Guardian.builder().servers(node.url()).project("p").token("t").cacheDir(cache);
-    builder.timeout(Duration.ofMinutes(1));
+    return run(builder().token("t"), "--spring.config.import=guardian:web");
+  }
+
+  private Guardian.Builder builder() {
+    return Guardian.builder()
+        .servers(node.url())
+        .project("p")
+        .cacheDir(cache)
+        .timeout(Duration.ofMinutes(1));
+  }
+
+  private ConfigurableApplicationContext run(Guardian.Builder builder, String... arguments) {
     var application = new SpringApplication(Application.class);
     application.addBootstrapRegistryInitializer(
         registry -> registry.register(Guardian.Builder.class, context -> builder));
-    return application.run(
-        "--spring.config.import=guardian:web",
-        "--spring.main.banner-mode=off",
-        "--logging.level.root=off");
+    application.setDefaultProperties(
+        Map.of("spring.main.banner-mode", "off", "logging.level.root", "off"));
+    return application.run(arguments);
   }
 
   private JsonNode verdict(String candidate, String expected) throws InterruptedException {

@@ -21,6 +21,7 @@ final class ScriptedNode implements AutoCloseable {
   private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
   private OutputStream stream = OutputStream.nullOutputStream();
   private JsonNode report = MissingNode.getInstance();
+  private String request;
   private String stable;
   private byte[] event;
   private int revision;
@@ -42,6 +43,11 @@ final class ScriptedNode implements AutoCloseable {
 
   synchronized void stage(String document) {
     send("{'id':%d,'put':[{'key':'web','content':%s}]}".formatted(revision + 1, document));
+  }
+
+  /** Returns the URL and the credential of the last stream. */
+  synchronized String request() {
+    return request;
   }
 
   synchronized boolean hasGoodbye() {
@@ -84,8 +90,14 @@ final class ScriptedNode implements AutoCloseable {
 
   private synchronized void answer(HttpExchange exchange) throws IOException {
     byte[] body = exchange.getRequestBody().readAllBytes();
+    if (stable == null) { // The node is away until it has a document.
+      exchange.sendResponseHeaders(502, -1);
+      return;
+    }
+
     exchange.getResponseHeaders().add("Guardian-Report-Version", "2");
     if (exchange.getRequestMethod().equals("GET")) {
+      request = exchange.getRequestURI() + " " + exchange.getRequestHeaders().get("Authorization");
       exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
       exchange.sendResponseHeaders(200, 0);
       stream = exchange.getResponseBody();

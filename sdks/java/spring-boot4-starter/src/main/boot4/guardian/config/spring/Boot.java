@@ -1,0 +1,59 @@
+package guardian.config.spring;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.health.contributor.CompositeHealthContributor;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthContributors;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.registry.HealthContributorRegistry;
+
+/** What is particular to Spring Boot 4. All other sources are compiled for both versions. */
+final class Boot {
+  static final int VERSION = 4;
+  static final String HEALTH_INDICATOR =
+      "org.springframework.boot.health.contributor.HealthIndicator";
+
+  private Boot() {}
+
+  /** A class of its own, so that the others load without Actuator. */
+  static final class Indicators {
+    private Indicators() {}
+
+    /** Returns a function for the status of each indicator, by its path. */
+    static Map<String, Supplier<String>> of(BeanFactory beans) {
+      var found = new TreeMap<String, Supplier<String>>();
+      beans
+          .getBeanProvider(HealthContributorRegistry.class)
+          .ifUnique(registry -> collect("", registry, found));
+      return found;
+    }
+
+    private static void collect(
+        String path, HealthContributors group, Map<String, Supplier<String>> into) {
+      for (var member : group) {
+        String name = path + member.name();
+        if (member.contributor() instanceof CompositeHealthContributor composite) {
+          collect(name + "/", composite, into);
+        } else if (member.contributor() instanceof HealthIndicator indicator) {
+          into.put(name, () -> indicator.health().getStatus().getCode());
+        }
+      }
+    }
+  }
+
+  static class UpIndicator implements HealthIndicator {
+    private final Supplier<Map<String, Object>> details;
+
+    UpIndicator(Supplier<Map<String, Object>> details) {
+      this.details = details;
+    }
+
+    @Override
+    public Health health() {
+      return Health.up().withDetails(details.get()).build();
+    }
+  }
+}
