@@ -124,8 +124,9 @@ class ProofTest {
       String invalid = document.formatted("ENC(" + encryptor.encrypt("0") + ")");
       String outcome = guardian("set", "coded", invalid, "--stages", "100%", "--wait");
       assertTrue(outcome.contains("maxItems must be greater than or equal to 1"), outcome);
-      outcome =
-          guardian("set", "coded", "{\"server.shutdown\": \"soon\"}", "--stages", "100%", "--wait");
+
+      invalid = "{\"limits.max-items\": 1, \"server.shutdown\": \"soon\"}";
+      outcome = guardian("set", "coded", invalid, "--stages", "100%", "--wait");
       assertTrue(outcome.contains("coded: server.shutdown: "), outcome);
     }
   }

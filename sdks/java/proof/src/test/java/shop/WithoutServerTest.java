@@ -11,11 +11,13 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.test.annotation.DirtiesContext;
 
 /** The test of the starter's README. */
 @SpringBootTest(
     classes = ProofTest.Application.class,
     properties = {"spring.config.import=guardian:checkout", "guardian.enabled=false"})
+@DirtiesContext // An open context would keep its logging settings for the other tests.
 @Import(WithoutServerTest.Documents.class)
 class WithoutServerTest {
   static class Documents {
