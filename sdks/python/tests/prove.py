@@ -1,15 +1,13 @@
 """Slow tests with a real cluster: web servers, the install from git, and the code of the README."""
 
 import json
-import os
 import shutil
 import socket
 import subprocess
-import tempfile
 import unittest
 import urllib.request
-from pathlib import Path
 
+from cluster_case import ClusterCase
 from support import PATIENCE_SECONDS, SDK, eventually, readme
 
 ASGI_APP = """
@@ -23,38 +21,18 @@ async def show(scope, receive, send):
 
 app = ASGIMiddleware(show, guardian)
 """
-FRAMEWORK_APP = """
-from {module} import {framework}
+FLASK_APP = f"""
+from flask import Flask
 from checkout import guardian, limits
-from guardian_config import ASGIMiddleware, WSGIMiddleware
+from guardian_config import WSGIMiddleware
 
-app = {framework}({arguments})
+app = Flask(__name__)
 app.get("/")(lambda: vars(limits.get()))
+{readme("app.wsgi_app")}
 """
 
 
-class Proof(unittest.TestCase):
-    def setUp(self):
-        self.folder = Path(tempfile.mkdtemp())
-        self.addCleanup(shutil.rmtree, self.folder)
-        (self.folder / "guardian").symlink_to(os.environ["GUARDIAN_BIN"])
-        variables = {
-            "PATH": f"{self.folder}:{os.environ['PATH']}",
-            "GUARDIAN_CACHE_DIR": str(self.folder),
-            "XDG_RUNTIME_DIR": str(self.folder),
-            "GUARDIAN_ENVIRONMENT": self._testMethodName.removeprefix("test_").replace("_", "-"),
-        }
-        self.place = {"cwd": self.folder, "env": os.environ | variables}
-        self.shell('guardian env create "$GUARDIAN_ENVIRONMENT"')
-
-    def shell(self, script, status=0):
-        done = subprocess.run(["bash", "-ec", script], capture_output=True, text=True, timeout=600, **self.place)
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return done.stdout
-
-    def instances(self):
-        return json.loads(self.shell("guardian instance list -o json"))
-
+class Proof(ClusterCase):
     def check_server(self, command, workers):
         shutil.copy(SDK / "example/checkout.py", self.folder)
         (self.folder / "asgi.py").write_text(ASGI_APP)
@@ -83,24 +61,15 @@ class Proof(unittest.TestCase):
         # Without a goodbye, an instance stays listed for an hour.
         eventually(self.instances, [])
 
-    def write_app(self, framework, arguments=""):
-        [line] = [line for line in readme("add_middleware").splitlines() if framework in line]
-        start = FRAMEWORK_APP.format(module=framework.lower(), framework=framework, arguments=arguments)
-        (self.folder / "web.py").write_text(start + line)
-
     def test_gunicorn_with_preload(self):
         self.check_server("gunicorn --preload --workers 3 --bind fd://{} --log-level warning checkout:app", 3)
 
     def test_gunicorn_with_flask(self):
-        self.write_app("Flask", "__name__")
+        (self.folder / "web.py").write_text(FLASK_APP)
         self.check_server("gunicorn --workers 2 --threads 2 --bind fd://{} --log-level warning web:app", 2)
 
     def test_uvicorn(self):
         self.check_server("uvicorn --fd {} --log-level warning asgi:app", 1)
-
-    def test_uvicorn_workers_with_fastapi(self):
-        self.write_app("FastAPI")
-        self.check_server("uvicorn --workers 2 --timeout-worker-healthcheck 120 --fd {} --log-level warning web:app", 2)
 
     def test_readme_after_an_install_from_git(self):
         shutil.copytree(SDK, self.folder / "repository/sdks/python")
@@ -112,7 +81,7 @@ class Proof(unittest.TestCase):
             {readme("pip install").replace("pip install", "pip uninstall --yes guardian-config-sdk; pip install")}
             test -f ../venv/lib/*/site-packages/guardian_config/py.typed
         """)
-        for name, words in (("models", "class Limits"), ("app", "while True"), ("fake", "FakeGuardian")):
+        for name, words in (("models", "class Limits"), ("app", "while True"), ("fake", "on_change")):
             (self.folder / f"{name}.py").write_text(readme(words))
         output = self.shell("set +e; exec 2>&1\n" + readme("api-key create"))
         self.assertIn("20", output.splitlines())
@@ -127,7 +96,7 @@ class Proof(unittest.TestCase):
         self.shell("""guardian schema set count '{"type": "integer", "minimum": 1}'""")
         self.shell(f"guardian schema set limits '{json.dumps(schema)}'")
         self.shell(readme("datamodel-codegen"))
-        (self.folder / "fake.py").write_text(readme("FakeGuardian") + 'guardian.set(limits.key, {"max_items": 0})')
+        (self.folder / "fake.py").write_text(readme("on_change") + 'guardian.set(limits.key, {"max_items": 0})')
         self.assertIn("max_items: Input should be greater than or equal to 1", self.shell("python fake.py 2>&1", 1))
 
 

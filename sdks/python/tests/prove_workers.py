@@ -10,7 +10,7 @@ import urllib.request
 from pathlib import Path
 
 from node import Node
-from support import PATIENCE_SECONDS, eventually, readme
+from support import PATIENCE_SECONDS, eventually
 
 PRELUDE = """
 from dataclasses import dataclass
@@ -36,7 +36,12 @@ from celery import Celery, signals
 
 app = Celery(broker="memory://")
 app.conf.worker_prefetch_multiplier = 10
-{readme("@app.task")}
+
+@app.task
+@guardian.job()
+def max_items():
+    return limits.get().max_items
+
 @signals.task_prerun.connect
 def await_connection(**details):
     guardian._source._has_caught_up.wait()
@@ -45,18 +50,6 @@ def await_connection(**details):
 def send_tasks(**details):
     for _ in range(5):
         max_items.delay()
-"""
-DJANGO = f"""
-import os
-os.environ["DJANGO_SETTINGS_MODULE"] = "settings"
-from django.conf import settings
-from django.core.wsgi import get_wsgi_application
-from django.http import HttpResponse
-from django.urls import path
-from guardian_config import WSGIMiddleware
-
-urlpatterns = [path("", lambda request: HttpResponse(settings.DATA_UPLOAD_MAX_NUMBER_FIELDS))]
-{readme("get_wsgi_application")}
 """
 GUNICORN = "gunicorn --bind fd://{} --log-level warning --timeout 120 app"
 UWSGI = "uwsgi --http-socket fd://{} --module app --processes 2 --enable-threads --die-on-term --logto uwsgi.log"
@@ -177,13 +170,3 @@ class Workers(unittest.TestCase):
         self.start(GUNICORN, WEB)
         self.assertNotEqual(self.server.wait(PATIENCE_SECONDS), 0)
         self.assertEqual(self.reported("crash"), ["ConfigError: k: max_items: expected integer, got string"])
-
-    def test_django_settings_need_a_restart(self):
-        lines = readme("GUARDIAN.at_start").replace("checkout.limits", "k").replace("checkout.", "k")
-        (self.folder / "settings.py").write_text(f"{PRELUDE}\nROOT_URLCONF = 'app'\n{lines}")
-        self.start(GUNICORN, DJANGO)
-        self.assertEqual(self.served(), 10)
-        self.node.publish({"max_items": 20})
-        eventually(lambda: self.reported("needs_restart"), [["k"]])
-        self.assertEqual(self.served(), 10)
-        self.check_clean_stop()

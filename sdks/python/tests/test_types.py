@@ -1,14 +1,17 @@
 """The parsers, and their contracts against an independent validator."""
 
 import enum
+import sys
 import unittest
 from collections.abc import Mapping
 from dataclasses import dataclass, field, make_dataclass
 from datetime import datetime
 from typing import Annotated, Any, Literal
+from unittest import mock
 
 import pydantic
 from jsonschema import Draft202012Validator
+from typing_extensions import TypeAliasType, TypedDict
 
 from guardian_config import ConfigError, FakeGuardian, contract
 from guardian_config._state import parse_event
@@ -27,6 +30,10 @@ class Tree:
 class Pool(pydantic.BaseModel):
     pool_size: int = pydantic.Field(alias="size", ge=1)
     note: str = ""
+
+
+class Entry(TypedDict):
+    size: int
 
 
 def parse(model, document):
@@ -62,10 +69,30 @@ class Types(unittest.TestCase):
         with self.assertRaisesRegex(ConfigError, "^k: size: Input should be greater than or equal to 1$"):
             parse(Pool, {"size": 0})
 
-    def test_a_hint_that_would_not_be_checked_is_refused(self):
+    def test_without_pydantic_a_hint_that_would_not_be_checked_is_refused(self):
         for hint in (datetime, dict[int, str], pydantic.PositiveInt, list[Pool]):
-            with self.assertRaisesRegex(TypeError, "cannot check"):
+            with mock.patch.dict(sys.modules, pydantic=None), self.assertRaisesRegex(TypeError, "install pydantic"):
                 parse(make_dataclass("Outer", [("x", hint)]), {})
+
+    def test_other_types_go_to_pydantic(self):
+        dated = make_dataclass("Dated", [("at", datetime)])
+        for hint, good, value, bad in (
+            (list[Pool], [{"size": 1}], [Pool(size=1)], [{"size": 0}]),
+            (Pool | None, None, None, {"size": 0}),
+            (Entry, {"size": 1, "new": 2}, {"size": 1}, {}),
+            (pydantic.PositiveInt, 1, 1, 0),
+            (Annotated[Pool, "a note"], {"size": 1}, Pool(size=1), {}),
+            (TypeAliasType("Names", dict[int, str]), {"1": "a"}, {1: "a"}, {"1": 1}),
+            (dated, {"at": "2020-01-02T00:00:00"}, dated(datetime(2020, 1, 2)), {"at": []}),
+        ):
+            with self.subTest(hint=hint):
+                self.assertEqual(parse(hint, good), value)
+                self.assertRaises(ConfigError, parse, hint, bad)
+                validator = Draft202012Validator(contract(hint))
+                self.assertEqual([validator.is_valid(good), validator.is_valid(bad)], [True, False])
+
+    def test_a_type_that_pydantic_refuses_is_a_type_error(self):
+        self.assertRaisesRegex(TypeError, "neither can pydantic", parse, list[unittest.TestCase], [])
 
     def test_the_constraints_of_a_pydantic_dataclass_are_never_lost(self):
         @pydantic.dataclasses.dataclass
@@ -73,7 +100,7 @@ class Types(unittest.TestCase):
             size: int = pydantic.Field(ge=1)
 
         self.assertRaises(ConfigError, parse, Sized, {"size": 0})
-        self.assertRaises(TypeError, contract, list[Sized])
+        self.assertRaises(ConfigError, parse, list[Sized], [{"size": 0}])
 
     def test_large_integers_are_exact_or_refused(self):
         self.assertEqual(parse(Pool, parse_event('{"size": 9007199254740993.0}')).pool_size, 2**53 + 1)

@@ -57,8 +57,11 @@ class Client:
         assert isinstance(self._guardian, FakeGuardian)
         self._guardian.set(key, document)
 
-    def bind(self, key: str) -> None:
-        self._bindings[key] = self._guardian.bind(key, Limits)
+    def bind(self, key: str, default: dict[str, Any] | None = None) -> None:
+        if default is None:
+            self._bindings[key] = self._guardian.bind(key, Limits)
+        else:
+            self._bindings[key] = self._guardian.bind(key, Limits, default=Limits(**default))
         self._bindings[key].on_change(partial(self._changed, key))
 
     def get(self, key: str) -> object:
@@ -117,14 +120,9 @@ class Client:
         """Only answer. `main` raises the exception."""
 
     def flags(self, evaluations: list[dict[str, Any]]) -> object:
-        from openfeature import api
         from openfeature.evaluation_context import EvaluationContext
 
-        from guardian_config.flags import GuardianProvider
-
-        if self._flags is None:
-            api.set_provider_and_wait(GuardianProvider(self._guardian), str(id(self)))
-            self._flags = api.get_client(str(id(self)))
+        self._register_provider()
         results = []
         for item in evaluations:
             attributes = item.get("context") or {}
@@ -133,6 +131,13 @@ class Client:
             error = got.error_code and got.error_code.value
             results.append({"value": got.value, "variant": got.variant, "reason": got.reason, "error": error})
         return results
+
+    def flags_status(self) -> object:
+        self._register_provider()
+        return self._flags.get_provider_status().value
+
+    def source(self) -> str:
+        return self._guardian.status().source
 
     def contract(self, key: str) -> object:
         return self._bindings[key].contract()
@@ -145,6 +150,15 @@ class Client:
 
     def close(self) -> None:
         self._guardian.close()
+
+    def _register_provider(self) -> None:
+        from openfeature import api
+
+        from guardian_config.flags import GuardianProvider
+
+        if self._flags is None:
+            api.set_provider_and_wait(GuardianProvider(self._guardian), str(id(self)))
+            self._flags = api.get_client(str(id(self)))
 
     def _changed(self, key: str, limits: Limits) -> None:
         self._calls.append([key, str(limits.max)])

@@ -1,7 +1,7 @@
 """The file from which an application starts while the cluster is down, or while a stable config is invalid.
 
 A process saves a state before it has bound anything. So the file also has the version of each config that was bound
-last, by any of the processes that share it.
+last, by any of the processes that share it. Until the file exists, one for an overlapping list of servers serves.
 """
 
 import contextlib
@@ -9,21 +9,21 @@ import hashlib
 import json
 import os
 import tempfile
+from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from ._errors import StartError, log
 from ._settings import Settings, variable
-from ._state import Document, Documents, State, expect
+from ._state import DAMAGE, Document, Documents, State, expect
 
 WITHHELD = "it has secret values, which the cache has only with cache_secrets=True"
-DAMAGE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 
 
 class Cache:
     def __init__(self, settings: Settings, folder: str | os.PathLike[str] | None, *, secrets: bool) -> None:
-        self._owner = {
+        self._owner: dict[str, Any] = {
             "format": "python/1",
             "servers": sorted(settings.servers),
             "project": settings.project,
@@ -36,20 +36,23 @@ class Cache:
         name = hashlib.sha256(json.dumps(self._owner).encode()).hexdigest()[:32]
         self._path = Path(folder or variable("GUARDIAN_CACHE_DIR") or default, f"{name}.json").absolute()
         self._secrets = secrets
-        self._saved: Documents | None = None
+        self._has_searched = False
+        self._predecessor: Path | None = None
+        self._saved: Mapping[str, Document | None] | None = None
         self._saved_bound: Documents = {}
         self._has_warned = False
 
     def load(self, failure: str) -> State:
         """Return the saved state, or raise a `StartError` that begins with the failure of the cluster."""
-        state = self._read(failure)
-        log.warning("%s; starting from the cache %s, at revision %d", failure, self._path, state.revision)
+        path = self._path_to_read()
+        state = self._read(path, failure)
+        log.warning("%s; starting from the cache %s, at revision %d", failure, path, state.revision)
         return state
 
     def newer_than(self, state: State) -> State | None:
         """Return what another process has saved since. The configs that the cache withholds stay as they are."""
         try:
-            saved = self._read("")
+            saved = self._read(self._path_to_read(), "")
         except StartError:
             return None
         if saved.revision <= state.revision:
@@ -57,38 +60,27 @@ class Cache:
         withheld = {key: document for key, document in state.stable.items() if key in saved.errors}
         return replace(saved, stable={**saved.stable, **withheld})
 
-    def _read(self, failure: str) -> State:
-        try:
-            content = json.loads(self._path.read_bytes())
-            if content["owner"] != self._owner:
-                raise StartError(f"{failure}; the cache {self._path} belongs to another environment or selection")
-            stable = self._documents(content["configs"])
-            errors = {key: WITHHELD for key in content["configs"] if key not in stable}
-            return State(expect(int, content["revision"]), stable, errors, from_cache=True)
-        except OSError as error:
-            raise StartError(f"{failure}; there is no cache at {self._path} ({error.strerror})") from None
-        except DAMAGE:
-            raise StartError(f"{failure}; the cache {self._path} is damaged") from None
-
     def bound_versions(self) -> Documents:
         with contextlib.suppress(OSError, *DAMAGE):
-            content = json.loads(self._path.read_bytes())
-            if content["owner"] == self._owner:
+            content = json.loads(self._path_to_read().read_bytes())
+            if self._fits(content["owner"]):
                 # Earlier releases do not say what was bound.
                 return self._documents(content.get("bound", content["configs"]))
         return {}
 
     def save(self, state: State, bound: Documents) -> None:
-        if state.from_cache or (state.stable == self._saved and bound.items() <= self._saved_bound.items()):
+        # A config that could not be read keeps its key, so that no default takes its place.
+        configs = {**dict.fromkeys(state.errors), **state.stable}
+        if state.source != "cluster" or (configs == self._saved and bound.items() <= self._saved_bound.items()):
             return
         kept = {key: old for key, old in self.bound_versions().items() if self._may_keep(state.stable.get(key))}
-        self._saved = state.stable
+        self._saved = configs
         self._saved_bound = {**kept, **bound}
 
         content = {
             "owner": self._owner,
             "revision": state.revision,
-            "configs": {key: self._entry(document) for key, document in state.stable.items()},
+            "configs": {key: self._entry(document) for key, document in configs.items()},
             "bound": {key: self._entry(document) for key, document in self._saved_bound.items()},
         }
         try:
@@ -97,6 +89,40 @@ class Cache:
             if not self._has_warned:
                 log.warning("cannot write the cache %s: %s", self._path, error.strerror)
             self._has_warned = True
+
+    def _read(self, path: Path, failure: str) -> State:
+        try:
+            content = json.loads(path.read_bytes())
+            if not self._fits(content["owner"]):
+                raise StartError(f"{failure}; the cache {path} belongs to another environment or selection")
+            stable = self._documents(content["configs"])
+            errors = {key: WITHHELD for key in content["configs"] if key not in stable}
+            return State(expect(int, content["revision"]), stable, errors, source="cache")
+        except OSError as error:
+            raise StartError(f"{failure}; there is no cache at {path} ({error.strerror})") from None
+        except DAMAGE:
+            raise StartError(f"{failure}; the cache {path} is damaged") from None
+
+    def _fits(self, owner: Any) -> bool:
+        servers = self._owner["servers"]
+        return {**owner, "servers": servers} == self._owner and not set(servers).isdisjoint(owner["servers"])
+
+    def _path_to_read(self) -> Path:
+        if os.path.exists(self._path):
+            return self._path
+        if not self._has_searched:
+            self._predecessor = self._find_predecessor()
+            self._has_searched = True
+        return self._predecessor or self._path
+
+    def _find_predecessor(self) -> Path | None:
+        written_at = {}
+        with contextlib.suppress(OSError):
+            for path in filter(os.path.isfile, self._path.parent.glob("*.json")):
+                with contextlib.suppress(OSError, StartError):
+                    self._read(path, "")
+                    written_at[path] = path.stat().st_mtime_ns
+        return max(written_at, key=lambda path: written_at[path], default=None)
 
     def _documents(self, entries: Any) -> Documents:
         return {
@@ -108,8 +134,8 @@ class Cache:
     def _may_keep(self, document: Document | None) -> bool:
         return document is not None and (self._secrets or not document.secrets)
 
-    def _entry(self, document: Document) -> object:
-        if not self._may_keep(document):
+    def _entry(self, document: Document | None) -> object:
+        if document is None or not self._may_keep(document):
             return None
         return {"content": json.loads(document.text), "secrets": document.secrets, "is_flag": document.is_flag}
 

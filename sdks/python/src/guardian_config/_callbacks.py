@@ -9,11 +9,20 @@ from typing import Any
 from ._calls import Call, call_deadline, spawn
 from ._state import Document, Documents
 
+NO_DEFAULT: Any = object()
+#: It differs from every document, and from None, which stands for a missing config.
+UNKNOWN = Document("")
+
 
 @dataclass(frozen=True, eq=False)
 class BoundKey:
     key: str
     parse: Callable[[str], Any]
+    default: Any = NO_DEFAULT
+
+    @property
+    def has_default(self) -> bool:
+        return self.default is not NO_DEFAULT
 
 
 Values = Mapping[BoundKey, Any]
@@ -59,7 +68,7 @@ class Callbacks:
         """Give the running values to all callbacks that got others last."""
         failures = {}
         for callback in list(self.registered):
-            if not callback.hangs and callback.document != documents[callback.bound.key]:
+            if not callback.hangs and callback.document != documents.get(callback.bound.key):
                 if failure := self._call(callback, documents, values, call_deadline()):
                     failures[callback.bound.key] = failure
         return failures
@@ -67,12 +76,13 @@ class Callbacks:
     def forked(self) -> None:
         for callback in self.registered:
             if callback.hangs:
-                callback.call = callback.document = None
+                callback.call = None
+                callback.document = UNKNOWN
 
     def _call(self, callback: Callback, documents: Documents, values: Values, deadline: float) -> str | None:
-        callback.document = None  # It is unknown to a child that is forked now.
+        callback.document = UNKNOWN  # This is what a child sees that is forked now.
         call = callback.call = Call("callback", partial(callback.function, values[callback.bound]), self)
-        callback.document = documents[callback.bound.key]
+        callback.document = documents.get(callback.bound.key)
         failure = call.wait(deadline)
         if callback.hangs:
             spawn("late callback", partial(self._await_return, call))

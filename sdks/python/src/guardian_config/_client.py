@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar, overload
 
-from ._callbacks import BoundKey
+from ._callbacks import NO_DEFAULT, BoundKey
 from ._calls import require_plain
 from ._engine import Engine, RunningConfigs
 from ._errors import ConfigError, log
 from ._job import JobTimer
 from ._parsers import contract, parser_for
 from ._source import Source
-from ._state import Document, State
+from ._state import Document, SourceName, State
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -25,7 +25,7 @@ class Binding(Generic[T]):
 
     __slots__ = ("_before_read", "_bound", "_engine", "_model")
 
-    def __init__(self, source: Source, bound: BoundKey, model: Callable[..., T]) -> None:
+    def __init__(self, source: Source, bound: BoundKey, model: object) -> None:
         self._engine = source.engine
         self._before_read = source.before_read
         self._bound = bound
@@ -94,6 +94,7 @@ class Status:
         connection_error: Why the client gets no changes, or None while it does.
         rejected_keys: The reasons against stable configs, by key.
         rejected_changes: The reasons against candidates, by the number of their change request.
+        source: `cluster`; `stale` or `cache` from a start without a leader until one is found; or `file`.
     """
 
     revision: int
@@ -101,6 +102,7 @@ class Status:
     connection_error: str | None
     rejected_keys: Mapping[str, str]
     rejected_changes: Mapping[int, str]
+    source: SourceName = "cluster"
 
 
 class Guardian:
@@ -120,43 +122,47 @@ class Guardian:
             self.close()
 
     @overload
-    def bind(self, key: str, model: type[T]) -> Binding[T]: ...
+    def bind(self, key: str, model: type[T], *, default: T = ...) -> Binding[T]: ...
     @overload
-    def bind(self, key: str, model: Callable[[Any], T]) -> Binding[T]: ...
-    def bind(self, key: str, model: Callable[..., T]) -> Binding[T]:
+    def bind(self, key: str, model: Callable[[Any], T], *, default: T = ...) -> Binding[T]: ...
+    @overload
+    def bind(self, key: str, model: object, *, default: object = ...) -> Binding[Any]: ...
+    def bind(self, key: str, model: object, *, default: object = NO_DEFAULT) -> Binding[Any]:
         """Bind a config for the life of the client. From now on, a change that does not fit is rejected.
 
         If the stable config does not fit, the version in the cache is used, unless it is a flag or has secret values.
 
         Args:
             key: The key of the config.
-            model: A pydantic model, a dataclass, a type such as `list[str]`, or a function that takes the decoded
-                JSON and returns the value or raises an exception.
+            model: A dataclass, a type such as `list[str]`, any type that pydantic takes if that is installed, or a
+                function that takes the decoded JSON and returns the value or raises an exception.
+            default: The value while the config does not exist. It is not validated, and hides no invalid config.
 
         Raises:
-            ConfigError: The config is missing, or does not fit.
+            ConfigError: The config is missing and has no default, or does not fit.
             TypeError: The model has a type that the SDK cannot check.
             RuntimeError: The caller is a callback.
         """
-        bound = BoundKey(key, parser_for(model))
+        bound = BoundKey(key, parser_for(model), default)
         with self._binding(key):
             self._engine.bind(bound)
         return Binding(self._source, bound, model)
 
     @overload
-    def at_start(self, key: str, model: type[T]) -> T: ...
+    def at_start(self, key: str, model: type[T], *, default: T = ...) -> T: ...
     @overload
-    def at_start(self, key: str, model: Callable[[Any], T]) -> T: ...
-    def at_start(self, key: str, model: Callable[..., T]) -> T:
+    def at_start(self, key: str, model: Callable[[Any], T], *, default: T = ...) -> T: ...
+    @overload
+    def at_start(self, key: str, model: object, *, default: object = ...) -> Any: ...
+    def at_start(self, key: str, model: object, *, default: object = NO_DEFAULT) -> Any:
         """Return a value that the application reads only once, such as the size of a pool.
 
         It never comes from a candidate, which no abort could take back. A change that does not fit is rejected, and
         after any other the instance is shown as needing a restart. Arguments and exceptions are those of `bind`.
         """
-        bound = BoundKey(key, parser_for(model))
+        bound = BoundKey(key, parser_for(model), default)
         with self._binding(key):
-            value: T = self._engine.at_start(bound, model)
-        return value
+            return self._engine.at_start(bound, model)
 
     def job(self) -> JobTimer:
         """Count a job, as `with guardian.job():`, or as `@guardian.job()` on a plain or an async function.
@@ -172,13 +178,15 @@ class Guardian:
 
     def status(self) -> Status:
         """Return the condition of the client, without I/O."""
-        running = self._engine.running
+        with self._engine.ledger.lock:
+            running, source = self._engine.running, self._engine.source
         return Status(
             revision=running.revision,
-            from_cache=running.accepted.from_cache,
+            from_cache=running.accepted.source == "cache",
             connection_error=self._source.connection_error(),
             rejected_keys=self._engine.ledger.rejected_keys(),
             rejected_changes=self._engine.ledger.rejected_changes(),
+            source=source,
         )
 
     def observe(self, name: str, ok: bool) -> None:
@@ -227,11 +235,14 @@ class Guardian:
 
 
 class FakeGuardian(Guardian):
-    """A client for tests, with the logic of the real one and no server. It takes decoded JSON documents by key."""
+    """A client for tests, with the logic of the real one and no server. It takes decoded JSON documents by key.
+
+    A document with the members `state` and `variants` is a flag.
+    """
 
     def __init__(self, documents: Mapping[str, object] | None = None) -> None:
         super().__init__(Source(Engine()))
-        stable = {key: Document(json.dumps(document)) for key, document in (documents or {}).items()}
+        stable = {key: _fake_document(document) for key, document in (documents or {}).items()}
         self._engine.take(State(1, stable))
 
     def set(self, key: str, document: object) -> None:
@@ -241,6 +252,11 @@ class FakeGuardian(Guardian):
             ConfigError: The application refuses the change, so the old document stays.
         """
         with self._engine.turn():
-            stable = {**self._engine.running.documents, key: Document(json.dumps(document))}
+            stable = {**self._engine.running.documents, key: _fake_document(document)}
             if refused := self._engine.take(State(self._engine.state.revision + 1, stable)):
                 raise ConfigError("; ".join(refused.values()))
+
+
+def _fake_document(content: object) -> Document:
+    is_flag = isinstance(content, dict) and "state" in content and "variants" in content
+    return Document(json.dumps(content), is_flag=is_flag)

@@ -12,7 +12,7 @@ from ._callbacks import BoundKey, Callback, Callbacks, Values
 from ._errors import ConfigError, describe, log
 from ._ledger import Ledger
 from ._mask import SecretMask
-from ._state import Candidate, Document, Documents, State, differing_keys, overlay, with_newest_flags
+from ._state import Candidate, Document, Documents, SourceName, State, differing_keys, overlay, with_newest_flags
 from ._usage import KeyUsage
 
 Candidates = Mapping[int, Candidate]
@@ -40,6 +40,8 @@ class Engine:
         #: What flag providers evaluate: the running documents, with the newest flags even during a refusal.
         self.flags: Documents = {}
         self.state = State()
+        #: That of the state that was tried last. It changes together with `running`.
+        self.source: SourceName = "cluster"
         self.usage = KeyUsage()
         self.mask = SecretMask()
         self.ledger = Ledger(has_check=has_check)
@@ -53,7 +55,7 @@ class Engine:
         #: Where the configs come from, for messages.
         self.origin = "the fake"
         self.is_closed = False
-        self._start_models: list[tuple[str, object]] = []
+        self._start_models: list[tuple[str, object, bool]] = []
         self._refusal: Refusal | None = None
         self._turn = threading.RLock()
 
@@ -83,6 +85,8 @@ class Engine:
                 raise self._bind_error(bound, failures)
             self.running = replace(self.running, values={**self.running.values, **values})
             self.ledger.bind_succeeded(bound.key)
+            if bound.key not in self.running.documents:
+                self._log_default(bound.key)
 
     def at_start(self, bound: BoundKey, model: object) -> Any:
         """Return the stable value. The key is bound once for each model, so that its changes are validated."""
@@ -93,10 +97,10 @@ class Engine:
             if failures:
                 raise self._bind_error(bound, failures)
 
-            self.usage.read_at_start.add((bound.key, self.running.accepted.stable[bound.key]))
-            if (bound.key, model) not in self._start_models:
+            self.usage.read_at_start.add((bound.key, self.running.accepted.stable.get(bound.key)))
+            if (bound.key, model, bound.has_default) not in self._start_models:
                 self.bind(bound)
-                self._start_models.append((bound.key, model))
+                self._start_models.append((bound.key, model, bound.has_default))
             return values[bound]
 
     def report(self) -> dict[str, Any]:
@@ -111,17 +115,18 @@ class Engine:
         """Return the accepted configs with the newest flags, so that a restart in an outage keeps a kill switch."""
         accepted = self.running.accepted
         stable = with_newest_flags(accepted.stable, self.state.stable)
-        return replace(accepted, stable=stable, from_cache=self.state.from_cache)
+        return replace(accepted, stable=stable, source=self.state.source)
 
     def bound_versions(self) -> Documents:
         """Return the stable documents that the bindings have accepted."""
         running = self.running
-        documents = {bound.key: running.documents[bound.key] for bound in running.values}
+        keys = {bound.key for bound in running.values}
+        documents = {key: running.documents[key] for key in keys if key in running.documents}
         return {key: document for key, document in documents.items() if document == running.accepted.stable.get(key)}
 
     def listen(self, bound: BoundKey, function: Callable[[Any], object]) -> None:
         with self.ledger.lock:  # No swap comes between the two steps.
-            self.callbacks.registered.append(Callback(bound, function, self.running.documents[bound.key]))
+            self.callbacks.registered.append(Callback(bound, function, self.running.documents.get(bound.key)))
 
     def take(self, state: State) -> Mapping[str, str]:
         """Run as much of a state as the application accepts. Return the reasons against its stable configs."""
@@ -140,11 +145,11 @@ class Engine:
     def _record(self, state: State) -> Mapping[str, str]:
         running = self.running
         refused = self._refused(state, running.candidates)
-        errors = {} if state.from_cache else self._reasons(state.errors)
+        errors = self._reasons(state.errors) if state.source == "cluster" else {}
         newest = overlay(state.stable, running.candidates.values())
         with self.ledger.lock:
             self.usage.compare(running.documents, newest, refused, running.revision)
-            self.ledger.processed(None if state.from_cache else state.revision, refused | errors)
+            self.ledger.processed(state.revision if state.source == "cluster" else None, refused | errors)
         return refused
 
     def _fall_back(self, bound: BoundKey) -> bool:
@@ -173,7 +178,7 @@ class Engine:
         if cached is None:
             return None
         # An old flag or password must not return while a node has a newer one.
-        if not self.state.from_cache and any(document.is_flag or document.secrets for document in (newest, cached)):
+        if self.state.source != "cache" and any(document.is_flag or document.secrets for document in (newest, cached)):
             return None
         self.mask.learn(replace(self.state, stable={**self.state.stable, bound.key: cached}))
         _, failures = self._parse([bound], {bound.key: cached})
@@ -239,24 +244,29 @@ class Engine:
         documents = overlay(old.accepted.stable, candidates.values())
         values, failures = self._parse(self._changed(documents), documents)
         # A key that was bound on a candidate may have no usable stable document.
-        documents.update({key: old.documents[key] for key in failures})
+        documents = overlay(documents, [Candidate({key: old.documents.get(key) for key in failures})])
         values = {bound: value for bound, value in values.items() if bound.key not in failures}
         self._swap(RunningConfigs(old.accepted.revision, documents, {**old.values, **values}, candidates, old.accepted))
         self._settle()
 
     def _changed(self, documents: Documents) -> list[BoundKey]:
-        return [bound for bound in self.running.values if documents.get(bound.key) != self.running.documents[bound.key]]
+        running = self.running
+        return [bound for bound in running.values if documents.get(bound.key) != running.documents.get(bound.key)]
 
     def _parse(self, bound_keys: Iterable[BoundKey], documents: Documents) -> tuple[Values, dict[str, str]]:
         values, failures = {}, {}
         for bound in bound_keys:
-            if bound.key not in documents:
-                failures[bound.key] = self.state.errors.get(bound.key, f"the config is missing in {self.origin}")
-                continue
-            try:
-                values[bound] = bound.parse(documents[bound.key].text)
-            except (Exception, SystemExit) as error:
-                failures[bound.key] = describe(error)
+            if bound.key in documents:
+                try:
+                    values[bound] = bound.parse(documents[bound.key].text)
+                except (Exception, SystemExit) as error:
+                    failures[bound.key] = describe(error)
+            elif bound.key in self.state.errors:
+                failures[bound.key] = self.state.errors[bound.key]
+            elif bound.has_default:
+                values[bound] = bound.default
+            else:
+                failures[bound.key] = f"the config is missing in {self.origin}"
         return values, failures
 
     def _swap(self, new: RunningConfigs) -> None:
@@ -267,12 +277,19 @@ class Engine:
         # Whoever sees the new values, and calls `reject` or fails a check, must find them in the ledger.
         with self.ledger.lock:
             self.running = new
+            self.source = self.state.source
             self.flags = flags
             self.ledger.runs(new.candidates, stable_keys)
+        for key in {bound.key for bound in new.values}:
+            if key in old.documents and key not in new.documents:
+                self._log_default(key)
         if keys := differing_keys(old_flags, flags):
             log.debug("running revision %d, with the candidates %s", new.revision, list(new.candidates))
             for observer in list(self.observers):
                 observer(keys)
+
+    def _log_default(self, key: str) -> None:
+        log.info("%s: using the default, because the config is missing in %s, or may not be read", key, self.origin)
 
     def _settle(self) -> None:
         with self._turn:

@@ -18,7 +18,7 @@ class SettingsError(GuardianError, ValueError):
 
 
 class StartError(GuardianError):
-    """The cluster has refused the client, or neither a node nor the cache has given it configs."""
+    """The cluster has refused the client, or no node, cache or offline file has given it configs."""
 
 
 class ConfigError(GuardianError):

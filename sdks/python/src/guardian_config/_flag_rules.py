@@ -9,11 +9,12 @@ import math
 import operator
 import re
 from collections.abc import Callable, Mapping
-from datetime import datetime
+from datetime import date
 from decimal import Decimal
 from functools import partial, reduce
 from itertools import pairwise
 from typing import Any
+from uuid import UUID
 
 from openfeature.contrib.tools.flagd.core.targeting import custom_ops as flagd
 
@@ -25,11 +26,13 @@ def rule_value(value: Any) -> Any:
         return {name: rule_value(member) for name, member in value.items()}
     if isinstance(value, (list, tuple)):
         return [rule_value(item) for item in value]
-    if isinstance(value, datetime):
+    if isinstance(value, date):
         return value.isoformat()
+    if isinstance(value, UUID):
+        return str(value)
     if isinstance(value, str):
         return str.__str__(value)  # The plain text of a subclass, such as an enum.
-    return float(value) if isinstance(value, (int, float)) and not isinstance(value, bool) else value
+    return float(value) if isinstance(value, (int, float, Decimal)) and not isinstance(value, bool) else value
 
 
 def variant_name(result: Any) -> str:

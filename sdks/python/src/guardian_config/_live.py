@@ -1,5 +1,6 @@
 """The source that follows the stream on threads, and decides which processes are instances after a fork."""
 
+import contextlib
 import threading
 import time
 from collections.abc import Callable
@@ -14,7 +15,7 @@ from ._health import HealthMonitor
 from ._http import NodeError
 from ._patience import patient
 from ._reporter import CLOSE_SECONDS, Reporter
-from ._source import ClusterSource
+from ._source import OUTAGE_SECONDS, ClusterSource
 from ._state import State
 
 PENDING_SECONDS = patient(1)
@@ -195,7 +196,16 @@ class LiveSource(ClusterSource):
         if reporter := self._reporter:
             reporter.report().wait(PENDING_SECONDS)
 
+    def _await_outage(self) -> None:
+        def notify_later() -> None:
+            if not self._stopped.wait(OUTAGE_SECONDS):
+                self._notify_outage_observers()
+
+        with contextlib.suppress(RuntimeError):  # Without a thread, the next failure of the stream notifies.
+            spawn("outage", notify_later)
+
     def _follow(self) -> None:
+        self._stream.on_loss = self._await_outage
         while not self._stopped.is_set():
             try:
                 for count, state in enumerate(self._stream.states()):
@@ -207,6 +217,7 @@ class LiveSource(ClusterSource):
                     return
                 error = cause if isinstance(cause, NodeError) else NodeError(self.engine.mask.reason(describe(cause)))
                 pause = self._stream.failed(error)
+                self._notify_outage_observers()
                 if error.retry == "never":  # No abort could reach this instance.
                     self._offer(self._newest and replace(self._newest, candidates={}))
                 self._stopped.wait(pause)
@@ -230,6 +241,7 @@ class LiveSource(ClusterSource):
         if not is_heartbeat:
             self.engine.ledger.forget_failed_binds()
         self.engine.take(state)
+        self._notify_outage_observers()
         new = self.engine.running
         has_changed = old.documents != new.documents or old.candidates != new.candidates
         if has_changed and (reporter := self._reporter) and reporter.health:

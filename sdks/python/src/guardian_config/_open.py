@@ -2,7 +2,9 @@
 
 import os
 from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 
+from . import _offline
 from ._cache import Cache
 from ._calls import require_plain
 from ._client import Guardian
@@ -10,7 +12,7 @@ from ._credential import Credential
 from ._engine import Engine
 from ._errors import SettingsError
 from ._live import LiveSource
-from ._settings import Settings, names, seconds, variable
+from ._settings import Settings, names, private_trust, seconds, selects, variable
 from ._source import OnDemandSource
 
 
@@ -30,8 +32,11 @@ def open_guardian(
     cache_dir: str | os.PathLike[str] | None = None,
     cache_secrets: bool = False,
     max_age: float | None = None,
+    ca_file: str | os.PathLike[str] | None = None,
 ) -> Guardian:
     """Connect to Guardian, and block until there are configs. It is safe to fork afterwards.
+
+    If `GUARDIAN_OFFLINE_FILE` names an export, the configs come from it, and only `keys` and `prefixes` apply.
 
     Args:
         service: The name of the application. Each stage of a rollout takes a share of each service.
@@ -45,26 +50,33 @@ def open_guardian(
         consumers: The consumers whose contracts the application relies on.
         health: A plain function that is called on another thread every second. It fails by raising an exception,
             returning False or taking 10 s.
-        timeout: Seconds to wait for a node before the cache is used. Default: `GUARDIAN_TIMEOUT`, or else 5.
+        timeout: Seconds to wait for a node with a leader, before a node's stale configs or the cache are used.
+            Default: `GUARDIAN_TIMEOUT`, or else 5.
         cache_dir: Default: `GUARDIAN_CACHE_DIR`, or else `guardian-sdk` in the user's cache folder.
         cache_secrets: Whether the cache has the configs with secret values, in plaintext.
         max_age: For serverless code. Nothing runs in the background, and the process takes no part in rollouts. A
             read of values that are older than so many seconds first asks a node, for at most `timeout`.
+        ca_file: A PEM file with the certificates to trust in place of the system's. Default: `GUARDIAN_CA_FILE`.
 
     Raises:
         SettingsError: A setting is missing or invalid.
-        StartError: The cluster refuses the client, or no node answers and there is no usable cache.
+        StartError: The cluster refuses the client, no node answers and there is no usable cache, or the offline file
+            is unusable.
         TypeError: `health` is a coroutine function.
     """
     if health is not None:
         require_plain("health function", health)
         if max_age is not None:
             raise SettingsError("health has no effect with max_age, which sends no reports")
-    servers = servers or variable("GUARDIAN_SERVER")
-    urls = servers.split(",") if isinstance(servers, str) else servers
-    prefixes = names(prefixes)
+    keys, prefixes = names(keys), names(prefixes)
     if "" in prefixes:
         keys = prefixes = []
+    if path := variable(_offline.VARIABLE):
+        return Guardian(_offline.FileSource(path, partial(selects, keys, prefixes)))
+
+    servers = servers or variable("GUARDIAN_SERVER")
+    urls = servers.split(",") if isinstance(servers, str) else servers
+    ca_file = ca_file or variable("GUARDIAN_CA_FILE")
     patience = (variable("GUARDIAN_TIMEOUT") or 5) if timeout is None else timeout
     settings = Settings(
         servers=names(url.strip().rstrip("/") for url in urls if url.strip()),
@@ -72,9 +84,10 @@ def open_guardian(
         environment=environment or variable("GUARDIAN_ENVIRONMENT") or "default",
         labels=dict(labels or {}) | ({"service": service} if service else {}),
         consumers=names(consumers),
-        keys=names(keys),
+        keys=keys,
         prefixes=prefixes,
         timeout=seconds("timeout (GUARDIAN_TIMEOUT)", patience),
+        tls=private_trust(ca_file) if ca_file else None,
     )
     credential = Credential(settings.project, token)
     cache = Cache(settings, cache_dir, secrets=cache_secrets)

@@ -40,7 +40,7 @@ class Reporter:
         self._slot = Slot(settings.labels.get("service", "python"))
         self._path = f"{settings.path}/instances/{self._slot.id}"
         self._boot_id = os.urandom(16).hex()
-        self._channel = Channel()
+        self._channel = Channel(settings.tls, keep_alive=True)
         self._stream_node = ""
         self._node = ""
         self._failures = 0
@@ -103,6 +103,7 @@ class Reporter:
             if not self._failures:
                 response.set()
         self._leave()
+        self._channel.disconnect()
         self._slot.release()
 
     def _can_send(self, body: Report) -> bool:

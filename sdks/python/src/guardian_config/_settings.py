@@ -2,11 +2,13 @@
 
 import os
 import re
+import ssl
 import threading
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from urllib.parse import quote, urlsplit
 
+from . import _process
 from ._errors import SettingsError
 
 VERSION = "0.4.0"
@@ -26,6 +28,8 @@ class Settings:
     keys: list[str]
     prefixes: list[str]
     timeout: float
+    #: It is None for the trust of the system.
+    tls: ssl.SSLContext | None
 
     def __post_init__(self) -> None:
         if not self.servers:
@@ -48,8 +52,23 @@ class Settings:
     def path(self) -> str:
         return f"/api/v1/projects/{quote(self.project, safe='')}/environments/{quote(self.environment, safe='')}"
 
-    def selects(self, key: str) -> bool:
-        return not (self.keys or self.prefixes) or key in self.keys or key.startswith(tuple(self.prefixes))
+
+def selects(keys: list[str], prefixes: list[str], key: str) -> bool:
+    return not (keys or prefixes) or key in keys or key.startswith(tuple(prefixes))
+
+
+def private_trust(path: str | os.PathLike[str]) -> ssl.SSLContext:
+    """Return a context that trusts only the certificates in a PEM file."""
+    try:
+        with _process.no_fork:
+            context = ssl.create_default_context(cafile=os.fspath(path))
+        if context.cert_store_stats()["x509"]:
+            return context
+    except ssl.SSLError:
+        pass
+    except OSError as error:
+        raise SettingsError(f"ca_file (GUARDIAN_CA_FILE): cannot read {path}: {error.strerror}") from None
+    raise SettingsError(f"ca_file (GUARDIAN_CA_FILE): {path} has no certificate in PEM, or a damaged one")
 
 
 def variable(name: str) -> str:

@@ -63,7 +63,7 @@ class Shapes:
             return _mapping(self.of(arguments[1] if arguments else Any))
         if isinstance(hint, type) and dataclasses.is_dataclass(hint) and not is_pydantic(hint):
             return self._dataclass(hint)
-        raise TypeError(f"the SDK cannot check the type {hint!r}; bind a pydantic model or a function")
+        raise TypeError(f"the SDK cannot check the type {hint!r}")
 
     def _dataclass(self, model: Any) -> Shape:
         name = f"type{len(self._references)}"
@@ -72,7 +72,7 @@ class Shapes:
             return reference
         hints = get_type_hints(model, include_extras=True)
         if any(isinstance(hint, dataclasses.InitVar) for hint in hints.values()):
-            raise TypeError(f"the SDK cannot check the InitVar of {model.__name__}; bind a function")
+            raise TypeError(f"the SDK cannot check the InitVar of {model.__name__}")
         fields = [field for field in dataclasses.fields(model) if field.init]
         required = [field.name for field in fields if field.default is field.default_factory is dataclasses.MISSING]
         members: dict[str, Shape] = {}

@@ -1,21 +1,24 @@
-"""Where the states of a client come from. `_live` has the usual source; those here have no threads."""
+"""Where the states of a client come from. `_live` has the usual source; those here keep no threads."""
 
 import contextlib
 import threading
 import time
 from collections.abc import Callable
 
-from . import _process
+from . import _process, _stale
 from ._cache import Cache
 from ._credential import Credential
 from ._engine import Engine
-from ._errors import StartError
+from ._errors import StartError, log
 from ._http import Channel, NodeError
-from ._settings import Settings
+from ._settings import Settings, selects
 from ._signals import Signals
 from ._state import State
-from ._stream import Stream
+from ._stream import NO_STATE, Stream
 from ._work import Work, WorkCounters
+
+#: A shorter time without a leader, such as a move to another node, is no outage.
+OUTAGE_SECONDS = 5
 
 
 class Source:
@@ -28,12 +31,17 @@ class Source:
         #: The last failure of a bind, which may be why the process ends.
         self.bind_error: Exception | None = None
         self.before_read: Callable[[], None] | None = None
+        #: Each is called when `is_stale` may have changed, and must neither block nor fail.
+        self.outage_observers: list[Callable[[], None]] = []
 
     def selects(self, key: str) -> bool:
         return True
 
     def connection_error(self) -> str | None:
         return None
+
+    def is_stale(self) -> bool:
+        return False
 
     def observe(self, name: str, ok: bool) -> None:
         self._take_part()
@@ -73,10 +81,14 @@ class ClusterSource(Source):
         self._stream = Stream(settings, credential)
 
     def selects(self, key: str) -> bool:
-        return self._settings.selects(key)
+        return selects(self._settings.keys, self._settings.prefixes, key)
 
     def connection_error(self) -> str | None:
-        return self._stream.failure if self._stream.error or self.engine.state.from_cache else None
+        return self._stream.failure if self._stream.error or self.engine.state.source != "cluster" else None
+
+    def is_stale(self) -> bool:
+        lost_at = self._stream.lost_at
+        return self.engine.source != "cluster" or (lost_at is not None and time.monotonic() - lost_at >= OUTAGE_SECONDS)
 
     def save(self) -> None:
         with self.engine.turn():
@@ -89,7 +101,7 @@ class ClusterSource(Source):
         self.engine.forked()
         self.signals.restart()
         self.work.restart()
-        self._stream.channel = Channel()
+        self._stream.channel = Channel(self._settings.tls)
 
     def resume(self) -> None:
         pass
@@ -119,12 +131,39 @@ class ClusterSource(Source):
         return False
 
     def _fall_back(self) -> State:
-        """Return the cached state for a start that has got none from a node."""
+        """Return the newest state of any node or of the cache, for a start that has got none from the stream."""
+        reads = _stale.read_all(self._settings, self._credential, self._lacks_answer) if self._lacks_answer() else []
+        if self._stream.received:
+            return self._stream.received
         if (error := self._stream.error) and error.retry == "never":
             raise StartError(f"cannot read {self.engine.origin}: {error.detail}")
-        failure = f"no configs within {self._settings.timeout:g} s: {self._stream.failure}"
-        self._stream.initial = self._cache.load(failure)
+        self._stream.initial = self._newest_of(reads)
         return self._stream.initial
+
+    def _lacks_answer(self) -> bool:
+        error = self._stream.error
+        return not self._stream.received and not (error and error.retry == "never")
+
+    def _newest_of(self, reads: list[_stale.StaleRead]) -> State:
+        failure = f"no configs within {self._settings.timeout:g} s: {'; '.join(map(self._node_failure, reads))}"
+        states = {read.node: read.state for read in reads if read.state}
+        if not states:
+            return self._cache.load(failure)
+        node = max(states, key=lambda node: (states[node].revision, -len(states[node].errors)))
+        if self._cache.newer_than(states[node]):
+            return self._cache.load(failure)
+        log.warning("starting with the stale configs of %s, at revision %d; %s", node, states[node].revision, failure)
+        return states[node]
+
+    def _node_failure(self, read: _stale.StaleRead) -> str:
+        failure = self._stream.node_failures.get(read.node, read.failure)
+        if read.failure not in (failure, NO_STATE):
+            failure = f"{failure}, and then {read.failure}"
+        return f"{read.node}: {failure}"
+
+    def _notify_outage_observers(self) -> None:
+        for observer in list(self.outage_observers):
+            observer()
 
 
 class OnDemandSource(ClusterSource):
@@ -157,4 +196,5 @@ class OnDemandSource(ClusterSource):
     def _take(self) -> None:
         self._checked_at = time.time()
         self.engine.take(self._stream.state)
+        self._notify_outage_observers()
         self.save()

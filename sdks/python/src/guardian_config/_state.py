@@ -4,10 +4,13 @@ import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import Any, TypeVar
+from typing import Any, Literal, NoReturn, TypeVar
 
 T = TypeVar("T")
+SourceName = Literal["cluster", "stale", "cache", "file"]
 INTEGER_DIGITS_MAX = 4000
+#: What reading JSON of the wrong form raises.
+DAMAGE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 
 
 @dataclass(frozen=True, repr=False)
@@ -35,7 +38,7 @@ class State:
     errors: Mapping[str, str] = field(default_factory=dict)
     candidates: Mapping[int, Candidate] = field(default_factory=dict)
     event_id: str = ""
-    from_cache: bool = False
+    source: SourceName = "cluster"
 
 
 class StateDraft:
@@ -102,7 +105,21 @@ def expect(kind: type[T], value: object) -> T:
 
 
 def parse_event(data: str) -> dict[str, Any]:
-    return expect(dict, json.loads(data, parse_float=_parse_float, parse_int=_parse_int))
+    return expect(dict, json.loads(data, parse_float=_parse_float, parse_int=_parse_int, parse_constant=_refuse))
+
+
+def parse_document(item: Any) -> Document:
+    """Read a config of the stream or of an export."""
+    schema = item.get("schema") or {}
+    return Document(
+        text=json.dumps(item["content"]),
+        secrets=tuple(expect(str, pointer) for pointer in item.get("secrets") or ()),
+        is_flag=schema.get("name") == "guardian.flag" and not schema.get("version"),
+    )
+
+
+def _refuse(constant: str) -> NoReturn:
+    raise ValueError(f"JSON has no {constant}")
 
 
 def _parse_float(text: str) -> float:
@@ -121,12 +138,7 @@ def _parse_int(text: str) -> float:
 def _changes(part: Any) -> dict[str, Document | None]:
     changes: dict[str, Document | None] = {}
     for item in part.get("put", ()):
-        schema = item.get("schema") or {}
-        changes[expect(str, item["key"])] = Document(
-            text=json.dumps(item["content"]),
-            secrets=tuple(expect(str, pointer) for pointer in item.get("secrets") or ()),
-            is_flag=schema.get("name") == "guardian.flag" and not schema.get("version"),
-        )
+        changes[expect(str, item["key"])] = parse_document(item)
     for item in part.get("delete", ()):
         changes[expect(str, item["key"])] = None
     return changes

@@ -4,7 +4,7 @@ import io
 import math
 import random
 import time
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from dataclasses import replace
 from http.client import HTTPResponse
 from urllib.parse import urlencode
@@ -20,6 +20,7 @@ EVENT_LENGTH_MAX = 16 * 1024 * 1024
 #: A node that is behind waits for 5 s before it says so.
 RESPONSE_SECONDS = patient(7)
 LEADERLESS_STAY_SECONDS = 3
+NO_STATE = "no state arrived in time"
 
 
 class Stream:
@@ -27,12 +28,17 @@ class Stream:
         #: What the reader has until a node sends a state.
         self.initial = State()
         self.error: NodeError | None = None
-        self.channel = Channel()
+        #: The last failure of each node since the last success. A timeout does not replace a more telling one.
+        self.node_failures: dict[str, str] = {}
+        #: When the reader lost touch with the leader, or None while it hears of one.
+        self.lost_at: float | None = None
+        self.on_loss: Callable[[], None] = lambda: None
+        self.channel = Channel(settings.tls)
         #: The value of `Guardian-Instance`, if the reader is an instance.
         self.instance = ""
         #: The version of reports that the node of the latest connection accepts.
         self.report_version = 1
-        self._received: State | None = None
+        self.received: State | None = None
         self._settings = settings
         self._credential = credential
         self._count = len(settings.servers)
@@ -46,7 +52,7 @@ class Stream:
 
     @property
     def state(self) -> State:
-        return self._received or self.initial
+        return self.received or self.initial
 
     @property
     def node(self) -> str:
@@ -54,20 +60,19 @@ class Stream:
 
     @property
     def failure(self) -> str:
-        return error.detail if (error := self.error) else f"{self.node}: no state arrived in time"
+        return error.detail if (error := self.error) else f"{self.node}: {NO_STATE}"
 
     def start_from(self, state: State) -> None:
         """Forget what was received, so that the next connection gets a full state."""
         self.initial = state
-        self._received = None
+        self.received = None
 
     def states(self, deadline: float = math.inf) -> Generator[State, None, None]:
         """Yield the state after each complete event of one connection. It ends with a `NodeError`."""
         instance = self.instance
         self._credential.reload()
         with self._credential.send(self.channel, self._request(instance, deadline)) as response:
-            if response.headers.get_content_type() != "text/event-stream":
-                raise NodeError(f"the response is {response.headers.get_content_type()}, and no event stream")
+            _require_event_stream(response)
             self.report_version = report_version(response)
             if instance == self.instance:
                 yield from self._read(response, deadline)
@@ -80,8 +85,11 @@ class Stream:
         if error.code == "unknown_parameter":
             error.detail = "the SDK needs Guardian 0.3 or later"
             error.retry = "never" if is_unanimous else "next-node"
-        elif error.code == "behind" and is_unanimous and self._received:
-            self._received = replace(self.state, event_id="")
+        elif error.code == "behind" and is_unanimous and self.received:
+            self.received = replace(self.state, event_id="")
+        if not error.is_timeout or self.node not in self.node_failures:
+            self.node_failures[self.node] = error.detail
+        self._note_loss()
         error.detail = f"{self.node}: {error.detail}"
         self.error = error
         is_serious = error.retry == "never" or self._failures > self._count
@@ -98,14 +106,13 @@ class Stream:
 
     def _request(self, instance: str, deadline: float) -> Request:
         settings = self._settings
-        query = urlencode({"form": "state", "reveal": "true", "key": settings.keys, "prefix": settings.prefixes}, True)
         headers = {"Accept": "text/event-stream", "Guardian-Instance": instance, "Last-Event-ID": self.state.event_id}
         timeout = RESPONSE_SECONDS
         if not self.state.event_id:
             # A node that hangs must leave the others a share of the start. Each round is more patient.
             timeout = min(timeout, settings.timeout / self._count * (1 + self._failures // self._count))
         present = {name: value for name, value in headers.items() if value}
-        return Request(self.node, "GET", f"{settings.path}/watch?{query}", _within(timeout, deadline), None, present)
+        return Request(self.node, "GET", watch_path(settings), _within(timeout, deadline), None, present)
 
     def _read(self, response: HTTPResponse, deadline: float) -> Iterator[State]:
         began = time.monotonic()
@@ -127,15 +134,24 @@ class Stream:
                 if data.get("more"):
                     continue
                 self._avoid("the node lacks the key of a secret", draft.wants_next_node)
-                self._received, draft = draft.finish(revision, event.get("id", "")), None
+                self.received, draft = draft.finish(revision, event.get("id", "")), None
             else:
+                if data.get("leaderless"):
+                    self._note_loss()
                 may_stay = age < LEADERLESS_STAY_SECONDS or self._count == 1
                 self._avoid("the node has no leader", bool(data.get("leaderless")), may_stay=may_stay)
                 if draft or not self.state.event_id:
                     continue
-                self._received = replace(self.state, revision=revision, event_id=event.get("id", self.state.event_id))
+                self.received = replace(self.state, revision=revision, event_id=event.get("id", self.state.event_id))
+            if not data.get("leaderless"):
+                self.lost_at = None
             self._succeeded(age)
             yield self.state
+
+    def _note_loss(self) -> None:
+        if self.lost_at is None:
+            self.lost_at = time.monotonic()
+            self.on_loss()
 
     def _expect_heartbeat(self, interval_ms: int, deadline: float) -> None:
         self.channel.set_timeout(_within(2 * interval_ms / 1000 + 3, deadline))
@@ -151,10 +167,36 @@ class Stream:
         if self._warnings:
             log.info("the configs are being updated again, from %s", self.node)
         self.error = None
+        self.node_failures.clear()
         self._codes.clear()
         self._warnings.clear()
         # Streams that end right after their first event must not cause a fast loop.
         self._failures = 0 if age > 1 else min(self._failures, 3)
+
+
+def watch_path(settings: Settings) -> str:
+    query = urlencode({"form": "state", "reveal": "true", "key": settings.keys, "prefix": settings.prefixes}, True)
+    return f"{settings.path}/watch?{query}"
+
+
+def first_state(response: HTTPResponse) -> State:
+    """Read one complete state of a new stream. It has no id, so that no stream resumes from it."""
+    _require_event_stream(response)
+    draft = None
+    for event in _events(response, math.inf):
+        if event.get("event") == "state":
+            data = parse_event(event["data"])
+            if draft is None or data.get("full"):
+                draft = StateDraft(State(), full=True)
+            draft.add(data)
+            if not data.get("more"):
+                return draft.finish(expect(int, data["revision"]), "")
+    raise NodeError("the stream has ended")
+
+
+def _require_event_stream(response: HTTPResponse) -> None:
+    if response.headers.get_content_type() != "text/event-stream":
+        raise NodeError(f"the response is {response.headers.get_content_type()}, and no event stream")
 
 
 def _within(seconds: float, deadline: float) -> float:
@@ -178,4 +220,4 @@ def _events(response: HTTPResponse, deadline: float) -> Iterator[dict[str, str]]
         elif name in ("event", "id"):
             fields[name] = value.removeprefix(" ")
         if time.monotonic() > deadline:
-            raise NodeError("no state arrived in time")
+            raise NodeError(NO_STATE, is_timeout=True)

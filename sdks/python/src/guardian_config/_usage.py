@@ -15,7 +15,7 @@ class KeyUsage:
     def __init__(self) -> None:
         self.has_provider = False
         self.evaluated: set[str] = set()
-        self.read_at_start: set[tuple[str, Document]] = set()
+        self.read_at_start: set[tuple[str, Document | None]] = set()
         self._outdated: set[str] = set()
         self._outdated_flags: set[str] = set()
         self._revision = 0

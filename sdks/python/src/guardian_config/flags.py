@@ -1,17 +1,21 @@
 """An OpenFeature provider that evaluates flags locally. It needs the extra `flags`."""
 
+import contextlib
 import copy
 import json
 import time
 from collections.abc import Mapping, Sequence
 from typing import Any
+from uuid import UUID
 
+from openfeature import api
 from openfeature.evaluation_context import EvaluationContext
-from openfeature.event import ProviderEventDetails
+from openfeature.event import EventDetails, ProviderEvent, ProviderEventDetails
 from openfeature.exception import ErrorCode
 from openfeature.flag_evaluation import FlagResolutionDetails, FlagValueType, Reason
 from openfeature.provider import AbstractProvider, Metadata
 
+from . import _process
 from ._calls import spawn
 from ._client import Guardian
 from ._flag_rules import compile_rule, rule_value, variant_name
@@ -28,13 +32,14 @@ class GuardianProvider(AbstractProvider):
 
     The answers are those of the server. A config that is no flag is a static flag whose value is its document.
     Flags stay current while the application refuses another config. Each evaluation counts in the signal `flags`.
-    Shutting the provider down leaves the client open.
+    In an outage, the provider is `STALE` and goes on evaluating. Shutting the provider down leaves the client open.
     """
 
     def __init__(self, guardian: Guardian) -> None:
         super().__init__()
         self._guardian = guardian
         self._flags: dict[str, _Flag] = {}
+        self._is_stale = False
         guardian._engine.usage.has_provider = True
         guardian._source.reconsider()
 
@@ -44,10 +49,18 @@ class GuardianProvider(AbstractProvider):
     def initialize(self, evaluation_context: EvaluationContext) -> None:
         if self._changed not in self._guardian._engine.observers:
             self._guardian._engine.observers.append(self._changed)
+            self._guardian._source.outage_observers.append(self._emit_status)
+        self._is_stale = self._guardian._source.is_stale()
+        if self._is_stale:
+            # OpenFeature declares the provider ready after this call, whatever it has emitted.
+            api.add_handler(ProviderEvent.PROVIDER_READY, self._declared_ready)
 
     def shutdown(self) -> None:
         if self._changed in self._guardian._engine.observers:
             self._guardian._engine.observers.remove(self._changed)
+            self._guardian._source.outage_observers.remove(self._emit_status)
+        with contextlib.suppress(ValueError):
+            api.remove_handler(ProviderEvent.PROVIDER_READY, self._declared_ready)
 
     def resolve_boolean_details(
         self, flag_key: str, default_value: bool, evaluation_context: EvaluationContext | None = None
@@ -73,6 +86,19 @@ class GuardianProvider(AbstractProvider):
         self, flag_key: str, default_value: _Structure, evaluation_context: EvaluationContext | None = None
     ) -> FlagResolutionDetails[_Structure]:
         return self._resolve(flag_key, dict, default_value, evaluation_context)
+
+    def _declared_ready(self, details: EventDetails) -> None:
+        if details.provider_name == self.get_metadata().name:
+            self._emit_status(repeat_stale=True)
+
+    def _emit_status(self, *, repeat_stale: bool = False) -> None:
+        # The lock keeps the events in order. OpenFeature's pool for handlers refuses work while the process exits.
+        with _process.no_fork, contextlib.suppress(RuntimeError):
+            was_stale, self._is_stale = self._is_stale, self._guardian._source.is_stale()
+            if self._is_stale and (repeat_stale or not was_stale):
+                self.emit_provider_stale(ProviderEventDetails(message="no node with a leader is reachable"))
+            elif was_stale and not self._is_stale:
+                self.emit_provider_ready(ProviderEventDetails())
 
     def _changed(self, keys: list[str]) -> None:
         for key in keys:
@@ -145,7 +171,8 @@ class _Flag:
             return self._default, Reason.DEFAULT if self._default is None else Reason.STATIC
         data = rule_value(context.attributes) if context else {}
         if context and context.targeting_key:
-            data["targetingKey"] = context.targeting_key
+            target: object = context.targeting_key
+            data["targetingKey"] = str(target) if isinstance(target, UUID) else target
         data["$flagd"] = {"flagKey": key, "timestamp": time.time() // 1}
         result = self._rule(data)
         if result is None:
