@@ -27,6 +27,12 @@ func decode[T any](d document) (*T, error) {
 			return nil, search.err
 		}
 	}
+	if err := checkRequired(t, d); err != nil {
+		return nil, err
+	}
+	if err := validateNested(reflect.ValueOf(value)); err != nil {
+		return nil, err
+	}
 	for _, receiver := range []any{value, *value} {
 		if validator, ok := receiver.(interface{ Validate() error }); ok {
 			return value, validator.Validate()

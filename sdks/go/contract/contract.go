@@ -8,22 +8,22 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 )
 
 // For returns the JSON Schema of the documents that parse as a T. As in [encoding/json], members may be missing,
-// unknown or null.
+// unknown or null, unless the tag `guardian:"required"` forbids it.
 //
 // The schema accepts more than the application in these cases, which only a rollout catches: the rules within
 // Validate, UnmarshalJSON and UnmarshalText; the text of map keys, Base64 and quoted numbers; 1.0 for an integer; a
-// number that a float cannot hold; and a member whose name differs from its field's only in case.
+// number that a float cannot hold; and a member whose name differs from its field's only in case. A required
+// member must have its exact name here.
 func For[T any]() json.RawMessage {
 	t := reflect.TypeFor[T]()
 	b := builder{names: map[reflect.Type]string{}, open: map[reflect.Type]bool{}, definitions: schema{}}
 	root := b.describe(t)
-	if types, ok := root["type"].([]string); ok {
-		root["type"] = types[0]
-	} else if t.Kind() != reflect.Interface && t != reflect.TypeFor[json.RawMessage]() {
-		root["not"] = schema{"type": "null"}
+	if t.Kind() != reflect.Interface && t != reflect.TypeFor[json.RawMessage]() {
+		forbidNull(root)
 	}
 	root["$schema"] = "https://json-schema.org/draft/2020-12/schema"
 	if len(b.definitions) > 0 {
@@ -32,6 +32,9 @@ func For[T any]() json.RawMessage {
 	text, _ := json.MarshalIndent(root, "", "  ") // it cannot fail for a tree of maps, strings and integers
 	return text
 }
+
+// durationPattern is the syntax of time.ParseDuration.
+const durationPattern = `^[-+]?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$`
 
 type schema = map[string]any
 
@@ -67,6 +70,8 @@ func (b *builder) expand(t reflect.Type) schema {
 		return schema{}
 	case t == reflect.TypeFor[json.Number]():
 		return schema{"anyOf": []schema{{"type": orNull("number")}, {"type": "string"}}}
+	case t.PkgPath() == "guardian.example/guardian" && t.Name() == "Duration":
+		return schema{"type": orNull("string"), "pattern": durationPattern}
 	case implements[encoding.TextUnmarshaler](t), kind == reflect.String:
 		return schema{"type": orNull("string")}
 	case kind == reflect.Bool:
@@ -81,17 +86,54 @@ func (b *builder) expand(t reflect.Type) schema {
 	case kind == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
 		return schema{"anyOf": []schema{{"type": "string"}, {"type": orNull("array"), "items": b.describe(t.Elem())}}}
 	case kind == reflect.Slice, kind == reflect.Array:
-		return schema{"type": orNull("array"), "items": b.describe(t.Elem())}
+		return schema{"type": orNull("array"), "items": b.describeItem(t.Elem())}
 	case kind == reflect.Map:
-		return schema{"type": orNull("object"), "additionalProperties": b.describe(t.Elem())}
+		return schema{"type": orNull("object"), "additionalProperties": b.describeItem(t.Elem())}
 	case kind == reflect.Struct:
-		properties := schema{}
-		for _, m := range members(t) {
-			properties[m.name] = b.describe(m.kind)
-		}
-		return schema{"type": orNull("object"), "properties": properties}
+		return b.expandStruct(t)
 	}
 	return schema{"type": "null"} // nothing else parses as a function or a channel
+}
+
+func (b *builder) expandStruct(t reflect.Type) schema {
+	properties := schema{}
+	var required []string
+	for _, m := range members(t) {
+		property := b.describe(m.kind)
+		if isRequired(m) {
+			forbidNull(property)
+			required = append(required, m.name)
+		}
+		properties[m.name] = property
+	}
+	described := schema{"type": orNull("object"), "properties": properties}
+	if len(required) > 0 {
+		described["required"] = required
+	}
+	return described
+}
+
+func (b *builder) describeItem(t reflect.Type) schema {
+	described := b.describe(t)
+	if hasRequiredMember(t) {
+		forbidNull(described)
+	}
+	return described
+}
+
+func isRequired(m member) bool { return m.required || !m.indirect && hasRequiredMember(m.kind) }
+
+func hasRequiredMember(t reflect.Type) bool {
+	parsesItself := implements[json.Unmarshaler](t) || implements[encoding.TextUnmarshaler](t)
+	return t.Kind() == reflect.Struct && !parsesItself && slices.ContainsFunc(members(t), isRequired)
+}
+
+func forbidNull(s schema) {
+	if types, ok := s["type"].([]string); ok {
+		s["type"] = types[0]
+	} else {
+		s["not"] = schema{"type": "null"}
+	}
 }
 
 func orNull(name string) []string { return []string{name, "null"} }

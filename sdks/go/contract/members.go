@@ -10,9 +10,11 @@ import (
 )
 
 type member struct {
-	name string
-	kind reflect.Type
-	rank int // among fields of one name, the lowest wins: by depth, then a tag. After a tie, all are ignored
+	name     string
+	kind     reflect.Type
+	required bool // by its tag
+	indirect bool // whether it is behind a pointer
+	rank     int  // among fields of one name, the lowest wins: by depth, then a tag. After a tie, all are ignored
 }
 
 func members(t reflect.Type) []member {
@@ -43,10 +45,15 @@ func fields(path []reflect.Type) []member {
 		case tag == "-", !field.IsExported() && !embedded:
 		case embedded && name == "":
 			if !slices.Contains(path, kind) {
-				found = append(found, fields(append(path, kind))...)
+				for _, m := range fields(append(path, kind)) {
+					m.indirect = m.indirect || kind != field.Type
+					found = append(found, m)
+				}
 			}
 		default:
 			m := member{name: cmp.Or(name, field.Name), kind: kind, rank: 2 * len(path)}
+			m.required = slices.Contains(strings.Fields(strings.ReplaceAll(field.Tag.Get("guardian"), ",", " ")), "required")
+			m.indirect = kind != field.Type
 			if name == "" {
 				m.rank++
 			}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"net/netip"
+	"slices"
 	"testing"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
@@ -48,6 +49,37 @@ func TestContractAgreesWithTheParser(t *testing.T) {
 	compare[[]uint16](t, values)
 	compare[json.Number](t, values)
 	compare[any](t, values)
+}
+
+type endpoint struct {
+	Port int `guardian:"required"`
+	Next *endpoint
+}
+
+type optionalEndpoints struct {
+	Pointer *endpoint
+	List    []endpoint
+	Map     map[string]*endpoint
+	Timeout guardian.Duration
+}
+
+func TestContractAgreesOnRequiredMembersAndDurations(t *testing.T) {
+	values := []string{
+		`null`, `{}`, `{"Port":0}`, `{"Port":null}`, `{"Port":1,"Next":{}}`, `{"Port":1,"Next":null}`,
+		`[null]`, `[{}]`, `[{"Port":1}]`, `{"a":null}`, `{"a":{}}`, `30`, `"30"`, `"0"`, `"-1h.5m"`, `"5 s"`, `"1d"`, `""`,
+	}
+	documents := slices.Clone(values)
+	for _, name := range []string{"Pointer", "List", "Map", "Timeout", "Inner"} {
+		for _, value := range values {
+			documents = append(documents, `{"`+name+`":`+value+`}`)
+		}
+	}
+	compare[optionalEndpoints](t, documents)
+	compare[struct{ endpoint }](t, documents)
+	compare[struct{ Inner endpoint }](t, documents)
+	compare[struct {
+		Inner any `guardian:"validate,required"`
+	}](t, documents)
 }
 
 func compare[T any](t *testing.T, documents []string) {
