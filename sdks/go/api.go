@@ -5,6 +5,7 @@ package guardian
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -61,6 +63,7 @@ func newAPI(s *settings) *api {
 	return &api{settings: s, order: rand.Perm(len(s.servers)), transport: &http.Transport{
 		Proxy:               http.ProxyFromEnvironment,
 		DialContext:         (&net.Dialer{Timeout: dialTimeout}).DialContext,
+		TLSClientConfig:     &tls.Config{RootCAs: s.roots},
 		TLSHandshakeTimeout: dialTimeout,
 		IdleConnTimeout:     2 * reportInterval,
 		DisableCompression:  true,
@@ -80,6 +83,8 @@ func (a *api) send(ctx context.Context, r request) (*http.Response, error) {
 	var body bytes.Buffer
 	header := http.Header{"Guardian-Client": {sdkName}}
 	maps.Copy(header, r.header)
+	// This entry is not sent. It lets the transport repeat a request whose kept connection turns out closed.
+	header["Idempotency-Key"] = nil
 	if r.token != "" {
 		header.Set("Authorization", "Bearer "+r.token)
 	}
@@ -113,6 +118,23 @@ func (a *api) sendAuthorized(ctx context.Context, node int, r request) (response
 		a.credential.Store(nil)
 	}
 	return response, err
+}
+
+// watch opens the state stream of the selection, with the given additions to the request.
+func (a *api) watch(ctx context.Context, node int, extra url.Values, header http.Header) (*http.Response, error) {
+	query := url.Values{"form": {"state"}, "reveal": {"true"}, "key": a.settings.keys, "prefix": a.settings.prefixes}
+	maps.Copy(query, extra)
+	header.Set("Accept", "text/event-stream")
+	address := a.environmentURL(node) + "/watch?" + query.Encode()
+	response, err := a.sendAuthorized(ctx, node, request{method: http.MethodGet, url: address, header: header})
+	if err != nil {
+		return nil, err
+	}
+	if kind := response.Header.Get("Content-Type"); !strings.HasPrefix(kind, "text/event-stream") {
+		response.Body.Close()
+		return nil, fmt.Errorf("the response is %q, not an event stream", kind)
+	}
+	return response, nil
 }
 
 // reloadKey reads the API key again. Reports keep the key of the stream, because each key has its own instances.
@@ -180,6 +202,12 @@ func readRefusal(response *http.Response) error {
 func readJSON(response *http.Response, target any) error {
 	defer response.Body.Close()
 	return json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes)).Decode(target)
+}
+
+// discardBody reads a response to its end, because only then the transport keeps the connection.
+func discardBody(response *http.Response) {
+	defer response.Body.Close()
+	_, _ = io.CopyN(io.Discard, response.Body, maxResponseBytes) // a failure only costs the connection
 }
 
 // encodeJSON leaves the text of documents as it is, which json.Marshal does not.

@@ -2,19 +2,22 @@
 
 package guardian
 
-import "context"
-
 // AtStart reads a config that the application cannot change while it runs, such as the size of a pool. It never returns
 // a candidate. After a change of the config, the instance is shown as needing a restart.
 //
 // Parsing, errors and the use of the cache are those of [Bind]. The client also refuses later changes that do not fit,
 // because they would fail the next start. Call AtStart once for a key.
 func AtStart[T any](c *Client, key string) (T, error) {
+	return readAtStart[T](c, key, nil)
+}
+
+func readAtStart[T any](c *Client, key string, defaultValue any) (T, error) {
 	var zero T
 	b := binding{
-		key:         key,
-		parse:       func(d document) (any, error) { return decode[T](d) },
-		setShortcut: func(any) {},
+		key:          key,
+		parse:        func(d document) (any, error) { return decode[T](d) },
+		setShortcut:  func(any) {},
+		defaultValue: defaultValue,
 	}
 	parsed, err := c.readStable(b)
 	if err != nil {
@@ -38,7 +41,7 @@ func AtStart[T any](c *Client, key string) (T, error) {
 func (c *Client) readStable(b binding) (boundValue, error) {
 	snapshot := c.Snapshot()
 	stable := c.acceptedConfig(b.key)
-	parsed, err := b.parseConfig(context.Background(), stable)
+	parsed, err := b.parseOrDefault(stable, snapshot)
 	if err == nil {
 		return parsed, nil
 	}

@@ -12,7 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"slices"
+	"sync"
 )
 
 var errNoCacheDir = errors.New("there is no cache folder: set GUARDIAN_CACHE_DIR")
@@ -21,11 +21,14 @@ type cache struct {
 	settings *settings
 	owner    cacheOwner
 	path     string // empty if there is no folder
+	// predecessor returns the file that serves while path does not exist, or nil.
+	predecessor func() *cacheFile
 
 	// Only the worker uses these.
-	written      configSet
-	writtenBound configSet
-	warned       bool
+	written       configSet
+	writtenBound  configSet
+	writtenErrors map[string]string
+	warned        bool
 }
 
 type cacheOwner struct {
@@ -35,6 +38,10 @@ type cacheOwner struct {
 	Service     string   `json:"service"`
 	Keys        []string `json:"keys"`
 	Prefixes    []string `json:"prefixes"`
+}
+
+func (o cacheOwner) fileName() string {
+	return fmt.Sprintf("%.16x.json", sha256.Sum256(fmt.Appendf(nil, "%q", o)))
 }
 
 type cacheFile struct {
@@ -49,8 +56,9 @@ type cacheFile struct {
 func newCache(s *settings) *cache {
 	c := &cache{settings: s, owner: cacheOwner{s.servers, s.project, s.environment, s.labels["service"], s.keys, s.prefixes}}
 	if dir := cmp.Or(s.cacheDir, os.Getenv("GUARDIAN_CACHE_DIR"), defaultCacheDir()); dir != "" {
-		c.path = filepath.Join(dir, fmt.Sprintf("%.16x.json", sha256.Sum256(fmt.Appendf(nil, "%q", c.owner))))
+		c.path = filepath.Join(dir, c.owner.fileName())
 	}
+	c.predecessor = sync.OnceValue(c.findPredecessor)
 	return c
 }
 
@@ -68,7 +76,18 @@ func (c *cache) load() (*cacheFile, error) {
 	if c.path == "" {
 		return nil, errNoCacheDir
 	}
-	content, err := os.ReadFile(c.path)
+	file, err := readCacheFile(c.path)
+	if errors.Is(err, os.ErrNotExist) && c.predecessor() != nil {
+		return c.predecessor(), nil
+	}
+	if err == nil && !reflect.DeepEqual(file.cacheOwner, c.owner) {
+		return nil, fmt.Errorf("the cache %s belongs to another environment or selection", c.path)
+	}
+	return file, err
+}
+
+func readCacheFile(path string) (*cacheFile, error) {
+	content, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("there is no cache: %w", err)
 	}
@@ -78,10 +97,7 @@ func (c *cache) load() (*cacheFile, error) {
 		intact = intact && cached.valid()
 	}
 	if !intact {
-		return nil, fmt.Errorf("the cache %s is damaged", c.path)
-	}
-	if !reflect.DeepEqual(file.cacheOwner, c.owner) {
-		return nil, fmt.Errorf("the cache %s belongs to another environment or selection", c.path)
+		return nil, fmt.Errorf("the cache %s is damaged", path)
 	}
 	return &file, nil
 }
@@ -92,11 +108,12 @@ func (c *cache) lastBound() configSet {
 	if err != nil {
 		return nil
 	}
-	if file.Bound == nil { // An earlier release wrote the file.
-		file.Bound = file.Configs
+	bound := maps.Clone(file.Bound)
+	if bound == nil { // An earlier release wrote the file.
+		bound = maps.Clone(file.Configs)
 	}
-	maps.DeleteFunc(file.Bound, func(_ string, cached *config) bool { return !cached.valid() || !mayFallBack(cached) })
-	return file.Bound
+	maps.DeleteFunc(bound, func(_ string, cached *config) bool { return !cached.valid() || !mayFallBack(cached) })
+	return bound
 }
 
 func (c *cache) read() (*state, error) {
@@ -104,7 +121,7 @@ func (c *cache) read() (*state, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &state{revision: file.Revision, stable: file.Configs, errors: map[string]string{}, fromCache: true}
+	s := &state{revision: file.Revision, stable: file.Configs, errors: map[string]string{}, source: SourceCache}
 	for _, key := range file.Withheld {
 		s.errors[key] = "it has secret values, which the cache keeps only with the option CacheSecrets"
 	}
@@ -114,14 +131,17 @@ func (c *cache) read() (*state, error) {
 func (c *cache) write(s *state, bound configSet) {
 	isExcluded := func(key string, _ *config) bool { return !mayFallBack(s.stable[key]) }
 	maps.DeleteFunc(bound, isExcluded)
-	if c.written != nil && c.written.equal(s.stable) && c.writtenBound.with(bound).equal(c.writtenBound) {
+	isWritten := c.written != nil && c.written.equal(s.stable) && maps.Equal(c.writtenErrors, s.errors)
+	if isWritten && c.writtenBound.with(bound).equal(c.writtenBound) {
 		return
 	}
 
 	file := cacheFile{cacheOwner: c.owner, Revision: s.revision, Configs: configSet{}, Bound: c.lastBound().with(bound)}
 	maps.DeleteFunc(file.Bound, isExcluded)
-	if s.fromCache {
-		file.Withheld = slices.Collect(maps.Keys(s.errors))
+	for key := range s.errors {
+		if s.stable[key] == nil { // It exists, so no default may take its place.
+			file.Withheld = append(file.Withheld, key)
+		}
 	}
 	for key, stable := range s.stable {
 		if len(stable.Secrets) == 0 || c.settings.cacheSecrets {
@@ -132,6 +152,7 @@ func (c *cache) write(s *state, bound configSet) {
 	}
 	if err := c.replace(&file); err == nil {
 		c.written = s.stable
+		c.writtenErrors = s.errors
 		c.writtenBound = file.Bound
 	} else if !c.warned {
 		c.warned = true

@@ -13,7 +13,6 @@ package guardian
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -29,8 +28,8 @@ var closeTimeout = patient(1800 * time.Millisecond)
 type Client struct {
 	snapshot atomic.Pointer[Snapshot] // stored only under mu
 	poller   *poller                  // nil without MaxAge
-	api      *api                     // nil in a fake
-	cache    *cache                   // nil in a fake
+	api      *api                     // nil in a fake and with an offline file
+	cache    *cache                   // nil if api is
 	instance *instance                // nil if the client does not report
 	settings settings
 	mask     mask
@@ -49,6 +48,8 @@ type Client struct {
 	bindings      []binding     // only grows
 	callbacks     []*callback   // only grows
 	connectionErr error
+	nodeErrors    map[string]error // the last failure of each server
+	staleAt       time.Time        // from when an outage makes flags stale; zero while a node with a leader is heard
 	work          worklist
 	ledger        ledger
 	health        health
@@ -58,9 +59,12 @@ type Client struct {
 
 // Open connects to the cluster, and returns when it has the configs. Options win over the GUARDIAN_* variables.
 //
-// If no node answers within the [Timeout] or the deadline of ctx, the client starts from its cache and goes on
-// connecting. Without a cache, the error is [ErrUnavailable]. A final refusal, such as that of a wrong API key, is a
-// [*ServerError]. ctx bounds only the start: the client runs until [Client.Close].
+// If no node sends current configs within the [Timeout], the client asks all nodes for their last stable configs, for
+// up to two seconds. It starts from the newest of these and its cache, and goes on connecting. Without either, the
+// error is [ErrUnavailable]. A final refusal, such as that of a wrong API key, is a [*ServerError]. ctx bounds the
+// whole start, and only that: the client runs until [Client.Close].
+//
+// If GUARDIAN_OFFLINE_FILE names an export, the client reads that file once, and uses no server and no cache.
 func Open(ctx context.Context, options ...Option) (*Client, error) {
 	c := newClient(options)
 	if err := c.start(ctx); err != nil {
@@ -103,61 +107,10 @@ func newClient(options []Option) *Client {
 	c := &Client{settings: newSettings(options), meter: newMeter(), updated: make(chan struct{})}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.snapshot.Store(&Snapshot{client: c, flags: &Snapshot{client: c}})
+	c.nodeErrors = map[string]error{}
 	c.usage.atStart = map[string]document{}
 	c.reports.failedBinds = map[string]failedBind{}
 	return c
-}
-
-func (c *Client) start(ctx context.Context) error {
-	if err := c.settings.complete(); err != nil {
-		return err
-	}
-	c.api, c.cache = newAPI(&c.settings), newCache(&c.settings)
-	stream := newStream(c)
-	limited, cancel := context.WithTimeout(ctx, c.settings.timeout)
-	defer cancel()
-	if c.settings.maxAge > 0 {
-		c.poller = &poller{stream: stream}
-		c.poller.poll(limited)
-	} else {
-		c.instance = newInstance(&c.settings)
-		c.goroutines.Go(func() { stream.follow(c.ctx) })
-		c.goroutines.Go(newReporter(c).run)
-		c.await(limited, func() bool { return c.work.state != nil || isFinal(c.connectionErr) })
-	}
-	if errors.Is(ctx.Err(), context.Canceled) {
-		return ctx.Err()
-	}
-	if err := c.fallBackToCache(); err != nil {
-		return err
-	}
-	c.awaitWork(c.ctx)
-	c.startHealthChecks()
-	return nil
-}
-
-// fallBackToCache submits the cached state, unless a node has sent one.
-func (c *Client) fallBackToCache() error {
-	c.mu.Lock()
-	received, cause := c.work.state != nil, c.connectionErr
-	c.mu.Unlock()
-	if received {
-		return nil
-	}
-	if isFinal(cause) {
-		return fmt.Errorf("cannot read %s: %w", c.settings.origin(), cause)
-	}
-	cached, err := c.cache.read()
-	if err != nil {
-		return fmt.Errorf("%w: %w; %w", ErrUnavailable, cause, err)
-	}
-	c.settings.log().Warn("guardian: starting from the cache", "revision", cached.revision, "error", cause)
-	c.update(func() {
-		if c.work.state == nil {
-			c.submitLocked(cached)
-		}
-	})
-	return nil
 }
 
 // update runs change under the lock, and makes all callers of await look again.

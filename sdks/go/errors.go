@@ -5,6 +5,7 @@ package guardian
 import (
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"time"
 )
@@ -68,6 +69,11 @@ func refusalOf(err error) ServerError {
 func isInvalid(err error) bool {
 	status := refusalOf(err).StatusCode
 	return status == http.StatusBadRequest || status == http.StatusUnprocessableEntity
+}
+
+func isTimeout(err error) bool {
+	var failure net.Error
+	return errors.Is(err, errSilent) || errors.As(err, &failure) && failure.Timeout()
 }
 
 // isFinal reports whether neither waiting nor another node is expected to help.

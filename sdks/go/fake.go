@@ -52,7 +52,8 @@ func (f *Fake) change(documents map[string]any) error {
 	f.setting.Lock()
 	defer f.setting.Unlock()
 	f.update(func() {
-		f.submitLocked(&state{revision: f.work.revision + 1, stable: f.ledger.accepted.stable.with(changes)})
+		stable := f.ledger.accepted.stable.with(changes)
+		f.submitLocked(&state{revision: f.work.revision + 1, stable: stable, source: SourceCluster})
 	})
 	if !f.awaitWork(f.ctx) {
 		return ErrClosed

@@ -46,3 +46,11 @@ func TestAStartDuringARepairReturnsToTheCachedVersion(t *testing.T) {
 	offer(nil)
 	equal(t, a.Get(), "cached")
 }
+
+func TestASecondBindingDoesNotTakeTheFirstBack(t *testing.T) {
+	c := openWithOldCache(t)
+	first := mustBind(t, c, "a")
+	_, err := Bind[string](c, "a")
+	equal(t, err != nil, true)
+	equal(t, first.Get(), 1)
+}

@@ -9,6 +9,17 @@ import (
 	"time"
 )
 
+// A Source says where a client has its configs from.
+type Source string
+
+// A stale or cached start turns into SourceCluster when a node sends current configs.
+const (
+	SourceCluster Source = "cluster" // a node with a leader, or a fake
+	SourceStale   Source = "stale"   // a node that could not confirm that its configs are current
+	SourceCache   Source = "cache"   // the cache file
+	SourceFile    Source = "file"    // GUARDIAN_OFFLINE_FILE
+)
+
 // Status describes a client, for the health endpoint of an application. Its reasons have no secret values.
 type Status struct {
 	// Revision is the revision up to which the client has taken or refused all changes.
@@ -21,15 +32,19 @@ type Status struct {
 	Rejected map[string]string
 	// RejectedCandidates has the reasons for rejected candidates, by the id of their change request.
 	RejectedCandidates map[uint64]string
+	// Source says where the configs are from. A later outage does not change it, but sets Err.
+	Source Source
 }
 
 // Status returns the present status, without I/O.
 func (c *Client) Status() Status {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	source := c.snapshot.Load().source
 	status := Status{
 		Revision:           c.ledger.revision,
-		FromCache:          c.ledger.state.fromCache,
+		FromCache:          source == SourceCache,
+		Source:             source,
 		Err:                c.connectionErr,
 		Rejected:           c.rejectedKeysLocked(),
 		RejectedCandidates: map[uint64]string{},
@@ -93,7 +108,7 @@ func (c *Client) boundConfigsLocked() configSet {
 	bound := configSet{}
 	values := c.snapshot.Load().values
 	for i, b := range c.bindings {
-		if stable := c.ledger.accepted.stable[b.key]; stable.has(values[i].source) {
+		if stable := c.ledger.accepted.stable[b.key]; stable != nil && stable.has(values[i].source) {
 			bound[b.key] = stable
 		}
 	}

@@ -25,6 +25,10 @@ func Environment(name string) Option { return func(s *settings) { s.environment 
 // Token sets the API key. The default comes from GUARDIAN_TOKEN, GUARDIAN_TOKEN_FILE or GUARDIAN_TRUST_RULE.
 func Token(token string) Option { return func(s *settings) { s.token = token } }
 
+// CAFile names a PEM file whose certificates this client trusts in place of the system's. The default is
+// GUARDIAN_CA_FILE.
+func CAFile(path string) Option { return func(s *settings) { s.caFile = path } }
+
 // Service names the application. The name is the instance's label "service", and a part of its id.
 func Service(name string) Option { return Label("service", name) }
 

@@ -148,7 +148,7 @@ func (r *reporter) put(ctx context.Context, body *report, inVersion2 bool) (time
 	if err != nil {
 		return 0, err
 	}
-	response.Body.Close()
+	discardBody(response)
 	r.update(func() { r.reports.acceptsVersion2 = announcesVersion2(response) })
 	return headerDuration(response, "Guardian-Report-After-Ms", time.Millisecond), nil
 }

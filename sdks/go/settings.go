@@ -5,6 +5,7 @@ package guardian
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -32,6 +33,9 @@ type settings struct {
 	labels                     map[string]string
 	consumers, keys, prefixes  []string
 	timeout, maxAge, slowAfter time.Duration
+	caFile                     string
+	roots                      *x509.CertPool // nil for those of the system
+	offlineFile                string
 	cacheDir                   string
 	cacheSecrets               bool
 	check                      func(context.Context) error
@@ -53,7 +57,7 @@ func newSettings(options []Option) settings {
 func (s *settings) complete() error {
 	s.project = cmp.Or(s.project, os.Getenv("GUARDIAN_PROJECT"))
 	s.environment = cmp.Or(s.environment, os.Getenv("GUARDIAN_ENVIRONMENT"), "default")
-	return errors.Join(s.completeServers(), s.completeToken(), s.completeTimeout(), s.validate())
+	return errors.Join(s.completeServers(), s.completeToken(), s.completeTimeout(), s.completeRoots(), s.validate())
 }
 
 func (s *settings) completeServers() error {
@@ -117,6 +121,22 @@ func (s *settings) completeTimeout() error {
 	return nil
 }
 
+func (s *settings) completeRoots() error {
+	path := cmp.Or(s.caFile, os.Getenv("GUARDIAN_CA_FILE"))
+	if path == "" {
+		return nil
+	}
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return fmt.Errorf("cannot read the CA file (GUARDIAN_CA_FILE): %w", err)
+	}
+	s.roots = x509.NewCertPool()
+	if !s.roots.AppendCertsFromPEM(content) {
+		return fmt.Errorf("the CA file %s (GUARDIAN_CA_FILE) has no certificate in PEM form", path)
+	}
+	return nil
+}
+
 func (s *settings) validate() error {
 	switch {
 	case s.project == "":
@@ -145,6 +165,9 @@ func (s *settings) selects(key string) bool {
 }
 
 func (s *settings) origin() string {
+	if s.offlineFile != "" {
+		return s.offlineFile + " (" + offlineVariable + ")"
+	}
 	return "environment " + s.environment + " of project " + s.project
 }
 

@@ -17,6 +17,7 @@ type Snapshot struct {
 	values     []boundValue // by the index of the binding
 	configs    configSet
 	errors     map[string]string
+	source     Source
 	revision   uint64
 	generation uint64    // grows when the configs differ
 	flags      *Snapshot // what flag providers see
@@ -97,6 +98,12 @@ func (c *Client) swapLocked(next *Snapshot) {
 	}
 }
 
+// lacks reports whether an absent config does not exist, as opposed to being unreadable or outside the selection.
+func (s *Snapshot) lacks(key string) bool {
+	_, unreadable := s.errors[key]
+	return !unreadable && s.client.settings.selects(key)
+}
+
 func (s *Snapshot) explainAbsence(key string) error {
 	if detail, ok := s.errors[key]; ok {
 		return errors.New(detail)
@@ -104,7 +111,7 @@ func (s *Snapshot) explainAbsence(key string) error {
 	if !s.client.settings.selects(key) {
 		return fmt.Errorf("%w: it is outside the selection of the options Key and Prefix", ErrNotFound)
 	}
-	if s.client.api != nil {
+	if s.client.api != nil || s.client.settings.offlineFile != "" {
 		return fmt.Errorf("%w in %s", ErrNotFound, s.client.settings.origin())
 	}
 	return ErrNotFound

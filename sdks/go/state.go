@@ -13,6 +13,9 @@ import (
 // A document is compact JSON.
 type document string
 
+// noDocument stands for a config that does not exist. It is no JSON, so it differs from every document.
+const noDocument document = "missing"
+
 func (d document) MarshalJSON() ([]byte, error) { return []byte(d), nil }
 
 func (d *document) UnmarshalJSON(data []byte) error {
@@ -41,7 +44,12 @@ func (c *config) valid() bool { return c != nil && c.Key != "" && c.Content != "
 
 func (c *config) isFlag() bool { return c != nil && c.Schema == flagSchema }
 
-func (c *config) has(content document) bool { return c != nil && c.Content == content }
+func (c *config) has(content document) bool {
+	if c == nil {
+		return content == noDocument
+	}
+	return c.Content == content
+}
 
 func (c *config) equal(other *config) bool {
 	return c == other || c != nil && other != nil &&
@@ -79,9 +87,12 @@ type state struct {
 	stable     configSet
 	errors     map[string]string // why a key has no current document
 	candidates map[uint64]*delta
-	fromCache  bool
+	source     Source
 	cutOff     bool // the candidates were dropped after a refusal, and may return
 }
+
+// isProvisional reports whether the state only bridges the time until a node with a leader answers.
+func (s *state) isProvisional() bool { return s.source == SourceCache || s.source == SourceStale }
 
 // A delta is the sum of the items of several events.
 type delta struct {
@@ -109,6 +120,14 @@ type eventData struct {
 }
 
 var errMalformed = errors.New("an event does not parse")
+
+func parseEventData(e event) (*eventData, error) {
+	var data eventData
+	if json.Unmarshal(e.data, &data) != nil || data.Revision == nil {
+		return nil, errMalformed // the parser's message could quote a secret
+	}
+	return &data, nil
+}
 
 func newDelta() *delta { return &delta{changes: configSet{}, errors: map[string]string{}} }
 
@@ -170,5 +189,11 @@ func (d *draft) finish(previous *state, revision uint64) *state {
 			}
 		}
 	}
-	return &state{revision: revision, stable: base.with(d.changes), errors: d.errors, candidates: d.candidates}
+	return &state{
+		revision:   revision,
+		stable:     base.with(d.changes),
+		errors:     d.errors,
+		candidates: d.candidates,
+		source:     SourceCluster,
+	}
 }

@@ -5,12 +5,9 @@ package guardian
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
-	"strings"
 	"time"
 )
 
@@ -70,14 +67,11 @@ func (s *stream) connect(ctx context.Context) error {
 	if err := s.api.reloadKey(); err != nil {
 		return err
 	}
-	response, err := s.api.sendAuthorized(ctx, s.node, s.request())
+	response, err := s.api.watch(ctx, s.node, nil, s.header())
 	if err != nil {
 		return err
 	}
 	defer response.Body.Close()
-	if kind := response.Header.Get("Content-Type"); !strings.HasPrefix(kind, "text/event-stream") {
-		return fmt.Errorf("the response is %q, not an event stream", kind)
-	}
 	s.openedAt = time.Now()
 	s.update(func() {
 		s.reports.acceptsVersion2 = announcesVersion2(response)
@@ -97,16 +91,15 @@ func (s *stream) responseLimit() time.Duration {
 	return responseTimeout
 }
 
-func (s *stream) request() request {
-	query := url.Values{"form": {"state"}, "reveal": {"true"}, "key": s.settings.keys, "prefix": s.settings.prefixes}
-	header := http.Header{"Accept": {"text/event-stream"}}
+func (s *stream) header() http.Header {
+	header := http.Header{}
 	if s.lastID != "" {
 		header.Set("Last-Event-ID", s.lastID)
 	}
 	if s.instance != nil {
 		header.Set("Guardian-Instance", s.instance.header)
 	}
-	return request{method: http.MethodGet, url: s.api.environmentURL(s.node) + "/watch?" + query.Encode(), header: header}
+	return header
 }
 
 func (s *stream) read(events *eventReader) error {
@@ -119,19 +112,19 @@ func (s *stream) read(events *eventReader) error {
 		if e.name != "state" && e.name != "heartbeat" {
 			continue
 		}
-		var data eventData
-		if json.Unmarshal(e.data, &data) != nil || data.Revision == nil {
-			return errMalformed // the parser's message could quote a secret
+		data, err := parseEventData(e)
+		if err != nil {
+			return err
 		}
 		events.expectHeartbeat(time.Duration(data.HeartbeatMS) * time.Millisecond)
 		switch {
 		case e.name == "state":
-			if err = parts.addPart(&data); err == nil && !data.More {
+			if err = parts.addPart(data); err == nil && !data.More {
 				err = s.takeState(&parts, *data.Revision, e.id)
 				parts = draft{}
 			}
 		case s.lastID != "" && parts.delta == nil:
-			err = s.takeHeartbeat(&data, e.id)
+			err = s.takeHeartbeat(data, e.id)
 		case data.Leaderless:
 			return errLeaderless
 		default:
@@ -156,6 +149,7 @@ func (s *stream) takeState(parts *draft, revision uint64, id string) error {
 	s.advance(id)
 	s.update(func() {
 		s.connectionErr = nil
+		s.noteLeaderLocked(true)
 		s.submitLocked(next)
 	})
 	return nil
@@ -165,6 +159,7 @@ func (s *stream) takeHeartbeat(data *eventData, id string) error {
 	s.advance(id)
 	s.update(func() {
 		s.connectionErr = nil
+		s.noteLeaderLocked(!data.Leaderless)
 		if *data.Revision > s.work.revision {
 			s.work.revision = *data.Revision
 			s.wakeLocked()
@@ -203,16 +198,27 @@ func (s *stream) fail(err error) error {
 	if s.allRefuseWith(codeUnknownParameter) {
 		err = fmt.Errorf("%w: %w", errOldCluster, err)
 	}
-	err = fmt.Errorf("%s: %w", s.api.server(s.node), err)
+	server, cause := s.api.server(s.node), err
+	err = fmt.Errorf("%s: %w", server, cause)
 	if refusal.retry != retryLater {
 		s.node = (s.node + 1) % len(s.settings.servers)
 	}
 	s.logFailure(err)
 	s.update(func() {
 		s.connectionErr = err
+		s.noteLeaderLocked(false)
+		if s.nodeErrors[server] == nil || !isTimeout(cause) { // A timeout says less than any earlier failure.
+			s.nodeErrors[server] = cause
+		}
 		if last := s.work.state; isFinal(err) && last != nil && len(last.candidates) > 0 {
 			s.lastID = "" // it stands for the state with the candidates
-			s.submitLocked(&state{revision: s.work.revision, stable: last.stable, errors: last.errors, cutOff: true})
+			s.submitLocked(&state{
+				revision: s.work.revision,
+				stable:   last.stable,
+				errors:   last.errors,
+				source:   last.source,
+				cutOff:   true,
+			})
 		}
 	})
 	return err

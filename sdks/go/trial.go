@@ -19,9 +19,10 @@ var (
 )
 
 type binding struct {
-	key         string
-	parse       func(document) (any, error)
-	setShortcut func(value any)
+	key          string
+	parse        func(document) (any, error)
+	setShortcut  func(value any)
+	defaultValue any // a *T, or nil if the config must exist
 }
 
 type callback struct {
@@ -39,10 +40,11 @@ type trial struct {
 	forced      bool       // failures do not stop it, and a binding that fails keeps its value
 	flagConfigs configSet  // for flag providers; nil if they get configs
 
-	values   []boundValue
-	visited  int // the number of callbacks that were considered
-	called   []*callback
-	failures []*ConfigError
+	values    []boundValue
+	visited   int // the number of callbacks that were considered
+	called    []*callback
+	defaulted []string // the keys that return to their default
+	failures  []*ConfigError
 }
 
 func (t *trial) stopped() bool { return len(t.failures) > 0 && !t.forced }
@@ -69,6 +71,9 @@ func (c *Client) try(t *trial) []*ConfigError {
 			return nil
 		}
 		if !t.stopped() && c.commit(t) {
+			for _, key := range sortedSet(t.defaulted) {
+				c.logDefault(key)
+			}
 			return t.failures
 		}
 	}
@@ -82,6 +87,11 @@ func (c *Client) parseChange(ctx context.Context, t *trial, b binding, old bound
 	next := t.configs[b.key]
 	if next.has(old.source) {
 		return old
+	}
+	_, unreadable := c.ledger.state.errors[b.key]
+	if next == nil && b.defaultValue != nil && !unreadable {
+		t.defaulted = append(t.defaulted, b.key)
+		return b.boundDefault()
 	}
 	parsed, err := b.parseConfig(ctx, next)
 	if err != nil {
@@ -136,6 +146,7 @@ func (c *Client) commit(t *trial) (done bool) {
 		next := *c.snapshot.Load()
 		next.configs, next.revision, next.values = t.configs, t.revision, t.values
 		next.errors = c.ledger.state.errors
+		next.source = c.ledger.state.source
 		next.flags = flags
 		if differs {
 			next.generation++

@@ -3,7 +3,6 @@
 package guardian
 
 import (
-	"context"
 	"slices"
 	"sync/atomic"
 )
@@ -25,17 +24,28 @@ type Value[T any] struct {
 // Unknown members are ignored, and missing ones are zero. An integer that a float would round is an error, and a number
 // in an interface is a [encoding/json.Number]. The document null fits only an interface or [encoding/json.RawMessage].
 //
+// Two struct tags, which may be combined with a comma, ask for more at any depth:
+//   - `guardian:"required"` refuses a member that is missing or null. A struct with such a member is required too,
+//     unless it is behind a pointer. The tag has no effect within a type that has its own UnmarshalJSON.
+//   - `guardian:"validate"` calls Validate on the member and on all values within it, the inner ones first.
+//
 // If a candidate does not fit, Bind rejects it and uses the stable config. If that does not fit, Bind reports it
 // as rejected, and uses the last version that was bound, from the cache. Without one, and for a flag, a deleted config
-// or one with secret values, the error is a [*ConfigError].
+// or one with secret values, the error is a [*ConfigError]. The same holds if another binding already runs the stable
+// config, because all bindings of a key have one version.
 //
 // A binding lasts as long as the client, so bind once and not for each request.
 func Bind[T any](c *Client, key string) (*Value[T], error) {
+	return bindValue[T](c, key, nil)
+}
+
+func bindValue[T any](c *Client, key string, defaultValue any) (*Value[T], error) {
 	v := &Value[T]{client: c, key: key}
 	v.lookUp = func() *T { return c.Snapshot().values[v.index].value.(*T) }
 	index, err := c.bind(binding{
-		key:   key,
-		parse: func(d document) (any, error) { return decode[T](d) },
+		key:          key,
+		defaultValue: defaultValue,
+		parse:        func(d document) (any, error) { return decode[T](d) },
 		setShortcut: func(value any) {
 			typed, _ := value.(*T)
 			v.shortcut.Store(typed)
@@ -83,9 +93,12 @@ func (v *Value[T]) OnChange(apply func(next T) error) {
 func (c *Client) bind(b binding) (int, error) {
 	for snapshot := c.Snapshot(); ; snapshot = c.snapshot.Load() {
 		source := snapshot.configs[b.key]
-		parsed, err := b.parseConfig(context.Background(), source)
+		parsed, err := b.parseOrDefault(source, snapshot)
 		if err == nil {
 			if index, ok := c.register(b, source, parsed, c.fallbackBelowCandidate(b, source)); ok {
+				if source == nil {
+					c.logDefault(b.key)
+				}
 				return index, nil
 			}
 			continue

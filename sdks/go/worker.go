@@ -80,7 +80,7 @@ func (c *Client) runWorker() {
 		c.update(func() {
 			heldBack := c.heldBackKeysLocked()
 			c.ledger.revision = work.revision
-			c.reports.enabled = !work.state.fromCache
+			c.reports.enabled = !work.state.isProvisional()
 			// The revision of a heartbeat waits for the next report.
 			if work.dirty || !slices.Equal(heldBack, c.ledger.heldBack) {
 				c.reports.wanted++
@@ -108,14 +108,14 @@ func (c *Client) take(s *state) {
 
 func (c *Client) saveCache() {
 	accepted := c.ledger.accepted
-	if c.cache == nil || accepted.stable == nil || c.ledger.state.fromCache {
+	if c.cache == nil || accepted.stable == nil || c.ledger.state.isProvisional() {
 		return
 	}
 	c.mu.Lock()
 	flags := c.deliveredFlagsLocked()
 	bound := c.boundConfigsLocked()
 	c.mu.Unlock()
-	if accepted.fromCache && len(flags) == 0 {
+	if accepted.isProvisional() && len(flags) == 0 {
 		return
 	}
 	accepted.stable = accepted.stable.with(flags)

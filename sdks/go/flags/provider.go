@@ -50,7 +50,8 @@ func (p *Provider) Metadata() of.Metadata { return of.Metadata{Name: providerNam
 // Hooks returns none.
 func (p *Provider) Hooks() []of.Hook { return nil }
 
-// EventChannel has an event with the changed keys after each change.
+// EventChannel has an event with the changed keys after each change, a stale event in an outage, and a ready event
+// after it.
 func (p *Provider) EventChannel() <-chan of.Event { return p.events }
 
 // Init starts the events. OpenFeature calls it.
@@ -62,6 +63,7 @@ func (p *Provider) Init(of.EvaluationContext) error {
 		snapshot := p.source.Snapshot()
 		p.stop = stop
 		p.watching.Go(func() { p.watch(ctx, snapshot) })
+		p.watching.Go(func() { p.watchStatus(ctx) })
 	}
 	return nil
 }
@@ -159,14 +161,19 @@ func (p *Provider) watch(ctx context.Context, seen *guardian.Snapshot) {
 		if err != nil {
 			return
 		}
-		event := of.Event{ProviderName: providerName, EventType: of.ProviderConfigChange}
+		event := of.Event{EventType: of.ProviderConfigChange}
 		event.FlagChanges, seen = next.ChangedKeys(seen), next
 		for _, key := range event.FlagChanges {
 			p.parsed.Delete(key)
 		}
-		select {
-		case p.events <- event:
-		case <-ctx.Done():
-		}
+		p.emit(ctx, event)
+	}
+}
+
+func (p *Provider) emit(ctx context.Context, event of.Event) {
+	event.ProviderName = providerName
+	select {
+	case p.events <- event:
+	case <-ctx.Done():
 	}
 }

@@ -69,7 +69,7 @@ func (a *application) execute(c *command) (value any, err error) {
 	case "set":
 		err = a.fake.Set(c.Key, c.Document)
 	case "bind":
-		err = a.bind(c.Key)
+		err = a.bind(c.Key, c.Default)
 	case "get":
 		if a.values[c.Key] == nil {
 			return nil, errors.New("the key is not bound")
@@ -77,7 +77,11 @@ func (a *application) execute(c *command) (value any, err error) {
 		value = a.values[c.Key].Get().describe()
 	case "at_start":
 		var read limits
-		read, err = guardian.AtStart[limits](a.client, c.Key)
+		if c.Default != nil {
+			read, err = guardian.AtStartOr(a.client, c.Key, *c.Default)
+		} else {
+			read, err = guardian.AtStart[limits](a.client, c.Key)
+		}
 		value = read.describe()
 	case "job":
 		a.runJobs(c)
@@ -105,6 +109,10 @@ func (a *application) execute(c *command) (value any, err error) {
 		}
 	case "flags":
 		value, err = a.evaluate(c)
+	case "flags_status":
+		value, err = a.flagsStatus(c)
+	case "source":
+		value = a.client.Status().Source
 	case "contract":
 		value = contract.For[limits]()
 	case "close":
@@ -118,7 +126,7 @@ func (a *application) execute(c *command) (value any, err error) {
 func (a *application) options(c *command) []guardian.Option {
 	options := []guardian.Option{
 		guardian.Servers(c.Servers...), guardian.Project(c.Project), guardian.Environment(c.Environment),
-		guardian.Token(c.Token), guardian.CacheDir(c.CacheDir),
+		guardian.Token(c.Token), guardian.CacheDir(c.CacheDir), guardian.CAFile(c.CAFile),
 		guardian.Consumer(c.Consumers...), guardian.Key(c.Keys...), guardian.Prefix(c.Prefixes...),
 		guardian.Timeout(time.Duration(c.TimeoutMS) * time.Millisecond),
 		guardian.MaxAge(time.Duration(c.MaxAgeMS) * time.Millisecond),
@@ -141,8 +149,13 @@ func (a *application) options(c *command) []guardian.Option {
 	return options
 }
 
-func (a *application) bind(key string) error {
-	bound, err := guardian.Bind[limits](a.client, key)
+func (a *application) bind(key string, defaultValue *limits) (err error) {
+	var bound *guardian.Value[limits]
+	if defaultValue != nil {
+		bound, err = guardian.BindOr(a.client, key, *defaultValue)
+	} else {
+		bound, err = guardian.Bind[limits](a.client, key)
+	}
 	if err != nil {
 		return err
 	}

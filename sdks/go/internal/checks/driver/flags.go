@@ -1,4 +1,4 @@
-// The command "flags".
+// The commands "flags" and "flags_status".
 
 package main
 
@@ -15,12 +15,22 @@ type evaluation struct {
 	Context   map[string]any
 }
 
+func (a *application) registerProvider(domain string) error {
+	if a.hasProvider {
+		return nil
+	}
+	a.hasProvider = true
+	return openfeature.SetNamedProviderAndWait(domain, flags.NewProvider(a.client))
+}
+
+func (a *application) flagsStatus(c *command) (openfeature.State, error) {
+	err := a.registerProvider(c.Client)
+	return openfeature.NewClient(c.Client).State(), err
+}
+
 func (a *application) evaluate(c *command) ([]any, error) {
-	if !a.hasProvider {
-		if err := openfeature.SetNamedProviderAndWait(c.Client, flags.NewProvider(a.client)); err != nil {
-			return nil, err
-		}
-		a.hasProvider = true
+	if err := a.registerProvider(c.Client); err != nil {
+		return nil, err
 	}
 	ctx, client := context.Background(), openfeature.NewClient(c.Client)
 	results := make([]any, len(c.Evaluations))

@@ -18,6 +18,7 @@ type command struct {
 	Count                                int
 	Document                             json.RawMessage
 	Documents                            map[string]json.RawMessage
+	Default                              *limits
 	Evaluations                          []evaluation
 
 	Servers, Consumers, Keys, Prefixes   []string
@@ -27,6 +28,7 @@ type command struct {
 	TimeoutMS                            int64  `json:"timeout_ms"`
 	MaxAgeMS                             int64  `json:"max_age_ms"`
 	SlowAfterMS                          int64  `json:"slow_after_ms"`
+	CAFile                               string `json:"ca_file"`
 	CacheDir                             string `json:"cache_dir"`
 	CacheSecrets                         bool   `json:"cache_secrets"`
 }

@@ -1,0 +1,130 @@
+// Finds the first configs: in the offline file, or from the stream, or else from stale nodes or the cache.
+
+package guardian
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+)
+
+func (c *Client) start(ctx context.Context) (err error) {
+	c.settings.offlineFile = os.Getenv(offlineVariable)
+	if c.settings.offlineFile != "" {
+		err = c.startOffline()
+	} else {
+		err = c.startOnline(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	c.awaitWork(c.ctx)
+	c.startHealthChecks()
+	return nil
+}
+
+func (c *Client) startOnline(ctx context.Context) error {
+	if err := c.settings.complete(); err != nil {
+		return err
+	}
+	c.api, c.cache = newAPI(&c.settings), newCache(&c.settings)
+	if err := c.api.reloadKey(); err != nil {
+		return err
+	}
+	stream := newStream(c)
+	if c.settings.maxAge > 0 {
+		c.poller = &poller{stream: stream}
+	} else {
+		c.instance = newInstance(&c.settings)
+		c.goroutines.Go(func() { stream.follow(c.ctx) })
+		c.goroutines.Go(newReporter(c).run)
+	}
+
+	deadline := time.Now().Add(c.settings.timeout)
+	var answers []staleAnswer
+	if !c.awaitStream(ctx, timeBeforeStaleRead(ctx, c.settings.timeout)) {
+		answers = c.readStale(ctx)
+		if newestAnswer(answers) == nil {
+			c.awaitStream(ctx, time.Until(deadline)) // Time is left if the deadline of ctx has shortened the first wait.
+		}
+	}
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return ctx.Err()
+	}
+	return c.fallBack(answers)
+}
+
+// timeBeforeStaleRead leaves a part of the caller's time for the stale read.
+func timeBeforeStaleRead(ctx context.Context, timeout time.Duration) time.Duration {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return timeout
+	}
+	left := time.Until(deadline)
+	return min(timeout, left-min(left/4, staleReadTimeout))
+}
+
+// awaitStream reports whether the stream has brought a state or a final refusal in time.
+func (c *Client) awaitStream(ctx context.Context, limit time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	if c.poller != nil {
+		c.poller.poll(ctx)
+	}
+	return c.await(ctx, c.hasAnswerLocked)
+}
+
+func (c *Client) hasAnswerLocked() bool { return c.work.state != nil || isFinal(c.connectionErr) }
+
+// fallBack submits the newest of the stale states and the cached one, unless the stream has brought a state.
+func (c *Client) fallBack(answers []staleAnswer) error {
+	c.mu.Lock()
+	received, cause := c.work.state != nil, c.connectionErr
+	c.mu.Unlock()
+	if received {
+		return nil
+	}
+	if isFinal(cause) {
+		return fmt.Errorf("cannot read %s: %w", c.settings.origin(), cause)
+	}
+
+	first, err := c.cache.read()
+	switch stale := newestAnswer(answers); {
+	case stale != nil && (err != nil || stale.state.revision >= first.revision):
+		first = stale.state
+		c.settings.log().Warn("guardian: starting from stale configs", "server", stale.server, "revision", first.revision)
+	case err == nil:
+		c.settings.log().Warn("guardian: starting from the cache", "revision", first.revision, "error", cause)
+	default:
+		return c.unavailable(answers, err)
+	}
+	if c.poller != nil {
+		c.poller.polledAt.Store(time.Now().UnixNano())
+	}
+	c.update(func() {
+		if c.work.state == nil {
+			c.staleAt = time.Now()
+			c.submitLocked(first)
+		}
+	})
+	return nil
+}
+
+// unavailable names each node with its failure, and then the failure of the cache.
+func (c *Client) unavailable(answers []staleAnswer, cacheErr error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	causes := cacheErr
+	for _, answer := range answers {
+		cause := cmp.Or(c.nodeErrors[answer.server], answer.err)
+		isRefusal := refusalOf(answer.err).Code != ""
+		if isRefusal && answer.err.Error() != cause.Error() || isTimeout(cause) && !isTimeout(answer.err) {
+			cause = fmt.Errorf("%w, and for a stale read: %v", cause, answer.err)
+		}
+		causes = fmt.Errorf("%s: %w; %w", answer.server, cause, causes)
+	}
+	return fmt.Errorf("%w: %w", ErrUnavailable, causes)
+}
