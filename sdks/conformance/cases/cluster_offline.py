@@ -13,7 +13,7 @@ def an_export_with_a_base_a_secret_and_a_flag(t: Trial) -> None:
     write_flags(project, {"cart": flag()})
     project.cluster.call("POST", f"{project.path}/environments", {"name": "dev", "base": "default"})
     project.environment = f"{project.path}/environments/dev"
-    project.put("a", limits(BIG))
+    project.put("a", limits(BIG), mode="merge")
     project.put("db", limits(5, "the password"), secrets=["/note"])
     t.own_driver(GUARDIAN_OFFLINE_FILE=str(file))
 

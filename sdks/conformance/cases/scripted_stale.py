@@ -106,10 +106,10 @@ def a_failed_start_names_every_node(t: Trial) -> None:
 
 @case(needs="flags")
 def a_provider_is_stale_during_an_outage(t: Trial) -> None:
-    script = t.script()
+    script = t.script(nodes=2)
     running = t.open(script)
     eventually("the status", lambda: running.call("flags_status"), "READY")
-    lose_leader(script, stale(script.revision, {"a": limits(1)}))
+    lose_leader(script, stale(script.revision, {"a": limits(1)}), no_leader)
     script.reconnects(lambda request: request.write(heartbeat(script.revision, leaderless=True)))
     apps = [running, t.open(script, timeout_ms=SHORT_MS)]
 
