@@ -4,6 +4,7 @@ import contextlib
 import json
 import socket
 import threading
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 
@@ -15,6 +16,7 @@ class Node(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.content = None
         self.report_after_ms = 15_000
+        self.report_delay = 0
         self.streams = []
         self.connections = []
         #: The last reports by boot id: of the processes that have not said goodbye, and of all.
@@ -54,6 +56,7 @@ class Handler(BaseHTTPRequestHandler):
         report = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         self.server.reports[report["boot_id"]] = report
         self.server.fleet[report["boot_id"]] = {**report, "slot": self.path.rpartition(":")[2]}
+        time.sleep(self.server.report_delay)
         self.send_error(204)
 
     def do_DELETE(self):

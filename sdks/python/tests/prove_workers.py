@@ -124,6 +124,13 @@ class Workers(unittest.TestCase):
         program = f"from gevent import monkey\nmonkey.patch_all()\n{WEB}"
         self.check_two_workers(f"{GUNICORN} --workers 2 --worker-class gevent --preload", program)
 
+    def test_a_gevent_master_leaves_the_fleet_although_the_node_is_slow(self):
+        self.node.report_delay = 0.5
+        report = "guardian._source._announce()\nguardian._source._reporter.report()\nimport time\ntime.sleep(0.1)"
+        program = f"from gevent import monkey\nmonkey.patch_all()\n{WEB}\n{report}"
+        self.start(f"{GUNICORN} --worker-class gevent --preload", program)
+        eventually(lambda: (len(self.node.reports), len(self.node.fleet)), (2, 1))
+
     def test_uwsgi_without_lazy_apps(self):
         self.check_two_workers(f"{UWSGI} --master")
 

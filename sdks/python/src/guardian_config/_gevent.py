@@ -16,7 +16,7 @@ class Inherited(BaseException):
 
 def run_until_fork(target: Callable[[], object]) -> None:
     """Run the function of a thread, which may be a greenlet."""
-    if not _is_patched():
+    if not is_patched():
         target()
         return
     greenlet = sys.modules["gevent"].getcurrent()
@@ -31,7 +31,7 @@ def run_until_fork(target: Callable[[], object]) -> None:
 
 def start_in_child(reset: Callable[[], None], start: Callable[[], None]) -> None:
     """Call `start` once threads have their final form, because native locks and greenlets do not mix."""
-    if _is_patched():
+    if is_patched():
         gevent = sys.modules["gevent"]
         while _own_greenlets:
             _inherited_greenlets.append(_own_greenlets.pop())
@@ -50,7 +50,7 @@ def start_in_child(reset: Callable[[], None], start: Callable[[], None]) -> None
         start()
 
 
-def _is_patched() -> bool:
+def is_patched() -> bool:
     monkey = sys.modules.get("gevent.monkey")
     return monkey is not None and bool(monkey.is_module_patched("threading"))
 

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from . import _process, _uwsgi
+from . import _gevent, _process, _uwsgi
 from ._calls import spawn
 from ._crash import has_reached_loader, uncaught_error
 from ._errors import describe, log
@@ -84,10 +84,13 @@ class LiveSource(ClusterSource):
         if is_server and forker not in HELPER_FORKERS and not self._is_helper and not has_worked:
             with self._lock:
                 self._is_master = True
-                if self._reporter:
+                if reporter := self._reporter:
                     log.info("this process forks workers and does no work itself, so it leaves the fleet")
-                    self._reporter.stop()
+                    reporter.stop()
                     self._set_reporter(None)
+            if reporter and _gevent.is_patched():
+                # The master of gunicorn soon blocks the event loop, and would never finish its goodbye.
+                reporter.thread.join(CLOSE_SECONDS)
 
     def forked_child(self, forker: str) -> None:
         super().forked_child(forker)
