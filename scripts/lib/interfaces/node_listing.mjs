@@ -102,7 +102,8 @@ function listSymbol(name, symbol) {
   symbol.declarations.forEach(listNamedTypes);
 }
 
-for (const [entry, target] of Object.entries(read('package.json').exports)) {
+for (const [entry, conditions] of Object.entries(read('package.json').exports)) {
+  const target = conditions.default ?? conditions;
   if (!target.endsWith('.js')) continue;
   const source = program.getSourceFile(join(folder, target.replace('dist', 'src').replace(/js$/, 'ts')));
 

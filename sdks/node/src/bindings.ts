@@ -1,5 +1,6 @@
 /** The configs that the application runs, with their values and callbacks. It changes all of them or none. */
 
+import type { DefaultOption } from './guardian.js';
 import { type Log, messageOf } from './log.js';
 import { type Schema, validate } from './schema.js';
 import { changedKeys, type Configs } from './state.js';
@@ -9,7 +10,8 @@ import { APPLICATION_MS, DeadlineError, within } from './time.js';
 export interface Cell {
   readonly key: string;
   readonly schema: Schema<unknown>;
-  /** The document from which the value was made. */
+  readonly ifMissing: DefaultOption | undefined;
+  /** The document from which the value was made, or nothing while the default serves. */
   json: string | undefined;
   value: unknown;
 }
@@ -46,9 +48,15 @@ export class Bindings {
 
   constructor(private readonly log: Log) {}
 
-  async read(schema: Schema<unknown>, json: string | undefined): Promise<unknown> {
+  async read(schema: Schema<unknown>, json: string | undefined, ifMissing?: DefaultOption): Promise<unknown> {
+    if (json === undefined && ifMissing) return ifMissing.default;
     if (json === undefined) throw new Error(`the config is missing in ${this.origin}`);
     return within(APPLICATION_MS, () => validate(schema, json));
+  }
+
+  add(cell: Cell): void {
+    this.cells.add(cell);
+    this.#logDefault(cell);
   }
 
   isBound(key: string): boolean {
@@ -112,7 +120,7 @@ export class Bindings {
   async #parse(trial: Trial): Promise<void> {
     const parsed = this.#unparsed(trial).map(async (cell) => {
       try {
-        trial.values.set(cell, await this.read(cell.schema, trial.configs.get(cell.key)?.json));
+        trial.values.set(cell, await this.read(cell.schema, trial.configs.get(cell.key)?.json, cell.ifMissing));
       } catch (error) {
         this.#refuse(trial, cell, error);
       }
@@ -133,6 +141,7 @@ export class Bindings {
       cell.json = configs.get(cell.key)?.json;
       cell.value = value;
     }
+    for (const cell of values.keys()) this.#logDefault(cell);
     if (keys.length === 0) return;
     this.generation++;
     for (const observer of this.observers) observer(keys);
@@ -166,7 +175,7 @@ export class Bindings {
     const { cell, callback } = subscription;
     subscription.isHanging = true;
     await Promise.allSettled([overdue]);
-    let given: string | undefined;
+    let given: string | undefined | null = null;
     while (given !== cell.json && this.#subscriptions.has(subscription)) {
       given = cell.json;
       try {
@@ -176,6 +185,10 @@ export class Bindings {
       }
     }
     subscription.isHanging = false;
+  }
+
+  #logDefault({ key, json }: Cell): void {
+    if (json === undefined) this.log.info(`${key}: uses the default, because the config is missing in ${this.origin}`);
   }
 
   #warn({ key }: Cell, error: unknown): void {

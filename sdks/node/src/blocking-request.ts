@@ -4,13 +4,13 @@ import { Worker } from 'node:worker_threads';
 
 /** It is text, so that it survives a bundler. */
 const THREAD_PROGRAM = `
-  const { url, method, headers, body, status } = require('node:worker_threads').workerData;
+  const { url, method, headers, body, ca, status } = require('node:worker_threads').workerData;
   const answer = (code) => {
     Atomics.compareExchange(status, 0, 0, code);
     Atomics.notify(status, 0);
   };
   require(url.startsWith('https:') ? 'node:https' : 'node:http')
-    .request(url, { method, headers }, (response) => answer(response.statusCode))
+    .request(url, { method, headers, ca }, (response) => answer(response.statusCode))
     .on('error', () => answer(-1))
     .end(body);
 `;
@@ -20,6 +20,7 @@ export interface BlockingRequest {
   method: string;
   headers: Record<string, string>;
   body: string | undefined;
+  ca: string[] | undefined;
 }
 
 /** Returns the status of the response, if one arrives before the deadline, which is a time of `performance.now`. */

@@ -5,7 +5,7 @@
  */
 
 import { createHash, randomUUID } from 'node:crypto';
-import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -24,6 +24,7 @@ import {
 } from './state.js';
 import { SerialTask } from './time.js';
 
+const FILE_NAME = /^node-[\da-f]+\.json$/;
 const WRITE_ATTEMPTS_MAX = 3;
 const WITHHELD = 'the cache has no configs with secret values, unless the option cacheSecrets is set';
 
@@ -31,6 +32,8 @@ export class Cache {
   readonly #owner: object;
   readonly #task = new SerialTask(() => this.#write());
   #configs: Configs | undefined;
+  /** The result of the one search for the file of an earlier list of servers. */
+  #predecessor: Promise<string | undefined> | undefined;
   #revision = 0;
   #boundKeys: readonly string[] = [];
 
@@ -46,13 +49,12 @@ export class Cache {
   /** Fails with the reason why there is no usable cache. */
   async load(): Promise<State> {
     const path = this.#path();
-    const text = await readFile(path, 'utf8').catch((error: unknown) => {
+    const text = await this.#read(path).catch((error: unknown) => {
       throw new Error(`there is no cache at ${path} (${String(codeOf(error))})`);
     });
     const file = parseFile(text, 'put');
     if (!file) throw new Error(`the cache ${path} is damaged`);
-    if (!isDeepStrictEqual(file.owner, this.#owner))
-      throw new Error(`the cache ${path} belongs to another environment`);
+    if (!this.#fits(file.owner)) throw new Error(`the cache ${path} belongs to another environment`);
     return file.state;
   }
 
@@ -94,12 +96,40 @@ export class Cache {
     }
   }
 
+  /** The text of this client's file, or of its predecessor as long as that file does not exist. */
+  async #read(path: string): Promise<string> {
+    try {
+      return await readFile(path, 'utf8');
+    } catch (error) {
+      if (codeOf(error) !== 'ENOENT') throw error;
+      const text = await (this.#predecessor ??= this.#findPredecessor(dirname(path)));
+      if (text === undefined) throw error;
+      return text;
+    }
+  }
+
+  async #findPredecessor(folder: string): Promise<string | undefined> {
+    for (const path of await newestFirst(folder)) {
+      const text = await readFile(path, 'utf8').catch(() => '');
+      if (this.#fits(parseFile(text, 'put')?.owner)) return text;
+    }
+    return undefined;
+  }
+
+  /** Whether the owner of a file differs at most in its servers, of which it shares one with this client. */
+  #fits(owner: unknown): boolean {
+    if (!isObject(owner) || !Array.isArray(owner.servers)) return false;
+    const { servers } = owner;
+    const sharesServer = this.settings.servers.some((server) => servers.includes(server));
+    return sharesServer && isDeepStrictEqual(owner, { ...this.#owner, servers });
+  }
+
   /** Parses only the first line, which ends before the state. In an older file of one line, all configs count. */
   async #readBound(): Promise<Configs> {
-    const text = await readFile(this.#path(), 'utf8').catch(() => '');
+    const text = await this.#read(this.#path()).catch(() => '');
     const end = text.indexOf('\n,');
     const file = end < 0 ? parseFile(text, 'put') : parseFile(`${text.slice(0, end)}}`, 'bound');
-    if (!file || !isDeepStrictEqual(file.owner, this.#owner)) return new Map();
+    if (!file || !this.#fits(file.owner)) return new Map();
     return new Map([...file.state.stable].filter(([, config]) => allowsFallback(config)));
   }
 
@@ -127,6 +157,18 @@ export class Cache {
     const hash = createHash('sha256').update(JSON.stringify(this.#owner)).digest('hex');
     return join(folder, `node-${hash.slice(0, 32)}.json`);
   }
+}
+
+/** The paths of the cache files in a folder. */
+async function newestFirst(folder: string): Promise<string[]> {
+  const names = await readdir(folder).catch(() => []);
+  const files = [];
+  for (const name of names.filter((each) => FILE_NAME.test(each))) {
+    const path = join(folder, name);
+    const file = await stat(path).catch(() => undefined);
+    if (file?.isFile()) files.push({ path, writtenAt: file.mtimeMs });
+  }
+  return files.sort((a, b) => b.writtenAt - a.writtenAt).map(({ path }) => path);
 }
 
 function withMember(members: object, name: string, json: string): string {

@@ -1,25 +1,44 @@
-/** The public face of an instance and its connection. The fake has no connection. */
+/** The public face of an instance and its connection. The fake and an offline client have no connection. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Bindings, Callback, Cell } from './bindings.js';
-import type { Connection } from './connection.js';
-import type { Binding, Guardian, GuardianClient, Snapshot, Status } from './guardian.js';
+import { Connection } from './connection.js';
+import type {
+  Binding,
+  BindOptions,
+  DefaultOption,
+  Guardian,
+  GuardianClient,
+  Snapshot,
+  Source,
+  Status,
+} from './guardian.js';
 import type { Instance } from './instance.js';
+import { isObject } from './json.js';
 import { GuardianError, messageOf } from './log.js';
 import { type Middleware, type MiddlewareOptions, RequestTimer } from './middleware.js';
 import { rejectedKeys } from './report.js';
-import { contract, type Frozen, isStandard, type Schema } from './schema.js';
+import { contract, freeze, type Frozen, isStandard, type Schema } from './schema.js';
+import { isSelected, type Selection } from './settings.js';
 import { keepAlive } from './time.js';
+
+/** Where a client gets its configs, and which ones. */
+interface Origin {
+  readonly source: Source;
+  readonly selection: Selection;
+}
 
 // All fields are private at run time too, so that logging a client or a binding prints no secret.
 export class Client implements GuardianClient {
   readonly #instance: Instance;
+  readonly #origin: Origin;
   readonly #connection: Connection | undefined;
   readonly #bound: Binding<unknown>[] = [];
 
-  constructor(instance: Instance, connection?: Connection) {
+  constructor(instance: Instance, origin: Origin) {
     this.#instance = instance;
-    this.#connection = connection;
+    this.#origin = origin;
+    this.#connection = origin instanceof Connection ? origin : undefined;
   }
 
   static instanceOf(guardian: Guardian): Instance {
@@ -28,19 +47,19 @@ export class Client implements GuardianClient {
     return guardian.#instance;
   }
 
-  async bind<T>(key: string, schema: Schema<T>): Promise<Binding<Frozen<T>>> {
+  async bind<T>(key: string, schema: Schema<T>, options?: BindOptions<T>): Promise<Binding<Frozen<T>>> {
     this.#checkRead(key, schema);
     await this.refresh();
-    const cell = await keepAlive(this.#instance.bind(key, schema));
+    const cell = await keepAlive(this.#instance.bind(key, schema, defaultOf(options)));
     const binding = new CellBinding<Frozen<T>>(cell, this.#instance.bindings);
     this.#bound.push(binding);
     return binding;
   }
 
-  async atStart<T>(key: string, schema: Schema<T>): Promise<Frozen<T>> {
+  async atStart<T>(key: string, schema: Schema<T>, options?: BindOptions<T>): Promise<Frozen<T>> {
     this.#checkRead(key, schema);
     await this.refresh();
-    return (await keepAlive(this.#instance.atStart(key, schema))) as Frozen<T>;
+    return (await keepAlive(this.#instance.atStart(key, schema, defaultOf(options)))) as Frozen<T>;
   }
 
   snapshot(): Snapshot {
@@ -57,7 +76,8 @@ export class Client implements GuardianClient {
   status(): Status {
     return {
       revision: this.#instance.bindings.revision,
-      fromCache: this.#connection?.isFromCache ?? false,
+      source: this.#origin.source,
+      fromCache: this.#origin.source === 'cache',
       connectionError: this.#connection?.stream.lastError,
       rejectedKeys: Object.fromEntries(rejectedKeys(this.#instance, this.#connection?.health)),
       rejectedCandidates: Object.fromEntries(this.#instance.rejectedCandidates),
@@ -107,11 +127,14 @@ export class Client implements GuardianClient {
     if (!isStandard(schema) && typeof schema !== 'function') {
       throw new TypeError(`${key}: expected a Standard Schema or a function`);
     }
-    const { keys = [], prefixes = [] } = this.#connection?.settings ?? {};
-    if (keys.length + prefixes.length > 0 && !keys.includes(key) && !prefixes.some((each) => key.startsWith(each))) {
+    if (!isSelected(this.#origin.selection, key)) {
       throw new GuardianError(`${key}: the key is outside the selection; add it to the option keys or prefixes`);
     }
   }
+}
+
+function defaultOf(options: unknown): DefaultOption | undefined {
+  return isObject(options) && 'default' in options ? { default: freeze(options.default) } : undefined;
 }
 
 class CellBinding<T> implements Binding<T> {

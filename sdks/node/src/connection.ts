@@ -1,11 +1,13 @@
 /** What both kinds of a client's link to the cluster share: the start, the cache and the end. */
 
 import { Cache } from './cache.js';
+import type { Source } from './guardian.js';
 import type { Instance } from './instance.js';
 import { GuardianError, messageOf } from './log.js';
 import { CLOSE_MS } from './reporter.js';
 import type { HealthMonitor } from './health.js';
-import type { Settings } from './settings.js';
+import type { Selection, Settings } from './settings.js';
+import { StaleRound } from './stale.js';
 import { EMPTY_STATE, type State } from './state.js';
 import { StateStream, type StreamListener } from './stream.js';
 import { atMost, DeadlineError, within } from './time.js';
@@ -14,7 +16,7 @@ import { Transport } from './transport.js';
 const CACHE_READ_MS = 10_000;
 
 export abstract class Connection {
-  isFromCache = false;
+  source: Source = 'cluster';
   health: HealthMonitor | undefined;
   readonly stream: StateStream;
   protected readonly transport: Transport;
@@ -28,14 +30,18 @@ export abstract class Connection {
     instanceId?: string,
   ) {
     this.transport = new Transport(settings);
-    this.stream = new StateStream(settings, this.transport, instance.log, instanceId);
+    this.stream = new StateStream(settings, this.transport, instance.log, instance.freshness, instanceId);
     this.#cache = new Cache(settings, instance.log);
     instance.bindings.origin = `environment ${settings.environment} of project ${settings.project}`;
     instance.listener.accepted = (configs, revision, boundKeys) => {
-      if (!this.isFromCache) this.#cache.save(configs, revision, boundKeys);
+      if (this.source === 'cluster') this.#cache.save(configs, revision, boundKeys);
     };
     instance.listener.lastBound = (key) =>
       within(CACHE_READ_MS, () => this.#cache.lastBound(key)).catch(() => undefined);
+  }
+
+  get selection(): Selection {
+    return this.settings;
   }
 
   /** Gives the instance its first state, from a node or from the cache. */
@@ -56,7 +62,7 @@ export abstract class Connection {
       await within(this.settings.timeoutMs, () => first);
     } catch (error) {
       if (!(error instanceof DeadlineError)) throw error;
-      await this.#loadCache();
+      await this.#fallBack(first, signal);
     } finally {
       signal?.removeEventListener('abort', cancel);
     }
@@ -80,19 +86,40 @@ export abstract class Connection {
   protected abstract leave(): Promise<void>;
 
   protected deliver(state: State): Promise<void> {
-    this.isFromCache = false;
+    this.source = 'cluster';
     return this.instance.offer(state);
   }
 
-  async #loadCache(): Promise<void> {
-    const { stream } = this;
-    const cause = (stream.lastError ??= `${stream.node}: no state in time`);
+  /** Takes the newer of the nodes' stale configs and the cache, unless the ordinary start ends first. */
+  async #fallBack(ordinaryStart: Promise<void>, signal?: AbortSignal): Promise<void> {
+    const round = new StaleRound(this.settings, this.transport);
+    const stale = await Promise.race([round.newest(), ordinaryStart]).finally(() => round.close());
+    signal?.throwIfAborted();
     const [cached] = await Promise.allSettled([within(CACHE_READ_MS, () => this.#cache.load())]);
     // A node may have answered meanwhile.
-    if (stream.state !== EMPTY_STATE) return;
-    if (cached.status === 'rejected') throw new GuardianError(`cannot start: ${cause}; ${messageOf(cached.reason)}`);
-    this.isFromCache = true;
-    stream.state = cached.value;
-    this.instance.log.warn(`starts from the cache at revision ${cached.value.revision}: ${cause}`);
+    if (this.stream.state !== EMPTY_STATE) return;
+
+    if (stale && (cached.status === 'rejected' || cached.value.revision <= stale.state.revision)) {
+      this.#startFrom('stale', stale.state, `the stale configs of ${stale.node}`);
+    } else if (cached.status === 'fulfilled') {
+      this.#startFrom('cache', cached.value, 'the cache');
+    } else {
+      const failures = this.settings.servers.map((node) => this.#failureOf(node, round));
+      throw new GuardianError(`cannot start: ${failures.join('; ')}; ${messageOf(cached.reason)}`);
+    }
+  }
+
+  #startFrom(source: Source, state: State, description: string): void {
+    const { stream, instance } = this;
+    this.source = source;
+    stream.state = state;
+    stream.lastError ??= `${stream.node}: no state in time`;
+    instance.freshness.markStale();
+    instance.log.warn(`starts from ${description} at revision ${state.revision}: ${stream.lastError}`);
+  }
+
+  #failureOf(node: string, round: StaleRound): string {
+    const causes = new Set([this.stream.failures.get(node) ?? 'no state in time', round.failures.get(node)]);
+    return this.instance.log.reason(`${node}: ${[...causes].join(', and for a stale read: ')}`);
   }
 }

@@ -5,6 +5,7 @@ import type { GuardianClient } from './guardian.js';
 import { Instance } from './instance.js';
 import { isObject, stringifyJson } from './json.js';
 import { GuardianError, Log } from './log.js';
+import { ALL_KEYS } from './settings.js';
 import { type Config, EMPTY_STATE, overlay } from './state.js';
 import { keepAlive } from './time.js';
 
@@ -23,7 +24,7 @@ export async function fakeGuardian(documents: Readonly<Record<string, unknown>> 
   const instance = new Instance(new Log({ warn: () => undefined }));
   await change(instance, documents);
   let queue: Promise<unknown> = Promise.resolve();
-  return Object.assign(new Client(instance), {
+  return Object.assign(new Client(instance, { source: 'cluster', selection: ALL_KEYS }), {
     set(key: string, document: unknown): Promise<void> {
       const changed = queue.then(() => change(instance, { [key]: document }));
       queue = changed.catch(() => undefined);

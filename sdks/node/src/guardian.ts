@@ -50,17 +50,33 @@ export interface Guardian {
 
 /** What `openGuardian` returns. Later releases add their methods here, so implement `Guardian` instead. */
 export interface GuardianClient extends Guardian {
+  /** As `Guardian.bind`, with an optional default for a missing config. */
+  bind<T>(key: string, schema: Schema<T>, options?: BindOptions<T>): Promise<Binding<Frozen<T>>>;
+
   /**
    * Reads a value that the application uses only at its start, such as the size of a pool. It is never a candidate.
    * Later changes are validated as for `bind`, and the fleet then shows that the instance needs a restart.
    *
    * @throws {GuardianError} as `bind` does.
    */
-  atStart<T>(key: string, schema: Schema<T>): Promise<Frozen<T>>;
+  atStart<T>(key: string, schema: Schema<T>, options?: BindOptions<T>): Promise<Frozen<T>>;
 
   /** Calls `refresh`, runs a job, and counts it as work and in the signal `job`. An error is bad, and is thrown on. */
   job<T>(run: () => T | PromiseLike<T>): Promise<T>;
 }
+
+export type BindOptions<T> = DefaultOption<Frozen<NotInferred<T>>>;
+
+export interface DefaultOption<T = unknown> {
+  /**
+   * The value while the config does not exist. It is frozen, and does not pass through the schema. It never stands in
+   * for a config that is invalid, has an unreadable secret value, or is outside the selection.
+   */
+  readonly default: T;
+}
+
+/** Lets the schema alone decide the type. `NoInfer` would need TypeScript 5.4 in the application. */
+type NotInferred<T> = [T][T extends unknown ? 0 : never];
 
 /** A config as a value of the application's type. */
 export interface Binding<T> {
@@ -90,7 +106,14 @@ export interface Snapshot {
   get<T>(binding: Binding<T>): T;
 }
 
+export type Source = 'cluster' | 'stale' | 'cache' | 'file';
+
 export interface Status {
+  /**
+   * Where the configs are from: `stale` is one node's copy at a start without a leader, and `file` is
+   * `GUARDIAN_OFFLINE_FILE`. It is always set, and optional only for other implementations of `Guardian`.
+   */
+  readonly source?: Source;
   /** The revision of the running values. */
   readonly revision: number;
   /** Whether the client has started from its cache, and no node has answered since. */

@@ -1,7 +1,8 @@
 /** Typed, always current configs from Guardian, for applications that take part in rollouts. */
 
 export { fakeGuardian, type FakeGuardian } from './fake.js';
-export type { Binding, Guardian, GuardianClient, Snapshot, Status } from './guardian.js';
+export { fastifyHook, type FastifyHook } from './fastify.js';
+export type { Binding, BindOptions, Guardian, GuardianClient, Snapshot, Status } from './guardian.js';
 export { GuardianError, type Logger } from './log.js';
 export type { Middleware, MiddlewareOptions } from './middleware.js';
 export { openGuardian } from './open.js';

@@ -1,6 +1,8 @@
 /** Decides which stable configs and candidates the application runs, and keeps its verdicts. It does no I/O. */
 
 import { Bindings, type Cell, type Reasons } from './bindings.js';
+import { Freshness } from './freshness.js';
+import type { DefaultOption } from './guardian.js';
 import { debug, GuardianError, type Log, messageOf, oneLine } from './log.js';
 import type { Schema } from './schema.js';
 import { Signals } from './signals.js';
@@ -41,6 +43,7 @@ export class Instance {
   readonly signals: Signals;
   readonly work: WorkMeter;
   readonly usage = new KeyUsage();
+  readonly freshness = new Freshness();
   readonly startedAt = performance.now();
   readonly cpuAtStart = process.cpuUsage();
   /** The revision of the last state that was taken, with or without success. */
@@ -92,14 +95,15 @@ export class Instance {
   }
 
   /** It does not wait for a change that is under way, so that a callback may bind too. */
-  async bind(key: string, schema: Schema<unknown>): Promise<Cell> {
+  async bind(key: string, schema: Schema<unknown>, ifMissing?: DefaultOption): Promise<Cell> {
     const current = () => this.bindings.configs.get(key)?.json;
     for (;;) {
       const json = current();
       try {
-        const cell = { key, schema, json, value: await this.bindings.read(schema, json) };
+        const value = await this.bindings.read(schema, json, this.#usableDefault(key, ifMissing));
+        const cell = { key, schema, ifMissing, json, value };
         if (json !== current()) continue;
-        this.bindings.cells.add(cell);
+        this.bindings.add(cell);
         this.#save();
         if (this.usage.forgetFailedBind(key) || this.#candidateOf(key) !== undefined) this.listener.changed?.();
         return cell;
@@ -119,18 +123,18 @@ export class Instance {
   }
 
   /** The value of a stable config. A binding that nobody reads validates its later versions. */
-  async atStart(key: string, schema: Schema<unknown>): Promise<unknown> {
+  async atStart(key: string, schema: Schema<unknown>, ifMissing?: DefaultOption): Promise<unknown> {
     const json = this.#accepted.get(key)?.json;
     let value: unknown;
     try {
-      value = await this.bindings.read(schema, json);
+      value = await this.bindings.read(schema, json, this.#usableDefault(key, ifMissing));
     } catch (error) {
       const reason = this.#reasonOfFailedRead(key, json, error);
       if (json === this.#accepted.get(key)?.json) await this.#fallBack(key, schema, json, reason);
-      return this.atStart(key, schema);
+      return this.atStart(key, schema, ifMissing);
     }
 
-    await this.bind(key, schema);
+    await this.bind(key, schema, ifMissing);
     this.usage.noteStartValue(key, json);
     if (json !== this.#state.stable.get(key)?.json) this.listener.changed?.();
     return value;
@@ -199,6 +203,12 @@ export class Instance {
 
   close(): void {
     this.#isClosed = true;
+    this.freshness.stopTimer();
+  }
+
+  /** A config that could not be sent has no document here, but it exists. */
+  #usableDefault(key: string, ifMissing: DefaultOption | undefined): DefaultOption | undefined {
+    return this.#state.errors.has(key) ? undefined : ifMissing;
   }
 
   #reasonOfFailedRead(key: string, json: string | undefined, error: unknown): string {

@@ -20,14 +20,14 @@ export function parseJson(text: string): unknown {
   );
 }
 
-/** The inverse of `parseJson`. A large float gets an exponent, so that it stays a float. */
-export function stringifyJson(document: unknown): string {
+/** The inverse of `parseJson`. A large float gets an exponent, so that it stays a float. `convert` sees each value. */
+export function stringifyJson(document: unknown, convert = (value: unknown) => value): string {
   const text = JSON.stringify(document, function (this: Record<string, unknown>, name, value: unknown) {
     // Many applications define `BigInt.prototype.toJSON`, which has already changed `value`.
     const original = this[name];
     if (typeof original === 'bigint') return `${MARK}${original}`;
     const isLarge = typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
-    return isLarge ? MARK + value.toExponential().replace('Infinity', '1e999') : value;
+    return isLarge ? MARK + value.toExponential().replace('Infinity', '1e999') : convert(value);
   });
   return text.replace(MARKED, '$1');
 }

@@ -11,6 +11,8 @@ const REASON_PART_BYTES = 240;
 /** Receives warnings. `console`, pino and winston fit. */
 export interface Logger {
   warn(message: string): void;
+  /** Without this method, its messages go to `warn`. */
+  info?(message: string): void;
 }
 
 /** A failure of the SDK. Its message is masked, and it has no `cause`, which could quote a secret value. */
@@ -21,23 +23,26 @@ export class GuardianError extends Error {
 /** Writes to standard error if `NODE_DEBUG` has `guardian`. */
 export const debug = debuglog('guardian');
 
+/** It has no `info`, because `console.info` would write into the application's standard output. */
+const STANDARD_ERROR: Logger = { warn: (message) => console.warn(message) };
+
 export class Log {
   readonly mask = new SecretMask();
   readonly #topics = new Set<string>();
 
-  constructor(private readonly logger: Logger = console) {}
+  constructor(private readonly logger: Logger = STANDARD_ERROR) {}
 
   /** One masked line that fits into a report. */
   reason(text: string): string {
     return oneLine(this.mask.apply(text));
   }
 
+  info(text: string): void {
+    this.#write('info', text);
+  }
+
   warn(text: string): void {
-    try {
-      this.logger.warn(`guardian: ${this.reason(text)}`);
-    } catch {
-      // A broken logger must not stop the updates.
-    }
+    this.#write('warn', text);
   }
 
   /** Warns, unless there was already a warning on this topic. */
@@ -50,6 +55,16 @@ export class Log {
   /** Ends a topic, so that its next failure is logged again. */
   resolve(topic: string): void {
     this.#topics.delete(topic);
+  }
+
+  #write(level: keyof Logger, text: string): void {
+    try {
+      const message = `guardian: ${this.reason(text)}`;
+      if (level === 'info' && this.logger.info) this.logger.info(message);
+      else this.logger.warn(message);
+    } catch {
+      // A broken logger must not stop the updates.
+    }
   }
 }
 

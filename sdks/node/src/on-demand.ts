@@ -54,6 +54,7 @@ export class OnDemandConnection extends Connection {
     } catch {
       this.reading.abort();
       stream.lastError = `${stream.node}: no state in time`;
+      this.instance.freshness.noteLoss();
       // After a restore, the nodes may need longer than the timeout to say that they are behind this id.
       stream.lastId = undefined;
     }

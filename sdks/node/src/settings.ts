@@ -1,5 +1,6 @@
 /** The options of a client, completed from the `GUARDIAN_*` variables and checked before any request. */
 
+import { readCertificates } from './certificates.js';
 import { GuardianError, type Logger } from './log.js';
 import { TIMER_MAX_MS } from './time.js';
 
@@ -16,6 +17,8 @@ export interface GuardianOptions {
   environment?: string | undefined;
   /** An API key. Default: `GUARDIAN_TOKEN`, `GUARDIAN_TOKEN_FILE`, or an exchange with `GUARDIAN_TRUST_RULE`. */
   token?: string | undefined;
+  /** A PEM file whose certificates this client trusts instead of the system's. Default: `GUARDIAN_CA_FILE`. */
+  caFile?: string | undefined;
   /** The name of the application. A rollout takes its share of the instances of each service. */
   service?: string | undefined;
   /** Labels by which a rollout can select this instance, such as its zone. */
@@ -26,7 +29,7 @@ export interface GuardianOptions {
   keys?: readonly string[] | undefined;
   /** The prefixes of further keys to read. */
   prefixes?: readonly string[] | undefined;
-  /** How long the start waits for a node before it uses the cache. Default: `GUARDIAN_TIMEOUT` in seconds, or 5 s. */
+  /** How long the start waits for current configs. Default: `GUARDIAN_TIMEOUT` in seconds, or 5 s. */
   timeoutMs?: number | undefined;
   /** Default: `GUARDIAN_CACHE_DIR`, or `guardian-sdk` in the user's cache folder. */
   cacheDir?: string | undefined;
@@ -39,7 +42,7 @@ export interface GuardianOptions {
   health?: ((context: { signal: AbortSignal }) => unknown) | undefined;
   /** For serverless code: the client keeps no connection and sends no reports, and `refresh` renews older values. */
   maxAgeMs?: number | undefined;
-  /** Default: `console`. */
+  /** Default: `console.warn`. */
   logger?: Logger | undefined;
   /** Cancels the start. It has no effect on an open client. */
   signal?: AbortSignal | undefined;
@@ -50,6 +53,7 @@ const OPTION_NAMES = Object.keys({
   project: true,
   environment: true,
   token: true,
+  caFile: true,
   service: true,
   labels: true,
   consumers: true,
@@ -69,10 +73,29 @@ export type CredentialSource = ({ token: string } | { file: string }) & { rule?:
 
 export type Settings = ReturnType<typeof resolveSettings>;
 
-export function resolveSettings(options: GuardianOptions) {
+export interface Selection {
+  readonly keys: readonly string[];
+  readonly prefixes: readonly string[];
+}
+
+export const ALL_KEYS: Selection = { keys: [], prefixes: [] };
+
+export function selectionOf(options: GuardianOptions): Selection {
+  const prefixes = list('prefixes', options.prefixes, 100);
+  return prefixes.includes('') ? ALL_KEYS : { keys: list('keys', options.keys, 100), prefixes };
+}
+
+export function isSelected({ keys, prefixes }: Selection, key: string): boolean {
+  return keys.length + prefixes.length === 0 || keys.includes(key) || prefixes.some((each) => key.startsWith(each));
+}
+
+export function checkOptionNames(options: GuardianOptions): void {
   for (const name of Object.keys(options)) {
     check(OPTION_NAMES.includes(name), `unknown option ${name}: the options are ${OPTION_NAMES.join(', ')}`);
   }
+}
+
+export function resolveSettings(options: GuardianOptions) {
   const servers = list(
     'servers',
     options.servers ??
@@ -90,17 +113,16 @@ export function resolveSettings(options: GuardianOptions) {
     'GUARDIAN_TIMEOUT or the option timeoutMs must be a positive number, and at most 24 days',
   );
   check((options.maxAgeMs ?? 0) >= 0, 'the option maxAgeMs must be 0 or more');
-  const prefixes = list('prefixes', options.prefixes, 100);
-  const readsAll = prefixes.includes('');
+  const caFile = options.caFile || variable('CA_FILE');
   return {
     servers: [...new Set(servers.map(serverUrl))],
     project,
     environment: options.environment || variable('ENVIRONMENT') || 'default',
     credential: credentialSource(options),
+    ca: caFile ? readCertificates(caFile) : undefined,
     labels: labelsOf(options),
     consumers: list('consumers', options.consumers, 16),
-    keys: readsAll ? [] : list('keys', options.keys, 100),
-    prefixes: readsAll ? [] : prefixes,
+    ...selectionOf(options),
     timeoutMs,
     cacheDir: options.cacheDir || variable('CACHE_DIR'),
     cacheSecrets: options.cacheSecrets === true,
@@ -151,7 +173,7 @@ function list(name: string, given: unknown, max: number): string[] {
   return [...new Set(items)];
 }
 
-function variable(name: string): string | undefined {
+export function variable(name: string): string | undefined {
   return process.env[`GUARDIAN_${name}`]?.trim() || undefined;
 }
 

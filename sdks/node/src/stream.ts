@@ -1,12 +1,13 @@
 /** Reads complete states from the state stream, and moves between the nodes. It knows nothing of the application. */
 
 import { EventParser } from './events.js';
-import { isObject, parseJson } from './json.js';
+import type { Freshness } from './freshness.js';
 import { debug, type Log, messageOf } from './log.js';
 import type { Settings } from './settings.js';
 import { EMPTY_STATE, integer, type State, StateBuilder } from './state.js';
-import { backoffMs, patient, pause, TIMER_MAX_MS } from './time.js';
+import { backoffMs, DeadlineError, patient, pause, TIMER_MAX_MS } from './time.js';
 import { Refusal, reportVersionOf, type Transport } from './transport.js';
+import { openWatch, parseEvent } from './watch.js';
 
 /** A node that is behind waits for 5 s before it says so. */
 const RESPONSE_MS = patient(7000);
@@ -27,6 +28,8 @@ export class StateStream {
   state = EMPTY_STATE;
   /** The last failure with its node, until a node answers again. */
   lastError: string | undefined;
+  /** The last unmasked failure of each node. A timeout replaces no other failure, because it says less. */
+  readonly failures = new Map<string, string>();
   lastId: string | undefined;
   /** In a random order, so that the clients of a lost node spread over all others. */
   readonly #nodes: string[] = [];
@@ -43,6 +46,7 @@ export class StateStream {
     private readonly settings: Settings,
     private readonly transport: Transport,
     private readonly log: Log,
+    private readonly freshness: Freshness,
     private instanceId?: string,
   ) {
     for (const [at, node] of settings.servers.entries()) {
@@ -71,7 +75,7 @@ export class StateStream {
       const wasSteady = this.state !== before && performance.now() - began > STEADY_MS;
       if (wasSteady || this.state.revision !== before.revision) failures = 0;
       const refusal = error instanceof Refusal ? error : undefined;
-      const isFinal = this.#noteFailure(messageOf(error), refusal);
+      const isFinal = this.#noteFailure(error, refusal);
       if (this.state !== EMPTY_STATE && (isFinal || failures >= servers.length)) {
         this.log.warnOnce(isFinal ? 'refusal' : 'outage', `gets no updates: ${this.lastError}`);
       }
@@ -90,9 +94,11 @@ export class StateStream {
   }
 
   /** Returns whether the failure is final. */
-  #noteFailure(message: string, refusal?: Refusal): boolean {
+  #noteFailure(error: unknown, refusal?: Refusal): boolean {
     const isTooOld = refusal?.code === 'unknown_parameter';
-    const cause = isTooOld ? 'the SDK needs Guardian 0.3 or later' : message;
+    const cause = isTooOld ? 'the SDK needs Guardian 0.3 or later' : messageOf(error);
+    if (!(error instanceof DeadlineError && this.failures.has(this.node))) this.failures.set(this.node, cause);
+    this.freshness.noteLoss();
     this.lastError = this.log.reason(`${this.node}: ${cause}`);
     debug('the connection to %s has ended', this.node);
     const count = this.settings.servers.length;
@@ -104,7 +110,7 @@ export class StateStream {
   async #read(listener: StreamListener, responseMs: number): Promise<never> {
     const connection = (this.#connection = new AbortController());
     const leaveAfter = (ms: number, cause: string) =>
-      setTimeout(() => connection.abort(new Error(cause)), Math.min(ms, TIMER_MAX_MS)).unref();
+      setTimeout(() => connection.abort(new DeadlineError(cause)), Math.min(ms, TIMER_MAX_MS)).unref();
     let silence = leaveAfter(responseMs, 'no response in time');
     let stay: NodeJS.Timeout | undefined;
     const expectHeartbeats = (intervalMs: number) => {
@@ -131,10 +137,12 @@ export class StateStream {
           isConnected = true;
           listener.state(state);
           if (body.leaderless !== true) {
+            this.freshness.noteLeader();
             this.#leaderless.clear();
             clearTimeout(stay);
             stay = undefined;
           } else {
+            this.freshness.noteLoss();
             if (this.#hasAlternative(this.#leaderless)) throw new Error('it has no leader');
             stay ??= leaveAfter(LEADERLESS_STAY_MS, 'it has no leader');
           }
@@ -152,22 +160,15 @@ export class StateStream {
   }
 
   async #open(signal: AbortSignal) {
-    const { keys, prefixes, labels } = this.settings;
-    const query = new URLSearchParams({ form: 'state', reveal: 'true' });
-    for (const key of keys) query.append('key', key);
-    for (const prefix of prefixes) query.append('prefix', prefix);
-    const headers: Record<string, string> = { Accept: 'text/event-stream' };
+    const { labels } = this.settings;
+    const headers: Record<string, string> = {};
     if (this.lastId) headers['Last-Event-ID'] = this.lastId;
     if (this.instanceId) {
       const parameters = Object.entries(labels).map(([name, value]) => `;${name}=${JSON.stringify(value)}`);
       headers['Guardian-Instance'] = `"${this.instanceId}"${parameters.join('')}`;
     }
     await this.transport.loadCredential();
-    const path = `watch?${query.toString()}`;
-    const response = await this.transport.send(this.node, path, { method: 'GET', headers, signal });
-    const type = response.headers['content-type'] ?? 'no content type';
-    if (!/^text\/event-stream/i.test(type)) throw new Error(`the response is no event stream, but has ${type}`);
-    return response;
+    return openWatch(this.transport, this.node, { selection: this.settings, headers, signal });
   }
 
   #addPart(part: Record<string, unknown>): State | undefined {
@@ -200,14 +201,4 @@ export class StateStream {
   #hasAlternative(faulty: Set<string>): boolean {
     return !faulty.has(this.node) && faulty.add(this.node).size < this.settings.servers.length;
   }
-}
-
-function parseEvent(data: string): Record<string, unknown> {
-  try {
-    const body = parseJson(data);
-    if (isObject(body)) return body;
-  } catch {
-    // The parser's message quotes the text, whose secret values the mask does not know yet.
-  }
-  throw new Error('an event is no JSON object');
 }

@@ -10,6 +10,9 @@ import { type CredentialSource, SDK, type Settings } from './settings.js';
 
 const BODY_LENGTH_MAX = 64 * 1024;
 const RETRY_AFTER_MAX_MS = 60_000;
+/** With one idle connection for each node, the repetition of a request gets a new one. */
+const AGENT_OPTIONS = { keepAlive: true, maxFreeSockets: 1 };
+const CLOSED_CODES: unknown[] = ['ECONNRESET', 'EPIPE'];
 const WRONG_PATH = 'there is no API at this URL: check the path in GUARDIAN_SERVER or the option servers';
 
 export interface Call {
@@ -39,14 +42,15 @@ export class Refusal extends Error {
 }
 
 export class Transport {
-  readonly #http = new http.Agent({ keepAlive: true });
-  readonly #https = new https.Agent({ keepAlive: true });
+  readonly #http = new http.Agent(AGENT_OPTIONS);
+  readonly #https: https.Agent;
   readonly #settings: Settings;
   #apiKey: string | undefined;
   #access: { token: string; renewAt: number } | undefined;
 
   constructor(settings: Settings) {
     this.#settings = settings;
+    this.#https = new https.Agent({ ...AGENT_OPTIONS, ca: settings.ca });
   }
 
   /** The key of the stream. Reports use it too, because each credential has its own instances. */
@@ -79,7 +83,8 @@ export class Transport {
   sendBlocking(node: string, path: string, call: Omit<Call, 'signal'>, deadline: number): number | undefined {
     const headers = { Authorization: `Bearer ${this.#apiKey ?? this.#access?.token}`, ...headersOf(call) };
     const body = JSON.stringify(call.body);
-    return sendBlocking({ url: this.#url(node, path), method: call.method, headers, body }, deadline);
+    const { ca } = this.#settings;
+    return sendBlocking({ url: this.#url(node, path), method: call.method, headers, body, ca }, deadline);
   }
 
   close(): void {
@@ -125,7 +130,7 @@ export class Transport {
         request.end(JSON.stringify(body));
       });
     } catch (error) {
-      if (request.reusedSocket && codeOf(error) === 'ECONNRESET') return this.#request(url, call);
+      if (request.reusedSocket && CLOSED_CODES.includes(codeOf(error))) return this.#request(url, call);
       throw error;
     }
     if (response.statusCode === 200 || response.statusCode === 204) return response;

@@ -3,7 +3,15 @@
 import { createServer } from 'node:http';
 import { OpenFeature } from '@openfeature/server-sdk';
 import express from 'express';
-import { type Binding, contract, fakeGuardian, type Guardian } from 'guardian-config-sdk';
+import Fastify from 'fastify';
+import {
+  type Binding,
+  contract,
+  fakeGuardian,
+  fastifyHook,
+  type Guardian,
+  type GuardianClient,
+} from 'guardian-config-sdk';
 import { GuardianProvider } from 'guardian-config-sdk/openfeature';
 import * as v from 'valibot';
 import { z } from 'zod';
@@ -18,6 +26,13 @@ export async function mistakes(guardian: Guardian) {
   return limits.min;
 }
 
+export async function defaults(guardian: GuardianClient): Promise<Binding<{ max: number }>> {
+  // @ts-expect-error: a default has the whole type of the schema's output
+  await guardian.bind('a', Limits, { default: { max: 1 } });
+  await guardian.atStart('a', Limits.optional(), { default: undefined });
+  return guardian.bind('a', Limits, { default: { max: 1, tags: [] } });
+}
+
 async function main() {
   const guardian = await fakeGuardian({ a: { max: 1 }, flag: true });
   const bindings = [
@@ -27,6 +42,8 @@ async function main() {
   ];
   const typed: Binding<{ max: number }>[] = bindings;
   express().use(guardian.middleware());
+  Fastify().addHook('onRequest', fastifyHook(guardian));
+  Fastify({ http2: true }).addHook('onRequest', fastifyHook(guardian));
   createServer(guardian.wrap((request, response) => response.end(request.url)));
   await OpenFeature.setProviderAndWait(new GuardianProvider(guardian));
   const flag = await OpenFeature.getClient().getBooleanValue('flag', false);

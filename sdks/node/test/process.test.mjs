@@ -1,7 +1,6 @@
 // The start, the end and the slots of a client.
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import cluster from 'node:cluster';
 import { getEventListeners, once } from 'node:events';
 import fs from 'node:fs';
@@ -9,11 +8,9 @@ import { test } from 'node:test';
 import { inspect, promisify } from 'node:util';
 import { openGuardian } from 'guardian-config-sdk';
 import { claimSlot } from '../dist/slot.js';
-import { optionsFor, serve, standIn, until } from './support.mjs';
+import { optionsFor, runNode, serve, standIn, until } from './support.mjs';
 
-const env = { ...process.env, GUARDIAN_TEST_PATIENCE: '1000' };
-const node = (...words) =>
-  promisify(execFile)(process.execPath, words, { cwd: import.meta.dirname, env, timeout: 120_000 });
+const node = (...words) => runNode(words);
 
 test('the process lives while it awaits open and close', async (t) => {
   const { options } = await standIn(t);
@@ -96,7 +93,13 @@ test('the status shows an outage and a rejection, and printing a client shows no
   guardian.reject(new Error('no'));
   const { connectionError, ...status } = guardian.status();
   assert.ok(connectionError.includes(options.servers[0]));
-  assert.deepEqual(status, { revision: 1, fromCache: true, rejectedKeys: { count: 'no' }, rejectedCandidates: {} });
+  assert.deepEqual(status, {
+    revision: 1,
+    source: 'cache',
+    fromCache: true,
+    rejectedKeys: { count: 'no' },
+    rejectedCandidates: {},
+  });
   assert.ok(!inspect(guardian, { depth: null }).includes(options.token));
   await guardian.close();
 });

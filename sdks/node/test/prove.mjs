@@ -1,12 +1,12 @@
-// The slow tests: both installs from a fresh copy, and the README's commands against a real server. They build on each
-// other. `scripts/sdks prove node` provides the server.
+// The slow tests: both installs from a fresh copy, bundles, and the README's commands against a real server. They build
+// on each other. `scripts/sdks prove node` provides the server.
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { folder, until } from './support.mjs';
+import { folder, runNode, standIn, until } from './support.mjs';
 
 assert.ok(process.env.GUARDIAN_BIN && process.env.GUARDIAN_SERVER, 'run this with `scripts/sdks prove node`');
 const source = dirname(import.meta.dirname);
@@ -35,11 +35,37 @@ for (const [name, commands] of Object.entries(installs)) {
       'guardian-config-sdk\nzod\n',
     );
 
-    const others = ['@openfeature/server-sdk', '@openfeature/flagd-core', '@types/node', 'express', 'valibot', 'zod'];
+    const others = [
+      '@openfeature/server-sdk',
+      '@openfeature/flagd-core',
+      '@types/node',
+      'express',
+      'fastify',
+      'valibot',
+      'zod',
+    ];
     shell(`npm install @types/express@5 ${others.map((other) => `${other}@${devDependencies[other]}`).join(' ')}`, cwd);
     for (const file of ['consumer.mts', 'consumer.cts']) cpSync(join(source, 'test/consumer.ts'), join(cwd, file));
     const printed = shell(`${TSC} consumer.mts consumer.cts >&2; node consumer.mjs; node consumer.cjs`, cwd);
     assert.equal(printed, '1,1,1,object,true\n'.repeat(2));
+  });
+}
+
+for (const [format, extension] of Object.entries({ esm: 'mjs', cjs: 'cjs' })) {
+  test(`esbuild makes a bundle as ${format} with one copy of the package, also with the flag provider`, async (t) => {
+    const { options, goodbyes } = await standIn(t);
+    cpSync(join(source, 'test/bundled.mjs'), join(application, 'bundled.mjs'));
+    writeFileSync(join(application, 'required.cjs'), "module.exports = require('guardian-config-sdk');");
+    // This folder has no `node_modules`.
+    const bundle = join(folder, `bundle.${extension}`);
+    const esbuild = `npx --yes esbuild@0.28.2 --bundle --platform=node --format=${format} --outfile='${bundle}'`;
+
+    shell(`${esbuild} bundled.mjs`);
+    assert.equal((await runNode([bundle, JSON.stringify(options)])).stdout, '1\n');
+    assert.equal(goodbyes.length, 1);
+
+    shell(`${esbuild} consumer.mts ${format === 'esm' ? block('--banner') : ''}`);
+    assert.equal((await runNode([bundle])).stdout, '1,1,1,object,true\n');
   });
 }
 

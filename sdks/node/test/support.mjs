@@ -1,6 +1,7 @@
 // A stand-in for a node, and other things that several tests need.
 
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -8,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 
 export const folder = mkdtempSync(join(tmpdir(), 'guardian-node-'));
 process.on('exit', () => rmSync(folder, { recursive: true }));
@@ -18,6 +20,11 @@ export async function until(condition) {
     assert.ok(performance.now() < deadline, `never true: ${condition}`);
     await sleep(10);
   }
+}
+
+export function runNode(words, variables = {}) {
+  const env = { ...process.env, GUARDIAN_TEST_PATIENCE: '1000', ...variables };
+  return promisify(execFile)(process.execPath, words, { cwd: import.meta.dirname, env, timeout: 120_000 });
 }
 
 /** A promise with a method that resolves it. */

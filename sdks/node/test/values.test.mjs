@@ -123,3 +123,58 @@ test('the provider announces accepted changes only', async (t) => {
   assert.deepEqual(changes, [['flag']]);
   assert.equal(await OpenFeature.getClient().getBooleanValue('flag', false), true);
 });
+
+test('a default is frozen, skips the schema, and also serves as a value for the start', async () => {
+  const guardian = await fakeGuardian();
+  const Hosts = z.string().transform((text) => text.split(','));
+  const hosts = await guardian.bind('hosts', Hosts, { default: ['a'] });
+  assert.throws(() => hosts.get().push('b'), TypeError);
+  assert.equal(await guardian.atStart('hosts', Hosts.optional(), { default: undefined }), undefined);
+
+  await guardian.set('hosts', 'b,c');
+  assert.deepEqual(hosts.get(), ['b', 'c']);
+  await guardian.set('hosts', undefined);
+  assert.deepEqual(hosts.get(), ['a']);
+});
+
+test('a callback that has overrun its time gets the default back', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const guardian = await fakeGuardian();
+  const [entered, released, restored] = [gate(), gate(), gate()];
+  (await guardian.bind('a', Number, { default: 1 })).onChange((value) => {
+    (value === 2 ? entered : restored).open(value);
+    return released;
+  });
+  const refused = assert.rejects(guardian.set('a', 2), /within 10 s/);
+  await entered;
+  t.mock.timers.tick(10_001);
+  await refused;
+
+  released.open();
+  assert.equal(await restored, 1);
+});
+
+class UserId {
+  #text = 'ann';
+
+  toString() {
+    return this.#text;
+  }
+}
+
+const CONTEXT_VALUES = {
+  Date: [new Date(0), { '==': [{ var: 'it' }, '1970-01-01T00:00:00.000Z'] }],
+  bigint: [7n, { '===': [{ var: 'it' }, 7] }],
+  Set: [new Set([7n]), { in: [7, { var: 'it' }] }],
+  Map: [new Map([['plan', 'pro']]), { '==': [{ var: 'it.plan' }, 'pro'] }],
+  'class with only a text': [new UserId(), { '==': [{ var: 'it' }, 'ann'] }],
+};
+
+for (const [name, [it, condition]] of Object.entries(CONTEXT_VALUES)) {
+  test(`a ${name} in a context matches a rule`, async () => {
+    const targeting = { if: [condition, 'on', 'off'] };
+    const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off', targeting };
+    const provider = new GuardianProvider(await fakeGuardian({ flag }));
+    assert.equal((await provider.resolveBooleanEvaluation('flag', false, { it })).variant, 'on');
+  });
+}

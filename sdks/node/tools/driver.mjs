@@ -20,6 +20,7 @@ const FLAG_TYPES = {
   object: { method: 'getObjectDetails', fallback: {} },
 };
 
+const bindOptions = (document) => (document ? { default: Limits.parse(document) } : undefined);
 const show = ({ max, note }) => ({ max: String(max), note });
 
 /** One client of the runner, with a method for each `op`. */
@@ -31,11 +32,12 @@ class Application {
   #calls = [];
   #hanging = [];
 
-  async open({ timeout_ms, cache_dir, cache_secrets, max_age_ms, health, ...options }) {
+  async open({ ca_file, timeout_ms, cache_dir, cache_secrets, max_age_ms, health, ...options }) {
     // The threshold is an option of the middleware, and `serve` has it too.
     delete options.slow_after_ms;
     this.#guardian = await openGuardian({
       ...options,
+      caFile: ca_file,
       timeoutMs: timeout_ms,
       cacheDir: cache_dir,
       cacheSecrets: cache_secrets,
@@ -52,8 +54,8 @@ class Application {
     return this.#guardian.set(key, document);
   }
 
-  async bind({ key }) {
-    const binding = await this.#guardian.bind(key, Limits);
+  async bind({ key, default: document }) {
+    const binding = await this.#guardian.bind(key, Limits, bindOptions(document));
     this.#bindings.set(key, binding);
     binding.onChange(async ({ max, note }) => {
       this.#calls.push([key, String(max)]);
@@ -69,8 +71,8 @@ class Application {
     return show(this.#bindings.get(key).get());
   }
 
-  async at_start({ key }) {
-    return show(await this.#guardian.atStart(key, Limits));
+  async at_start({ key, default: document }) {
+    return show(await this.#guardian.atStart(key, Limits, bindOptions(document)));
   }
 
   async job({ outcome, count = 1 }) {
@@ -137,6 +139,15 @@ class Application {
       return { value, variant, reason, error: errorCode };
     });
     return Promise.all(results);
+  }
+
+  async flags_status(_, client) {
+    const flags = await (this.#flags ??= this.#openFlags(String(client)));
+    return flags.providerStatus;
+  }
+
+  source() {
+    return this.#guardian.status().source;
   }
 
   contract({ key }) {

@@ -2,10 +2,11 @@
 
 import { FeatureFlag, type Flag } from '@openfeature/flagd-core';
 import type { EvaluationContext, ResolutionDetails } from '@openfeature/server-sdk';
-import { isObject, parseJson, stringifyJson } from '../json.js';
+import { isObject, parseJson } from '../json.js';
 import { freeze } from '../schema.js';
 import type { Config } from '../state.js';
 import { isTruthy, text } from './coercion.js';
+import { asJson } from './context.js';
 import { type Operator, OPERATORS } from './operators.js';
 
 /** The result has no value if the application's default applies. It throws if the rule fails. */
@@ -44,8 +45,7 @@ export function compile(key: string, { json, isFlag }: Config): Evaluator {
     targeting._logic = { variantName: [targeting._logic] };
   }
   return (context) => {
-    // The server sees a context as JSON, in which a date is a string.
-    const result = flag.evaluate(targeting ? (JSON.parse(stringifyJson(context)) as EvaluationContext) : context);
+    const result = flag.evaluate(targeting ? asJson(context) : context);
     if (result.errorCode) throw new Error(result.errorMessage);
     return result;
   };

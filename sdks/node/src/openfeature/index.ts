@@ -19,7 +19,8 @@ import { compile, type Evaluator } from './flag.js';
 
 /**
  * Evaluates flags locally from the configs that a client runs, so they survive an outage and take part in rollouts. A
- * config that is no flag has its document as its value. Closing the provider leaves the client open.
+ * config that is no flag has its document as its value. Closing the provider leaves the client open. In an outage,
+ * its status is `STALE`, and evaluations go on.
  */
 export class GuardianProvider implements Provider {
   readonly metadata = { name: 'guardian' } as const;
@@ -30,6 +31,8 @@ export class GuardianProvider implements Provider {
   readonly #evaluators = new WeakMap<Config, Evaluator>();
   readonly #announce = (flagsChanged: string[]) =>
     this.events.emit(ProviderEvents.ConfigurationChanged, { flagsChanged });
+  readonly #announceStatus = () =>
+    this.events.emit(this.#instance.freshness.isStale ? ProviderEvents.Stale : ProviderEvents.Ready);
 
   constructor(guardian: Guardian) {
     this.#guardian = guardian;
@@ -37,12 +40,19 @@ export class GuardianProvider implements Provider {
   }
 
   initialize(): Promise<void> {
-    this.#instance.bindings.observers.add(this.#announce);
-    return Promise.resolve();
+    const { bindings, freshness } = this.#instance;
+    bindings.observers.add(this.#announce);
+    freshness.observers.add(this.#announceStatus);
+
+    // OpenFeature sets READY when this promise resolves. The event follows that, before `setProviderAndWait` returns.
+    const initialized = Promise.resolve();
+    if (freshness.isStale) void initialized.then(() => queueMicrotask(this.#announceStatus));
+    return initialized;
   }
 
   onClose(): Promise<void> {
     this.#instance.bindings.observers.delete(this.#announce);
+    this.#instance.freshness.observers.delete(this.#announceStatus);
     return Promise.resolve();
   }
 
