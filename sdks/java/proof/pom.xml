@@ -9,7 +9,6 @@
   <description>Tests the installed packages in a Spring Boot application, against a running server.</description>
   <properties>
     <starter>guardian-spring-boot-starter</starter>
-    <jasypt.version>3.0.5</jasypt.version>
   </properties>
   <profiles>
     <profile>
@@ -17,7 +16,6 @@
       <properties>
         <spring-boot.version>${spring-boot4.version}</spring-boot.version>
         <starter>guardian-spring-boot4-starter</starter>
-        <jasypt.version>4.0.4</jasypt.version>
       </properties>
     </profile>
   </profiles>
@@ -52,7 +50,8 @@
     <dependency>
       <groupId>com.github.ulisesbocchio</groupId>
       <artifactId>jasypt-spring-boot</artifactId>
-      <version>${jasypt.version}</version>
+      <!-- Version 4.0.4 needs an interface that Spring Boot 4.2 has removed. -->
+      <version>3.0.5</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
