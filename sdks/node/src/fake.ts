@@ -1,7 +1,7 @@
 /** A client for tests, with the logic of the real one, and without a server or a file. */
 
 import { Client } from './client.js';
-import type { GuardianClient } from './guardian.js';
+import type { Guardian, GuardianClient } from './guardian.js';
 import { Instance } from './instance.js';
 import { isObject, stringifyJson } from './json.js';
 import { GuardianError, Log } from './log.js';
@@ -9,7 +9,7 @@ import { ALL_KEYS } from './settings.js';
 import { type Config, EMPTY_STATE, overlay } from './state.js';
 import { keepAlive } from './time.js';
 
-export interface FakeGuardian extends GuardianClient {
+export interface FakeGuardian extends Guardian {
   /**
    * Changes a document, or deletes it with `undefined`. It resolves when the validators and callbacks have accepted
    * the change. A refused document is discarded, so it does not hold up later changes.
@@ -20,7 +20,12 @@ export interface FakeGuardian extends GuardianClient {
 }
 
 /** A client with these documents, by key. A document with the members `state` and `variants` is a flag. */
-export async function fakeGuardian(documents: Readonly<Record<string, unknown>> = {}): Promise<FakeGuardian> {
+export function fakeGuardian(documents?: Readonly<Record<string, unknown>>): Promise<FakeGuardian & GuardianClient>;
+/** `ReturnType` and typed mocks see this signature, so their stubs need only implement `FakeGuardian`. */
+export function fakeGuardian(documents?: Readonly<Record<string, unknown>>): Promise<FakeGuardian>;
+export async function fakeGuardian(
+  documents: Readonly<Record<string, unknown>> = {},
+): Promise<FakeGuardian & GuardianClient> {
   const instance = new Instance(new Log({ warn: () => undefined }));
   await change(instance, documents);
   let queue: Promise<unknown> = Promise.resolve();
