@@ -218,6 +218,7 @@ const OUTSIDE: &[(&str, &[&str])] = &[
             "thiserror",
             "tokio",
             "tower",
+            "tracing",
             "uuid",
         ],
     ),

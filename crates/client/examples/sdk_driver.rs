@@ -37,10 +37,12 @@ struct DriverCommand {
     timeout_ms: Option<u64>,
     cache_dir: Option<String>,
     cache_secrets: bool,
+    ca_file: Option<String>,
     health: bool,
     documents: BTreeMap<String, Document>,
     key: String,
     document: Option<Document>,
+    default: Option<Limits>,
     error: Option<String>,
     reason: String,
     name: String,
@@ -104,7 +106,10 @@ impl DrivenClient {
                 fake.set(&key, command.document).await?;
             }
             "bind" => {
-                let config = guardian?.bind_checked(&key, Limits::check).await?;
+                let config = match command.default {
+                    Some(default) => guardian?.bind_checked_or(&key, Limits::check, default).await?,
+                    None => guardian?.bind_checked(&key, Limits::check).await?,
+                };
                 self.state().bindings.insert(key.clone(), config.clone());
                 config.on_change(move |limits| self.changed(&key, limits));
             }
@@ -136,7 +141,14 @@ impl DrivenClient {
                 }
             }
             "serve" => return Ok(self.serve(&guardian?, command.slow_after_ms).await?.into()),
-            "at_start" => return Ok(guardian?.at_start_checked(&key, Limits::check).await?.to_json()),
+            "at_start" => {
+                let limits = match command.default {
+                    Some(default) => guardian?.at_start_checked_or(&key, Limits::check, default).await?,
+                    None => guardian?.at_start_checked(&key, Limits::check).await?,
+                };
+                return Ok(limits.to_json());
+            }
+            "source" => return Ok(json!(guardian?.status().source)),
             "close" => guardian?.close().await,
             other => return Err(format!("the Rust client has no {other}").into()),
         }
@@ -207,6 +219,7 @@ impl DrivenClient {
         builder = command.keys.into_iter().fold(builder, GuardianBuilder::key);
         builder = command.prefixes.into_iter().fold(builder, GuardianBuilder::prefix);
         builder = command.cache_dir.into_iter().fold(builder, GuardianBuilder::cache_dir);
+        builder = command.ca_file.into_iter().fold(builder, GuardianBuilder::ca_file);
         if let Some(timeout_ms) = command.timeout_ms {
             builder = builder.timeout(Duration::from_millis(timeout_ms));
         }

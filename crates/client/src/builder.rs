@@ -4,7 +4,7 @@ use crate::attempt::{Attempt, AttemptHook};
 use crate::client::Client;
 use crate::credential::Credential;
 use crate::endpoints::Endpoints;
-use crate::error::Error;
+use crate::error::{Error, root};
 use crate::nodes::Nodes;
 use crate::patience::patient;
 use crate::slashes::SlashCheck;
@@ -170,7 +170,7 @@ impl ClientBuilder {
 }
 
 /// The URL of a node without a trailing slash.
-fn endpoint(text: &str) -> Result<String, Error> {
+pub(crate) fn endpoint(text: &str) -> Result<String, Error> {
     let invalid = |why: &str| Error::Invalid(format!("invalid endpoint `{text}`: {why}"));
     let url = Url::parse(text).map_err(|error| invalid(&error.to_string()))?;
     if !matches!(url.scheme(), "http" | "https") {
@@ -191,15 +191,6 @@ fn is_on_this_machine(url: &str) -> bool {
     let host = url.as_ref().and_then(Url::host_str).unwrap_or_default();
     let address = host.trim_start_matches('[').trim_end_matches(']').parse::<IpAddr>();
     host == "localhost" || address.is_ok_and(|address| address.is_loopback())
-}
-
-/// The innermost cause, which is the most specific one.
-pub(crate) fn root(error: &dyn std::error::Error) -> String {
-    let mut cause = error;
-    while let Some(next) = cause.source() {
-        cause = next;
-    }
-    cause.to_string()
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! A failed attempt, and whether the call can be retried.
 
-use crate::error::{Error, is_watcher_quota};
+use crate::error::{Error, is_watcher_quota, root};
 use guardian_api::{Code, ProblemBody, ProblemCode};
 use std::error::Error as StdError;
 use std::time::Duration;
@@ -96,6 +96,22 @@ impl AttemptFailure {
                 ProblemCode::Unknown(_) => None,
             },
             _ => None,
+        }
+    }
+
+    /// Whether the attempt has timed out, or has lost its connection.
+    pub(crate) fn is_silence(&self) -> bool {
+        let Self::Transport { source, sent } = self else { return false };
+        *sent || source.downcast_ref().is_some_and(reqwest::Error::is_timeout)
+    }
+
+    /// The failure in words, without the node.
+    pub(crate) fn cause(&self) -> String {
+        match self {
+            Self::Refused { problem, .. } => format!("{}: {}", problem.title, problem.detail),
+            Self::Foreign { status, detail } => format!("status {status}: {detail}"),
+            Self::DecodedSlash { proxy } => format!("{proxy} decodes the %2F in paths"),
+            Self::Transport { source, .. } => root(source.as_ref()),
         }
     }
 

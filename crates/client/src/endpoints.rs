@@ -1,5 +1,6 @@
 //! The URLs of the nodes, and the one in use.
 
+use crate::node_failures::NodeFailures;
 use guardian_api::{REPORT_VERSION, REPORT_VERSION_HEADER};
 use reqwest::header::HeaderMap;
 use std::hash::{BuildHasher as _, RandomState};
@@ -19,6 +20,7 @@ pub(crate) struct Endpoints {
     takes_measures: AtomicBool,
     /// Notifies when a state stream has connected again.
     pub(crate) reconnected: Notify,
+    pub(crate) failures: NodeFailures,
 }
 
 impl Endpoints {
@@ -34,6 +36,7 @@ impl Endpoints {
             takes_new_reports: false.into(),
             takes_measures: false.into(),
             reconnected: Notify::new(),
+            failures: NodeFailures::default(),
         }
     }
 
@@ -44,6 +47,10 @@ impl Endpoints {
     pub(crate) fn note_report_version(&self, headers: &HeaderMap) {
         let version = headers.get(REPORT_VERSION_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
         self.takes_measures.store(version >= Some(REPORT_VERSION), Ordering::Relaxed);
+    }
+
+    pub(crate) fn urls(&self) -> &[String] {
+        &self.urls
     }
 
     /// The number of nodes.

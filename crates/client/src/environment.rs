@@ -225,7 +225,7 @@ impl EnvironmentClient {
         })
     }
 
-    fn watch_call(&self, selection: &Selection) -> WatchCalls {
+    pub(crate) fn watch_call(&self, selection: &Selection) -> WatchCalls {
         WatchCalls {
             watch: self.selecting("watch", selection),
             stable: None,

@@ -80,6 +80,7 @@ pub enum Error {
     #[error("the change was not made; it is the change request {} of the project {}", .0.id, .0.project)]
     Proposed(Box<ChangeRequestBody>),
     /// A [`Guardian`](crate::Guardian) got no configs in time, and has no usable cache. The text has both causes.
+    /// Also the failure of [`EnvironmentClient::stale_configs`](crate::EnvironmentClient::stale_configs).
     #[error("{0}")]
     NotStarted(String),
 }
@@ -142,4 +143,13 @@ impl Error {
 pub(crate) fn is_watcher_quota(problem: &ProblemBody) -> bool {
     problem.code == ProblemCode::Known(Code::QuotaExceeded)
         && problem.limit.as_ref().is_some_and(|limit| limit == "watchers")
+}
+
+/// The innermost cause, which is the most specific one.
+pub(crate) fn root(error: &dyn StdError) -> String {
+    let mut cause = error;
+    while let Some(next) = cause.source() {
+        cause = next;
+    }
+    cause.to_string()
 }

@@ -61,6 +61,7 @@ mod error;
 mod flag;
 mod foreign;
 mod instance;
+mod node_failures;
 mod nodes;
 mod operation;
 mod pages;
@@ -94,9 +95,9 @@ pub use flag::{FLAG_SCHEMA, FlagEvaluation};
 /// The bodies of requests and responses, and the codes of problems.
 pub use guardian_api as api;
 pub use instance::{
-    CountedBody, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding, InstanceClient,
-    InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot, InstanceStatus,
-    LiveConfig, LiveSnapshot, SecretMask, WorkLayer, WorkService,
+    ConfigSource, CountedBody, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, HealthFinding,
+    InstanceClient, InstanceCondition, InstanceOptions, InstanceReporter, InstanceSignals, InstanceSnapshot,
+    InstanceStatus, LiveConfig, LiveSnapshot, SecretMask, WorkLayer, WorkService,
 };
 pub use pages::{PAGE_SIZE_MAX, Pages};
 pub use precondition::CallPrecondition;
@@ -106,4 +107,6 @@ pub use reqwest::Method;
 pub use session::{SessionFile, Tokens};
 pub use short_lived::{EnrolmentFolder, GitHubJob, JoinToken, ShortLivedCredential};
 pub use snapshot::{Item, Snapshot, SnapshotState};
-pub use watch::{ConfigDeletion, ConfigOrigin, OfferedCandidates, Selection, Watch, WatchUpdate};
+pub use watch::{
+    ConfigDeletion, ConfigOrigin, OfferedCandidates, Selection, StaleConfigs, Watch, WatchUpdate,
+};

@@ -33,6 +33,16 @@ pub(crate) struct Extra<'a> {
 }
 
 impl Nodes {
+    /// The same connections, for requests to one node.
+    pub(crate) fn only(&self, url: &str) -> Self {
+        Self {
+            http: self.http.clone(),
+            endpoints: Endpoints::new(vec![url.to_owned()]),
+            on_attempt: self.on_attempt.clone(),
+            on_warning: self.on_warning,
+        }
+    }
+
     /// Sends a request to the node in use. If the response is successful, passes it to `read`.
     pub(crate) async fn attempt<T>(
         &self,
@@ -83,9 +93,10 @@ impl Nodes {
                 elapsed: started.elapsed(),
             });
         }
-        answer.unwrap_or_else(|elapsed| {
+        let answer = answer.unwrap_or_else(|elapsed| {
             Err(AttemptFailure::Transport { source: Box::new(elapsed), sent: true })
-        })
+        });
+        answer.inspect_err(|failure| self.endpoints.failures.record(endpoint, failure))
     }
 }
 

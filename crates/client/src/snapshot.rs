@@ -2,7 +2,7 @@
 
 use crate::error::Error;
 use crate::secrets::mismatch;
-use crate::watch::{ConfigDeletion, OfferedCandidates, Watch, WatchCalls, WatchUpdate};
+use crate::watch::{ConfigDeletion, OfferedCandidates, StaleConfigs, Watch, WatchCalls, WatchUpdate};
 use futures_util::StreamExt as _;
 use guardian_api::{Document, SchemaRefBody, UnreadableConfig, WatchPut};
 use serde::de::DeserializeOwned;
@@ -83,6 +83,16 @@ impl SnapshotState {
     /// permission. Each keeps its earlier document, if it had one.
     pub fn unreadable(&self) -> impl Iterator<Item = &UnreadableConfig> {
         self.unreadable.values()
+    }
+
+    pub(crate) fn of_stale(stale: StaleConfigs) -> Self {
+        let items = stale.configs.into_iter().map(|put| (put.meta.key.clone(), Arc::new(put.into())));
+        Self {
+            revision: stale.revision,
+            items: items.collect(),
+            unreadable: Arc::new(stale.unreadable),
+            ..Self::default()
+        }
     }
 
     pub(crate) fn candidates(&self) -> &OfferedCandidates {

@@ -9,6 +9,7 @@ mod ledger;
 mod link;
 mod live;
 mod lock;
+mod log;
 mod mask;
 mod options;
 mod reporter;
@@ -34,7 +35,9 @@ use tokio::task::JoinSet;
 
 pub use condition::{HealthFinding, InstanceCondition};
 pub use layer::{CountedBody, WorkLayer, WorkService};
-pub use live::{FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot};
+pub use live::{
+    ConfigSource, FakeGuardian, Guardian, GuardianBuilder, GuardianStatus, LiveConfig, LiveSnapshot,
+};
 pub use mask::SecretMask;
 pub use options::InstanceOptions;
 pub use reporter::InstanceReporter;

@@ -1,11 +1,11 @@
 //! The identity of an instance, and its health function.
 
+use super::log;
 use crate::error::Error;
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, TryFutureExt as _};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write as _};
-use std::io::{self, Write as _};
 use std::sync::Arc;
 
 const ID_BYTES_MAX: usize = 128;
@@ -73,7 +73,7 @@ impl InstanceOptions {
     }
 
     /// Calls a function with a sentence when the cluster begins or ceases to refuse the reports or the watch. By
-    /// default, the sentence goes to standard error.
+    /// default, the sentence goes to `tracing` if a subscriber is set, or else to standard error.
     pub fn on_notice(self, hook: impl Fn(&str) + Send + Sync + 'static) -> Self {
         Self { on_notice: Some(Arc::new(hook)), ..self }
     }
@@ -128,8 +128,15 @@ impl InstanceOptions {
     pub(super) fn notify(&self, text: &str) {
         match &self.on_notice {
             Some(hook) => hook(text),
-            // A closed standard error is ignored.
-            None => drop(io::stderr().write_all(format!("{text}\n").as_bytes())),
+            None => log::warn(text),
+        }
+    }
+
+    /// As [`Self::notify`], for what is no warning.
+    pub(super) fn inform(&self, text: &str) {
+        match &self.on_notice {
+            Some(hook) => hook(text),
+            None => log::info(text),
         }
     }
 }

@@ -156,6 +156,21 @@ impl ShortLivedCredential {
         }
     }
 
+    /// As [`Self::token`], but does not wait for another request, whose node may hang. It enrols no host, and does not
+    /// keep a new token.
+    pub(crate) async fn token_without_waiting(&self, nodes: &Nodes) -> Result<Secret, Error> {
+        let held = self.held.try_lock().ok().and_then(|held| held.token.clone());
+        if let Some((token, ..)) = held.filter(|(_, _, expiry)| Instant::now() < *expiry) {
+            return Ok(token);
+        }
+
+        let input = match &*self.proof {
+            Proof::Key { .. } => None,
+            Proof::Foreign { .. } => self.proof.input()?,
+        };
+        Ok(self.proof.present(nodes, input).await?.access_token)
+    }
+
     async fn fetch(
         &self,
         nodes: &Nodes,

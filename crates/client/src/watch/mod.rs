@@ -6,6 +6,8 @@ mod delivered;
 mod origin;
 mod rounds;
 mod silence;
+mod stale;
+mod stale_round;
 mod state_link;
 mod state_parts;
 mod update;
@@ -29,6 +31,7 @@ use update::WatchExtras;
 pub use candidates::OfferedCandidates;
 pub use origin::ConfigOrigin;
 pub(crate) use rounds::NodeRounds;
+pub use stale::StaleConfigs;
 pub use update::{ConfigDeletion, WatchUpdate};
 
 /// Selects the configs that a watch follows, by key or by key prefix. At most 100 keys and prefixes are allowed in
@@ -58,6 +61,12 @@ impl Selection {
     pub fn prefix(mut self, prefix: impl Into<String>) -> Self {
         self.prefixes.push(prefix.into());
         self
+    }
+
+    pub(crate) fn contains(&self, key: &str) -> bool {
+        (self.keys.is_empty() && self.prefixes.is_empty())
+            || self.keys.iter().any(|selected| selected == key)
+            || self.prefixes.iter().any(|prefix| key.starts_with(prefix))
     }
 }
 

@@ -1,10 +1,9 @@
 //! Opens a state stream at one node after another, for as long as it takes. Unlike a call, it has no deadline, and only
 //! `Guardian-Retry: never` ends it: any other response is a failure of its node.
 
-use crate::builder::root;
 use crate::call::Call;
 use crate::disposition::{AttemptFailure, Disposition};
-use crate::error::Error;
+use crate::error::{Error, root};
 use crate::nodes::Extra;
 use crate::patience::patient;
 use crate::transport::Transport;

@@ -2,6 +2,7 @@
 
 use super::candidates::OfferedCandidates;
 use super::delivered::DeliveredConfigs;
+use super::stale::StaleConfigs;
 use super::update::{ConfigDeletion, WatchExtras, WatchUpdate};
 use guardian_api::{StateBody, StateDeletion, UnreadableConfig, WatchPut};
 use std::collections::{BTreeMap, VecDeque};
@@ -40,6 +41,18 @@ impl StateParts {
     pub(super) fn has_error_of_node(&self) -> bool {
         self.stable.values().any(|news| matches!(news, KeyNews::Unreadable(error) if error.is_of_node()))
             || self.candidates.errors.values().any(UnreadableConfig::is_of_node)
+    }
+
+    /// Moves the revision and the stable configs of a complete state to `stale`.
+    pub(super) fn fill(self, stale: &mut StaleConfigs) {
+        stale.revision = self.revision;
+        for (key, news) in self.stable {
+            match news {
+                KeyNews::Put(put) => stale.configs.push(*put),
+                KeyNews::Unreadable(error) => stale.unreadable.extend([(key, error)]),
+                KeyNews::Deleted(_) => {}
+            }
+        }
     }
 
     /// Appends the updates of a complete state to `out`.

@@ -3,7 +3,9 @@
 use super::Guardian;
 use super::cache::StableCache;
 use super::follower::OfferFollower;
+use super::offline;
 use super::slot::InstanceSlot;
+use crate::builder::endpoint;
 use crate::{Client, Credential, Error, InstanceOptions, Selection, ShortLivedCredential};
 use guardian_api::Secret;
 use serde_json::json;
@@ -22,6 +24,7 @@ pub struct GuardianBuilder {
     project: Option<String>,
     environment: Option<String>,
     token: Option<Secret>,
+    ca_file: Option<PathBuf>,
     timeout: Option<Duration>,
     cache_dir: Option<PathBuf>,
     cache_secrets: bool,
@@ -36,6 +39,7 @@ impl Default for GuardianBuilder {
             project: None,
             environment: None,
             token: None,
+            ca_file: None,
             timeout: None,
             cache_dir: None,
             cache_secrets: false,
@@ -66,7 +70,13 @@ impl GuardianBuilder {
         Self { token: Some(token.into().into()), ..self }
     }
 
-    /// How long the start waits for a node before it uses the cache. The default is `GUARDIAN_TIMEOUT`, or else 5 s.
+    /// A PEM file with the certificate authorities to trust instead of those of the system. The default is
+    /// `GUARDIAN_CA_FILE`.
+    pub fn ca_file(self, path: impl Into<PathBuf>) -> Self {
+        Self { ca_file: Some(path.into()), ..self }
+    }
+
+    /// How long the start waits for current configs. The default is `GUARDIAN_TIMEOUT`, or else 5 s.
     pub fn timeout(self, timeout: Duration) -> Self {
         Self { timeout: Some(timeout), ..self }
     }
@@ -115,15 +125,21 @@ impl GuardianBuilder {
         Self { options: self.options.health(check), ..self }
     }
 
-    /// Calls a function with each warning, such as a rejection. By default, warnings go to standard error.
+    /// Calls a function with each line of the log, such as a rejection. By default, the lines go to `tracing` if a
+    /// subscriber is set, or else to standard error.
     pub fn on_notice(self, hook: impl Fn(&str) + Send + Sync + 'static) -> Self {
         Self { options: self.options.on_notice(hook), ..self }
     }
 
-    /// Connects, and waits for the configs. After the timeout, it starts from the cache and goes on connecting, or
-    /// fails with [`Error::NotStarted`]. A lasting refusal, such as that of a wrong API key, fails at once.
+    /// Connects, and waits for the configs. After the timeout, it starts with a node's stale configs or from the cache
+    /// and goes on connecting, or fails with [`Error::NotStarted`]. A lasting refusal, such as that of a wrong API key,
+    /// fails at once. With `GUARDIAN_OFFLINE_FILE`, it only reads that export.
     pub async fn open(self) -> Result<Guardian, Error> {
         let Self { mut servers, mut options, selection, .. } = self;
+        if let Some(path) = path_variable(offline::VARIABLE) {
+            return offline::open(&path, options, selection);
+        }
+
         if servers.is_empty() {
             let list = required("GUARDIAN_SERVER", "the option `servers`")?;
             servers = list.split(',').map(str::trim).filter(|url| !url.is_empty()).map(Into::into).collect();
@@ -132,10 +148,9 @@ impl GuardianBuilder {
             self.project.map_or_else(|| required("GUARDIAN_PROJECT", "the option `project`"), Ok)?;
         let name = self.environment.or_else(|| variable("GUARDIAN_ENVIRONMENT")).unwrap_or("default".into());
         let timeout = self.timeout.map_or_else(start_timeout, Ok)?;
-        let client =
-            Client::builder().endpoints(&servers).credential(credential(self.token, &project)?).build();
-        let client = client
-            .map_err(|error| Error::Invalid(format!("GUARDIAN_SERVER or the option `servers`: {error}")))?;
+        let ca_file = self.ca_file.or_else(|| path_variable("GUARDIAN_CA_FILE"));
+        let client = client(&servers, credential(self.token, &project)?, ca_file)?;
+
         let service = options.labels.get("service");
         let owner = json!({
             "servers": BTreeSet::from_iter(&servers), "project": project, "environment": name, "service": service,
@@ -147,6 +162,22 @@ impl GuardianBuilder {
         let follower = OfferFollower { options, slot };
         Box::pin(follower.open(client.environment(project, name), selection, cache, timeout)).await
     }
+}
+
+fn client(servers: &[String], credential: Credential, ca_file: Option<PathBuf>) -> Result<Client, Error> {
+    let of_servers =
+        |error: Error| Error::Invalid(format!("GUARDIAN_SERVER or the option `servers`: {error}"));
+    for url in servers {
+        endpoint(url).map_err(of_servers)?;
+    }
+    let builder = Client::builder().endpoints(servers).credential(credential);
+    let Some(path) = ca_file else { return builder.build().map_err(of_servers) };
+
+    let of_file = |error: &dyn Display| {
+        Error::Invalid(format!("GUARDIAN_CA_FILE or the option `ca_file`: {}: {error}", path.display()))
+    };
+    let pem = user_files::fs::read_pem(&path).map_err(|error| of_file(&error))?;
+    builder.ca(pem).build().map_err(|error| of_file(&error))
 }
 
 fn credential(token: Option<Secret>, project: &str) -> Result<Credential, Error> {
@@ -175,13 +206,16 @@ fn start_timeout() -> Result<Duration, Error> {
 }
 
 fn cache_folder() -> Option<PathBuf> {
-    let folder = |name| variable(name).map(PathBuf::from);
-    let caches = || folder("XDG_CACHE_HOME").or_else(|| Some(std::env::home_dir()?.join(".cache")));
-    folder("GUARDIAN_CACHE_DIR").or_else(|| Some(caches()?.join("guardian-sdk")))
+    let caches = || path_variable("XDG_CACHE_HOME").or_else(|| Some(std::env::home_dir()?.join(".cache")));
+    path_variable("GUARDIAN_CACHE_DIR").or_else(|| Some(caches()?.join("guardian-sdk")))
 }
 
 fn required(name: &str, alternative: &str) -> Result<String, Error> {
     variable(name).ok_or_else(|| Error::Invalid(format!("set {name} or {alternative}")))
+}
+
+fn path_variable(name: &str) -> Option<PathBuf> {
+    std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from)
 }
 
 fn variable(name: &str) -> Option<String> {

@@ -9,7 +9,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use guardian_api::Document;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, Once};
 use std::{fs, io};
@@ -24,16 +24,18 @@ pub(super) struct StableCache {
     /// The settings that decide which configs the file has.
     owner: Value,
     keeps_secrets: bool,
+    /// The file of another list of servers, until the first write takes over its bound versions.
+    inherited: Option<CachedConfigs>,
     /// What the next write stores. A slow disk skips versions, and delays no change.
     unwritten: Arc<Mutex<Option<CachedConfigs>>>,
     last_write: Option<JoinHandle<()>>,
     warning: Arc<Once>,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Clone, Deserialize, Serialize)]
 pub(super) struct CachedConfigs {
     owner: Value,
-    revision: u64,
+    pub(super) revision: u64,
     /// `None` for a config whose secret values are not kept.
     configs: BTreeMap<String, Option<CachedDocument>>,
     /// `None` in a file of release 0.3, in which any config may have been bound.
@@ -55,15 +57,20 @@ impl StableCache {
             path,
             owner,
             keeps_secrets,
+            inherited: None,
             unwritten: Arc::default(),
             last_write: None,
             warning: Arc::new(Once::new()),
         }
     }
 
-    pub(super) fn read(&self) -> Result<CachedConfigs, String> {
+    /// Reads its own file or, if there is none, that of a list of servers with a common address.
+    pub(super) fn read(&mut self) -> Result<CachedConfigs, String> {
         let path = self.path.as_ref().ok_or("there is no cache, because GUARDIAN_CACHE_DIR is not set")?;
-        CachedConfigs::load(path, &self.owner)
+        if !path.exists() {
+            self.inherited = path.parent().and_then(|folder| CachedConfigs::find(folder, &self.owner));
+        }
+        self.inherited.clone().map_or_else(|| CachedConfigs::load(path, &self.owner), Ok)
     }
 
     /// Replaces the file in the background. `bound` has the keys whose documents the application has parsed. The first
@@ -92,13 +99,14 @@ impl StableCache {
         }
         *locked(&self.unwritten) = Some(cached);
 
+        let inherited = self.inherited.take();
         let unwritten = self.unwritten.clone();
         let warning = self.warning.clone();
         let options = options.clone();
         self.last_write = Some(tokio::task::spawn_blocking(move || {
             let _turn = locked(&WRITING);
             let cached = locked(&unwritten).take();
-            if let Some(Err(error)) = cached.map(|cached| cached.store(&path)) {
+            if let Some(Err(error)) = cached.map(|cached| cached.store(&path, inherited)) {
                 let text = format!("the cache {} cannot be written: {error}", path.display());
                 warning.call_once(|| options.notify(&text));
             }
@@ -168,9 +176,30 @@ impl CachedConfigs {
         Ok(cached)
     }
 
-    fn store(mut self, path: &Path) -> io::Result<()> {
+    /// The most recently written file that fits the owner.
+    fn find(folder: &Path, owner: &Value) -> Option<Self> {
+        let files = fs::read_dir(folder).ok()?.flatten().filter_map(|entry| {
+            let path = entry.path();
+            let is_cache = entry.file_name().to_str()?.starts_with("rust-") && path.extension()? == "json";
+            is_cache.then_some((entry.metadata().ok()?.modified().ok()?, path))
+        });
+        let oldest_first: BTreeSet<_> = files.collect();
+
+        oldest_first.iter().rev().find_map(|(_, path)| {
+            let cached: Self = serde_json::from_slice(&fs::read(path).ok()?).ok()?;
+            cached.fits(owner).then_some(cached)
+        })
+    }
+
+    fn fits(&self, owner: &Value) -> bool {
+        let mut settings = owner.as_object().into_iter().flatten();
+        settings.all(|(name, value)| name == "servers" || self.owner[name] == *value)
+            && !addresses(&self.owner).is_disjoint(&addresses(owner))
+    }
+
+    fn store(mut self, path: &Path, inherited: Option<Self>) -> io::Result<()> {
         // Other workers share the file, and may bind other keys.
-        if let Ok(earlier) = Self::load(path, &self.owner) {
+        if let Some(earlier) = Self::load(path, &self.owner).ok().or(inherited) {
             self.keep_bound(&earlier);
         }
 
@@ -183,4 +212,9 @@ impl CachedDocument {
     fn document(&self) -> Document {
         self.content.clone().with_secrets(self.secrets.clone())
     }
+}
+
+fn addresses(owner: &Value) -> BTreeSet<&str> {
+    let servers = owner["servers"].as_array().into_iter().flatten();
+    servers.filter_map(Value::as_str).map(|url| url.trim_end_matches('/')).collect()
 }

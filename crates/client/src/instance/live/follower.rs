@@ -2,18 +2,18 @@
 
 use super::cache::StableCache;
 use super::crash::{CrashGuard, record_panics};
+use super::outage::OutageStart;
 use super::running::{CandidateDocuments, RunningConfigs};
 use super::slot::InstanceSlot;
 use super::values::{DocumentSet, ReasonsByKey};
-use super::{Guardian, GuardianStatus, LiveCore};
+use super::{ConfigSource, Guardian, GuardianStatus, LiveCore};
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
-use crate::flag::FLAG_SCHEMA;
 use crate::instance::link::InstanceLink;
 use crate::instance::lock::locked;
 use crate::instance::{InstanceClient, InstanceOptions, InstanceReporter, InstanceSnapshot};
 use crate::patience::patient;
-use crate::snapshot::{Snapshot, SnapshotState};
+use crate::snapshot::Snapshot;
 use crate::watch::{NodeRounds, Selection, WatchCalls};
 use futures_util::FutureExt as _;
 use futures_util::future::{BoxFuture, OptionFuture};
@@ -33,7 +33,7 @@ const WRONG_PATH: &str =
 pub(super) struct FleetLink {
     pub(super) instance: Weak<InstanceLink>,
     rounds: NodeRounds,
-    from_cache: bool,
+    pub(super) source: ConfigSource,
     /// The offer that was answered last.
     answered: Option<InstanceSnapshot>,
     is_changing: bool,
@@ -47,12 +47,12 @@ pub(super) struct OfferFollower {
 }
 
 impl OfferFollower {
-    /// Takes the first state, or the cache after `limit`, and starts the task.
+    /// Takes the first state, or after `limit` stale configs or the cache, and starts the task.
     pub(super) async fn open(
         self,
         environment: EnvironmentClient,
         selection: Selection,
-        cache: StableCache,
+        mut cache: StableCache,
         limit: Duration,
     ) -> Result<Guardian, Error> {
         let origin = format!("environment {} of project {}", environment.name(), environment.project());
@@ -64,29 +64,33 @@ impl OfferFollower {
         let options = self.options.clone();
         let signals = reporter.signals();
         let mut connecting = Snapshot::start(calls.clone(), |_| {}).boxed();
+        let stale = sleep(limit).then(|()| environment.stale_configs(selection.clone()));
+        let first = tokio::select! {
+            biased;
+            snapshot = &mut connecting => Ok(snapshot),
+            stale = stale => Err(stale),
+        };
+
         let guardian;
-        let instance = if let Ok(snapshot) = timeout(limit, &mut connecting).await {
-            let snapshot = snapshot.map_err(|error| refused_start(error, &origin))?;
-            let mut instance = InstanceClient::start(options.clone(), snapshot, reporter);
-            let mut running = RunningConfigs::new(options, selection, DocumentSet::default());
-            running.fallbacks = cache.read().map(|cached| cached.fallbacks()).unwrap_or_default();
-            guardian = Guardian::new(running, signals);
-            *locked(&guardian.core.cache) = Some(cache);
-            self.take(&guardian.core, instance.next().await).await;
-            std::future::ready(instance).boxed()
-        } else {
-            let node = calls.watch.endpoints().current().1;
-            let cause = rounds.failure().unwrap_or_else(|| format!("{node} has sent no state"));
-            let cause = format!("no configs have arrived from Guardian within {limit:?} ({cause})");
-            let cached = cache.read().map_err(|fault| Error::NotStarted(format!("{cause}, and {fault}")))?;
-            options.notify(&format!("{cause}, so the application starts from the cache"));
-            let mut running = RunningConfigs::new(options.clone(), selection, cached.documents());
-            running.values.withheld = cached.withheld();
-            running.fallbacks = cached.fallbacks();
-            guardian = Guardian::new(running, signals);
-            locked(&guardian.core.fleet).from_cache = true;
-            *locked(&guardian.core.cache) = Some(cache);
-            connect(connecting, calls, options, reporter).boxed()
+        let instance = match first {
+            Ok(snapshot) => {
+                let snapshot = snapshot.map_err(|error| refused_start(error, &origin))?;
+                let mut instance = InstanceClient::start(options.clone(), snapshot, reporter);
+                let mut running = RunningConfigs::new(options, selection, DocumentSet::default());
+                running.fallbacks = cache.read().map(|cached| cached.fallbacks()).unwrap_or_default();
+                guardian = Guardian::new(running, signals);
+                *locked(&guardian.core.cache) = Some(cache);
+                self.take(&guardian.core, instance.next().await).await;
+                std::future::ready(instance).boxed()
+            }
+            Err(stale) => {
+                let outage = OutageStart { waited: limit, stale, cached: cache.read() };
+                let (running, source) = outage.choose(options.clone(), selection)?;
+                guardian = Guardian::new(running, signals);
+                locked(&guardian.core.fleet).source = source;
+                *locked(&guardian.core.cache) = Some(cache);
+                connect(connecting, calls, options, reporter).boxed()
+            }
         };
         guardian.core.running.lock().await.values.origin = origin;
         locked(&guardian.core.fleet).rounds = rounds;
@@ -138,11 +142,9 @@ impl OfferFollower {
             return;
         }
         let stable = offer.stable();
-        let documents = stable.iter().map(|(key, item)| (key.to_owned(), item.content.clone())).collect();
         let candidates = candidates_of(&offer);
-        running.fallbacks.retain(|key, cached| cached.secrets().is_empty() && may_fall_back(stable, key));
-        running.values.withheld.clear();
-        running.take_stable(DocumentSet { revision: stable.revision(), documents }, &candidates).await;
+        running.note_state(stable);
+        running.take_stable(DocumentSet::of(stable), &candidates).await;
         for (request, documents) in candidates {
             if let Err(reason) = running.take_candidate(request, documents).await {
                 self.options
@@ -197,7 +199,8 @@ impl FleetLink {
         let candidates = status.changes.into_iter().filter_map(|(id, verdict)| Some((id, verdict.err()?)));
         GuardianStatus {
             revision: status.revision,
-            from_cache: self.from_cache,
+            source: self.source,
+            from_cache: self.source == ConfigSource::Cache,
             connection_error: self.rounds.failure(),
             rejected: status.rejected,
             rejected_candidates: candidates.collect(),
@@ -207,7 +210,7 @@ impl FleetLink {
     /// Returns false if a candidate of the offer was rejected meanwhile. Another offer follows then.
     fn begin(&mut self, offer: &InstanceSnapshot) -> bool {
         self.instance = offer.instance.clone();
-        self.from_cache = false;
+        self.source = ConfigSource::Cluster;
         self.is_changing = true;
         self.instance.upgrade().is_some_and(|link| !link.ledger.borrow().has_rejected_candidate(&offer.offer))
     }
@@ -228,13 +231,6 @@ impl FleetLink {
     }
 }
 
-/// A cached version must bring back no deleted config, no old password, and no flag that was switched off.
-fn may_fall_back(stable: &SnapshotState, key: &str) -> bool {
-    let Some(item) = stable.item(key) else { return false };
-    let is_flag = item.schema.as_ref().is_some_and(|schema| schema.name == FLAG_SCHEMA);
-    !is_flag && item.content.secrets().is_empty() && stable.unreadable().all(|config| config.key != key)
-}
-
 /// Makes a refusal name the settings that may be wrong.
 fn refused_start(mut error: Error, origin: &str) -> Error {
     let hint = (error.code() == Some(Code::RouteNotFound)).then_some(WRONG_PATH);
@@ -244,7 +240,7 @@ fn refused_start(mut error: Error, origin: &str) -> Error {
     error
 }
 
-/// Goes on connecting after a start from the cache, also after a refusal.
+/// Goes on connecting after a start from stale configs or the cache, also after a refusal.
 async fn connect(
     first: BoxFuture<'static, Result<Snapshot, Error>>,
     calls: WatchCalls,

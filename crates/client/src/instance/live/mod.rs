@@ -6,11 +6,15 @@ mod cache;
 mod callback;
 mod config;
 mod crash;
+mod defaults;
 mod fake;
 mod follower;
+mod offline;
+mod outage;
 mod running;
 mod slot;
 mod start;
+mod status;
 mod values;
 
 use super::lock::locked;
@@ -21,7 +25,6 @@ use crash::{ConnectionDemand, StopSwitch};
 use follower::FleetLink;
 use running::RunningConfigs;
 use serde::de::DeserializeOwned;
-use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::fmt::{self, Display};
 use std::sync::{Arc, Mutex};
@@ -31,6 +34,7 @@ use values::{AnyValue, BoundType, PublishedValues};
 pub use builder::GuardianBuilder;
 pub use config::{LiveConfig, LiveSnapshot};
 pub use fake::FakeGuardian;
+pub use status::{ConfigSource, GuardianStatus};
 
 const KEY_BYTES_MAX: usize = 255;
 
@@ -48,22 +52,6 @@ pub struct Guardian {
     core: Arc<LiveCore>,
     /// Asks the follower to end. It has the only receiver.
     stop: Arc<StopSwitch>,
-}
-
-/// The state of a [`Guardian`], for a health endpoint.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct GuardianStatus {
-    /// The revision of the running configs.
-    pub revision: u64,
-    /// Whether it has started from the cache, and no node has answered since.
-    pub from_cache: bool,
-    /// Why no changes arrive at present.
-    pub connection_error: Option<String>,
-    /// The reasons for the rejected stable configs, by key.
-    pub rejected: BTreeMap<String, String>,
-    /// The reasons for the rejected candidates, by change request.
-    pub rejected_candidates: BTreeMap<u64, String>,
 }
 
 /// What the handles share with the follower.
@@ -111,8 +99,11 @@ impl Guardian {
         key: &str,
         check: impl Fn(&T) -> Result<(), E> + Send + Sync + 'static,
     ) -> Result<LiveConfig<T>, Error> {
+        self.bind_type(BoundType::new(key, check)).await
+    }
+
+    async fn bind_type<T: Send + Sync + 'static>(&self, bound: BoundType) -> Result<LiveConfig<T>, Error> {
         let core = self.core.clone();
-        let bound = BoundType::new(key, check);
         // A task, so that a cancelled call cannot stop between two callbacks.
         let index = tokio::spawn(async move { core.bind(bound).await }).await;
         let index = index.unwrap_or_else(|error| Err(error.to_string())).map_err(Error::Invalid)?;
@@ -132,12 +123,17 @@ impl Guardian {
         key: &str,
         check: impl Fn(&T) -> Result<(), E> + Send + Sync + 'static,
     ) -> Result<T, Error> {
+        let value = self.read_type(BoundType::new(key, check)).await?;
+        Ok(value.expect("a new value of this type"))
+    }
+
+    /// `None` if the default applies.
+    async fn read_type<T: Send + Sync + 'static>(&self, bound: BoundType) -> Result<Option<T>, Error> {
         let core = self.core.clone();
-        let bound = BoundType::new(key, check);
-        // A task, as in `bind_checked`.
+        // A task, as in `bind_type`.
         let value = tokio::spawn(async move { core.at_start(bound).await }).await;
         let value = value.unwrap_or_else(|error| Err(error.to_string())).map_err(Error::Invalid)?;
-        Ok(value.downcast().ok().and_then(Arc::into_inner).expect("a new value of this type"))
+        Ok(value.downcast().ok().and_then(Arc::into_inner))
     }
 
     /// The values of all bindings at one revision.
@@ -222,7 +218,7 @@ impl LiveCore {
     async fn end_read(
         &self,
         mut running: MutexGuard<'_, RunningConfigs>,
-        key: &String,
+        key: &str,
         failure: Option<&String>,
     ) {
         let Some(instance) = locked(&self.fleet).instance.upgrade() else { return };

@@ -3,8 +3,10 @@
 
 use super::start::StartValues;
 use super::values::{AnyValue, BoundType, BoundValues, DocumentSet, ReasonsByKey, SwitchKind};
+use crate::flag::FLAG_SCHEMA;
 use crate::instance::InstanceOptions;
 use crate::instance::usage::KeyUsage;
+use crate::snapshot::SnapshotState;
 use crate::watch::Selection;
 use guardian_api::Document;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,6 +38,13 @@ impl RunningConfigs {
             newest: first,
             candidates: BTreeMap::new(),
         }
+    }
+
+    /// Records what a node withholds, and which cached versions its state rules out.
+    pub(super) fn note_state(&mut self, stable: &SnapshotState) {
+        self.fallbacks.retain(|key, cached| cached.secrets().is_empty() && may_fall_back(stable, key));
+        self.values.withheld =
+            stable.unreadable().map(|config| (config.key.clone(), config.detail.clone())).collect();
     }
 
     /// Tries stable configs, with the running candidates that are still offered.
@@ -113,14 +122,18 @@ impl RunningConfigs {
 
     /// Parses the newest stable config, or else the cached one, and checks later documents of the key from now on.
     pub(super) fn read_for_start(&mut self, bound: &BoundType) -> Result<AnyValue, String> {
-        match self.values.try_parse(bound, self.newest.documents.get(&bound.key)) {
+        let document = self.newest.documents.get(&bound.key);
+        match self.values.try_parse(bound, document) {
             Ok(value) => {
-                self.starts.add(bound, self.newest.documents[&bound.key].clone());
+                if document.is_none() {
+                    self.values.log_default(&bound.key);
+                }
+                self.starts.add(bound, document.cloned());
                 Ok(value)
             }
             Err(reason) => {
                 let cached = self.cached_for(bound, &reason).ok_or(reason)?;
-                self.starts.add(bound, cached.clone());
+                self.starts.add(bound, Some(cached.clone()));
                 self.values.try_parse(bound, Some(&cached))
             }
         }
@@ -211,4 +224,11 @@ impl RunningConfigs {
         }
         set
     }
+}
+
+/// A cached version must bring back no deleted config, no old password, and no flag that was switched off.
+fn may_fall_back(stable: &SnapshotState, key: &str) -> bool {
+    let Some(item) = stable.item(key) else { return false };
+    let is_flag = item.schema.as_ref().is_some_and(|schema| schema.name == FLAG_SCHEMA);
+    !is_flag && item.content.secrets().is_empty() && stable.unreadable().all(|config| config.key != key)
 }

@@ -8,16 +8,16 @@ pub(super) struct StartValues(Vec<StartValue>);
 
 struct StartValue {
     bound: BoundType,
-    /// The document that the application has.
-    read: Document,
+    /// The document that the application has; `None` for its default.
+    read: Option<Document>,
     /// The newest stable document that the type accepts.
-    valid: Document,
+    valid: Option<Document>,
 }
 
 impl StartValues {
     /// Of repeated reads, the first counts, because its value may still be in use.
-    pub(super) fn add(&mut self, bound: &BoundType, read: Document) {
-        if !self.0.iter().any(|start| start.bound.key == bound.key && start.bound.kind == bound.kind) {
+    pub(super) fn add(&mut self, bound: &BoundType, read: Option<Document>) {
+        if !self.0.iter().any(|start| start.bound.is_like(bound)) {
             self.0.push(StartValue { bound: bound.clone(), valid: read.clone(), read });
         }
     }
@@ -43,11 +43,11 @@ impl StartValues {
         for start in &mut self.0 {
             let key = &start.bound.key;
             let document = stable.documents.get(key);
-            if document == Some(&start.valid) {
+            if document == start.valid.as_ref() {
                 continue;
             }
             match values.try_parse(&start.bound, document) {
-                Ok(_) => start.valid = stable.documents[key].clone(),
+                Ok(_) => start.valid = document.cloned(),
                 Err(reason) => failures.extend([(key.clone(), reason)]),
             }
         }
@@ -56,13 +56,14 @@ impl StartValues {
 
     /// Whether the types of a key are known to accept this document.
     pub(super) fn is_valid(&self, key: &str, document: Option<&Document>) -> bool {
-        self.0.iter().all(|start| start.bound.key != key || document == Some(&start.valid))
+        self.0.iter().all(|start| start.bound.key != key || document == start.valid.as_ref())
     }
 
     /// The keys whose documents differ from those that were read.
     pub(super) fn outdated(&self, stable: &DocumentSet) -> impl Iterator<Item = String> {
         let outdated = self.0.iter().filter(|start| {
-            stable.documents.get(&start.bound.key).map(Document::as_str) != Some(start.read.as_str())
+            stable.documents.get(&start.bound.key).map(Document::as_str)
+                != start.read.as_ref().map(Document::as_str)
         });
         outdated.map(|start| start.bound.key.clone())
     }

@@ -5,6 +5,7 @@ use crate::instance::body::one_line;
 use crate::instance::lock::locked;
 use crate::instance::{InstanceOptions, SecretMask};
 use crate::patience::patient;
+use crate::snapshot::SnapshotState;
 use crate::watch::Selection;
 use guardian_api::Document;
 use serde::de::DeserializeOwned;
@@ -43,8 +44,10 @@ pub(super) struct PublishedValues {
 pub(super) struct BoundType {
     pub(super) key: String,
     /// Tells apart the pairs of a type and a check.
-    pub(super) kind: TypeId,
+    kind: TypeId,
     parser: ValueParser,
+    /// The value while the config does not exist.
+    default: Option<AnyValue>,
 }
 
 #[derive(Clone, Copy, Eq, PartialEq)]
@@ -67,6 +70,13 @@ pub(super) struct BoundValues {
     mask: SecretMask,
     pub(super) options: InstanceOptions,
     selection: Selection,
+}
+
+impl DocumentSet {
+    pub(super) fn of(state: &SnapshotState) -> Self {
+        let documents = state.iter().map(|(key, item)| (key.to_owned(), item.content.clone()));
+        Self { revision: state.revision(), documents: documents.collect() }
+    }
 }
 
 impl PublishedValues {
@@ -107,7 +117,16 @@ impl BoundType {
             check(&value).map_err(|error| format!("{error:#}"))?;
             Ok(Arc::new(value) as AnyValue)
         };
-        Self { key: key.to_owned(), kind: parser.type_id(), parser: Arc::new(parser) }
+        Self { key: key.to_owned(), kind: parser.type_id(), parser: Arc::new(parser), default: None }
+    }
+
+    pub(super) fn or(self, default: AnyValue) -> Self {
+        Self { default: Some(default), ..self }
+    }
+
+    /// Whether both accept the same documents of the same key.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        self.key == other.key && self.kind == other.kind && self.default.is_some() == other.default.is_some()
     }
 }
 
@@ -133,6 +152,9 @@ impl BoundValues {
     pub(super) fn bind(&mut self, bound: &BoundType) -> Result<usize, String> {
         let mut set = ValueSet::clone(&self.published.current());
         set.values.push(self.parse(bound, self.documents.get(&bound.key))?);
+        if !self.documents.contains_key(&bound.key) {
+            self.log_default(&bound.key);
+        }
         self.bindings.push(bound.clone());
         self.published.replace(set);
         Ok(self.bindings.len() - 1)
@@ -154,11 +176,13 @@ impl BoundValues {
         self.parse(bound, document)
     }
 
-    pub(super) fn is_selected(&self, key: &String) -> bool {
-        let Selection { keys, prefixes } = &self.selection;
-        (keys.is_empty() && prefixes.is_empty())
-            || keys.contains(key)
-            || prefixes.iter().any(|prefix| key.starts_with(prefix))
+    pub(super) fn is_selected(&self, key: &str) -> bool {
+        self.selection.contains(key)
+    }
+
+    pub(super) fn log_default(&self, key: &str) {
+        self.options
+            .inform(&format!("the application uses its default for {key}: {}", self.why_missing(key)));
     }
 
     /// Parses the documents that differ, calls their callbacks, and publishes the values. Returns the failures.
@@ -182,14 +206,26 @@ impl BoundValues {
                     return failures;
                 }
                 new.values[index] = old.values[index].clone();
-                target.documents.insert(key.clone(), self.documents[key].clone());
+                match self.documents.get(key) {
+                    Some(document) => target.documents.insert(key.clone(), document.clone()),
+                    None => target.documents.remove(key),
+                };
             }
         }
         match self.deliver(&old, &new, kind).await {
-            Ok(()) => self.documents = target.documents,
+            Ok(()) => self.replace_documents(target.documents),
             Err(refused) => failures = refused,
         }
         failures
+    }
+
+    fn replace_documents(&mut self, documents: BTreeMap<String, Document>) {
+        for key in self.documents.keys().filter(|key| !documents.contains_key(*key)) {
+            if self.bound_keys().any(|bound| bound == key) {
+                self.log_default(key);
+            }
+        }
+        self.documents = documents;
     }
 
     async fn deliver(&self, old: &ValueSet, new: &ValueSet, kind: SwitchKind) -> Result<(), ReasonsByKey> {
@@ -232,11 +268,15 @@ impl BoundValues {
 
     fn parse(&self, bound: &BoundType, document: Option<&Document>) -> Result<AnyValue, String> {
         let key = &bound.key;
-        let document = document.ok_or_else(|| format!("{key}: {}", self.why_missing(key)))?;
+        let Some(document) = document else {
+            let is_absent = self.is_selected(key) && !self.withheld.contains_key(key);
+            let default = bound.default.clone().filter(|_| is_absent);
+            return default.ok_or_else(|| format!("{key}: {}", self.why_missing(key)));
+        };
         caught(|| (bound.parser)(document)).map_err(|cause| self.reason(key, &cause))
     }
 
-    fn why_missing(&self, key: &String) -> String {
+    fn why_missing(&self, key: &str) -> String {
         match self.withheld.get(key) {
             Some(cause) => cause.clone(),
             None if self.is_selected(key) => {

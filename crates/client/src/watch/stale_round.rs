@@ -1,0 +1,104 @@
+//! Reads the stable configs that the nodes have without a leader, for a start during an outage.
+
+use super::state_link::{StateLink, StateNews};
+use super::{ConfigOrigin, Selection, StaleConfigs};
+use crate::call::Call;
+use crate::credential::Credential;
+use crate::environment::EnvironmentClient;
+use crate::error::{Error, root};
+use crate::nodes::{Extra, Nodes};
+use crate::patience::patient;
+use crate::secrets::{REVEAL, SecretReading};
+use futures_util::StreamExt as _;
+use futures_util::future::join_all;
+use reqwest::Response;
+use sse_stream::SseByteStream;
+use std::cmp::Reverse;
+use std::time::Duration;
+use tokio::time::timeout;
+use uuid::Uuid;
+
+const ROUND_TIMEOUT: Duration = Duration::from_secs(2);
+const AGE_HEADER: &str = "Guardian-Stale-For-Ms";
+
+impl EnvironmentClient {
+    /// Asks all nodes at once for their stable configs, and returns those with the highest revision. It needs no
+    /// leader, and takes at most 2 s. Its error, [`Error::NotStarted`], names each node with its last failure.
+    pub async fn stale_configs(&self, selection: Selection) -> Result<StaleConfigs, Error> {
+        let calls = self.watch_call(&selection);
+        let call = calls.watch.query("form", "state").query("consistency", "stale");
+        let call = call.query(REVEAL, calls.secrets != SecretReading::Sealed);
+
+        let mut states = Vec::new();
+        let mut failures = Vec::new();
+        for answer in join_all(call.endpoints().urls().iter().map(|url| ask(&call, url))).await {
+            match answer {
+                Ok(state) => states.push(state),
+                Err(failure) => failures.push(failure),
+            }
+        }
+        failures.sort();
+
+        let best = states
+            .into_iter()
+            .max_by_key(|state| (state.revision, Reverse((state.unreadable.len(), state.age))));
+        best.ok_or_else(|| Error::NotStarted(failures.join("; ")))
+    }
+}
+
+/// The error has the URL, and also the failure of the request before this one.
+async fn ask(call: &Call, url: &str) -> Result<StaleConfigs, String> {
+    let node = call.transport.nodes.only(url);
+    let cause = match timeout(patient(ROUND_TIMEOUT), Box::pin(read(call, &node))).await {
+        Ok(Ok(state)) => return Ok(state),
+        Ok(Err(cause)) => cause,
+        Err(_) => {
+            node.endpoints.failures.last(url).unwrap_or_else(|| "it has sent no state in time".to_owned())
+        }
+    };
+
+    Err(match call.endpoints().failures.last(url).filter(|earlier| *earlier != cause) {
+        Some(earlier) => format!("{url}: {earlier}, and then: {cause}"),
+        None => format!("{url}: {cause}"),
+    })
+}
+
+async fn read(call: &Call, node: &Nodes) -> Result<StaleConfigs, String> {
+    let response = open(call, node).await?;
+    let mut link =
+        StateLink::of(&response, &node.endpoints, None).ok_or("the response is not a state stream")?;
+    let age_ms = response.headers().get(AGE_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+    let mut configs = StaleConfigs {
+        node: node.endpoints.list(),
+        age: Duration::from_millis(age_ms.unwrap_or_default()),
+        origin: ConfigOrigin::of(response.headers()),
+        ..StaleConfigs::default()
+    };
+
+    let mut events = SseByteStream::new(response.bytes_stream()).boxed();
+    while let Some(Ok(event)) = events.next().await {
+        let (Some(name), Some(data)) = (&event.event, &event.data) else { continue };
+        // The parser's words could quote a secret value.
+        let news = link.receive(name, data).map_err(|_| "an event of the stream is invalid")?;
+        if let Some(StateNews::State(parts)) = news {
+            parts.fill(&mut configs);
+            return Ok(configs);
+        }
+    }
+    Err("the stream has ended without a state".to_owned())
+}
+
+async fn open(call: &Call, node: &Nodes) -> Result<Response, String> {
+    let token = match &call.transport.credential {
+        Credential::ShortLived(source) => Box::pin(source.token_without_waiting(node)).await.map(Some),
+        credential => credential.token(node).await,
+    };
+    let token = token.map_err(|error| root(&error))?;
+
+    let request_id = Uuid::now_v7().to_string();
+    // The round has the time limit.
+    let extra = Extra { request_id: &request_id, token: token.as_ref(), body: None, limit: Duration::MAX };
+    node.attempt(&call.request, extra, &async |response| Ok(response))
+        .await
+        .map_err(|failure| failure.cause())
+}
