@@ -43,6 +43,7 @@ mod sessions;
 mod shell;
 mod slips;
 mod spring;
+mod stale_start;
 mod supervision;
 mod terminal;
 mod times;

@@ -11,7 +11,7 @@ use testkit::{DevCluster, guardian, until};
 
 const SOON: Duration = Duration::from_secs(30);
 
-fn server(cluster: &DevCluster, name: &str) -> Child {
+pub fn server(cluster: &DevCluster, name: &str) -> Child {
     let log =
         fs::File::options().append(true).open(cluster.dir().join(name).join("log.txt")).expect("the log");
     let mut command = Command::new(guardian());
@@ -24,7 +24,7 @@ fn server(cluster: &DevCluster, name: &str) -> Child {
         .expect("the node can be started")
 }
 
-fn signal(name: &str, process: u32) {
+pub fn signal(name: &str, process: u32) {
     let sent = Command::new("kill").args(["-s", name, &process.to_string()]).status();
     assert!(sent.expect("kill can be run").success());
 }

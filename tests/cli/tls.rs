@@ -1,7 +1,7 @@
 //! The commands against a node with TLS: a private certificate authority, a client certificate in place of an API key,
 //! and a renewed certificate.
 
-use crate::shell::Shell;
+use crate::shell::{CommandOutput, Shell};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use std::path::Path;
 use std::time::Duration;
@@ -100,6 +100,7 @@ async fn commands_use_tls_and_a_client_certificate() {
     .await;
     let refused = shell.run(&["project", "list", "--context", "untrusted"]).fails(1);
     assert!(refused.contains("--ca-file"), "{refused}");
+    check_ca_variable(&shell, &text("first.crt"), &text("admin.key"));
     shell.run(&["project", "create", "demo", "--context", "first"]).ok();
     shell.run(&["set", "checkout.limits", r#"{"max_items":10}"#, "--context", "first"]).ok();
     let browser =
@@ -135,4 +136,18 @@ async fn commands_use_tls_and_a_client_certificate() {
     .await;
     shell.run(&["set", "checkout.limits", "{}", "--context", "certificate"]).fails(6);
     server.kill().expect("it runs");
+}
+
+/// `GUARDIAN_CA_FILE` replaces the authority of the context, which is the wrong one here.
+fn check_ca_variable(shell: &Shell, authority: &str, other_file: &str) {
+    let list = |path: &str| {
+        let mut command = shell.command(testkit::guardian(), &["project", "list", "--context", "second"]);
+        let output = command.env("GUARDIAN_CA_FILE", path).output().expect("guardian can be run");
+        CommandOutput::new(&output, format!("guardian project list with {path}"))
+    };
+    list(authority).ok();
+    for path in ["missing.crt", other_file] {
+        let error = list(path).fails(2);
+        assert!(error.contains(&format!("{path} of GUARDIAN_CA_FILE")), "{error}");
+    }
 }

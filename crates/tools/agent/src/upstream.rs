@@ -2,7 +2,9 @@
 
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
-use guardian_client::{Client, EnvironmentClient, Error, InstanceOptions, InstanceReporter, Selection};
+use guardian_client::{
+    Client, EnvironmentClient, Error, InstanceOptions, InstanceReporter, Selection, StaleConfigs,
+};
 use guardian_toolkit::failure::Failure;
 use guardian_toolkit::follow::{ClusterUpstream, Events, Upstream};
 use tokio::sync::watch;
@@ -37,6 +39,11 @@ impl Upstream for RenewableUpstream {
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
         let current = self.current();
         async move { current.watch().await }.boxed()
+    }
+
+    fn stale_configs(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
+        let current = self.current();
+        async move { current.stale_configs().await }.boxed()
     }
 
     fn obstacle(&self) -> BoxFuture<'_, Option<Failure>> {

@@ -97,6 +97,15 @@ impl Failure {
         self
     }
 
+    /// Adds a cause to the reason, unless that has it already.
+    #[must_use]
+    pub fn because(mut self, cause: &str) -> Self {
+        if !self.message.contains(cause) {
+            self.message = format!("{} ({cause})", self.message);
+        }
+        self
+    }
+
     /// Adds a line between the reason and the advice.
     #[must_use]
     pub fn detail(mut self, line: impl Into<String>) -> Self {

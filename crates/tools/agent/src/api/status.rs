@@ -26,6 +26,8 @@ pub struct EnvironmentStatus {
     pub cluster_id: String,
     /// The revision of the configs; 0 without configs.
     pub revision: u64,
+    /// Where the configs are from: `cluster`, `stale` or `cache`; `None` without configs.
+    pub source: Option<String>,
     /// Milliseconds since a node last confirmed the configs, which happens at least every minute.
     pub stale_for_ms: Option<u64>,
     /// The reason why the environment cannot be followed.
@@ -74,10 +76,21 @@ fn environment(name: &str, replica: &Replica) -> EnvironmentStatus {
         name: name.to_owned(),
         cluster_id: replica.state.as_ref().map(|state| state.origin.cluster_id.clone()).unwrap_or_default(),
         revision: replica.state.as_ref().map_or(0, |state| state.revision),
+        source: replica.state.is_some().then(|| source_name(replica).to_owned()),
         stale_for_ms: replica.age().map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX)),
         reason: replica.trouble.as_ref().map(|trouble| trouble.message().to_owned()),
         retained: retained.map(|(key, retained)| retained.explain(key)).collect(),
         candidates: tried.chain(untried).map(candidate).collect(),
+    }
+}
+
+fn source_name(replica: &Replica) -> &'static str {
+    if replica.is_confirmed() {
+        "cluster"
+    } else if replica.is_stale() {
+        "stale"
+    } else {
+        "cache"
     }
 }
 

@@ -34,7 +34,7 @@ impl Keeper {
             result = self.store_fallback(replica).await;
         }
         if result.is_ok() {
-            result = self.apply(state, replica.is_confirmed()).await;
+            result = self.apply(state, replica.is_from_node()).await;
         }
         if let Err(BlockingTarget { at, reason, .. }) = &result {
             let reason = format!("{}: {reason}", self.targets[*at].target.path.display());
@@ -92,7 +92,7 @@ impl Keeper {
     async fn store_fallback(&mut self, replica: &Replica) -> Result<(), BlockingTarget> {
         if let Some(stable) = replica.stable() {
             // If the stable configs are rejected, the content that was accepted before is the fallback.
-            let _ = self.apply(stable, replica.is_confirmed()).await;
+            let _ = self.apply(stable, replica.is_from_node()).await;
         }
         for (at, kept) in self.targets.iter().enumerate() {
             if let Some(key) = kept.applied.as_deref().and_then(first_withheld) {

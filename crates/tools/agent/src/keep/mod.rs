@@ -180,7 +180,7 @@ impl Keeper {
     }
 
     /// Gives each target the content for its configs in `state`, or none of them.
-    async fn apply(&mut self, state: &ReplicaState, is_confirmed: bool) -> Result<(), BlockingTarget> {
+    async fn apply(&mut self, state: &ReplicaState, is_from_node: bool) -> Result<(), BlockingTarget> {
         let wanted: &Vec<_> = &self.targets.iter().map(|kept| kept.select(state)).collect();
         let is_change = self.targets.iter().zip(wanted).any(|(kept, configs)| !kept.is_made_from(configs));
         let mut due = Vec::new();
@@ -208,8 +208,8 @@ impl Keeper {
                 continue;
             }
             // If the agent was killed, its last known good copy may be older than the target file. So do not overwrite
-            // the file until a server has confirmed the configs.
-            let is_known = is_confirmed || kept.inspection.expected.is_some();
+            // the file until a node has sent the configs.
+            let is_known = is_from_node || kept.inspection.expected.is_some();
             if !is_known && kept.target.exists() && !kept.is_on_disk(configs).await {
                 return waits(
                     "it differs from the saved copy, and is kept until a node can be reached".to_owned(),

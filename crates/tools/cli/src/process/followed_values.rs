@@ -35,7 +35,7 @@ pub struct FollowedValues {
 }
 
 impl FollowedValues {
-    /// Reads the configs. If no node can be reached, uses the copy in `--state-dir`.
+    /// Reads the configs. During an outage, uses the stale configs of a node or the copy in `--state-dir`.
     pub async fn open(invocation: &Invocation, args: &RunArgs) -> Result<Self> {
         let keys = args.keys.iter().cloned().map(Pattern::Key);
         let patterns: Vec<Pattern> = keys.chain(args.prefixes.iter().cloned().map(Pattern::Prefix)).collect();
@@ -66,7 +66,7 @@ impl FollowedValues {
         let answered = receiver.wait_for(Replica::is_answered).await;
         // An error is not expected: the follower keeps the channel open while its task exists.
         let replica = answered.map_err(|error| Failure::usage(error.to_string()))?.clone();
-        if let (false, Some(trouble)) = (replica.is_confirmed(), &replica.trouble) {
+        if let (false, Some(trouble)) = (replica.is_from_node(), &replica.trouble) {
             let Some(age) = replica.age() else { return Err(trouble.as_ref().clone()) };
             if let Some(key) = replica.state.as_ref().and_then(|state| first_withheld(&state.configs)) {
                 return Err(trouble
@@ -76,7 +76,10 @@ impl FollowedValues {
             }
             note(&format!("{}; using the values from {} s ago", trouble.message(), age.as_secs()));
         }
-        if let Some(state) = replica.stable().filter(|_| replica.is_confirmed()) {
+        if let Some(trouble) = replica.trouble.as_ref().filter(|_| replica.is_stale()) {
+            note(&format!("the environment {name} cannot be followed: {}", trouble.message()));
+        }
+        if let Some(state) = replica.stable().filter(|_| replica.is_from_node()) {
             state.require_readable()?;
         }
         if let Some(folder) = folder {

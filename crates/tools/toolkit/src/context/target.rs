@@ -16,6 +16,8 @@ use user_files::fs;
 /// The environment variables for the credential: an API key or an access token, or the path of a file with one.
 const TOKEN: &str = "GUARDIAN_TOKEN";
 const TOKEN_FILE: &str = "GUARDIAN_TOKEN_FILE";
+/// The environment variable that replaces the `ca_file` of the context.
+const CA_FILE: &str = "GUARDIAN_CA_FILE";
 /// Time limit for the response of a node that may be dead, in seconds.
 const NODE_TIMEOUT_SECONDS: u32 = 5;
 
@@ -173,8 +175,11 @@ impl Target {
         Ok(self.client()?.environment(self.project_name()?, self.environment_name()))
     }
 
-    /// The certificate authorities of the context, in PEM.
+    /// The certificate authorities of the variable or else of the context, in PEM.
     pub fn ca(&self) -> Result<Option<Vec<u8>>> {
+        if let Some(path) = env::var_os(CA_FILE).filter(|path| !path.is_empty()) {
+            return ca_of_variable(Path::new(&path)).map(Some);
+        }
         self.context.ca_file.as_ref().map(|path| self.read(path)).transpose()
     }
 
@@ -210,6 +215,15 @@ impl Target {
         fs::read_pem(&path)
             .map_err(|error| Failure::usage(format!("cannot read {}: {error}", path.display())))
     }
+}
+
+fn ca_of_variable(path: &Path) -> Result<Vec<u8>> {
+    let file = format!("the file {} of {CA_FILE}", path.display());
+    let pem = fs::read_pem(path).map_err(|error| Failure::usage(format!("cannot read {file}: {error}")))?;
+    if !String::from_utf8_lossy(&pem).contains("-----BEGIN CERTIFICATE-----") {
+        return Err(Failure::usage(format!("{file} has no certificate in PEM")));
+    }
+    Ok(pem)
 }
 
 /// An empty file is only a warning, because it may be filled while the command runs. A pipe can be read only once.

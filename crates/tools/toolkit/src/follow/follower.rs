@@ -10,8 +10,8 @@ use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, Stream, StreamExt as _};
 use guardian_client::api::{Code, UnreadableConfig};
 use guardian_client::{
-    EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, Selection, Watch,
-    WatchUpdate,
+    EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, Selection, StaleConfigs,
+    Watch, WatchUpdate,
 };
 use std::collections::BTreeMap;
 use std::future::{pending, ready};
@@ -84,6 +84,11 @@ pub trait Upstream: Send + Sync {
     /// Opens a watch. It begins with the whole state.
     fn watch(&self) -> BoxFuture<'_, Result<Events, Error>>;
 
+    /// See [`EnvironmentClient::stale_configs`]; `None` if the source has no nodes to ask.
+    fn stale_configs(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
+        ready(None).boxed()
+    }
+
     /// The reason why no node answers; `None` if one does.
     fn obstacle(&self) -> BoxFuture<'_, Option<Failure>> {
         ready(None).boxed()
@@ -117,6 +122,10 @@ impl Upstream for ClusterUpstream {
             Ok(Box::new(watch) as Events)
         };
         watch.boxed()
+    }
+
+    fn stale_configs(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
+        self.environment.stale_configs(self.selection.clone()).map(Some).boxed()
     }
 
     fn reporter(&self) -> Result<Option<InstanceReporter>, Error> {
@@ -204,8 +213,23 @@ impl<U: Upstream> Follower<U> {
                 }
                 Err(error) => error.into(),
             };
-            self.set_trouble(trouble);
+            self.set_trouble(self.start_stale(trouble).await);
             sleep(pause.next().unwrap_or(PAUSE_MAX)).await;
+        }
+    }
+
+    /// Takes stale configs if an outage keeps the first ones away. If there are none, adds the failure of each node.
+    async fn start_stale(&self, trouble: Failure) -> Failure {
+        if trouble.status != exit::UNAVAILABLE || self.replica.borrow().is_from_node() {
+            return trouble;
+        }
+        match self.upstream.stale_configs().await {
+            Some(Ok(stale)) => {
+                Replica::change(&self.replica, |replica| replica.start_stale(stale, &self.protected));
+                trouble
+            }
+            Some(Err(failures)) => trouble.because(&failures.to_string()),
+            None => trouble,
         }
     }
 

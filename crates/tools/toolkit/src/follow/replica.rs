@@ -3,7 +3,7 @@
 use super::{ClusterAcceptance, EventBatch, Pattern, ReplicaState};
 use crate::failure::Failure;
 use crate::output::note;
-use guardian_client::OfferedCandidates;
+use guardian_client::{OfferedCandidates, StaleConfigs, WatchUpdate};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::sync::Arc;
@@ -18,10 +18,12 @@ pub struct Replica {
     pub state: Option<Arc<ReplicaState>>,
     /// The last time at which a server confirmed the configs.
     current_at: Option<Instant>,
-    /// The age of the copy on disk when this process started.
+    /// The age of the copy on disk or of the stale configs when this process took them.
     age_at_start: Duration,
     /// Whether this process received the configs from a server.
     confirmed: bool,
+    /// Whether it has started with the stale configs of a node.
+    has_started_stale: bool,
     /// The reason why the environment cannot be followed.
     pub trouble: Option<Arc<Failure>>,
     /// The number of changes to `state` and `trouble`.
@@ -62,9 +64,19 @@ impl Replica {
         self.generation
     }
 
-    /// Whether the configs are from a server, not only from the copy on disk.
+    /// Whether the configs are from a node with a leader, and neither stale nor only from the copy on disk.
     pub fn is_confirmed(&self) -> bool {
         self.confirmed
+    }
+
+    /// Whether the configs are from a node that answered alone, and may lack the newest changes.
+    pub fn is_stale(&self) -> bool {
+        self.has_started_stale && !self.confirmed
+    }
+
+    /// Whether the configs are from a node, with or without a leader.
+    pub fn is_from_node(&self) -> bool {
+        self.has_started_stale || self.confirmed
     }
 
     /// Whether the first attempt to reach a server has ended, successfully or not.
@@ -197,6 +209,30 @@ impl Replica {
             self.cover();
         }
         first || recovered || changed || accepted || is_new_offer
+    }
+
+    /// Takes the stale configs of a node, unless the copy from disk is newer. Returns whether it has.
+    pub(super) fn start_stale(&mut self, stale: StaleConfigs, protected: &[Pattern]) -> bool {
+        let StaleConfigs { node, age, origin, revision, configs, unreadable, .. } = stale;
+        let copy = self.state.clone().unwrap_or_default();
+        if copy.revision > revision {
+            return false;
+        }
+        note(&format!("warning: starting with the stale configs of {node} at revision {revision}"));
+
+        let changes = configs.into_iter().map(|put| WatchUpdate::Put(put.into())).collect();
+        let batch = EventBatch {
+            whole: true,
+            changes,
+            revision,
+            origin: origin.into(),
+            unreadable: unreadable.into(),
+        };
+        self.state = Some(Arc::new(copy.next(batch, protected)));
+        self.age_at_start = self.age().map_or(age, |of_copy| of_copy.min(age));
+        self.current_at = Some(Instant::now());
+        self.has_started_stale = true;
+        true
     }
 
     /// Returns to the stable configs until a server offers the candidates again. Returns whether there were any.
