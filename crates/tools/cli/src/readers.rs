@@ -190,7 +190,8 @@ impl ReachedReaders {
     fn restart_text(&self) -> Option<String> {
         let names = named(self.needing_restart.iter().cloned())?;
         Some(format!(
-            "The change needs a restart of {}: {names}.",
+            "A value that is read only at the start has not run yet, so restart one instance first.\n\
+             The change needs a restart of {}: {names}.",
             counted(&self.needing_restart.len(), "instance")
         ))
     }
