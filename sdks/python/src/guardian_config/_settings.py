@@ -33,7 +33,7 @@ class Settings:
 
     def __post_init__(self) -> None:
         if not self.servers:
-            raise SettingsError("no server: pass servers, or set GUARDIAN_SERVER")
+            raise SettingsError("no server: pass servers, or set GUARDIAN_SERVER or GUARDIAN_OFFLINE_FILE")
         if not all(map(_is_url, self.servers)):
             raise SettingsError("servers (GUARDIAN_SERVER) must be URLs such as https://guardian.example:8080")
         if not self.project:
