@@ -208,6 +208,8 @@ class ProofTest {
     assertTrue(Files.readString(LOG).contains("guardian:absent has no properties yet"));
     assertTrue(fake.status().rejectedKeys().get("web").contains("the start failed"));
     try (var context = start(fake, imports, "--limits.max-items=7")) {
+      String warning = "limits.max-items of guardian:web is overridden by commandLineArgs";
+      assertTrue(Files.readString(LOG).contains(warning));
       assertEquals("7", get(context, "/"));
     }
   }

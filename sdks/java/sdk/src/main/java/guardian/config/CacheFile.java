@@ -30,7 +30,8 @@ final class CacheFile implements Cache {
   private record Content(JsonNode owner, State state, Set<String> unbound) {}
 
   private static final String WITHHELD =
-      "it has secret values, which the cache keeps only with the option cacheSecrets";
+      "it has secret values, which the cache keeps only with the option cacheSecrets"
+          + " (in Spring Boot, guardian.cache-secrets)";
 
   private final ObjectNode owner = Json.object();
   private final Path file;

@@ -167,9 +167,20 @@ final class ApplicationLifecycle implements ApplicationListener<ApplicationEvent
 
     var usages = new HashMap<String, PropertyUsage>();
     configs.sources.forEach((key, source) -> usages.put(key, source.usage));
-    usages.values().forEach(PropertyUsage::finishStart);
+    configs.sources.values().forEach(this::watchOverrides);
     health = HAS_ACTUATOR ? new ActuatorCheck(context) : () -> {};
     integration.finishStart(usages);
+  }
+
+  private void watchOverrides(GuardianPropertySource source) {
+    var overrides = new Overrides(context.getEnvironment(), source.getName());
+    source.usage.finishStart(overrides);
+    integration.validate(
+        List.of(source.key),
+        documents -> {
+          overrides.warnAbout(documents.get(source.key));
+          return true;
+        });
   }
 
   private void validate(Trials trials) {

@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Who reads which properties of one config: the start, a trial, or a live value. */
@@ -25,6 +24,7 @@ final class PropertyUsage implements Integration.Usage {
   private final Map<JsonNode, Set<String>> readAtStart = new IdentityHashMap<>();
 
   private JsonNode initial;
+  private Overrides overrides;
   private volatile boolean hasStarted;
 
   PropertyUsage(Supplier<JsonNode> stable) {
@@ -37,7 +37,8 @@ final class PropertyUsage implements Integration.Usage {
     initial = document;
   }
 
-  void finishStart() {
+  synchronized void finishStart(Overrides found) {
+    overrides = found;
     hasStarted = true;
   }
 
@@ -63,25 +64,32 @@ final class PropertyUsage implements Integration.Usage {
   @Override
   public synchronized boolean needsRestart(JsonNode document) {
     for (var read : readAtStart.entrySet()) {
-      if (changedNames(read.getKey(), document).stream().anyMatch(read.getValue()::contains)) {
+      if (effectiveChanges(read.getKey(), document).anyMatch(read.getValue()::contains)) {
         return true;
       }
     }
-    return !live.containsAll(changedNames(initial, document));
+    return !effectiveChanges(initial, document).allMatch(live::contains);
   }
 
   @Override
   public synchronized boolean hasTested(JsonNode candidate) {
-    return tested.containsAll(changedNames(stable.get(), candidate));
+    return changedNames(stable.get(), candidate)
+        .map(PropertyUsage::uniform)
+        .allMatch(tested::contains);
   }
 
-  private static Set<String> changedNames(JsonNode before, JsonNode after) {
+  /** A restart would not apply a property that another source overrides. */
+  private Stream<String> effectiveChanges(JsonNode before, JsonNode after) {
+    return changedNames(before, after)
+        .filter(name -> !overrides.has(name))
+        .map(PropertyUsage::uniform);
+  }
+
+  private static Stream<String> changedNames(JsonNode before, JsonNode after) {
     Map<String, Object> old = GuardianPropertySource.flatten(before);
     Map<String, Object> next = GuardianPropertySource.flatten(after);
     return Stream.concat(old.keySet().stream(), next.keySet().stream())
-        .filter(name -> !Objects.equals(old.get(name), next.get(name)))
-        .map(PropertyUsage::uniform)
-        .collect(Collectors.toSet());
+        .filter(name -> !Objects.equals(old.get(name), next.get(name)));
   }
 
   /** Returns one form for all the spellings that Spring accepts. */

@@ -182,6 +182,7 @@ class ApplicationTest {
         """
         spring.config.import=optional:guardian:extra
         guardian.environment=live
+        mail.port=25
         guardian.token-file=%s/key
         """
             .formatted(folder));
@@ -193,6 +194,8 @@ class ApplicationTest {
       for (String part : List.of("/live/", "extra", "Bearer from-file")) {
         assertTrue(node.request().contains(part), node.request());
       }
+      assertFalse(needsRestart("{'db.pool': 5, 'mail.port': 26}"));
+      assertTrue(needsRestart("{'db.pool': 6, 'mail.port': 26}"));
     }
 
     assertStartFails("write the import as guardian:KEY", files, "--import=guardian:p/test/web");
