@@ -47,7 +47,7 @@ async fn a_backup_names_its_key_and_needs_it_after_a_rotation() {
         run(&old, &format!("init --out {out} {member} --secrets cluster/n1/secrets")).expect("files");
     };
     init("before");
-    add_key(&old, &[0]);
+    add_key(&old, &[0], 2);
     run(&old, "cluster secret-key rotate").expect("rotated");
     remove_key(&old, 0, 1);
     init("after");
@@ -61,7 +61,7 @@ async fn a_backup_names_its_key_and_needs_it_after_a_rotation() {
 
     remove_key(&old, 0, 2);
     init("keyless");
-    says(&run(&old, "root-key list keyless/a/secrets").expect("init adds a key"), "root-1.key");
+    says(&run(&old, "root-key list keyless/a/secrets").expect("init adds a key"), "secrets/root-");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

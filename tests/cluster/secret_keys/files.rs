@@ -47,7 +47,7 @@ async fn a_rotation_under_load_loses_nothing() {
     };
     let rotate = async |at| settled(async || post(&cluster, at, "rotate", json!({})).await).await;
     let operator = async {
-        add_key(&cluster, &[0, 1]);
+        add_key(&cluster, &[0, 1], 2);
         refused(rotate(0).await, "the same current root key");
         more_writes().await;
         copy_key(&cluster, 0, 2, 2);
@@ -79,8 +79,8 @@ async fn a_running_cluster_gets_a_key_and_a_node_with_another_makes_no_seed() {
     seal(&project, "db", 7).await.refused(409, "secrets_not_configured");
     post(&cluster, 0, "rotate", json!({})).await.refused(409, "secrets_not_configured");
 
-    add_key(&cluster, &[0, 1]);
-    add_key(&cluster, &[2]);
+    add_key(&cluster, &[0, 1], 1);
+    add_key(&cluster, &[2], 1);
     states(&cluster, &["ready"; 3]).await;
     says(&run(&cluster, "cluster secret-key status").expect("a status"), "different current keys");
     let odd = project.through(cluster.client(2));
@@ -124,7 +124,7 @@ async fn a_running_node_saves_the_seeds_of_a_lost_key() {
     let project = with_secret(&cluster).await;
     let old = states(&cluster, &["ready"; 3]).await["current_root_key"].clone();
     (0..3).for_each(|at| remove_key(&cluster, at, 1));
-    add_key(&cluster, &[0, 1, 2]);
+    run(&cluster, "root-key new cluster/n1/secrets cluster/n2/secrets cluster/n3/secrets").expect("a key");
     cluster.kill(1);
     cluster.kill(2);
     cluster.restart(1).await;

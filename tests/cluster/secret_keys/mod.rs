@@ -41,11 +41,14 @@ fn remove_key(cluster: &TestCluster, at: usize, number: u32) {
     std::fs::remove_file(key_file(cluster, at, number)).expect("the node has the key");
 }
 
-/// Gives the nodes one new key.
-fn add_key(cluster: &TestCluster, nodes: &[usize]) {
-    let folders: Vec<_> =
-        nodes.iter().map(|at| format!("cluster/{}/secrets", cluster.node(*at).name())).collect();
-    run(cluster, &format!("root-key new {}", folders.join(" "))).expect("a key");
+/// Gives the nodes one new key under this number.
+fn add_key(cluster: &TestCluster, nodes: &[usize], number: u32) {
+    let printed = run(cluster, "root-key new .").expect("a key");
+    let file = printed.lines().find_map(|line| line.strip_prefix("Created ")).expect("a file");
+    for at in nodes {
+        std::fs::hard_link(cluster.home().join(file), key_file(cluster, *at, number))
+            .expect("an unused number");
+    }
 }
 
 async fn restart(cluster: &TestCluster) {

@@ -24,14 +24,14 @@ async fn a_webhook_is_sealed_survives_a_rotation_and_is_repaired_after_a_loss() 
     says(&webhook(&format!("create {url} --dry-run -o json")).expect("a dry run"), "effects");
     says(&webhook(&format!("create {url} --event rollout.recall")).expect("a webhook"), "whsec_");
 
-    add_key(&cluster, &[0]);
+    add_key(&cluster, &[0], 2);
     says(&run(&cluster, "cluster secret-key rotate").expect("rotated"), "Wrapped 1 seed ");
     remove_key(&cluster, 0, 1);
     restart(&cluster).await;
     says(&webhook("list").expect("a list"), &url);
     webhook("test 1").expect("delivered");
 
-    add_key(&cluster, &[0]);
+    add_key(&cluster, &[0], 3);
     cluster.kill(0);
     remove_key(&cluster, 0, 2);
     cluster.restart(0).await;

@@ -2,7 +2,9 @@
 
 use crate::{private_file, terminal};
 use adapter_security::{RootKeyFiles, new_symmetric_key};
+use adapter_system::SystemClock;
 use anyhow::{Context as _, bail, ensure};
+use application::ports::Clock as _;
 use clap::{Args, Subcommand};
 use std::fs::{self, DirBuilder, File};
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, chown};
@@ -22,7 +24,7 @@ pub struct RootKeyArgs {
 /// `guardian root-key`.
 #[derive(Debug, Subcommand)]
 pub enum RootKeyCommand {
-    /// Add a new root key to a folder, as the next file `root-N.key`.
+    /// Add a new root key to a folder, as a file `root-N.key` whose number is the time.
     ///
     /// Run it once, and copy the file to every member. If the cluster has secrets already, continue with
     /// `guardian cluster secret-key rotate`.
@@ -68,10 +70,22 @@ pub fn run(command: &RootKeyCommand) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Writes the first key of a new cluster.
+pub(crate) fn add_first(folder: &Path) -> anyhow::Result<()> {
+    write(folder, &RootKeyFiles::file_name(1), new_symmetric_key()?.as_bytes()).map(drop)
+}
+
+/// The file name of a further key. Its number is the time in seconds, because the names of lost keys are not known; or
+/// one more than the highest number.
+pub(crate) fn next_name(highest: Option<u32>) -> anyhow::Result<String> {
+    let seconds = u32::try_from(SystemClock.now().0 / 1000).context("the clock of this machine is wrong")?;
+    let next = highest.unwrap_or(1).checked_add(1).context("no higher number is left")?;
+    Ok(RootKeyFiles::file_name(next.max(seconds)))
+}
+
 /// Writes one new key into all folders, with a number that is higher than any in them. Returns the files.
-pub(crate) fn add(folders: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
-    let number = newest(folders)?.map_or(Some(1), |(number, _)| number.checked_add(1));
-    let name = RootKeyFiles::file_name(number.context("no higher number is left")?);
+fn add(folders: &[PathBuf]) -> anyhow::Result<Vec<PathBuf>> {
+    let name = next_name(newest(folders)?.map(|(number, _)| number))?;
     let key = new_symmetric_key()?;
     folders.iter().map(|folder| write(folder, &name, key.as_bytes())).collect()
 }
@@ -97,7 +111,7 @@ fn newest(folders: &[PathBuf]) -> anyhow::Result<Option<(u32, PathBuf)>> {
     Ok(all.into_iter().max())
 }
 
-fn write(folder: &Path, name: &str, key: &[u8]) -> anyhow::Result<PathBuf> {
+pub(crate) fn write(folder: &Path, name: &str, key: &[u8]) -> anyhow::Result<PathBuf> {
     let file = folder.join(name);
     // Members on one machine may share a folder.
     if fs::read(&file).is_ok_and(|found| found == key) {
@@ -115,4 +129,22 @@ fn write(folder: &Path, name: &str, key: &[u8]) -> anyhow::Result<PathBuf> {
     })();
     written.with_context(|| format!("cannot create {}", file.display()))?;
     Ok(file)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_key_does_not_take_the_name_of_a_lost_one() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let folders = [folder.path().to_owned()];
+        let began = SystemClock.now().0 / 1000;
+        add(&folders).expect("a key");
+        let (number, _) = newest(&folders).expect("readable").expect("a key");
+        assert!(i64::from(number) >= began, "{number}");
+
+        assert_eq!(next_name(Some(4_000_000_000)).expect("a name"), "root-4000000001.key");
+        assert!(next_name(Some(u32::MAX)).is_err());
+    }
 }

@@ -291,13 +291,17 @@ mod tests {
     fn a_folder_without_a_root_key_gets_one_and_keeps_it() {
         let outer = tempfile::tempdir().expect("a folder");
         let dir = outer.path().join("dev");
-        let files = ["node1", "node2"].map(|name| dir.join(name).join("secrets/root-1.key"));
+        let nodes = ["node1", "node2"];
+        let file = |node: &str| {
+            let found = adapter_security::RootKeyFiles::paths(&dir.join(node).join("secrets"));
+            found.expect("readable").pop().expect("a key").1
+        };
         let key_after_removing = |count: usize| {
-            for file in &files[..count] {
-                fs::remove_file(file).expect("removed");
+            for node in &nodes[..count] {
+                fs::remove_file(file(node)).expect("removed");
             }
             DevFolder::open(&args(&dir, Some(2), Some(23_484))).expect("a folder");
-            let [one, other] = files.each_ref().map(|file| fs::read(file).expect("a key"));
+            let [one, other] = nodes.map(|node| fs::read(file(node)).expect("a key"));
             assert_eq!(one, other);
             one
         };
