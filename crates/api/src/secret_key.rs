@@ -62,7 +62,7 @@ pub struct MemberKeysBody {
     pub cause: Option<String>,
 }
 
-/// A request to wrap all seeds with the current root key.
+/// A request to give all projects a new seed under the current root key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"skip_unreported": false})))]
 #[serde(deny_unknown_fields)]
@@ -75,16 +75,19 @@ pub struct RotateSecretKeyBody {
 /// The result of a rotation.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
-    "root_key": "file:6f1c0a52d3b49e87", "rewrapped": 12, "more": false, "unavailable": []})))]
+    "root_key": "file:6f1c0a52d3b49e87", "rewrapped": 12, "more": false, "unavailable": [], "warnings": []})))]
 pub struct KeyRotationBody {
     /// The current root key.
     pub root_key: String,
-    /// The number of seeds that this request wrapped with it.
+    /// The number of projects that this request moved to it.
     pub rewrapped: u64,
     /// Whether the request must be repeated for further seeds.
     pub more: bool,
     /// The projects whose seeds the node cannot unwrap. They keep their root key.
     pub unavailable: Vec<String>,
+    /// Why projects get no new seed, so that an earlier root key may open their later values too.
+    #[serde(default)]
+    pub warnings: Vec<String>,
 }
 
 /// A request to give up the secrets of a project whose root key is lost.

@@ -163,6 +163,10 @@ pub const SEALED_WEBHOOK_FORMAT_VERSION: u32 = 4;
 pub const STOP_CODE_FORMAT_VERSION: u32 = 5;
 /// The format version from which rollouts are judged by the work that instances measure.
 pub const MEASURE_FORMAT_VERSION: u32 = 5;
+/// The format version from which every credential can be replaced for good.
+pub const CREDENTIAL_FORMAT_VERSION: u32 = 5;
+/// How long the key of `guardian recover-access` is valid, in milliseconds.
+pub const RECOVERY_API_KEY_LIFETIME_MS: i64 = 60 * 60 * 1000;
 /// Maximum number of approvals that a policy demands.
 pub const APPROVALS_MAX: usize = 10;
 /// Maximum number of approvers that a policy lists, and of approvals of one change request.
@@ -235,6 +239,9 @@ pub const SECRETS_FORMAT_VERSION: u32 = 3;
 
 /// Maximum number of secret values in one layer.
 pub const SECRETS_PER_CONFIG_MAX: usize = 256;
+
+/// Maximum number of earlier seeds of a project. Each rotation of the root key adds one.
+pub const EARLIER_SEEDS_MAX: usize = 256;
 
 /// Maximum length of the pointer to a secret value, in bytes.
 pub const SECRET_POINTER_BYTES_MAX: usize = 255;

@@ -99,7 +99,7 @@ impl Configs {
             sealing: SealTerms::default(),
         };
         if self.writer.sealer(ctx, view).seal(&mut write, &[]).await? == SealOutcome::NeedsSeed {
-            self.writer.create_seed(ctx, view, &id.project).await?;
+            self.writer.create_seed(ctx, &id.project).await?;
             return Ok(Preparation::SeedCreated);
         }
         self.check(ctx, view, request, write).await.map(Preparation::Ready)

@@ -1,7 +1,7 @@
 //! The keys of secret values: a root key wraps one seed for each project, and a seed seals values.
 
 use async_trait::async_trait;
-use domain::{Digest, ProjectName, WrappedSeed};
+use domain::{Digest, ProjectName, ProjectSeed, WrappedSeed};
 use std::sync::Arc;
 
 /// The reason why this node cannot make or use a seed.
@@ -20,27 +20,30 @@ pub trait Keyring: Send + Sync {
     /// A new random seed, wrapped by the current root key. `others` are the seeds that the cluster has.
     async fn create(&self, project: &ProjectName, others: &[&WrappedSeed]) -> Result<WrappedSeed, KeyFault>;
 
-    /// The cipher of a seed. Waits, with a deadline, only until the node has tried once to unwrap it.
-    async fn cipher(
-        &self,
-        project: &ProjectName,
-        seed: &WrappedSeed,
-    ) -> Result<Arc<dyn ValueCipher>, KeyFault>;
+    /// A new random seed under the root key of this name, and the project's present seed wrapped by the new one. Both
+    /// were unwrapped once, as a test.
+    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<(WrappedSeed, String), KeyFault>;
+
+    /// The cipher of a project. Waits, with a deadline, only until the node has tried once to unwrap its seed.
+    async fn cipher(&self, row: &ProjectSeed) -> Result<Arc<dyn ValueCipher>, KeyFault>;
 
     /// The cipher for dry runs in a project without a seed. It is the same until the process ends, and never stored.
     /// Fails if the node has no root key.
     fn trial(&self) -> Result<Arc<dyn ValueCipher>, KeyFault>;
 }
 
-/// Authenticated encryption with the seed of one project.
+/// Authenticated encryption with the seeds of one project. Only the current seed seals.
 pub trait ValueCipher: Send + Sync {
     /// Encrypts a text for one place. The result is different each time, and has at least 64 characters, all of
     /// base64url. The caller adds [`domain::CIPHERTEXT_PREFIX`].
     fn seal(&self, place: &[u8], plaintext: &str) -> Result<String, KeyFault>;
 
-    /// `None` unless the text is exactly a result of [`Self::seal`] with this seed and place.
+    /// `None` unless the text is exactly a result of [`Self::seal`] for this place, with the current or an earlier seed.
     fn open(&self, place: &[u8], sealed: &str) -> Option<String>;
 
-    /// A digest of the digest that nobody can compute without the seed.
+    /// A digest of the digest that nobody can compute without the current seed.
     fn keyed(&self, digest: &Digest) -> Digest;
+
+    /// Whether `keyed` is the result of [`Self::keyed`] for the digest, with the current or an earlier seed.
+    fn has_keyed(&self, digest: &Digest, keyed: &Digest) -> bool;
 }

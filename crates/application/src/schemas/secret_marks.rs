@@ -46,7 +46,7 @@ impl Schemas {
             return Ok(warnings);
         }
         if self.writer.sealer(ctx, view).needs_seed(&id.project).await? {
-            self.writer.create_seed(ctx, view, &id.project).await?;
+            self.writer.create_seed(ctx, &id.project).await?;
         }
         let followers = view.state.followers_after(id, None).flat_map(|layer| view.state.bound_by(layer));
         let followers: Vec<ConfigId> = followers.take(SEARCHED_MAX + 1).collect();

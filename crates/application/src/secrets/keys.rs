@@ -6,12 +6,15 @@ use crate::commit::Committer;
 use crate::debug::debug_by_name;
 use crate::error::{Error, SecretError};
 use crate::jobs::Job;
-use crate::ports::{ClusterView, Freshness, KeyReport, RootKeyNames, RootKeys, SeedState, View};
+use crate::ports::{
+    ClusterView, Freshness, KeyFault, KeyReport, Keyring, RootKeyNames, RootKeys, SeedState, View,
+};
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, RequestContext};
+use domain::limits::{CREDENTIAL_FORMAT_VERSION, EARLIER_SEEDS_MAX};
 use domain::{
     Command, Permission, ProjectName, ProjectSeed, Resource, ResourceKind, Revision, SeedChange, SeedCommand,
-    State,
+    State, WrappedSeed,
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,6 +29,7 @@ pub struct SecretKeys {
     pub(crate) replica: LocalReplica,
     pub(crate) committer: Committer,
     pub(crate) members: Arc<dyn ClusterView>,
+    pub(crate) keyring: Option<Arc<dyn Keyring>>,
     pub(crate) roots: Option<Arc<dyn RootKeys>>,
 }
 
@@ -57,6 +61,8 @@ pub struct RootKeyRotation {
     pub more: bool,
     /// The projects whose seeds this node cannot unwrap.
     pub unavailable: Vec<ProjectName>,
+    /// Why projects get no new seed.
+    pub warnings: Vec<String>,
 }
 
 impl SecretKeys {
@@ -78,7 +84,7 @@ impl SecretKeys {
         Ok(AtRevision { item, revision: view.state.revision(), stale_for_ms: view.stale_for_ms })
     }
 
-    /// Wraps seeds with the current root key, each in a change of its own. A retry is safe.
+    /// Gives the projects new seeds under the current root key, each in a change of its own. A retry is safe.
     pub async fn rotate(
         &self,
         ctx: &RequestContext,
@@ -86,6 +92,7 @@ impl SecretKeys {
     ) -> Result<AtRevision<RootKeyRotation>, Error> {
         let (view, roots) = self.begin(ctx).await?;
         let root_key = self.member_keys(&view.state).await.agreed_key(skip_unreported)?;
+        require_unretired(&view.state, &root_key)?;
         let is_due = |row: &&ProjectSeed| match roots.state(row) {
             SeedState::Open | SeedState::Pending => row.seed.root_key != root_key,
             SeedState::MemoryOnly(_) => true,
@@ -107,13 +114,17 @@ impl SecretKeys {
             if !is_due(&row) {
                 continue;
             }
-            let seed = match roots.rewrap(row, &root_key).await {
+            let (seed, previous) = match self.next_seed(roots, &view.state, row, &root_key).await {
                 Err(_) if is_unavailable(&row) => continue,
-                seed => seed.map_err(SecretError::KeyUnavailable)?,
+                next => next.map_err(SecretError::KeyUnavailable)?,
             };
             proposed.insert(&row.project, seed.clone());
             let change = SeedChange { project: row.project.clone(), expected: row.seed.clone(), seed };
-            self.committer.commit(ctx, Command::Seed(SeedCommand::Rewrap(change))).await?;
+            let command = match previous {
+                Some(previous) => SeedCommand::Renew { change, previous },
+                None => SeedCommand::Rewrap(change),
+            };
+            self.committer.commit(ctx, Command::Seed(command)).await?;
         }
         let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
         let item = RootKeyRotation {
@@ -121,9 +132,26 @@ impl SecretKeys {
                 as u64,
             more: is_cut || state.seeds().any(|row| is_due(&row)),
             unavailable: state.seeds().filter(is_unavailable).map(|row| row.project.clone()).collect(),
+            warnings: kept_seed_warnings(&view.state),
             root_key,
         };
         Ok(AtRevision { item, revision: state.revision(), stale_for_ms: None })
+    }
+
+    /// A new seed with the wrapped previous one; or, if the project cannot get one, the same seed under the root key.
+    async fn next_seed(
+        &self,
+        roots: &dyn RootKeys,
+        state: &State,
+        row: &ProjectSeed,
+        root_key: &str,
+    ) -> Result<(WrappedSeed, Option<String>), KeyFault> {
+        if !renews_seeds(state) || !row.is_renewable() {
+            return Ok((roots.rewrap(row, root_key).await?, None));
+        }
+        let keyring = self.keyring.as_ref().ok_or(KeyFault::NotConfigured)?;
+        let (seed, previous) = keyring.renew(row, root_key).await?;
+        Ok((seed, Some(previous)))
     }
 
     /// Gives a project a new seed, and so gives up its secrets. Refused unless the old seed is lost on every member.
@@ -149,10 +177,9 @@ impl SecretKeys {
         }
         let members = self.member_keys(&view.state).await;
         members.require_lost(project)?;
-        let seed = roots
-            .generate(project, &members.agreed_key(skip_unreported)?)
-            .await
-            .map_err(SecretError::KeyUnavailable)?;
+        let root_key = members.agreed_key(skip_unreported)?;
+        require_unretired(&view.state, &root_key)?;
+        let seed = roots.generate(project, &root_key).await.map_err(SecretError::KeyUnavailable)?;
         let change = SeedChange { project: project.clone(), expected: row.seed.clone(), seed: seed.clone() };
         let revision =
             self.committer.commit(ctx, Command::Seed(SeedCommand::Replace(change))).await?.revision;
@@ -239,6 +266,39 @@ impl MemberKeys {
             }
         }
     }
+}
+
+fn renews_seeds(state: &State) -> bool {
+    state.header().active_version >= CREDENTIAL_FORMAT_VERSION
+}
+
+/// Why a rotation in this state gives projects no new seed.
+fn kept_seed_warnings(state: &State) -> Vec<String> {
+    if !renews_seeds(state) && state.seeds().next().is_some() {
+        return vec![format!(
+            "projects keep their seeds until format version {CREDENTIAL_FORMAT_VERSION} is active, so a stolen root key \
+             may open later values too: finish the upgrade, add another root key, and rotate again"
+        )];
+    }
+    let warning = |row: &ProjectSeed| {
+        format!(
+            "project {} has {EARLIER_SEEDS_MAX} earlier seeds and gets no further one, so a stolen root key may open its \
+             later values too: export it with its secrets, and import it into a new project",
+            row.project
+        )
+    };
+    state.seeds().filter(|row| !row.is_renewable()).map(warning).collect()
+}
+
+/// Refuses the return to a root key that may have been stolen: it would open all values again. A name with a version
+/// does not identify a key, because a key service may use it again.
+fn require_unretired(state: &State, root_key: &str) -> Result<(), Error> {
+    if root_key.contains('@') || !state.has_retired_root_key(root_key) {
+        return Ok(());
+    }
+    refuse(format!(
+        "the members' newest root key is {root_key}, which an earlier rotation has retired: add a new key with a higher number"
+    ))
 }
 
 fn refuse<T>(why: String) -> Result<T, Error> {

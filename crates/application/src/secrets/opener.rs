@@ -36,7 +36,7 @@ impl Opener {
         // The seed of a trial state has no name.
         let cipher = match (keyring, state.seed(project).filter(|row| !row.seed.id.is_empty())) {
             (None, _) => Err(KeyFault::NotConfigured),
-            (Some(keyring), Some(row)) => keyring.cipher(project, &row.seed).await,
+            (Some(keyring), Some(row)) => keyring.cipher(row).await,
             (Some(keyring), None) => keyring.trial(),
         };
         Self { cipher, state }

@@ -230,7 +230,9 @@ impl WriteSealer<'_> {
     pub(crate) async fn restamp(self, write: &mut ConfigWrite) -> Result<bool, Error> {
         let state = &self.view.state;
         let stamp = self.view.state.seal_stamp(write);
-        if std::mem::replace(&mut write.sealing.stamp, stamp) == stamp || write.mode == LayerMode::Hide {
+        let is_unchanged = write.sealing.stamp == stamp || state.is_stamped_with_earlier_seed(write);
+        write.sealing.stamp = stamp;
+        if is_unchanged || write.mode == LayerMode::Hide {
             return Ok(true);
         }
         if write.content.has_secrets() && state.config(&write.id).and(state.marks(&write.id)).is_none() {

@@ -2,14 +2,19 @@
 
 use super::opener::{Opener, effort, redacted};
 use super::reveal_log::RevealLog;
+use crate::commit::Committer;
 use crate::debug::debug_by_name;
 use crate::error::{Error, SecretError};
 use crate::identity::Audit;
-use crate::ports::{Clock, KeyFault, Keyring, Validator, View, Violation};
+use crate::ports::{Clock, Freshness, KeyFault, Keyring, Validator, View, Violation};
+use crate::replica::LocalReplica;
 use crate::request::RequestContext;
-use domain::{ConfigId, Content, Digest, ProjectName, State, WrappedSeed};
+use domain::{Command, ConfigId, Content, Digest, ProjectName, SeedCommand, State};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+
+/// Maximum number of first seeds that a request proposes. A rotation of the root key can overtake one.
+const SEED_ATTEMPTS_MAX: usize = 3;
 
 /// Opens and reveals secret values.
 pub struct SecretValues {
@@ -64,26 +69,47 @@ impl SecretValues {
         usable.map_err(|fault| SecretError::of_key(fault, state))
     }
 
-    /// A random seed for a project, wrapped by the current root key.
-    pub(crate) async fn new_seed(
+    /// Gives a project its first seed unless it has one. Returns a state with the seed.
+    pub(crate) async fn ensure_seed(
         &self,
-        state: &State,
+        system: &RequestContext,
+        replica: &LocalReplica,
+        committer: &Committer,
         project: &ProjectName,
-    ) -> Result<WrappedSeed, SecretError> {
-        let others: Vec<_> = state.seeds().map(|other| &other.seed).collect();
-        let created = self.usable_keyring(state)?.create(project, &others).await;
-        created.map_err(|fault| SecretError::of_key(fault, state))
+    ) -> Result<Arc<State>, Error> {
+        let mut attempts = 0;
+        loop {
+            // A stale state could name a root key that is retired.
+            let state = replica.view(Freshness::LINEARIZABLE).await?.state;
+            if state.seed(project).is_some() {
+                return Ok(state);
+            }
+            if attempts == SEED_ATTEMPTS_MAX {
+                return Err(Error::Contended);
+            }
+            attempts += 1;
+
+            let others: Vec<_> = state.seeds().map(|other| &other.seed).collect();
+            let created = self.usable_keyring(&state)?.create(project, &others).await;
+            let seed = created.map_err(|fault| SecretError::of_key(fault, &state))?;
+            committer
+                .commit(system, Command::Seed(SeedCommand::Create { project: project.clone(), seed }))
+                .await?;
+        }
     }
 
     /// The digest of a request that has secrets, as the log may store it. A plain digest would let its readers test
-    /// guesses.
+    /// guesses. A retry gets the digest that is `stored` for its first attempt, even if an earlier seed made that.
     pub(crate) async fn keyed(
         &self,
         view: &View,
         project: &ProjectName,
         request: &Digest,
+        stored: Option<Digest>,
     ) -> Result<Digest, Error> {
-        Ok(self.opener(&view.state, project).await.cipher()?.keyed(request))
+        let opener = self.opener(&view.state, project).await;
+        let cipher = opener.cipher()?;
+        Ok(stored.filter(|stored| cipher.has_keyed(request, stored)).unwrap_or_else(|| cipher.keyed(request)))
     }
 
     /// The violations of a document whose numbers are not limited, as anyone may see them who may read it.

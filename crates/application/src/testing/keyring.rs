@@ -1,8 +1,8 @@
 //! A keyring without cryptography or randomness. All its instances open each other's values.
 
-use crate::ports::{KeyFault, Keyring, ValueCipher};
+use crate::ports::{KeyFault, Keyring, RootKeyNames, RootKeys, SeedState, ValueCipher};
 use async_trait::async_trait;
-use domain::{Digest, ProjectName, WrappedSeed};
+use domain::{Digest, ProjectName, ProjectSeed, WrappedSeed};
 use std::fmt::Write as _;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,34 +10,87 @@ use std::sync::atomic::{AtomicU64, Ordering};
 #[derive(Debug, Default)]
 pub struct FakeKeyring {
     counter: Arc<AtomicU64>,
+    root_key: AtomicU64,
+}
+
+impl FakeKeyring {
+    /// Makes the root key `fake-NUMBER` the current one. The first has the number 0.
+    pub fn set_root_key(&self, number: u64) {
+        self.root_key.store(number, Ordering::Relaxed);
+    }
+
+    fn current(&self) -> String {
+        format!("fake-{}", self.root_key.load(Ordering::Relaxed))
+    }
 }
 
 /// Writes a digest of seed, place and body, then the body: a counter and the text, in hexadecimal digits.
 struct FakeCipher {
     seed: String,
+    earlier: Vec<String>,
     counter: Arc<AtomicU64>,
 }
 
 #[async_trait]
 impl Keyring for FakeKeyring {
     async fn create(&self, project: &ProjectName, _: &[&WrappedSeed]) -> Result<WrappedSeed, KeyFault> {
-        let id = format!("{project}-{}", self.counter.fetch_add(1, Ordering::Relaxed));
-        Ok(WrappedSeed { wrapped: id.clone(), id, root_key: "fake".to_owned() })
+        self.generate(project, &self.current()).await
     }
 
-    async fn cipher(&self, _: &ProjectName, seed: &WrappedSeed) -> Result<Arc<dyn ValueCipher>, KeyFault> {
-        Ok(Arc::new(FakeCipher { seed: seed.id.clone(), counter: self.counter.clone() }))
+    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<(WrappedSeed, String), KeyFault> {
+        Ok((self.generate(&row.project, root_key).await?, row.seed.id.clone()))
+    }
+
+    async fn cipher(&self, row: &ProjectSeed) -> Result<Arc<dyn ValueCipher>, KeyFault> {
+        let earlier = row.earlier.iter().map(|seed| seed.wrapped.clone()).collect();
+        Ok(Arc::new(FakeCipher { seed: row.seed.id.clone(), earlier, counter: self.counter.clone() }))
     }
 
     fn trial(&self) -> Result<Arc<dyn ValueCipher>, KeyFault> {
-        Ok(Arc::new(FakeCipher { seed: String::new(), counter: self.counter.clone() }))
+        Ok(Arc::new(FakeCipher { seed: String::new(), earlier: Vec::new(), counter: self.counter.clone() }))
+    }
+}
+
+#[async_trait]
+impl RootKeys for FakeKeyring {
+    fn names(&self) -> RootKeyNames {
+        RootKeyNames {
+            current: Some(self.current()),
+            usable: vec![self.current()],
+            ..RootKeyNames::default()
+        }
+    }
+
+    async fn reload(&self) {}
+
+    async fn follow(&self, _: &[&ProjectSeed]) {}
+
+    fn state(&self, _: &ProjectSeed) -> SeedState {
+        SeedState::Open
+    }
+
+    async fn retry(&self, _: &ProjectSeed) -> SeedState {
+        SeedState::Open
+    }
+
+    async fn rewrap(&self, row: &ProjectSeed, root_key: &str) -> Result<WrappedSeed, KeyFault> {
+        Ok(WrappedSeed { root_key: root_key.to_owned(), ..row.seed.clone() })
+    }
+
+    async fn generate(&self, project: &ProjectName, root_key: &str) -> Result<WrappedSeed, KeyFault> {
+        let id = format!("{project}-{}", self.counter.fetch_add(1, Ordering::Relaxed));
+        Ok(WrappedSeed { wrapped: id.clone(), id, root_key: root_key.to_owned() })
     }
 }
 
 impl FakeCipher {
-    fn tag(&self, place: &[u8], body: &str) -> String {
-        Digest::of(&[self.seed.as_bytes(), place, body.as_bytes()]).to_string()
+    fn seeds(&self) -> impl Iterator<Item = &String> {
+        self.earlier.iter().chain([&self.seed])
     }
+}
+
+fn tag_of(seed: &str, place: &[u8], body: &str) -> String {
+    Digest::of(&[seed.as_bytes(), place, body.as_bytes()]).to_string()
 }
 
 impl ValueCipher for FakeCipher {
@@ -46,16 +99,21 @@ impl ValueCipher for FakeCipher {
         for byte in plaintext.bytes() {
             write!(body, "{byte:02x}").expect("a string takes any text");
         }
-        Ok(self.tag(place, &body) + &body)
+        Ok(tag_of(&self.seed, place, &body) + &body)
     }
 
     fn open(&self, place: &[u8], sealed: &str) -> Option<String> {
-        let (_, body) = sealed.split_at_checked(64).filter(|(tag, body)| *tag == self.tag(place, body))?;
+        let (tag, body) = sealed.split_at_checked(64)?;
+        self.seeds().find(|seed| tag == tag_of(seed, place, body))?;
         let bytes = (16..body.len()).step_by(2).map(|at| u8::from_str_radix(body.get(at..at + 2)?, 16).ok());
         String::from_utf8(bytes.collect::<Option<_>>()?).ok()
     }
 
     fn keyed(&self, digest: &Digest) -> Digest {
         Digest::of(&[self.seed.as_bytes(), &digest.0])
+    }
+
+    fn has_keyed(&self, digest: &Digest, keyed: &Digest) -> bool {
+        self.seeds().any(|seed| Digest::of(&[seed.as_bytes(), &digest.0]) == *keyed)
     }
 }

@@ -260,7 +260,7 @@ impl Transactions {
         let is_layered = view.state.is_layered(&write.id.environment_id());
         let others = if is_layered { bindings_near(&view.state, write, steps) } else { Vec::new() };
         if self.writer.sealer(ctx, view).seal(write, &others).await? == SealOutcome::NeedsSeed {
-            self.writer.create_seed(ctx, view, &write.id.project).await?;
+            self.writer.create_seed(ctx, &write.id.project).await?;
             return Ok(Preparation::SeedCreated);
         }
         if !is_layered {

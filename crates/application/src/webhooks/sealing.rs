@@ -10,8 +10,7 @@ use crate::secrets::Opener;
 use async_trait::async_trait;
 use domain::limits::SEALED_WEBHOOK_FORMAT_VERSION;
 use domain::{
-    CIPHERTEXT_PREFIX, Command, ProjectName, SeedCommand, State, Webhook, WebhookCommand, WebhookSealing,
-    WebhookSecret,
+    CIPHERTEXT_PREFIX, Command, ProjectName, State, Webhook, WebhookCommand, WebhookSealing, WebhookSecret,
 };
 use std::sync::Arc;
 use std::time::Duration;
@@ -77,10 +76,8 @@ impl Webhooks {
     ) -> Result<WebhookCipher, Error> {
         let mut state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
         if self.seals(&state) && state.seed(project).is_none() && !ctx.dry_run {
-            let seed = self.secrets.new_seed(&state, project).await?;
-            let command = Command::Seed(SeedCommand::Create { project: project.clone(), seed });
-            self.committer.commit(&self.replica.system_context(), command).await?;
-            state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
+            let system = self.replica.system_context();
+            state = self.secrets.ensure_seed(&system, &self.replica, &self.committer, project).await?;
         }
         Ok(self.cipher(&state, project).await)
     }

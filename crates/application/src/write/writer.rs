@@ -94,8 +94,8 @@ impl Writer {
         let is_same = answer.request == own.request
             || match answer.project.as_ref().filter(|project| view.state.seed(project).is_some()) {
                 Some(project) => {
-                    answer.request
-                        == Box::pin(self.checks.secrets.keyed(&view, project, &own.request)).await?
+                    let keyed = self.checks.secrets.keyed(&view, project, &own.request, Some(answer.request));
+                    answer.request == Box::pin(keyed).await?
                 }
                 None => false,
             };
@@ -111,20 +111,19 @@ impl Writer {
         WriteSealer { replica, secrets, engine: &**engine, ctx, view }
     }
 
-    /// Gives a project the seed for its first secret. The view is outdated afterwards.
+    /// Gives a project the seed for its first secret. Earlier views are outdated afterwards.
     pub(crate) fn create_seed<'a>(
         &'a self,
         ctx: &'a RequestContext,
-        view: &'a View,
         project: &'a ProjectName,
     ) -> CommitFuture<'a, ()> {
         Box::pin(async move {
-            let seed = if self.is_trial {
-                WrappedSeed::default()
-            } else {
-                self.checks.secrets.new_seed(&view.state, project).await?
-            };
             let system = RequestContext::new(Actor::System, ctx.request_id.clone());
+            if !self.is_trial {
+                let secrets = &self.checks.secrets;
+                return secrets.ensure_seed(&system, &self.replica, &self.committer, project).await.map(drop);
+            }
+            let seed = WrappedSeed::default();
             let command = Command::Seed(SeedCommand::Create { project: project.clone(), seed });
             self.committer.commit(&system, command).await.map(drop)
         })
@@ -252,8 +251,9 @@ impl Writer {
                 proposal.command.writes_mut().into_iter().find(|write| write.content.has_secrets())
         {
             let view = self.replica.view(Freshness::STALE).await?;
+            let stored = view.state.answer(&own.key, proposal.at).map(|answer| answer.request);
             own.request =
-                Box::pin(self.checks.secrets.keyed(&view, &sealed.id.project, &own.request)).await?;
+                Box::pin(self.checks.secrets.keyed(&view, &sealed.id.project, &own.request, stored)).await?;
         }
         Ok(proposal)
     }

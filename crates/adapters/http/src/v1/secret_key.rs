@@ -57,8 +57,9 @@ async fn get_secret_key(State(api): State<Api>, Caller(ctx): Caller) -> Result<R
 
 /// Rotate the root key
 ///
-/// Wraps the seeds of all projects with the current root key, which must be the same on every member. Documents do not
-/// change. Repeat the request while `more` is true. Earlier backups still need the earlier key.
+/// Gives each project a new seed under the current root key, which must be the same on every member. The earlier key opens
+/// no value that is written afterwards. Documents do not change, and earlier values stay readable.
+/// Repeat the request while `more` is true. Earlier backups still need the earlier key.
 #[utoipa::path(post, path = "/api/v1/cluster/secret-key/rotate", tag = "cluster", request_body = RotateSecretKeyBody,
     responses((status = 200, description = "The result", body = KeyRotationBody), RotateRefusals))]
 async fn rotate_secret_key(
@@ -68,9 +69,9 @@ async fn rotate_secret_key(
 ) -> Result<Response, Problem> {
     let RotateSecretKeyBody { skip_unreported } = body.parse().await?;
     let done = api.app.secret_keys.rotate(&ctx, skip_unreported).await?;
-    let RootKeyRotation { root_key, rewrapped, more, unavailable } = done.item;
+    let RootKeyRotation { root_key, rewrapped, more, unavailable, warnings } = done.item;
     let unavailable = unavailable.iter().map(ToString::to_string).collect();
-    let body = KeyRotationBody { root_key, rewrapped, more, unavailable };
+    let body = KeyRotationBody { root_key, rewrapped, more, unavailable, warnings };
     Ok(Reply::json(StatusCode::OK, &body)?.revision(done.revision).done())
 }
 

@@ -15,10 +15,13 @@
 //! owner         = project || 0x00 || seed id
 //! seed, file    = envelope(root key, "guardian seed v1", owner, seed)
 //! seed, transit = the engine's ciphertext of seed || SHA-256(owner)
+//! earlier seed  = envelope(the next seed, "guardian earlier seed v1", owner, seed)
 //! name of a key = "file:" || the first 8 bytes, in hex, of HKDF(no salt, root key, "guardian root key name v1")
 //! ```
 //!
 //! - Each key encrypts once, so the nonce can be fixed, and a seed has no practical limit of values.
+//! - The seeds of a project are numbered from 0. From seed 1 on, the salt of a value begins with the number in two bytes,
+//!   big-endian, in place of random ones. So a reader tries at most two seeds: that one, and seed 0.
 //! - A value is padded to 64, 128, 256, 512 or a multiple of 1024 bytes.
 //! - base64url has no padding, and only the canonical spelling is accepted.
 
@@ -28,12 +31,13 @@ use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKe
 use aws_lc_rs::{hkdf, hmac};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use domain::Digest;
+use domain::{Digest, ProjectSeed};
 use secrecy::zeroize::Zeroizing;
 
 const VALUE_INFO: &[u8] = b"guardian secret value v1";
 const DIGEST_INFO: &[u8] = b"guardian keyed digest v1";
 const SEED_INFO: &[u8] = b"guardian seed v1";
+const EARLIER_INFO: &[u8] = b"guardian earlier seed v1";
 const NAME_INFO: &[u8] = b"guardian root key name v1";
 const SALT_BYTES: usize = 32;
 const PADDED_BYTES_MIN: usize = 64;
@@ -43,15 +47,45 @@ const END_OF_TEXT: u8 = 0x80;
 
 pub(super) type KeyBytes = Zeroizing<[u8; 32]>;
 
-/// An unwrapped seed.
+/// The unwrapped seeds of a project.
 pub(super) struct SeedCipher {
     pub(super) seed: KeyBytes,
-    digests: hmac::Key,
+    /// The oldest first.
+    earlier: Vec<KeyBytes>,
 }
 
 impl SeedCipher {
+    /// The cipher of a project's first seed.
     pub(super) fn new(seed: KeyBytes) -> Self {
-        Self { digests: hmac::Key::new(hmac::HMAC_SHA256, &*derive(&[], &*seed, DIGEST_INFO)), seed }
+        Self { seed, earlier: Vec::new() }
+    }
+
+    /// Unwraps the earlier seeds of a row whose current one is `seed`. `None` if one of them is damaged.
+    pub(super) fn of_project(row: &ProjectSeed, seed: &KeyBytes) -> Option<Self> {
+        // A vector that grows would leave copies behind.
+        let mut earlier: Vec<KeyBytes> = Vec::with_capacity(row.earlier.len());
+        for one in row.earlier.iter().rev() {
+            let next = earlier.last().unwrap_or(seed);
+            let owner = owner(row.project.as_str(), &one.id);
+            let bytes = open(&**next, EARLIER_INFO, &owner, &one.wrapped, key_bytes)?;
+            earlier.push(bytes);
+        }
+        earlier.reverse();
+        Some(Self { seed: seed.clone(), earlier })
+    }
+
+    /// By number.
+    fn seeds(&self) -> impl DoubleEndedIterator<Item = &KeyBytes> {
+        self.earlier.iter().chain([&self.seed])
+    }
+
+    fn salt(&self) -> KeyBytes {
+        let mut salt = random();
+        if !self.earlier.is_empty() {
+            let number = u16::try_from(self.earlier.len()).expect("the number of earlier seeds is limited");
+            salt[..2].copy_from_slice(&number.to_be_bytes());
+        }
+        salt
     }
 }
 
@@ -62,19 +96,47 @@ impl ValueCipher for SeedCipher {
         let mut padded = Zeroizing::new(vec![0; size.max(PADDED_BYTES_MIN)]);
         padded[..length].copy_from_slice(plaintext.as_bytes());
         padded[length] = END_OF_TEXT;
-        Ok(seal(&*self.seed, VALUE_INFO, place, &mut padded))
+        Ok(seal(&self.salt(), &*self.seed, VALUE_INFO, place, &mut padded))
     }
 
     fn open(&self, place: &[u8], sealed: &str) -> Option<String> {
-        open(&*self.seed, VALUE_INFO, place, sealed, |padded| {
-            let end = padded.iter().rposition(|byte| *byte != 0).filter(|end| padded[*end] == END_OF_TEXT)?;
-            std::str::from_utf8(&padded[..end]).ok().map(str::to_owned)
-        })
+        let start = URL_SAFE_NO_PAD.decode(sealed.get(..4)?).ok()?;
+        let number = usize::from(u16::from_be_bytes(*start.first_chunk()?));
+        let open_with = |at: usize| open(&**self.seeds().nth(at)?, VALUE_INFO, place, sealed, unpadded);
+        open_with(number).or_else(|| open_with(0))
     }
 
     fn keyed(&self, digest: &Digest) -> Digest {
-        Digest(hmac_sha256(&self.digests, &digest.0))
+        keyed_with(&self.seed, digest)
     }
+
+    fn has_keyed(&self, digest: &Digest, keyed: &Digest) -> bool {
+        self.seeds().rev().any(|seed| keyed_with(seed, digest) == *keyed)
+    }
+}
+
+fn unpadded(padded: &[u8]) -> Option<String> {
+    let end = padded.iter().rposition(|byte| *byte != 0).filter(|end| padded[*end] == END_OF_TEXT)?;
+    std::str::from_utf8(&padded[..end]).ok().map(str::to_owned)
+}
+
+fn keyed_with(seed: &KeyBytes, digest: &Digest) -> Digest {
+    let key = hmac::Key::new(hmac::HMAC_SHA256, &*derive(&[], &**seed, DIGEST_INFO));
+    Digest(hmac_sha256(&key, &digest.0))
+}
+
+/// Wraps `seed`, which is the current one of the row, with its successor.
+pub(super) fn wrap_earlier(row: &ProjectSeed, seed: &KeyBytes, next: &KeyBytes) -> String {
+    seal(&random(), &**next, EARLIER_INFO, &owner(row.project.as_str(), &row.seed.id), &mut *seed.clone())
+}
+
+/// What a wrapped seed is bound to.
+pub(super) fn owner(project: &str, id: &str) -> Vec<u8> {
+    format!("{project}\0{id}").into_bytes()
+}
+
+fn key_bytes(bytes: &[u8]) -> Option<KeyBytes> {
+    bytes.try_into().ok().map(Zeroizing::new)
 }
 
 /// A root key from a file.
@@ -89,11 +151,11 @@ impl FileRootKey {
     }
 
     pub(super) fn wrap(&self, owner: &[u8], seed: &KeyBytes) -> String {
-        seal(&self.bytes, SEED_INFO, owner, &mut *seed.clone())
+        seal(&random(), &self.bytes, SEED_INFO, owner, &mut *seed.clone())
     }
 
     pub(super) fn unwrap(&self, owner: &[u8], wrapped: &str) -> Option<KeyBytes> {
-        open(&self.bytes, SEED_INFO, owner, wrapped, |seed| seed.try_into().ok().map(Zeroizing::new))
+        open(&self.bytes, SEED_INFO, owner, wrapped, key_bytes)
     }
 }
 
@@ -116,10 +178,9 @@ fn single_use_key(salt: &[u8], secret: &[u8], info: &[u8]) -> (LessSafeKey, Nonc
     (LessSafeKey::new(key), Nonce::assume_unique_for_key([0; NONCE_LEN]))
 }
 
-/// The envelope of `text`, which is overwritten.
-fn seal(secret: &[u8], info: &[u8], associated: &[u8], text: &mut [u8]) -> String {
-    let salt = random();
-    let (key, nonce) = single_use_key(&*salt, secret, info);
+/// The envelope of `text`, which is overwritten. The salt must be new.
+fn seal(salt: &[u8; SALT_BYTES], secret: &[u8], info: &[u8], associated: &[u8], text: &mut [u8]) -> String {
+    let (key, nonce) = single_use_key(salt, secret, info);
     let tag = key.seal_in_place_separate_tag(nonce, Aad::from(associated), text);
     URL_SAFE_NO_PAD
         .encode([&salt[..], text, tag.expect("a document is within the limit of GCM").as_ref()].concat())
@@ -142,6 +203,7 @@ fn open<T>(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use domain::{ProjectName, Revision, WrappedSeed};
 
     #[test]
     fn changed_moved_and_truncated_ciphertext_is_refused() {
@@ -195,5 +257,27 @@ mod tests {
         assert_eq!(cipher.open(b"place", sealed).as_deref(), Some("\"grüße À\""));
         let keyed = "9018d73230f027aa4f118718a847b8482d18a635e4186750900b5032071ccfdd";
         assert_eq!(cipher.keyed(&Digest([7; 32])).to_string(), keyed);
+    }
+
+    /// Also made with Node.js. The random salt of the first value begins like that of the second seed.
+    #[test]
+    fn the_earlier_seed_of_another_implementation_is_understood() {
+        let wrapped = "SlGBVYK_1RUePPmCSnzbeVjX4NccYzMJ_FZKeGszGkHkDJ664vd_EyzuZrYYs3YkZ2uY9QMThWn\
+                      DwRf6tJ0ADtgpzzgYhPXuoRk10ldouSs";
+        let first = "AAFYL44NvRJhJ84RTV5Ml8pwz3L8JQc52tjwSDCQ7uf_SKv80Zmoao0TiCtWDR8JPt_6LLUB59z\
+                      hptybx8wq2QZd-UINHQoUn36zb6cOTn9fwlDHy-AEaSZmJ4BXVwm1W5vB9Hyv82VgRz7OS96e2A";
+        let second = "AAGz_hnjec0cRTVH0QlmeRlXUHho9VvvW4-GyyYN2CBzEvMyLhnR9af2BAh1O3FFUgZNmY6iRYL\
+                      o17bWgzCFvZc0i_Omm8HVh9o0VtrgRG-a_DMo4gkt_m-tgBSt633ydjG5IVUO3My9aKYE37qxmQ";
+        let row = ProjectSeed {
+            project: ProjectName::parse("shop").expect("a name"),
+            seed: WrappedSeed { id: "id".to_owned(), ..WrappedSeed::default() },
+            since: Revision(1),
+            revision: Revision(1),
+            earlier: Vec::new(),
+        };
+        let row = row.renewed(WrappedSeed::default(), wrapped.to_owned(), Revision(2));
+        let cipher = SeedCipher::of_project(&row, &Zeroizing::new([2; 32])).expect("both seeds");
+        assert_eq!(cipher.open(b"place", first).as_deref(), Some("0"));
+        assert_eq!(cipher.open(b"place", second).as_deref(), Some("1"));
     }
 }

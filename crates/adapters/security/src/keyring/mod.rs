@@ -15,7 +15,7 @@ use application::ports::{
     ValueCipher,
 };
 use async_trait::async_trait;
-use cipher::{KeyBytes, SeedCipher, random};
+use cipher::{KeyBytes, SeedCipher, random, wrap_earlier};
 use domain::{Digest, ProjectName, ProjectSeed, WrappedSeed};
 use roots::{RootKey, RootKeySet};
 use slot::SeedSlot;
@@ -31,6 +31,7 @@ const UNWRAP_WAIT: Duration = Duration::from_secs(4);
 /// How long the cluster's first seed waits for the members to report its root key.
 const MAJORITY_WAIT: Duration = Duration::from_secs(3);
 const MAJORITY_PAUSE: Duration = Duration::from_millis(200);
+const EARLIER_DAMAGED: &str = "the seed does not unwrap the project's earlier seeds";
 
 /// Where the root keys of a node are.
 #[derive(Clone)]
@@ -90,18 +91,17 @@ impl NodeKeyring {
         if slot.project == *project { slot } else { new() }
     }
 
-    async fn open(&self, project: &ProjectName, seed: &WrappedSeed) -> Result<Arc<SeedCipher>, KeyFault> {
+    async fn open(&self, row: &ProjectSeed) -> Result<Arc<SeedCipher>, KeyFault> {
+        let ProjectSeed { project, seed, .. } = row;
         let slot = self.slot(project, &seed.id);
-        let is_untried = || slot.cipher.get().is_none() && slot.result(seed).is_none();
+        let is_untried = || slot.bytes.get().is_none() && slot.result(seed).is_none();
         if is_untried() {
             let lacks = |_| unavailable("this node lacks the root key of the project's secrets");
             let key = self.roots.find(&seed.root_key).map_err(lacks)?;
             // After the deadline there is no cipher, which is reported below.
             let _ = Box::pin(timeout(UNWRAP_WAIT, slot.attempt(key, seed, is_untried))).await;
         }
-        slot.cipher
-            .get()
-            .cloned()
+        slot.cipher(row)
             .ok_or_else(|| unavailable("this node cannot unwrap the key of the project's secrets"))
     }
 
@@ -186,12 +186,19 @@ impl Keyring for NodeKeyring {
         self.generate(project, &root_key).await
     }
 
-    async fn cipher(
-        &self,
-        project: &ProjectName,
-        seed: &WrappedSeed,
-    ) -> Result<Arc<dyn ValueCipher>, KeyFault> {
-        Ok(self.open(project, seed).await?)
+    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<(WrappedSeed, String), KeyFault> {
+        let present = self.open(row).await?;
+        let next = random();
+        let previous = wrap_earlier(row, &present.seed, &next);
+        let seed = self.wrap(&row.project, &new_id(), next.clone(), root_key).await?;
+
+        let renewed = row.renewed(seed.clone(), previous.clone(), row.revision);
+        SeedCipher::of_project(&renewed, &next).ok_or_else(|| unavailable(EARLIER_DAMAGED))?;
+        Ok((seed, previous))
+    }
+
+    async fn cipher(&self, row: &ProjectSeed) -> Result<Arc<dyn ValueCipher>, KeyFault> {
+        Ok(self.open(row).await?)
     }
 
     fn trial(&self) -> Result<Arc<dyn ValueCipher>, KeyFault> {
@@ -212,7 +219,9 @@ impl RootKeys for NodeKeyring {
     }
 
     async fn follow(&self, seeds: &[&ProjectSeed]) {
-        let ids: HashSet<&str> = seeds.iter().map(|row| row.seed.id.as_str()).collect();
+        let mut ids: HashSet<&str> = seeds.iter().map(|row| row.seed.id.as_str()).collect();
+        // A request may still work on a state from before the last rotation, whose root key may be gone.
+        ids.extend(seeds.iter().filter_map(|row| row.earlier.last()).map(|seed| seed.id.as_str()));
         self.slots.write().unwrap_or_else(PoisonError::into_inner).retain(|id, _| ids.contains(id.as_str()));
         self.roots.read_files().await;
         // One call that finds the key service down stands for all seeds.
@@ -240,10 +249,13 @@ impl RootKeys for NodeKeyring {
 
     fn state(&self, row: &ProjectSeed) -> SeedState {
         let slot = self.slot(&row.project, &row.seed.id);
+        if slot.bytes.get().is_some() && slot.cipher(row).is_none() {
+            return SeedState::Unavailable(RootKeyFault::Mismatch(EARLIER_DAMAGED.to_owned()));
+        }
         match self.roots.find(&row.seed.root_key).and_then(|_| slot.result(&row.seed).transpose()) {
             Ok(Some(())) => SeedState::Open,
             Ok(None) => SeedState::Pending,
-            Err(fault) if slot.cipher.get().is_some() => SeedState::MemoryOnly(fault),
+            Err(fault) if slot.bytes.get().is_some() => SeedState::MemoryOnly(fault),
             Err(fault) => SeedState::Unavailable(fault),
         }
     }
@@ -256,13 +268,17 @@ impl RootKeys for NodeKeyring {
     }
 
     async fn rewrap(&self, row: &ProjectSeed, root_key: &str) -> Result<WrappedSeed, KeyFault> {
-        let bytes = self.open(&row.project, &row.seed).await?.seed.clone();
+        let bytes = self.open(row).await?.seed.clone();
         self.wrap(&row.project, &row.seed.id, bytes, root_key).await
     }
 
     async fn generate(&self, project: &ProjectName, root_key: &str) -> Result<WrappedSeed, KeyFault> {
-        self.wrap(project, &Digest(*random()).to_string()[..32], random(), root_key).await
+        self.wrap(project, &new_id(), random(), root_key).await
     }
+}
+
+fn new_id() -> String {
+    Digest(*random()).to_string()[..32].to_owned()
 }
 
 fn unavailable(why: &str) -> KeyFault {

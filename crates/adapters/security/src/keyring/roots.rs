@@ -1,6 +1,6 @@
 //! The root keys of a node, in files and in a key service: finds them by name, and wraps seeds. Remembers no seed.
 
-use super::cipher::{FileRootKey, KeyBytes, random};
+use super::cipher::{FileRootKey, KeyBytes, owner, random};
 use super::files::RootKeyFiles;
 use super::{RootKeySources, locked};
 use application::ports::{KeyService, RootKeyFault, RootKeyNames};
@@ -58,10 +58,6 @@ impl RootKey {
         };
         bytes.ok_or_else(|| mismatch(seed))
     }
-}
-
-fn owner(project: &str, id: &str) -> Vec<u8> {
-    format!("{project}\0{id}").into_bytes()
 }
 
 fn mismatch(seed: &WrappedSeed) -> RootKeyFault {

@@ -4,7 +4,7 @@ use super::cipher::{KeyBytes, SeedCipher};
 use super::locked;
 use super::roots::{OUTAGE_PAUSE, RootKey};
 use application::ports::RootKeyFault;
-use domain::{ProjectName, WrappedSeed};
+use domain::{ProjectName, ProjectSeed, WrappedSeed};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -17,7 +17,9 @@ const CONFIRM_INTERVAL: Duration = Duration::from_hours(1);
 pub(super) struct SeedSlot {
     pub(super) project: ProjectName,
     /// Stays when the root key goes, so that a rotation can still save the seed.
-    pub(super) cipher: OnceLock<Arc<SeedCipher>>,
+    pub(super) bytes: OnceLock<KeyBytes>,
+    /// The seed with those before it, which never change. `None` if one of them is damaged.
+    cipher: OnceLock<Option<Arc<SeedCipher>>>,
     last: Mutex<Option<UnwrapAttempt>>,
     turn: Arc<tokio::sync::Mutex<()>>,
 }
@@ -30,7 +32,19 @@ struct UnwrapAttempt {
 
 impl SeedSlot {
     pub(super) fn new(project: ProjectName) -> Self {
-        Self { project, cipher: OnceLock::new(), last: Mutex::default(), turn: Arc::default() }
+        Self {
+            project,
+            bytes: OnceLock::new(),
+            cipher: OnceLock::new(),
+            last: Mutex::default(),
+            turn: Arc::default(),
+        }
+    }
+
+    /// The cipher of the row whose current seed this is, once that is unwrapped.
+    pub(super) fn cipher(&self, row: &ProjectSeed) -> Option<Arc<SeedCipher>> {
+        let bytes = self.bytes.get()?;
+        self.cipher.get_or_init(|| SeedCipher::of_project(row, bytes).map(Arc::new)).clone()
     }
 
     /// The result of the last attempt, if that was for this form of the seed.
@@ -54,7 +68,7 @@ impl SeedSlot {
             Err(RootKeyFault::Outage(_)) => OUTAGE_PAUSE,
         };
         let result = result.map(|bytes| {
-            self.cipher.get_or_init(|| Arc::new(SeedCipher::new(bytes)));
+            self.bytes.get_or_init(|| bytes);
         });
         *locked(&self.last) = Some(UnwrapAttempt { seed, result, next_at: Instant::now() + pause });
     }

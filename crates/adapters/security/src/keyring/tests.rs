@@ -58,7 +58,13 @@ fn name(text: &str) -> ProjectName {
 
 async fn created(keyring: &NodeKeyring, project: &str, others: &[&WrappedSeed]) -> ProjectSeed {
     let seed = keyring.create(&name(project), others).await.expect("a seed");
-    ProjectSeed { project: name(project), seed, since: Revision(1), revision: Revision(1) }
+    ProjectSeed {
+        project: name(project),
+        seed,
+        since: Revision(1),
+        revision: Revision(1),
+        earlier: Vec::new(),
+    }
 }
 
 #[tokio::test(start_paused = true)]
@@ -68,11 +74,11 @@ async fn a_seed_is_bound_to_its_project_and_id() {
     for service in [None, Some(&Arc::default())] {
         let warm = started(&folder, service);
         let row = created(&warm, "shop", &[]).await;
-        assert!(started(&folder, service).cipher(&row.project, &row.seed).await.is_ok());
+        assert!(started(&folder, service).cipher(&row).await.is_ok());
         for keyring in [warm, started(&folder, service)] {
-            assert!(keyring.cipher(&name("other"), &row.seed).await.is_err());
+            assert!(keyring.cipher(&ProjectSeed { project: name("other"), ..row.clone() }).await.is_err());
             let renamed = WrappedSeed { id: "other".to_owned(), ..row.seed.clone() };
-            assert!(keyring.cipher(&row.project, &renamed).await.is_err());
+            assert!(keyring.cipher(&ProjectSeed { seed: renamed, ..row.clone() }).await.is_err());
         }
     }
 }
@@ -112,7 +118,7 @@ async fn read(keyring: &Arc<NodeKeyring>, row: &ProjectSeed, service: &CountingS
     let mut reads = JoinSet::new();
     let began = tokio::time::Instant::now();
     for (keyring, row) in std::iter::repeat_n((keyring.clone(), row.clone()), 50) {
-        reads.spawn(async move { keyring.cipher(&row.project, &row.seed).await.err() });
+        reads.spawn(async move { keyring.cipher(&row).await.err() });
     }
     let faults: Vec<KeyFault> = reads.join_all().await.into_iter().flatten().collect();
     assert!(began.elapsed() < UNWRAP_WAIT + Duration::from_secs(1));
@@ -145,4 +151,64 @@ async fn reads_share_one_attempt_and_only_the_job_retries() {
     assert_eq!(service.decryptions.swap(0, SeqCst), 3, "both seeds, and the test");
     keyring.follow(&[&row, &other]).await;
     assert_eq!(read(&keyring, &other, &service).await, (50, 0));
+}
+
+/// The row after a rotation to the newest root key.
+async fn rotated(keyring: &NodeKeyring, row: &ProjectSeed) -> ProjectSeed {
+    keyring.reload().await;
+    let (seed, previous) =
+        keyring.renew(row, &keyring.names().current.expect("a key")).await.expect("a seed");
+    row.renewed(seed, previous, row.revision.next())
+}
+
+#[tokio::test]
+async fn a_root_key_opens_all_earlier_values_and_no_later_one() {
+    let folder = TempDir::new().expect("a folder");
+    let mut file = add_key(&folder, 1, 0o600);
+    let keyring = started(&folder, None);
+    let mut row = created(&keyring, "shop", &[]).await;
+    let request = Digest([7; 32]);
+    let mut stolen = Vec::new();
+    let mut written = Vec::new();
+    for number in 2..6 {
+        let thief = started(&folder, None);
+        stolen.push(thief.cipher(&row).await.expect("only the newest key is needed"));
+        let cipher = keyring.cipher(&row).await.expect("a cipher");
+        written.push((cipher.seal(b"here", "7").expect("sealed"), cipher.keyed(&request)));
+
+        fs::remove_file(&file).expect("removed");
+        file = add_key(&folder, number, 0o600);
+        let next = rotated(&keyring, &row).await;
+        keyring.follow(&[&next]).await;
+        assert!(keyring.cipher(&row).await.is_ok(), "a request that began before the rotation");
+        assert!(thief.cipher(&next).await.is_err());
+        row = next;
+    }
+
+    for (theft, cipher) in stolen.iter().enumerate() {
+        for (write, (sealed, keyed)) in written.iter().enumerate() {
+            assert_eq!(cipher.open(b"here", sealed).as_deref(), (write <= theft).then_some("7"));
+            assert_eq!(cipher.has_keyed(&request, keyed), write <= theft);
+            assert_eq!(cipher.open(b"there", sealed), None);
+        }
+        assert!(stolen[..theft].iter().all(|other| other.keyed(&request) != cipher.keyed(&request)));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn earlier_seeds_need_no_call_and_their_damage_is_reported() {
+    let folder = TempDir::new().expect("a folder");
+    let service = Arc::new(CountingService::default());
+    let first = started(&folder, Some(&service));
+    let mut row = created(&first, "shop", &[]).await;
+    for _ in 0..3 {
+        row = rotated(&first, &row).await;
+    }
+    service.decryptions.store(0, SeqCst);
+    assert_eq!(read(&started(&folder, Some(&service)), &row, &service).await, (50, 1));
+
+    row.earlier.swap(0, 1);
+    let keyring = started(&folder, Some(&service));
+    assert!(keyring.cipher(&row).await.is_err());
+    assert!(keyring.state(&row).is_lost());
 }

@@ -13,7 +13,7 @@ idempotency key. An *epoch* is a counter that rises when a right or a session of
 
 /// The sections, each with parts of the names of its constants. The longest part that a name contains decides.
 const SECTIONS: &[(&str, &str)] = &[
-    ("Configs and secret values", "DOCUMENT_BYTES NESTING CONFIG_KEY MESSAGE SECRET"),
+    ("Configs and secret values", "DOCUMENT_BYTES NESTING CONFIG_KEY MESSAGE SECRET SEEDS"),
     ("Schemas and contracts", "SCHEMA SCHEMA_NAME CONTRACT"),
     ("Projects and environments", "PROJECTS NAME DESCRIPTION ENVIRONMENTS BASE_LINKS"),
     ("Quotas", "PER_PROJECT_DEFAULT QUOTA HISTORY_BYTES HISTORY_ROW"),

@@ -103,8 +103,17 @@ impl State {
     /// A number that changes with whatever decides how a write is sealed and checked: the seed, and the marks, schemas
     /// and contracts near its key. 0 in a project without a seed.
     pub fn seal_stamp(&self, write: &ConfigWrite) -> u64 {
+        self.seed(&write.id.project).map_or(0, |seed| self.stamp_with_seed(write, seed.revision))
+    }
+
+    /// Whether nothing but rotations of the root key has changed the stamp since the write got it.
+    pub fn is_stamped_with_earlier_seed(&self, write: &ConfigWrite) -> bool {
+        let mut earlier = self.seed(&write.id.project).into_iter().flat_map(|row| row.earlier.iter().rev());
+        earlier.any(|seed| self.stamp_with_seed(write, seed.revision) == write.sealing.stamp)
+    }
+
+    fn stamp_with_seed(&self, write: &ConfigWrite, seed_revision: Revision) -> u64 {
         let id = &write.id;
-        let Some(seed) = self.seed(&id.project) else { return 0 };
         let mut stamp = 0_u64;
         let mut add =
             |revision: Revision| stamp = stamp.wrapping_mul(0x0100_0000_01b3).wrapping_add(revision.0);
@@ -121,7 +130,7 @@ impl State {
             }
         }
         if write.content.has_secrets() {
-            add(seed.revision);
+            add(seed_revision);
         }
         stamp
     }

@@ -3,7 +3,7 @@
 use super::{ProjectSeed, SeedChange, SeedCommand, SeedEvent};
 use crate::audit::change::AuditChange;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
-use crate::limits::SECRETS_FORMAT_VERSION;
+use crate::limits::{CREDENTIAL_FORMAT_VERSION, SECRETS_FORMAT_VERSION};
 use crate::{
     ChangeAction, CommandProperties, CommandWeight, Commit, Event, EventEffect, Permission, ProjectName,
     Receipt, Rejection, Resource, State,
@@ -13,33 +13,52 @@ impl<'a> EntityCommand<'a> for &'a SeedCommand {
     fn properties(&self) -> CommandProperties<'a> {
         let (project, weight) = match *self {
             SeedCommand::Create { project, .. } => (project, CommandWeight::Grows { content_bytes: 0 }),
-            SeedCommand::Rewrap(change) => (&change.project, CommandWeight::Upkeep),
+            SeedCommand::Rewrap(change) | SeedCommand::Renew { change, .. } => {
+                (&change.project, CommandWeight::Upkeep)
+            }
             SeedCommand::Replace(change) => (&change.project, CommandWeight::Steady),
         };
-        CommandProperties::new(Some(project), weight, SECRETS_FORMAT_VERSION)
+        let version = match *self {
+            SeedCommand::Create { .. } | SeedCommand::Rewrap(_) | SeedCommand::Replace(_) => {
+                SECRETS_FORMAT_VERSION
+            }
+            SeedCommand::Renew { .. } => CREDENTIAL_FORMAT_VERSION,
+        };
+        CommandProperties::new(Some(project), weight, version)
     }
 
     fn decide(&self, decision: &Decision<'_>) -> Result<Vec<Event>, Rejection> {
         let state = decision.state;
         let revision = decision.state.revision().next();
-        let changed = |change: &SeedChange| {
+        let expected = |change: &SeedChange| {
             decision.require(Permission::ClusterWrite, Resource::Platform)?;
-            let old = state.seed(&change.project).filter(|old| old.seed == change.expected);
-            Ok::<_, Rejection>(old.map(|old| ProjectSeed { seed: change.seed.clone(), ..old.clone() }))
+            Ok::<_, Rejection>(state.seed(&change.project).filter(|old| old.seed == change.expected))
         };
         let event = match *self {
             SeedCommand::Create { project, seed } => {
                 decision.require_system()?;
                 decision.existing_project(project)?;
-                let new =
-                    ProjectSeed { project: project.clone(), seed: seed.clone(), since: revision, revision };
-                state.seed(project).is_none().then_some(SeedEvent::Created(new))
+                let new = ProjectSeed {
+                    project: project.clone(),
+                    seed: seed.clone(),
+                    since: revision,
+                    revision,
+                    earlier: Vec::new(),
+                };
+                let is_wanted = state.seed(project).is_none() && !state.has_just_left(&seed.root_key);
+                is_wanted.then_some(SeedEvent::Created(new))
             }
-            SeedCommand::Rewrap(change) => {
-                changed(change)?.filter(|new| new.seed.id == change.expected.id).map(SeedEvent::Rewrapped)
-            }
-            SeedCommand::Replace(change) => {
-                changed(change)?.map(|new| SeedEvent::Replaced(ProjectSeed { revision, ..new }))
+            SeedCommand::Rewrap(change) => expected(change)?
+                .filter(|old| old.seed.id == change.seed.id)
+                .map(|old| SeedEvent::Rewrapped(ProjectSeed { seed: change.seed.clone(), ..old.clone() })),
+            SeedCommand::Replace(change) => expected(change)?.map(|old| {
+                let seed = change.seed.clone();
+                SeedEvent::Replaced(ProjectSeed { seed, revision, earlier: Vec::new(), ..old.clone() })
+            }),
+            SeedCommand::Renew { change, previous } => {
+                expected(change)?.filter(|old| old.is_renewable() && old.seed.id != change.seed.id).map(
+                    |old| SeedEvent::Rewrapped(old.renewed(change.seed.clone(), previous.clone(), revision)),
+                )
             }
         };
         Ok(event.map(Event::Seed).into_iter().collect())
@@ -78,5 +97,17 @@ impl State {
     /// The seeds of all projects, sorted by project.
     pub fn seeds(&self) -> impl Iterator<Item = &ProjectSeed> {
         self.seeds.values()
+    }
+
+    /// Whether a rotation has taken a project away from this root key.
+    pub fn has_retired_root_key(&self, name: &str) -> bool {
+        self.seeds().flat_map(|row| &row.earlier).any(|seed| seed.retired_root_key == name)
+    }
+
+    /// Whether the last rotation has taken all projects away from this root key. A seed that was made before its end must
+    /// not bring the key back. Never true in a format version without earlier seeds.
+    fn has_just_left(&self, root_key: &str) -> bool {
+        self.seeds().all(|row| row.seed.root_key != root_key)
+            && self.seeds().filter_map(|row| row.earlier.last()).any(|seed| seed.retired_root_key == root_key)
     }
 }

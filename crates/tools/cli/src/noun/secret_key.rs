@@ -1,7 +1,7 @@
 //! `guardian cluster secret-key`: the root keys and seeds that protect secret values.
 
 use crate::invocation::Invocation;
-use crate::output::{ListTable, counted};
+use crate::output::{ListTable, counted, note};
 use crate::prompt;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
@@ -10,6 +10,7 @@ use guardian_client::api::{
 };
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Maximum number of requests of a rotation that may wrap no seed.
@@ -23,9 +24,10 @@ pub enum SecretKeyCommand {
     /// Show the root keys of the members, and which one each project needs
     #[command(after_help = "Example: guardian cluster secret-key status")]
     Status,
-    /// Wrap the seeds of all projects with the newest root key
+    /// Give all projects a new seed under the newest root key
     ///
-    /// First give every member the new key, from `guardian root-key new`. Keep the old key for older backups.
+    /// First give every member the new key, from `guardian root-key new`. The old key opens no value that is written
+    /// afterwards. Keep it for older backups.
     #[command(after_help = "Example: guardian cluster secret-key rotate")]
     Rotate(UnreportedArg),
     /// Give up the secrets of a project whose root key is lost, so that they can be set again
@@ -73,6 +75,7 @@ pub async fn run(invocation: &Invocation, command: SecretKeyCommand) -> Result {
 async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
     let mut rewrapped = 0;
     let mut idle = 0;
+    let mut warnings = BTreeSet::new();
     let total = loop {
         let call = invocation.call(Method::POST, &["cluster", "secret-key", "rotate"])?;
         let done: KeyRotationBody = match call.body(&RotateSecretKeyBody { skip_unreported }).json().await {
@@ -84,21 +87,25 @@ async fn rotate(invocation: &Invocation, skip_unreported: bool) -> Result {
             done => done?,
         };
         rewrapped += done.rewrapped;
+        warnings.extend(done.warnings.iter().cloned());
         idle += usize::from(done.rewrapped == 0);
         if !done.more || idle > IDLE_REQUESTS_MAX {
-            break KeyRotationBody { rewrapped, ..done };
+            break KeyRotationBody { rewrapped, warnings: warnings.into_iter().collect(), ..done };
         }
     };
     let key = &total.root_key;
     let is_complete = !total.more && total.unavailable.is_empty();
     invocation.out.value(&total, key, || match rewrapped {
         0 if is_complete => {
-            format!("Nothing to rotate: no seed has another root key than the newest, {key}.")
+            format!("Nothing to rotate: no seed has another root key than the newest, {key}. New seeds need a new root key.")
         }
         _ => {
             format!("Wrapped {} with {key}. Keep the old key for older backups.", counted(&rewrapped, "seed"))
         }
     })?;
+    for warning in &total.warnings {
+        note(&format!("warning: {warning}"));
+    }
     if is_complete {
         return Ok(());
     }

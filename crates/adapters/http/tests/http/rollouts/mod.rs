@@ -6,6 +6,7 @@ mod guard;
 mod held_back;
 mod measures;
 mod plans;
+mod root_keys;
 mod schedules;
 mod steering;
 mod suspension;
