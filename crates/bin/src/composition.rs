@@ -20,6 +20,7 @@ use anyhow::Context as _;
 use application::backups::ScheduledBackups;
 use application::fleet::Fleet;
 use application::jobs::Job;
+use application::key_rotation::{KeyRotationPorts, KeyRotations};
 use application::ports::{KeyReport, RootKeys as _};
 use application::{Application, Env, Housekeeping, OptionalPorts, Ports, WebhookPorts};
 use guardian_monitoring::metrics_export::export_job;
@@ -27,7 +28,7 @@ use guardian_monitoring::metrics_page::{MetricSources, MetricsPage};
 use guardian_monitoring::observers::{HttpMetrics, ProcessLog, RaftMetrics, count_attempt};
 use guardian_monitoring::probes::NodeProbes;
 use guardian_settings::forwarded_for::ForwardedForWarning;
-use guardian_settings::{RootKeySettings, ServerSettings, Settings, admin_key};
+use guardian_settings::{NodeKeyInventory, RootKeySettings, ServerSettings, Settings, admin_key};
 use share::ShareList;
 use std::io::{IsTerminal as _, stderr};
 use std::net::SocketAddr;
@@ -60,10 +61,11 @@ pub struct RunningServer {
 pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Result<RunningServer> {
     log_warnings(&settings);
     let enrolment = crate::enrolment::ports(&settings)?;
+    let inventory = Arc::new(NodeKeyInventory::new(&settings));
     let checks = settings.metric_source();
     let origin = settings.link_origin();
     let values = settings.values;
-    let exporter = OtlpExporter::from_environment(&values.node.name)?;
+    let exporter = OtlpExporter::from_environment(&values.node.name);
     let unbound = || format!("{} (http.listen) cannot be bound", values.http.listen);
     let socket = server::bind(values.http.listen).with_context(unbound)?;
     let metrics = Arc::new(Metrics::new(env!("CARGO_PKG_VERSION"), COMMIT.unwrap_or_default())?);
@@ -103,6 +105,11 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
         identity: identity.as_ref().map(|identity| identity.services.clone()),
         keyring: Some(keyring.clone()),
         root_keys: Some(keyring),
+        keys: Some(KeyRotationPorts {
+            inventory,
+            users: identity.as_ref().map(|identity| identity.key_ports()),
+            issues_certificates: values.http.tls.instance_certificates,
+        }),
         metrics: Some(checks),
         webhooks: Some(webhooks.clone()),
         enrolment,
@@ -141,6 +148,7 @@ pub async fn start(settings: ServerSettings, on_fatal: OnFatal) -> anyhow::Resul
     jobs.extend(exporter.map(|exporter| export_job(page.clone(), exporter)));
     let jobs = JobRunner::start(jobs, node.jobs(), &(node.clone() as _), &ports.env.clock);
     node.jobs().wake(KeyReport::JOB);
+    node.jobs().wake(KeyRotations::REPORT_JOB);
     let reachable = identity.as_ref().map(|identity| identity.reachable());
     let ports = HttpPorts {
         probes: Arc::new(NodeProbes { node: node.clone(), identity: reachable }),
@@ -238,6 +246,7 @@ fn jobs(node: &Arc<RaftNode>, app: &Application, values: &Settings) -> Vec<Box<d
     jobs.extend(app.webhooks.as_ref().map(|webhooks| webhooks.job(node.clone())));
     jobs.extend(app.webhooks.as_ref().map(application::Webhooks::sealing_job));
     jobs.extend(app.secret_keys.job());
+    jobs.extend(app.key_rotations.jobs());
     jobs.extend(values.upgrade.soak().map(|soak| app.cluster.activation_job(soak)));
     let minutes = values.cluster.auto_replace_after_minutes;
     jobs.extend((minutes > 0).then(|| node.replacement_job(Duration::from_mins(minutes))));

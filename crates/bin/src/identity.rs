@@ -11,6 +11,7 @@ use adapter_telemetry::{DatabaseGauges, IdentityGauges, Metrics};
 use anyhow::Context as _;
 use application::identity::{Identity, IdentityHost, IdentityPorts};
 use application::jobs::{Job, JobError, Leadership};
+use application::key_rotation::UserKeyPorts;
 use application::ports::AttemptLog;
 use application::{Ports, SecurityEndpoint, SecurityWebhook, WebhookPorts};
 use domain::AuditAnchor;
@@ -38,6 +39,7 @@ pub(crate) struct IdentityRuntime {
     database: Database,
     hasher: BcryptHasher,
     access: Jwt,
+    totp: Arc<SealedTotp>,
     watch: DatabaseWatch,
 }
 
@@ -64,6 +66,7 @@ impl IdentityRuntime {
         let hasher = BcryptHasher::new(settings.bcrypt_cost, secrets.peppers, default_permits());
         let access =
             Jwt::new(secrets.signing, JwtRules { issuer: settings.issuer, audience: AUDIENCE.to_owned() });
+        let totp = Arc::new(SealedTotp::new(secrets.cluster.clone(), SERVICE));
         let store = Arc::new(database.clone());
         let ports = IdentityPorts {
             users: store.clone(),
@@ -88,18 +91,22 @@ impl IdentityRuntime {
             password_rules: Arc::new(CommonPasswords),
             access: Arc::new(access.clone()),
             opaque: Arc::new(OpaqueTokenMint::new(secrets.cluster.clone())),
-            sealer: Arc::new(SealedTexts::new(secrets.cluster.clone())),
-            totp: Arc::new(SealedTotp::new(secrets.cluster, SERVICE)),
+            sealer: Arc::new(SealedTexts::new(secrets.cluster)),
+            totp: totp.clone(),
             providers: Arc::new(OidcProviders::new(settings.providers).context("identity.providers")?),
             observer: Arc::new(IdentityCounters(metrics)),
         };
         let services = Identity::new(core, ports, settings.rules);
-        Ok(Self { services, database, hasher, access, watch })
+        Ok(Self { services, database, hasher, access, totp, watch })
     }
 
     /// Whether the last ping of the database succeeded; updated in the background.
     pub(crate) fn reachable(&self) -> Arc<AtomicBool> {
         self.watch.reachable.clone()
+    }
+
+    pub(crate) fn key_ports(&self) -> UserKeyPorts {
+        UserKeyPorts { store: Arc::new(self.database.clone()), totp: self.totp.clone() }
     }
 
     pub(crate) fn webhook_attempts(&self) -> Arc<dyn AttemptLog> {

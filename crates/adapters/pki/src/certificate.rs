@@ -7,6 +7,7 @@ use rustls::crypto::aws_lc_rs;
 use rustls::server::ParsedCertificate;
 use rustls_pki_types::pem::PemObject as _;
 use rustls_pki_types::{CertificateDer, UnixTime};
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use time::OffsetDateTime;
@@ -14,6 +15,9 @@ use time::format_description::well_known::Rfc3339;
 use x509_parser::extensions::GeneralName;
 use x509_parser::parse_x509_certificate;
 use x509_parser::time::ASN1Time;
+
+const PEM_BEGIN: &str = "-----BEGIN CERTIFICATE-----";
+const PEM_END: &str = "-----END CERTIFICATE-----";
 
 /// A file does not contain usable certificates.
 #[derive(Debug, thiserror::Error)]
@@ -41,6 +45,30 @@ pub struct Certificate {
 pub fn chain(file: &Path, pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, CertificateError> {
     let found: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
     found.ok().filter(|found| !found.is_empty()).ok_or_else(|| CertificateError::Pem(file.to_owned()))
+}
+
+/// The text of each certificate in a PEM file, with Unix line ends.
+pub fn pem_blocks(pem: &str) -> Vec<String> {
+    let bodies = pem.split(PEM_BEGIN).skip(1).filter_map(|rest| rest.split_once(PEM_END));
+    bodies.map(|(body, _)| format!("{PEM_BEGIN}{}{PEM_END}\n", body.replace('\r', ""))).collect()
+}
+
+/// The DNS names and IP addresses for which the first certificate of the chain is valid.
+pub fn hosts(chain: &[CertificateDer<'_>]) -> Result<Vec<String>, CertificateError> {
+    let der = chain.first().ok_or(CertificateError::X509)?;
+    let (_, certificate) = parse_x509_certificate(der).map_err(|_| CertificateError::X509)?;
+    let alternative = certificate.subject_alternative_name().map_err(|_| CertificateError::X509)?;
+    let general = alternative.into_iter().flat_map(|extension| &extension.value.general_names);
+    let hosts = general.filter_map(|name| match name {
+        GeneralName::DNSName(name) => Some((*name).to_owned()),
+        GeneralName::IPAddress(bytes) => {
+            let short = <[u8; 4]>::try_from(*bytes).map(IpAddr::from);
+            let address = short.or_else(|_| <[u8; 16]>::try_from(*bytes).map(IpAddr::from));
+            address.ok().map(|address| address.to_string())
+        }
+        _ => None,
+    });
+    Ok(hosts.collect())
 }
 
 impl Certificate {
@@ -87,6 +115,11 @@ pub(crate) fn root<'a>(chain: &'a [CertificateDer<'_>]) -> Option<&'a [u8]> {
 pub fn expiry(file: &Path) -> Option<Timestamp> {
     let chain = chain(file, &user_files::fs::read_pem(file).ok()?).ok()?;
     Certificate::first(&chain).ok().map(|certificate| certificate.not_after)
+}
+
+/// The inverse of [`format_time`].
+pub fn parse_time(text: &str) -> Option<Timestamp> {
+    OffsetDateTime::parse(text, &Rfc3339).ok().map(|time| Timestamp(time.unix_timestamp() * 1000))
 }
 
 /// The time in RFC 3339, for log messages.

@@ -25,8 +25,8 @@ pub use password::{
 };
 pub use sealed::SealedTexts;
 pub use secrets::{
-    ClusterKeys, Peppers, SecretFault, SecretFrom, SecretRule, SecretSource, SecretSources, Secrets,
-    SigningKey, SigningKeys, create_secrets, new_secrets, new_symmetric_key,
+    ClusterKeys, KEYS_MAX, Peppers, SecretFault, SecretFrom, SecretRule, SecretSource, SecretSources,
+    Secrets, SigningKey, SigningKeys, create_secrets, new_secrets, new_signing_key, new_symmetric_key,
 };
 pub use totp::SealedTotp;
 pub use webauthn::WebauthnParty;

@@ -9,6 +9,7 @@ use secrecy::SecretString;
 use secrecy::zeroize::Zeroizing;
 
 /// The format version. Layout: this byte, the key's mark (a short key id), the nonce, the ciphertext with its tag.
+/// The identity database finds second factors by the position of the mark.
 const FORM: u8 = 1;
 const MARK_BYTES: usize = 4;
 const NONCE_BYTES: usize = 12;

@@ -70,6 +70,14 @@ impl Totp for SealedTotp {
         let step = self.totp(&secret, user.as_str()).check(&digits, seconds)?;
         i64::try_from(step).ok()
     }
+
+    fn can_open(&self, user: &UserId, sealed: &[u8]) -> bool {
+        self.open(user, sealed).is_some()
+    }
+
+    fn reseal(&self, user: &UserId, sealed: &[u8]) -> Option<Vec<u8>> {
+        self.open(user, sealed).map(|secret| sealed::seal(&self.keys, &bound(user), &secret))
+    }
 }
 
 /// The context that a sealed secret is bound to.

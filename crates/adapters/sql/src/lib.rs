@@ -20,6 +20,7 @@ mod factors;
 mod grants;
 mod groups;
 mod key_uses;
+mod keyed_credentials;
 mod locks;
 mod migrations;
 mod organisations;

@@ -14,9 +14,9 @@ use domain::{
 use std::net::IpAddr;
 
 /// The lifetime of a token, in milliseconds.
-const TOKEN_LIFETIME_MS: i64 = 15 * 60 * 1000;
+pub(crate) const TOKEN_LIFETIME_MS: i64 = 15 * 60 * 1000;
 /// The lifetime of a client certificate, in milliseconds.
-const CERTIFICATE_LIFETIME_MS: i64 = 24 * 60 * 60 * 1000;
+pub(crate) const CERTIFICATE_LIFETIME_MS: i64 = 24 * 60 * 60 * 1000;
 
 /// A short-lived token.
 pub struct IssuedPass {

@@ -8,6 +8,7 @@ mod ports;
 mod rules;
 
 pub use admission::{IssuedCertificate, IssuedPass};
+pub(crate) use admission::{CERTIFICATE_LIFETIME_MS, TOKEN_LIFETIME_MS};
 pub use pass::Pass;
 pub use ports::{CertificateIssuer, EnrolmentPorts, ForeignFault, ForeignTokens, PassMint, SignedAssertion};
 pub use rules::{CreateEnrolmentRule, EnrolledDetail, EnrolmentRuleDetail};

@@ -26,6 +26,13 @@ pub(super) struct FactorChecks {
 debug_by_name!(FactorChecks);
 
 impl FactorChecks {
+    /// Whether the answer is a code that this node cannot check, because it cannot decrypt the secret.
+    pub(super) fn lacks_key(&self, user: &User, factor: &SecondFactor, answer: &FactorAnswer) -> bool {
+        matches!(answer, FactorAnswer::Code(_))
+            && !factor.sealed.is_empty()
+            && !self.totp.can_open(&user.id, &factor.sealed)
+    }
+
     /// Checks and consumes the code. Returns its kind; `None` if it is wrong. `sign_in` is the id of the challenge.
     pub(super) async fn check_factor(
         &self,

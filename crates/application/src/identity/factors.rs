@@ -78,6 +78,10 @@ impl Factors {
             factor.filter(|factor| !factor.confirmed).map(|factor| factor.sealed)
         };
         let sealed = sealed.ok_or_else(|| Error::not_found(ResourceKind::SecondFactor, "to confirm"))?;
+        if !self.checks.totp.can_open(&id, &sealed) {
+            let message = "cannot be checked, because the cluster key has changed; begin the set-up again";
+            return Err(Error::Invalid { field: "code", message: message.to_owned() });
+        }
         let throttling = &self.reauthentication.guard.throttling;
         let attempt = throttling.confirm_attempt(ctx, &id);
         throttling.begin_attempt(&attempt).await?;

@@ -148,6 +148,11 @@ impl Reauthentication {
         let attempt = throttling.prove_attempt(ctx, user);
         throttling.begin_attempt(&attempt).await?;
         let stored = self.passwords.users.password(&user.id).await?;
+        if stored.as_ref().is_some_and(|hash| self.passwords.hasher.lacks_pepper(hash)) {
+            throttling.withdraw_attempt(&attempt).await?;
+            let message = "cannot be checked, because this node lacks its pepper; ask for a password reset";
+            return Err(Error::Invalid { field, message: message.to_owned() });
+        }
         let verdict = match self.passwords.check(password, stored.as_ref()).await {
             Ok(verdict) => verdict,
             Err(busy) => {

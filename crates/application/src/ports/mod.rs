@@ -6,6 +6,7 @@ mod clock;
 mod cluster;
 mod consensus;
 mod egress;
+mod held_keys;
 pub mod identity;
 mod ids;
 mod key_mint;
@@ -33,6 +34,10 @@ pub use consensus::{Consensus, ConsensusError};
 pub use egress::{
     ATTEMPT_LIFETIME_MS, ATTEMPTS_RETAINED_MAX, AttemptCause, AttemptLog, DeliveryAttempt, DetachedTask,
     Egress, EgressError, OutgoingMessage, PostReply,
+};
+pub use held_keys::{
+    CountsByKey, HeldKey, HeldKeyKind, KeyInventory, KeyStage, KeyedCredential, KeyedCredentialStore,
+    SealedFactor,
 };
 pub use ids::IdGenerator;
 pub use key_mint::{KeyMint, MintedKey};

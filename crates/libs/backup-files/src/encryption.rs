@@ -4,7 +4,7 @@
 //! - The content is encrypted in chunks of 64 KiB. Chunks are numbered and the last chunk is marked, so that removal,
 //!   reordering and truncation are detected.
 
-use crate::keys::{KEY_BYTES, Keys, PublicKey, SecretKey, invalid};
+use crate::keys::{KEY_BYTES, Keys, PublicKey, SecretKey, fingerprint, invalid};
 use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::agreement::{PrivateKey, UnparsedPublicKey, X25519, agree};
 use aws_lc_rs::error::Unspecified;
@@ -30,6 +30,13 @@ type FileKey = [u8; 16];
 /// Whether a file that begins with these bytes is encrypted.
 pub(crate) fn is_encrypted(beginning: &[u8]) -> bool {
     beginning.starts_with(FIRST_LINE.as_bytes())
+}
+
+/// The fingerprints of the secret keys that open a file with this beginning.
+pub(crate) fn opening_keys(beginning: &[u8], keys: &Keys) -> io::Result<Vec<String>> {
+    let opens =
+        |key: &SecretKey| open_header(&mut io::Cursor::new(beginning), std::slice::from_ref(key)).is_ok();
+    keys.secret.iter().filter(|key| opens(key)).map(|key| fingerprint(&key.public)).collect()
 }
 
 /// Encrypts a file chunk by chunk.
@@ -88,7 +95,7 @@ pub(crate) struct Decryptor<R> {
 impl<R: BufRead> Decryptor<R> {
     /// Reads the header. Fails if no secret key decrypts the file.
     pub(crate) fn new(mut input: R, keys: &Keys) -> io::Result<Self> {
-        let file_key = open_header(&mut input, keys)?;
+        let file_key = open_header(&mut input, &keys.secret)?;
         let mut salt = FileKey::default();
         input.read_exact(&mut salt).map_err(|error| match error.kind() {
             ErrorKind::UnexpectedEof => invalid("the encrypted file is cut off after its header"),
@@ -209,7 +216,7 @@ fn header(file_key: &FileKey, keys: &[PublicKey]) -> io::Result<Vec<u8>> {
 }
 
 /// Reads a header and decrypts the file key.
-fn open_header(input: &mut impl BufRead, keys: &Keys) -> io::Result<FileKey> {
+fn open_header(input: &mut impl BufRead, keys: &[SecretKey]) -> io::Result<FileKey> {
     let mut input = input.take(HEADER_BYTES_MAX);
     // The arguments and the body of each stanza.
     let mut parts: Vec<(String, String)> = Vec::new();
@@ -237,11 +244,11 @@ fn open_header(input: &mut impl BufRead, keys: &Keys) -> io::Result<FileKey> {
 }
 
 /// The file key in a header stanza; `None` if the stanza is for another recipient.
-fn open_part(arguments: &str, body: &str, keys: &Keys) -> Option<FileKey> {
+fn open_part(arguments: &str, body: &str, keys: &[SecretKey]) -> Option<FileKey> {
     let share = STANDARD_NO_PAD.decode(arguments.strip_prefix("X25519 ")?).ok()?;
     let share: PublicKey = share.try_into().ok()?;
     let wrapped = STANDARD_NO_PAD.decode(body).ok()?;
-    keys.secret.iter().find_map(|key| {
+    keys.iter().find_map(|key| {
         let wrapping = wrap_key(&key.private, &share, &share, &key.public).ok()?;
         let mut wrapped = wrapped.clone();
         let opened = wrapping.open_in_place(no_nonce(), Aad::empty(), &mut wrapped).ok()?;

@@ -1,7 +1,7 @@
 //! Backup locations.
 
 use crate::bucket::Bucket;
-use crate::encryption::{Decryptor, Encryptor, is_encrypted};
+use crate::encryption::{Decryptor, Encryptor, is_encrypted, opening_keys};
 use crate::folder::Folder;
 use crate::keys::{Keys, invalid};
 use crate::upload::Upload;
@@ -102,16 +102,29 @@ impl BackupFiles {
     /// Reads the start of a file, at most 128 KiB. The start holds the file's metadata. Fails with
     /// [`InvalidData`](io::ErrorKind::InvalidData) if the file cannot be decrypted.
     pub async fn beginning(&self, name: &BackupName) -> io::Result<Vec<u8>> {
-        let bytes = match &self.backend {
-            Backend::Folder(folder) => folder.beginning(name, BEGINNING_BYTES_MAX).await?,
-            Backend::Bucket(bucket) => bucket.beginning(name, BEGINNING_BYTES_MAX).await?,
-        };
+        let bytes = self.stored_beginning(name).await?;
         if !is_encrypted(&bytes) {
             return Ok(bytes);
         }
         let display_path = self.display_path(name);
         let piece = decryptor(bytes.as_slice(), &display_path, self.keys.as_deref())?.next_piece()?;
         Ok(piece.unwrap_or_default())
+    }
+
+    /// The fingerprints of the secret keys that open a file; none if it is not encrypted.
+    pub async fn opening_keys(&self, name: &BackupName) -> io::Result<Vec<String>> {
+        let bytes = self.stored_beginning(name).await?;
+        match &self.keys {
+            Some(keys) if is_encrypted(&bytes) => opening_keys(&bytes, keys),
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    async fn stored_beginning(&self, name: &BackupName) -> io::Result<Vec<u8>> {
+        match &self.backend {
+            Backend::Folder(folder) => folder.beginning(name, BEGINNING_BYTES_MAX).await,
+            Backend::Bucket(bucket) => bucket.beginning(name, BEGINNING_BYTES_MAX).await,
+        }
     }
 
     /// Returns local paths of the files. Files in a bucket are downloaded to `work` concurrently. Encrypted files are

@@ -12,5 +12,5 @@ mod upload;
 pub use backup_names::{BackupName, chain, superseded};
 pub use encryption::Encryptor;
 pub use files::{BackupFiles, decrypted};
-pub use keys::Keys;
+pub use keys::{BackupKeyLine, Keys};
 pub use upload::Upload;

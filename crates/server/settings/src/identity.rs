@@ -3,8 +3,9 @@
 use super::fault::{Faults, secret};
 use super::{IdentitySection, ProviderEntry, Settings};
 use adapter_oidc::{OidcSettings, ProviderSettings};
-use adapter_security::{ClusterKeys, SecretRule, SecretSource, SecretSources, Secrets};
+use adapter_security::{SecretRule, SecretSource, SecretSources, Secrets};
 use application::identity::{IdentityRules, RegistrationMode};
+use application::ports::HeldKeyKind;
 use domain::{Digest, GroupName, ProviderName};
 use reqwest::Url;
 use secrecy::{ExposeSecret as _, SecretString};
@@ -84,14 +85,16 @@ pub(crate) fn identity(
     })
 }
 
-/// The cluster keys of a node without an identity database. Such a node needs them only for enrolment, so missing
+/// The secrets of a node without an identity database. Such a node needs them only for enrolment, so missing
 /// secrets are no error.
-pub(crate) fn cluster_keys(
+pub(crate) fn enrolment_secrets(
     settings: &Settings,
     folder: &Path,
     environment: &BTreeMap<String, String>,
-) -> Option<ClusterKeys> {
-    secrets(&mut Faults::default(), &settings.identity, folder, environment).map(|secrets| secrets.cluster)
+) -> Option<Secrets> {
+    let mut secrets = secrets(&mut Faults::default(), &settings.identity, folder, environment)?;
+    secrets.held.retain(|key| key.kind == HeldKeyKind::Cluster);
+    Some(secrets)
 }
 
 /// A request with a longer time limit than the default may also wait longer for a connection.

@@ -5,14 +5,17 @@ use adapter_raft::network::PeerTls;
 use adapter_system::SystemClock;
 use adapter_telemetry::Metrics;
 use anyhow::{Context as _, bail};
-use application::ports::Clock as _;
+use application::ports::{Clock as _, HeldKey, HeldKeyKind, KeyStage};
 use domain::Digest;
+use rustls::pki_types::CertificateDer;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 /// Interval between checks of the files.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// The number of hexadecimal digits of a certificate's SHA-256 that serve as its fingerprint.
+const FINGERPRINT_DIGITS: usize = 16;
 
 /// The files of `[peer]`.
 #[derive(Clone, Debug)]
@@ -23,6 +26,8 @@ pub struct PeerFiles {
     pub certificate: PathBuf,
     /// The private key, PEM.
     pub key: PathBuf,
+    /// The authorities that the node trusts. They differ from the file while that is not usable.
+    pub(crate) loaded: Arc<Mutex<Vec<HeldKey>>>,
 }
 
 impl PeerFiles {
@@ -56,6 +61,11 @@ impl PeerFiles {
         }
     }
 
+    /// Empty until [`Self::follow`] has read the files.
+    pub(crate) fn loaded_authorities(&self) -> Vec<HeldKey> {
+        self.loaded.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
     /// Loads the files if their digest differs from `known`. Returns the new digest.
     fn replace(&self, tls: &PeerTls, known: Option<Digest>) -> anyhow::Result<Digest> {
         let read = |file: &PathBuf| {
@@ -73,6 +83,7 @@ impl PeerFiles {
                 bail!("{} has expired or is not signed by a trusted CA", self.certificate.display());
             }
             tls.replace(&ca, &chain, &key)?;
+            *self.loaded.lock().unwrap_or_else(PoisonError::into_inner) = describe(&authorities, &own);
         }
         Ok(digest)
     }
@@ -93,6 +104,32 @@ impl PeerFiles {
     }
 }
 
+/// The authorities, the newest first. The current one has signed the chain `own`.
+fn describe(authorities: &[CertificateDer<'_>], own: &[CertificateDer<'_>]) -> Vec<HeldKey> {
+    let mut held = Vec::new();
+    let mut unused = KeyStage::Next;
+    for authority in authorities {
+        let stage = if certificate::is_trusted(own, std::slice::from_ref(authority), SystemClock.now()) {
+            unused = KeyStage::Old;
+            KeyStage::Current
+        } else {
+            unused
+        };
+        held.push(authority_key(HeldKeyKind::PeerCa, authority, stage));
+    }
+    held
+}
+
+/// Describes the certificate of an authority. Its age counts from the start of its validity.
+pub(crate) fn authority_key(kind: HeldKeyKind, der: &[u8], stage: KeyStage) -> HeldKey {
+    let fingerprint: String = Digest::of(&[der]).to_string().chars().take(FINGERPRINT_DIGITS).collect();
+    let parsed = certificate::Certificate::first(&[CertificateDer::from(der)]).ok();
+    HeldKey {
+        created_at: parsed.map(|parsed| parsed.not_before),
+        ..HeldKey::unnamed(kind, &fingerprint, stage)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -105,7 +142,12 @@ mod tests {
     fn unusable_files_are_refused_and_changed_ones_replace_the_credentials() {
         let folder = tempfile::tempdir().expect("a folder");
         let file = |name: &str| folder.path().join(name);
-        let files = PeerFiles { authorities: file("ca"), certificate: file("cert"), key: file("key") };
+        let files = PeerFiles {
+            authorities: file("ca"),
+            certificate: file("cert"),
+            key: file("key"),
+            loaded: Arc::default(),
+        };
         let cluster = ClusterId::parse("test").expect("an id");
         let ca = ClusterCa::new(&cluster, SystemClock.now()).expect("an authority");
         let write = |member: &str| {

@@ -3,7 +3,7 @@
 
 use super::fault::Faults;
 use super::formats::client_key;
-use super::identity::{IdentitySettings, cluster_keys, identity};
+use super::identity::{IdentitySettings, enrolment_secrets, identity};
 use super::members::members;
 use super::prometheus::servers;
 use super::{Fault, RootKeySettings, Settings, TlsSection};
@@ -17,8 +17,8 @@ use adapter_security::ClusterKeys;
 use adapter_telemetry::{LogFormat, check_log_filter};
 use application::SecurityEndpoint;
 use application::backups::BackupSchedule;
-use application::ports::MetricSource;
-use backup_files::Keys;
+use application::ports::{HeldKey, MetricSource};
+use backup_files::{BackupFiles, Keys};
 use domain::{ClusterId, Digest};
 use rustls::version::{TLS12, TLS13};
 use std::collections::BTreeMap;
@@ -59,6 +59,10 @@ pub struct ServerSettings {
     pub identity: Option<IdentitySettings>,
     /// The keys for the credentials of enrolled instances; `None` without `identity.secrets_dir`.
     pub cluster_keys: Option<ClusterKeys>,
+    /// The names and fingerprints of the secrets in `identity.secrets_dir` that the node needs.
+    pub held_secrets: Vec<HeldKey>,
+    /// `backup.dir`.
+    pub backup_files: Option<BackupFiles>,
     /// The schedule of backups; `None` without a folder for them.
     pub backups: Option<BackupSchedule>,
     /// `backup.key_file`.
@@ -110,9 +114,9 @@ impl Settings {
         }
         let cluster_id = faults.check("cluster.id", ClusterId::parse(&self.cluster.id));
         let identity = identity(&mut faults, self, folder, environment);
-        let cluster_keys = match &identity {
-            Some(identity) => Some(identity.secrets.cluster.clone()),
-            None => cluster_keys(self, folder, environment),
+        let secrets = match &identity {
+            Some(identity) => Some(identity.secrets.clone()),
+            None => enrolment_secrets(self, folder, environment),
         };
         let prometheus = servers(&mut faults, &self.egress.prometheus, folder);
         let security_webhook = self.egress.security_endpoint(&mut faults, folder);
@@ -129,6 +133,7 @@ impl Settings {
         let node_id = members.as_ref().map(|members| members.node_id);
         let peer_tls = peer_tls(&mut faults, self, cluster_id.as_ref(), node_id, folder);
         let peer_files = PeerFiles {
+            loaded: Arc::default(),
             authorities: folder.join(&self.peer.ca_file),
             certificate: folder.join(&self.peer.cert_file),
             key: folder.join(&self.peer.key_file),
@@ -139,6 +144,7 @@ impl Settings {
             {
                 Ok(ServerSettings {
                     values: self.clone(),
+                    backup_files: backups.clone(),
                     backups: backups
                         .and_then(|files| self.backup.schedule(files, cluster_id.clone(), members.node_id)),
                     backup_keys,
@@ -155,7 +161,8 @@ impl Settings {
                     admin_key_hash,
                     log_format,
                     identity,
-                    cluster_keys,
+                    cluster_keys: secrets.as_ref().map(|secrets| secrets.cluster.clone()),
+                    held_secrets: secrets.map(|secrets| secrets.held).unwrap_or_default(),
                     prometheus,
                     security_webhook,
                     root_keys,

@@ -1,5 +1,5 @@
 //! The text form of a password hash: `bcrypt-hmac-sha384:<pepper>:<bcrypt>`. The last part is bcrypt's own
-//! format with version, cost, salt and digest.
+//! format with version, cost, salt and digest. The identity database counts hashes by the position of the pepper.
 
 use super::hasher::{BCRYPT_COST_MAX, COST_READ_MIN};
 use std::fmt;

@@ -37,7 +37,7 @@ pub fn create_secrets(folder: &Path) -> io::Result<()> {
 /// One new secret of each kind: the names of the files and their contents.
 pub fn new_secrets() -> io::Result<[(&'static str, Zeroizing<String>); 3]> {
     Ok([
-        ("signing-1.pem", signing_key()?),
+        ("signing-1.pem", new_signing_key()?),
         ("pepper-1.key", new_symmetric_key()?),
         ("cluster-1.key", new_symmetric_key()?),
     ])
@@ -56,7 +56,8 @@ pub fn new_symmetric_key() -> io::Result<Zeroizing<String>> {
     Ok(Zeroizing::new(STANDARD.encode(*bytes) + "\n"))
 }
 
-fn signing_key() -> io::Result<Zeroizing<String>> {
+/// The content of a file with a new signing key.
+pub fn new_signing_key() -> io::Result<Zeroizing<String>> {
     let failed = |_| io::Error::other("no Ed25519 key could be generated");
     // PKCS#8 version 1, which every tool reads.
     let der = Ed25519KeyPair::generate().map_err(failed)?.to_pkcs8v1().map_err(failed)?;

@@ -87,7 +87,7 @@ impl fmt::Debug for Peppers {
 
 /// The keys derived from one cluster key.
 pub(crate) struct ClusterKey {
-    id: String,
+    pub(super) id: String,
     /// A short fingerprint that identifies this key in the header of sealed data.
     pub(crate) mark: [u8; 4],
     /// The AES key that seals second factors: 32 bytes.

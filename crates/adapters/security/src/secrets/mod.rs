@@ -5,18 +5,21 @@
 //! - The error for a weak secret names the setting and the violated rule, never the value.
 
 mod create;
+mod held;
 mod keys;
 mod signing;
 mod source;
 mod strength;
 
-pub use create::{create_secrets, new_secrets, new_symmetric_key};
+pub use create::{create_secrets, new_secrets, new_signing_key, new_symmetric_key};
 pub use keys::{ClusterKeys, Peppers};
 pub use signing::{SigningKey, SigningKeys};
 pub use source::{SecretFrom, SecretSource, SecretSources};
 
 pub(crate) use keys::{ClusterKey, Pepper, hmac_sha256};
 pub(crate) use strength::decode as decode_key;
+
+use application::ports::HeldKey;
 
 /// Maximum number of keys of one kind.
 pub const KEYS_MAX: usize = 16;
@@ -117,16 +120,19 @@ pub struct Secrets {
     pub peppers: Peppers,
     /// The keys that encrypt second factors, derive the successors of refresh tokens, and sign short-lived credentials.
     pub cluster: ClusterKeys,
+    /// The names and fingerprints of all these keys.
+    pub held: Vec<HeldKey>,
 }
 
 impl Secrets {
     /// Reads and validates all secrets.
     pub fn load(sources: &SecretSources) -> Result<Self, SecretFault> {
-        let sources = sources.ordered()?;
-        let signing = signing::load(&sources.signing_keys)?;
-        let peppers = Peppers::new(keys::load("identity.peppers", &sources.peppers)?);
-        let cluster = ClusterKeys::new(keys::load("identity.cluster_keys", &sources.cluster_keys)?);
-        Ok(Self { signing, peppers, cluster })
+        let ordered = sources.ordered()?;
+        let signing = signing::load(&ordered.signing_keys)?;
+        let peppers = Peppers::new(keys::load("identity.peppers", &ordered.peppers)?);
+        let cluster = ClusterKeys::new(keys::load("identity.cluster_keys", &ordered.cluster_keys)?);
+        let held = held::describe(sources, &signing, &peppers, &cluster);
+        Ok(Self { signing, peppers, cluster, held })
     }
 }
 

@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// One signing key.
 pub struct SigningKey {
     /// The id that the operator gave the key.
-    id: String,
+    pub(super) id: String,
     /// The key id in tokens: the thumbprint of the public key.
     pub(crate) kid: String,
     /// The public key, in base64url.

@@ -150,3 +150,27 @@ fn secrets_are_hidden_in_debug_output() {
     }
     assert!(shown.contains("pepper-1"), "{shown}");
 }
+
+#[test]
+fn the_description_tells_the_stage_and_whether_members_agree() {
+    use application::ports::{HeldKeyKind, KeyStage};
+
+    let peppers = |sources: &SecretSources| {
+        let mut held = Secrets::load(sources).expect("secrets").held;
+        held.retain(|key| key.kind == HeldKeyKind::Pepper);
+        held
+    };
+    let (_guard, folder) = made();
+    let (_other_guard, other) = made();
+    let foreign = peppers(&sources(&other)).remove(0);
+    fs::copy(other.join("pepper-1.key"), folder.join("pepper-2.key")).expect("copied");
+
+    let switched = peppers(&sources(&folder));
+    assert_eq!([switched[0].stage, switched[1].stage], [KeyStage::Old, KeyStage::Current]);
+    assert_ne!(switched[0].fingerprint, foreign.fingerprint, "the same name with other bytes");
+    assert_ne!(switched[1].fingerprint, foreign.fingerprint, "the same bytes under another name");
+
+    let staged = peppers(&SecretSources { in_use: vec!["pepper-1".to_owned()], ..sources(&folder) });
+    assert_eq!([staged[0].stage, staged[1].stage], [KeyStage::Current, KeyStage::Next]);
+    assert_eq!(staged[0].fingerprint, switched[0].fingerprint);
+}

@@ -4,6 +4,7 @@
 mod contract;
 mod databases;
 mod dumps;
+mod keyed_credentials;
 mod opening;
 mod outage;
 mod personal_data;

@@ -72,10 +72,14 @@ impl SignIn {
         let right = active.zip(stored_hash).filter(|_| verdict != PasswordVerdict::Wrong);
         let Some((user, stored_hash)) = right else {
             throttling.fail_attempt(&attempt).await;
-            let act = AuditedAction::failed(
+            let mut act = AuditedAction::failed(
                 AuditAction::AuthLogin,
                 user.map_or("unknown", |user| user.id.as_str()),
             );
+            // Only the audit gets this reason. In the response, it would tell anybody that the account exists.
+            if stored_hash.is_some_and(|hash| self.passwords.hasher.lacks_pepper(hash)) {
+                act = act.with("reason", "the node lacks the pepper of the password");
+            }
             self.guard.audit_failure(caller, user.map(|user| &user.id), act).await;
             return Err(Error::SignInFailed);
         };
@@ -109,6 +113,14 @@ impl SignIn {
             throttling.fail_attempt(&attempt).await;
             return self.factor_failed(caller, &pending).await;
         };
+        if self.steps.factors.lacks_key(&user, &factor, &request.answer) {
+            // No code was tried, so a recovery code must not be delayed.
+            throttling.withdraw_attempt(&attempt).await?;
+            let act = AuditedAction::failed(AuditAction::AuthSecondFactor, &user.id)
+                .with("reason", "the node lacks the cluster key of the second factor");
+            self.guard.audit_failure(caller, Some(&user.id), act).await;
+            return Err(Error::ClusterKeyMissing);
+        }
         let Some(how) = self.steps.factors.check_factor(&user, &factor, &request.answer, &pending.id).await?
         else {
             throttling.fail_attempt(&attempt).await;

@@ -79,4 +79,10 @@ pub trait Totp: Send + Sync {
     /// Checks a code and returns its time step. The step may differ by at most one from the step of the time `at`.
     /// `None` if the code is wrong or the secret was not sealed for this user.
     fn check(&self, user: &UserId, sealed: &[u8], code: &str, at: Timestamp) -> Option<i64>;
+
+    /// Whether this node can decrypt the secret. If not, [`Self::check`] refuses every code.
+    fn can_open(&self, user: &UserId, sealed: &[u8]) -> bool;
+
+    /// The same secret, sealed with the current cluster key; `None` if it cannot be decrypted.
+    fn reseal(&self, user: &UserId, sealed: &[u8]) -> Option<Vec<u8>>;
 }

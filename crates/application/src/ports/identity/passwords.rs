@@ -46,6 +46,9 @@ pub trait PasswordHasher: Send + Sync {
         password: &SecretString,
         stored_hash: Option<&PasswordHash>,
     ) -> Result<PasswordVerdict, PasswordError>;
+
+    /// Whether this node lacks the pepper of a hash. If so, [`Self::check`] calls every password wrong.
+    fn lacks_pepper(&self, stored_hash: &PasswordHash) -> bool;
 }
 
 /// The reason why a new password is not acceptable.

@@ -48,6 +48,10 @@ impl PasswordHasher for PlainPasswords {
         Ok(PasswordHash(format!("new:{}", password.expose_secret())))
     }
 
+    fn lacks_pepper(&self, _: &PasswordHash) -> bool {
+        false
+    }
+
     async fn check(
         &self,
         password: &SecretString,
@@ -202,5 +206,13 @@ impl Totp for CountingTotp {
     fn check(&self, _: &UserId, _: &[u8], code: &str, at: Timestamp) -> Option<i64> {
         let step: i64 = code.parse().ok()?;
         (step.abs_diff(at.0 / 30_000) <= 1).then_some(step)
+    }
+
+    fn can_open(&self, _: &UserId, sealed: &[u8]) -> bool {
+        !sealed.is_empty()
+    }
+
+    fn reseal(&self, _: &UserId, sealed: &[u8]) -> Option<Vec<u8>> {
+        Some(sealed.to_vec())
     }
 }

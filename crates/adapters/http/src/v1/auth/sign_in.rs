@@ -45,7 +45,8 @@ refusals! {
         Code::InvitationNotFound, Code::Taken,
         Code::QuotaExceeded, Code::InvalidName];
     LoginRefusals: ANONYMOUS, BODY, &[Code::SignInFailed, Code::CsrfFailed, Code::InvalidName, Code::UserLocked];
-    SecondFactorRefusals: ANONYMOUS, BODY, &[Code::SecondFactorFailed, Code::CsrfFailed, Code::UserLocked];
+    SecondFactorRefusals: ANONYMOUS, BODY, &[Code::SecondFactorFailed, Code::CsrfFailed, Code::UserLocked,
+        Code::ClusterKeyMissing];
     RefreshRefusals: ANONYMOUS, BODY, &[Code::SessionOver, Code::CsrfFailed];
     LogoutRefusals: COMMON, IDENTITY, &[Code::SessionOver, Code::TooManyAttempts];
     ReadRefusals: ANONYMOUS;

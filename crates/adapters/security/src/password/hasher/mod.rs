@@ -131,6 +131,10 @@ impl PasswordHasher for BcryptHasher {
         })
         .await
     }
+
+    fn lacks_pepper(&self, stored_hash: &PasswordHash) -> bool {
+        Envelope::parse(&stored_hash.0).is_some_and(|envelope| self.peppers.get(envelope.pepper).is_none())
+    }
 }
 
 /// Verifies a password. Also returns the number of bcrypt rounds that were run: 2^`cost`, unless the stored hash has a
