@@ -5,10 +5,11 @@
 //! disabled and cost almost nothing.
 
 use crate::new_traces::RequestTraces;
+use crate::otlp::variables::{export_timeout, uses_grpc};
 use opentelemetry::propagation::{Extractor, TextMapPropagator as _};
 use opentelemetry::trace::{Span as _, TraceContextExt as _, Tracer as _, TracerProvider as _};
 use opentelemetry::{Context, KeyValue};
-use opentelemetry_otlp::{ExporterBuildError, SpanExporter};
+use opentelemetry_otlp::{ExporterBuildError, Protocol, SpanExporter, WithExportConfig as _};
 use opentelemetry_sdk::Resource;
 use opentelemetry_sdk::propagation::TraceContextPropagator;
 use opentelemetry_sdk::trace::{SdkTracer, SdkTracerProvider};
@@ -47,18 +48,24 @@ pub struct Traces(Option<SdkTracerProvider>);
 
 impl Traces {
     /// Starts the export if an OTLP endpoint is configured. For gRPC, this must be called inside a Tokio runtime.
-    pub(crate) fn from_environment(node: &str) -> Result<Self, ExporterBuildError> {
+    /// Unusable variables cause a warning.
+    pub(crate) fn from_environment(node: &str) -> Self {
         if !is_wanted(variable) {
-            return Ok(Self(None));
+            return Self(None);
         }
+        // The error is not logged, because it quotes the endpoint, which may hold credentials.
+        let Ok(exporter) = exporter() else {
+            tracing::warn!(
+                "traces are not exported: check the variables OTEL_EXPORTER_OTLP_* and the CA certificates"
+            );
+            return Self(None);
+        };
         if variable("OTEL_TRACES_SAMPLER").is_none() {
             LIMITS.get_or_init(RequestTraces::default);
         }
-        let provider = SdkTracerProvider::builder()
-            .with_batch_exporter(SpanExporter::builder().build()?)
-            .with_resource(resource(node))
-            .build();
-        Ok(Self(Some(provider)))
+        let provider =
+            SdkTracerProvider::builder().with_batch_exporter(exporter).with_resource(resource(node)).build();
+        Self(Some(provider))
     }
 
     /// The tracer of this process; `None` if nothing is exported.
@@ -76,6 +83,28 @@ impl Traces {
     }
 }
 
+fn exporter() -> Result<SpanExporter, ExporterBuildError> {
+    let timeout = export_timeout(&variable, "TRACES");
+    let builder = SpanExporter::builder();
+    if uses_grpc(&variable, "TRACES") {
+        builder.with_tonic().with_protocol(Protocol::Grpc).with_timeout(timeout).build()
+    } else {
+        builder.with_http().with_protocol(Protocol::HttpBinary).with_timeout(timeout).build()
+    }
+}
+
+/// Warns of each standard variable for certificates that is set, since no export reads them.
+pub(crate) fn warn_of_certificate_variables() {
+    for signal in ["", "TRACES_", "METRICS_"] {
+        for ending in ["CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"] {
+            let name = format!("OTEL_EXPORTER_OTLP_{signal}{ending}");
+            if variable(&name).is_some() {
+                tracing::warn!("{name} is ignored: name CAs in SSL_CERT_FILE; no client certificate is sent");
+            }
+        }
+    }
+}
+
 /// An environment variable, unless it is empty.
 pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
@@ -83,15 +112,24 @@ pub(crate) fn variable(name: &str) -> Option<String> {
 
 /// Describes this node in traces and metrics.
 pub(crate) fn resource(node: &str) -> Resource {
-    let named = variable("OTEL_SERVICE_NAME").is_some()
-        || variable("OTEL_RESOURCE_ATTRIBUTES").is_some_and(|all| all.contains("service.name="));
-    let resource = Resource::builder();
-    let resource = if named { resource } else { resource.with_service_name(SERVICE) };
-    let resource = resource.with_attributes([
+    Resource::builder().with_attributes(default_attributes(node, variable)).build()
+}
+
+/// The attributes of this node that the environment variables do not give.
+fn default_attributes(node: &str, variable: impl Fn(&str) -> Option<String>) -> Vec<KeyValue> {
+    let mut attributes = vec![
         KeyValue::new("service.instance.id", node.to_owned()),
         KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
-    ]);
-    resource.build()
+    ];
+    if variable("OTEL_SERVICE_NAME").is_none() {
+        attributes.push(KeyValue::new("service.name", SERVICE));
+    }
+
+    let given = variable("OTEL_RESOURCE_ATTRIBUTES").unwrap_or_default();
+    for (name, _) in given.split(',').filter_map(|pair| pair.split_once('=')) {
+        attributes.retain(|attribute| attribute.key.as_str() != name.trim());
+    }
+    attributes
 }
 
 /// Whether the environment variables enable trace export.
@@ -313,6 +351,17 @@ mod tests {
     #[test]
     fn without_the_layer_no_trace_is_continued() {
         assert_eq!(traceparent(&request_span("GET", None)), None);
+    }
+
+    #[test]
+    fn given_attributes_are_not_replaced() {
+        let given = "peer.service.name=a, service.instance.id = pod-7,service.version=9";
+        let variable = |name: &str| (name == "OTEL_RESOURCE_ATTRIBUTES").then(|| given.to_owned());
+        assert_eq!(default_attributes("node1", variable), [KeyValue::new("service.name", SERVICE)]);
+        assert!(
+            default_attributes("node1", |_| None)
+                .contains(&KeyValue::new("service.instance.id", "node1".to_owned()))
+        );
     }
 
     #[test]

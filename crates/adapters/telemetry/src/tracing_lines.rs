@@ -4,8 +4,6 @@ use crate::access_format::AccessFormat;
 use crate::log_output::LogOutput;
 use crate::recent::{self, RecentWriter};
 use crate::traces::{self, Traces};
-use opentelemetry_otlp::ExporterBuildError;
-
 use std::str::FromStr;
 use std::sync::{Mutex, OnceLock, PoisonError};
 use tracing_subscriber::EnvFilter;
@@ -54,16 +52,15 @@ pub enum TracingError {
     /// Logging is already set up.
     #[error("logging is already set up")]
     AlreadySet(#[source] tracing_subscriber::util::TryInitError),
-    /// Trace export is enabled, but one of its environment variables is invalid.
-    #[error("traces cannot be exported: check the variables OTEL_EXPORTER_OTLP_*")]
-    Traces(#[source] ExporterBuildError),
 }
 
 /// Sets up logging, and trace export if environment variables enable it. Call it once per process, inside a Tokio
 /// runtime. `filter` is a log filter such as `info,openraft=warn`. `node` is the name of the node in traces.
 pub fn init_tracing(format: LogFormat, filter: &str, node: &str) -> Result<Traces, TracingError> {
     let (filtering, handle) = reload::Layer::new(parse(filter)?);
-    let exported = Traces::from_environment(node).map_err(TracingError::Traces)?;
+    // The final subscriber needs the tracer, so warnings about the tracer's variables go to a temporary one.
+    let early = tracing_subscriber::registry().with(layer(format, parse(filter)?, std::io::stderr));
+    let exported = tracing::subscriber::with_default(early, || Traces::from_environment(node));
     let subscriber = tracing_subscriber::registry()
         .with(layer(format, filtering, LogOutput::default()))
         .with(layer(format, parse(recent::FILTER)?, || RecentWriter));
@@ -75,6 +72,7 @@ pub fn init_tracing(format: LogFormat, filter: &str, node: &str) -> Result<Trace
     let current = Current { handle, filter: Mutex::new(filter.to_owned()) };
     // Cannot fail: `try_init` succeeds only once.
     let _ = CURRENT.set(current);
+    traces::warn_of_certificate_variables();
     Ok(exported)
 }
 

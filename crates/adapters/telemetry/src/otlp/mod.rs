@@ -2,7 +2,7 @@
 //! instruments, which would be a second registry. Values are cumulative, so a failed export is not repeated.
 
 mod points;
-mod variables;
+pub(crate) mod variables;
 
 use crate::metrics::Metrics;
 use crate::traces;
@@ -23,8 +23,6 @@ use variables::OtlpTarget;
 /// Why metrics are not exported. The texts quote neither the URL nor a header.
 #[derive(Debug, thiserror::Error)]
 pub enum OtlpError {
-    #[error("{name} must be {expected}")]
-    Variable { name: String, expected: &'static str },
     #[error(transparent)]
     Http(reqwest::Error),
     #[error(transparent)]
@@ -56,18 +54,14 @@ impl fmt::Debug for OtlpExporter {
 }
 
 impl OtlpExporter {
-    /// `None` unless the environment variables ask for metrics.
-    pub fn from_environment(node: &str) -> Result<Option<Self>, OtlpError> {
-        let Some(target) = OtlpTarget::read(&traces::variable)? else { return Ok(None) };
+    /// `None` unless the environment variables ask for metrics, and name a usable endpoint.
+    pub fn from_environment(node: &str) -> Option<Self> {
+        let target = OtlpTarget::read(&traces::variable)?;
         let attributes = traces::resource(node)
             .iter()
             .map(|(key, value)| points::attribute(key.as_str(), &value.as_str()))
             .collect();
-        Ok(Some(Self {
-            target,
-            resource: Resource { attributes, ..Resource::default() },
-            started_ns: now_ns(),
-        }))
+        Some(Self { target, resource: Resource { attributes, ..Resource::default() }, started_ns: now_ns() })
     }
 
     /// The time between two exports.

@@ -1,13 +1,17 @@
-//! The standard environment variables of OpenTelemetry that concern the export of metrics.
+//! The standard environment variables of OpenTelemetry for an export. As its specification asks, an unusable value
+//! causes a warning and counts as not set. Warnings quote no values, which may hold credentials.
 
-use super::OtlpError;
 use percent_encoding::percent_decode_str;
 use reqwest::Url;
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use std::time::Duration;
 
+const ENDPOINT: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
 const OWN_ENDPOINT: &str = "OTEL_EXPORTER_OTLP_METRICS_ENDPOINT";
-const MILLISECONDS: &str = "a number of milliseconds above 0";
+const INTERVAL: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// Stands for a timeout of 0, which means no limit.
+const TIMEOUT_MAX: Duration = Duration::from_mins(1);
 
 type VariableLookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 
@@ -22,46 +26,94 @@ pub(super) struct OtlpTarget {
 
 impl OtlpTarget {
     /// `None` unless a variable names metrics. The common endpoint alone is not enough: it may take only traces.
-    pub(super) fn read(variable: VariableLookup<'_>) -> Result<Option<Self>, OtlpError> {
+    pub(super) fn read(variable: VariableLookup<'_>) -> Option<Self> {
         let is_wanted = match variable("OTEL_METRICS_EXPORTER") {
             Some(list) => list.split(',').any(|name| name.trim().eq_ignore_ascii_case("otlp")),
             None => variable(OWN_ENDPOINT).is_some(),
         };
         if !is_wanted || variable("OTEL_SDK_DISABLED").is_some_and(|text| text.eq_ignore_ascii_case("true")) {
-            return Ok(None);
+            return None;
         }
-        let name = |ending: &str| {
-            let own = format!("OTEL_EXPORTER_OTLP_METRICS_{ending}");
-            if variable(&own).is_some() { own } else { format!("OTEL_EXPORTER_OTLP_{ending}") }
+
+        let is_grpc = uses_grpc(variable, "METRICS");
+        let Some(url) = endpoint(variable, is_grpc) else {
+            tracing::warn!(
+                "metrics are not exported: {OWN_ENDPOINT} or {ENDPOINT} must be an http or https URL"
+            );
+            return None;
         };
-        let protocol = |text: &str| ["grpc", "http/protobuf"].contains(&text).then_some(text == "grpc");
-        let is_grpc =
-            parsed(variable, &name("PROTOCOL"), "http/protobuf", "http/protobuf or grpc", protocol)?;
-        let address =
-            |text: &str| Url::parse(text).ok().filter(|url| ["http", "https"].contains(&url.scheme()));
-        let mut url = parsed(variable, &name("ENDPOINT"), "", "an http or https URL", address)?;
-        if !is_grpc && variable(OWN_ENDPOINT).is_none() {
-            url.set_path(&format!("{}/v1/metrics", url.path().trim_end_matches('/')));
-        }
-        Ok(Some(Self {
+        let headers = option(variable, "METRICS", "HEADERS", "a list such as name=value,name=value", headers);
+        let interval =
+            parsed(variable, "OTEL_METRIC_EXPORT_INTERVAL", "a number of milliseconds above 0", duration);
+
+        Some(Self {
             url,
             is_grpc,
-            headers: parsed(variable, &name("HEADERS"), "", "a list such as name=value,name=value", headers)?,
-            interval: parsed(variable, "OTEL_METRIC_EXPORT_INTERVAL", "60000", MILLISECONDS, duration)?,
-            timeout: parsed(variable, &name("TIMEOUT"), "10000", MILLISECONDS, duration)?,
-        }))
+            headers: headers.unwrap_or_default(),
+            interval: interval.unwrap_or(INTERVAL),
+            timeout: export_timeout(variable, "METRICS"),
+        })
     }
+}
+
+/// An unusable endpoint for metrics is not replaced by the common one, which would get headers meant for another.
+fn endpoint(variable: VariableLookup<'_>, is_grpc: bool) -> Option<Url> {
+    let mut text = variable(OWN_ENDPOINT).or_else(|| variable(ENDPOINT))?;
+    if is_grpc && !text.contains("://") {
+        let boolean = |text: &str| text.to_ascii_lowercase().parse::<bool>().ok();
+        let is_insecure = option(variable, "METRICS", "INSECURE", "true or false", boolean).unwrap_or(false);
+        text.insert_str(0, if is_insecure { "http://" } else { "https://" });
+    }
+
+    let mut url = Url::parse(&text).ok().filter(|url| ["http", "https"].contains(&url.scheme()))?;
+    if !is_grpc && variable(OWN_ENDPOINT).is_none() {
+        url.set_path(&format!("{}/v1/metrics", url.path().trim_end_matches('/')));
+    }
+    Some(url)
+}
+
+/// Whether a signal, `METRICS` or `TRACES`, is sent with gRPC.
+pub(crate) fn uses_grpc(variable: VariableLookup<'_>, signal: &str) -> bool {
+    option(variable, signal, "PROTOCOL", "http/protobuf or grpc", names_grpc).unwrap_or(false)
+}
+
+/// The time limit for one export of a signal, `METRICS` or `TRACES`.
+pub(crate) fn export_timeout(variable: VariableLookup<'_>, signal: &str) -> Duration {
+    let limit = |text: &str| if text == "0" { Some(TIMEOUT_MAX) } else { duration(text) };
+    option(variable, signal, "TIMEOUT", "a number of milliseconds", limit).unwrap_or(TIMEOUT)
+}
+
+/// The value of the signal's own variable, or else of the common one.
+fn option<T>(
+    variable: VariableLookup<'_>,
+    signal: &str,
+    ending: &str,
+    expected: &str,
+    parse: fn(&str) -> Option<T>,
+) -> Option<T> {
+    parsed(variable, &format!("OTEL_EXPORTER_OTLP_{signal}_{ending}"), expected, parse)
+        .or_else(|| parsed(variable, &format!("OTEL_EXPORTER_OTLP_{ending}"), expected, parse))
 }
 
 fn parsed<T>(
     variable: VariableLookup<'_>,
     name: &str,
-    default: &str,
-    expected: &'static str,
+    expected: &str,
     parse: fn(&str) -> Option<T>,
-) -> Result<T, OtlpError> {
-    parse(variable(name).as_deref().unwrap_or(default))
-        .ok_or_else(|| OtlpError::Variable { name: name.to_owned(), expected })
+) -> Option<T> {
+    let value = parse(variable(name)?.trim());
+    if value.is_none() {
+        tracing::warn!("{name} is ignored: it must be {expected}");
+    }
+    value
+}
+
+fn names_grpc(protocol: &str) -> Option<bool> {
+    match protocol.to_ascii_lowercase().as_str() {
+        "grpc" => Some(true),
+        "http/protobuf" => Some(false),
+        _ => None,
+    }
 }
 
 fn duration(text: &str) -> Option<Duration> {
@@ -88,8 +140,10 @@ mod tests {
             all.split(' ').find_map(|one| Some(one.strip_prefix(name)?.strip_prefix('=')?.to_owned()))
         };
         let found = match OtlpTarget::read(&variable) {
-            Ok(target) => target.map_or("off".to_owned(), |one| format!("{} {:?}", one.url, one.headers)),
-            Err(error) => error.to_string(),
+            Some(one) => {
+                format!("{} {:?} every {:?} within {:?}", one.url, one.headers, one.interval, one.timeout)
+            }
+            None => "off".to_owned(),
         };
         assert!(found.contains(expected), "{variables}: {found}");
     }
@@ -103,10 +157,18 @@ mod tests {
         check("*METRICS_ENDPOINT=http://b OTEL_METRICS_EXPORTER=none", "off");
         check("*METRICS_ENDPOINT=http://b OTEL_SDK_DISABLED=true", "off");
         check("*METRICS_ENDPOINT=http://b *HEADERS=a=b%20c=,d=e", r#"{"a": "b c=", "d": "e"}"#);
-        check("OTEL_METRICS_EXPORTER=otlp", "OTLP_ENDPOINT must be");
-        check("*METRICS_ENDPOINT=b:4318", "METRICS_ENDPOINT must be");
-        check("*METRICS_ENDPOINT=http://b *PROTOCOL=http/json", "PROTOCOL must be");
-        check("*METRICS_ENDPOINT=http://b *HEADERS=token", "HEADERS must be");
-        check("*METRICS_ENDPOINT=http://b OTEL_METRIC_EXPORT_INTERVAL=0", "INTERVAL must be");
+        check("*METRICS_ENDPOINT=b:4317 *PROTOCOL=GRPC", "https://b:4317/ ");
+        check("*METRICS_ENDPOINT=b:4317 *PROTOCOL=grpc *INSECURE=True", "http://b:4317/ ");
+        check("*METRICS_ENDPOINT=http://b *TIMEOUT=0", "within 60s");
+    }
+
+    #[test]
+    fn unusable_values_are_ignored() {
+        check("OTEL_METRICS_EXPORTER=otlp", "off");
+        check("*ENDPOINT=http://a *METRICS_ENDPOINT=b:4318", "off");
+        check("*ENDPOINT=http://a OTEL_METRICS_EXPORTER=otlp *PROTOCOL=http/json", "http://a/v1/metrics ");
+        check("*METRICS_ENDPOINT=http://b *HEADERS=token", "{}");
+        check("*METRICS_ENDPOINT=http://b OTEL_METRIC_EXPORT_INTERVAL=0", "every 60s");
+        check("*METRICS_ENDPOINT=http://b *METRICS_TIMEOUT=soon *TIMEOUT=2000", "within 2s");
     }
 }
