@@ -20,13 +20,40 @@ fn write_large_folder(shell: &Shell) {
     }
 }
 
+fn nginx_example() -> &'static str {
+    let page = include_str!("../../docs/proxies.md");
+    page.split("```nginx\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example")
+}
+
+#[tokio::test]
+async fn the_nginx_example_limits_only_short_requests_and_hides_the_metrics() {
+    let hung = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+    let example = nginx_example()
+        .replace("443 ssl", "ADDRESS")
+        .replace("ssl_certificate", "# ")
+        .replace("10.0.0.1:8080", &hung.local_addr().expect("an address").to_string())
+        .replace("server 10.", "# ")
+        .replace("proxy_read_timeout 15s", "proxy_read_timeout 100ms");
+    let Some(nginx) = Nginx::start(&example).await else { return };
+    let client = reqwest::Client::builder().no_proxy().timeout(EVENTUALLY).build().expect("a client");
+    let get = |path: &str| client.get(format!("{}{path}", nginx.url())).send();
+
+    let long = ["/a?wait=60s", "/a?raw&index=3", "/a?w%61it=60s", "/a/watch", "/a/events", "/a/import"];
+    let waiting = long.map(|path| tokio::spawn(get(path)));
+    for path in ["/a", "/a?prefix=wait", "/a?prefix=b%2F"] {
+        assert_eq!(get(path).await.expect("a response").status(), 504, "{path}");
+    }
+    for (path, request) in long.iter().zip(waiting) {
+        assert!(!request.is_finished(), "{path}");
+    }
+    assert_eq!(get("/metrics").await.expect("a response").status(), 403);
+}
+
 #[tokio::test]
 async fn the_nginx_example_works() {
     let cluster = DevCluster::start().await;
     let shell = Shell::in_new_project(&cluster);
-    let page = include_str!("../../docs/proxies.md");
-    let example =
-        page.split("```nginx\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
+    let example = nginx_example();
     let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
     let certificate = shell.write("guardian.crt", own.cert.pem()).display().to_string();
     shell.write("guardian.key", own.signing_key.serialize_pem());

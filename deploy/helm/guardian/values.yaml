@@ -39,7 +39,7 @@ serviceAccount:
 # The administrator key, its digest, the secrets of users' sessions, and the root key of secret values.
 secrets:
   # A Secret with signing-1.pem, pepper-1.key, cluster-1.key, admin-key-sha256 and, for secret values, root-1.key.
-  # Default: a Job creates it once, and adds root-1.key if it has no root key.
+  # Default: a Job creates it once, and adds a root key if it has none.
   existingSecret: ""
 
 # The certificates of the members.
@@ -55,7 +55,7 @@ peerTls:
 
 http:
   port: 8080
-  # Number of proxies that every request passes, such as 1 behind an Ingress. See http.trusted_proxies in
+  # Number of entries that proxies add to X-Forwarded-For, such as 1 behind an Ingress. See http.trusted_proxies in
   # docs/configuration.md.
   trustedProxies: 0
   tls:
@@ -99,6 +99,8 @@ backup:
   restoreIncarnation: ""
   # Restores although the root key of the backup is lost. See docs/secret-keys.md.
   restoreWithoutRootKey: false
+  # Does not repeat the revocations after the backup. Only for undoing those of an intruder. See docs/backups.md.
+  restoreSkipRevocations: false
 
 persistence:
   # An upgrade cannot change the size. Resize the PersistentVolumeClaims instead.

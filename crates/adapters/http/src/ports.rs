@@ -156,7 +156,7 @@ pub struct ConsoleBundle {
 /// Settings of the middleware.
 #[derive(Clone, Debug, Default)]
 pub struct EdgeRules {
-    /// The number of proxies in front, each of which appends to `X-Forwarded-For`.
+    /// The number of entries that the proxies in front append to `X-Forwarded-For`.
     pub trusted_proxies: usize,
     /// The networks from which platform and cluster operations are accepted; `None` means all.
     pub admin_networks: Option<domain::Networks>,

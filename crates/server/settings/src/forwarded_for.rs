@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 /// The text of the warning.
 pub(crate) const IGNORED: &str = "is 0, but requests have X-Forwarded-For: behind a proxy all clients count as one address, so failed sign-ins of one \
-     client throttle all. Set it to the number of proxies, or remove the header in the proxy";
+     client throttle all. Set it to the number of entries that proxies add, or remove the header in the proxy";
 /// The file name of the note.
 const NOTE_FILE: &str = "forwarded-for-ignored";
 /// Interval between two warnings in the log.

@@ -91,9 +91,9 @@ pub struct HttpSection {
     #[default = 15_000]
     #[schemars(range(min = 100, max = 60_000))]
     pub watch_heartbeat_ms: u64,
-    /// The number of proxies that every request passes through. The node trusts that many entries of `X-Forwarded-For`,
-    /// counted from the right, and also `X-Forwarded-Proto`. With 0, the address of the connection is used, so all
-    /// clients behind a proxy count as one address.
+    /// The number of entries that proxies add to `X-Forwarded-For` of every request, usually one for each proxy. The
+    /// node trusts that many, counted from the right, and also `X-Forwarded-Proto`. With 0, the address of the
+    /// connection is used, so all clients behind a proxy count as one address.
     #[default = 0]
     #[schemars(range(max = 8))]
     pub trusted_proxies: usize,
@@ -193,7 +193,7 @@ pub struct PeerSection {
 #[derive(Clone, Debug, Default, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct BootstrapSection {
-    /// SHA-256 of the first administrator key. Used once, when the cluster forms; identical on every member.
+    /// SHA-256 of the first administrator key. Used only when the cluster forms or is restored; identical on every member.
     #[schemars(length(min = 1), extend("format" = SHA256, "writeOnly" = true))]
     pub admin_key_sha256: String,
 }
