@@ -64,12 +64,12 @@ codes! {
     BeyondOwnRights = 403 "beyond_own_rights" "Change exceeds your own permissions" "A caller can grant or revoke only permissions that the caller has in the same scope. To manage a user, the caller must have all permissions of that user. An API key that expires or has `networks` can do neither. Ask an administrator.",
     CsrfFailed = 403 "csrf_failed" "CSRF check failed" "A browser request came from another origin or from a page without TLS, or a change lacks the `X-CSRF-Token` of its session. Send the `csrf_token` of the session with each change.",
     RegistrationClosed = 403 "registration_closed" "Registration is closed" "Registration is not open: the invitation is missing, invalid, expired or for another email address, the bootstrap token is wrong, or the first administrator exists already. Ask an administrator for an invitation. After a sign-in at an identity provider, `detail` may instead say why the email address cannot be used.",
-    UserLocked = 403 "user_locked" "The account is locked" "The identity database was put back to a time before a change to the user's rights or sessions. An administrator must check the account and confirm it: `guardian user confirm`.",
+    UserLocked = 403 "user_locked" "The account is locked" "An administrator locked the user, or the identity database was put back to a time before a change to the user's rights or sessions. An administrator must check the account and confirm it: `guardian user confirm`.",
     SecondFactorRequired = 403 "second_factor_required" "Second factor must be enrolled" "The user needs a second factor and has none. Enrol one, then refresh the session.",
     Forbidden = 403 "forbidden" "Permission denied" "The credential is valid, but its permissions or its scope do not allow the operation. `detail` says what is missing.",
     GrantExceedsOwn = 403 "grant_exceeds_own" "API key exceeds its creator's permissions" "To create, extend, rotate or revoke an API key, the caller must have all of the key's permissions in the key's whole scope. If the caller has `networks`, the key must have the same or narrower ones. Request fewer permissions or a smaller scope, or ask an administrator.",
     QuotaExceeded = 403 "quota_exceeded" "Quota or limit exceeded" "A quota of the project, or another limit, is reached. `limit` names it, `max` is its value, and `used` is the usage of a quota. For `history_versions` and `history_bytes`, shorten the retention or purge deleted configs (`guardian project purge`). For `watchers`, spread the clients over more nodes and API keys, or raise `http.watchers_max`. For other quotas, delete what is not needed. Or ask a platform administrator for a higher quota.",
-    ApiKeyNotFound = 404 "api_key_not_found" "API key not found" "The project has no API key with this id. It may have been revoked.",
+    ApiKeyNotFound = 404 "api_key_not_found" "API key not found" "The project, or the platform, has no API key with this id. It may have been revoked.",
     ConfigNotFound = 404 "config_not_found" "Config not found" "The environment has no config with this key, or the config was deleted, or it did not exist at the requested version, revision or time.",
     EnvironmentNotFound = 404 "environment_not_found" "Environment not found" "The project has no environment of this name.",
     GroupNotFound = 404 "group_not_found" "Group not found" "No group has this name.",
@@ -95,7 +95,7 @@ codes! {
     EnvironmentIsBase = 409 "environment_is_base" "Environment is a base" "Other environments inherit from this environment; `used_by` lists the first few. Give them another base or delete them first.",
     EnvironmentNotEmpty = 409 "environment_not_empty" "Environment is not empty" "The environment still has configs. Delete them first.",
     Inherited = 409 "inherited" "Inherited from the base" "The config is inherited from the base, so the environment has no layer to delete. To hide the config, write it with the mode `hide`. To delete an environment that inherits configs, pass `inherited=true`.",
-    LastAdministrator = 409 "last_administrator" "Last administrator" "The change would leave the platform without an active administrator. Appoint another administrator first.",
+    LastAdministrator = 409 "last_administrator" "Last administrator" "The change would leave the platform without an active administrator. Appoint another administrator first. Likewise, the last API key with every permission and no limit can only be rotated, not revoked.",
     LastVoter = 409 "last_voter" "Last voting member" "The last voting member cannot be removed from the cluster. Add another member first.",
     MemberExists = 409 "member_exists" "Member already exists" "The id belongs to a member with another name or address, or another member has this name or address.",
     MemberNotJoining = 409 "member_not_joining" "Node is not waiting to join" "The node is not waiting to join: it was started without `cluster.join`, or it belongs to the cluster and has lost its data. Start a new node with `cluster.join` and an empty data folder. If a node has lost its data, replace it with a node that has a new id.",
@@ -204,12 +204,14 @@ codes! {
         "The value at `pointer` cannot be sealed or unsealed, or its ciphertext was changed or moved. Nothing was changed.",
     SecretsNotConfigured = 409 "secrets_not_configured" "No root key for secrets"
         "An operator must give every node a root key before a value can be sealed.",
+    ClusterKeyMissing = 409 "cluster_key_missing" "The key of the second factor is missing"
+        "The node cannot check the code, because it cannot decrypt the secret of the authenticator. Use a recovery code or a security key. An operator should run `guardian cluster keys`.",
     SecretKeyUnavailable = 503 "secret_key_unavailable" "The root key is not available"
         "This node lacks the root key of the project's secrets, or cannot reach it. Nothing was changed. Try another node.",
     SecretLost = 409 "secret_lost" "The secret is lost"
         "The key that sealed a value of the config was given up. Write all secrets of the config again, in one change.",
     SeedChangeRefused = 409 "seed_change_refused" "The seeds cannot be changed safely"
-        "The members do not all report the same current root key, or the seed to discard is not lost. Nothing was changed. Members notice a new key within seconds.",
+        "The members do not all report the same current root key, an earlier rotation has retired that key, or the seed to discard is not lost. Nothing was changed. Members notice a new key within seconds.",
     ContractNotFound = 404 "contract_not_found" "Contract not found"
         "The config has no contract of this consumer.",
     InstanceNotFound = 404 "instance_not_found" "Instance not found"
@@ -230,6 +232,8 @@ codes! {
         "The URL leads to an address that is not public. An operator can allow it with the setting `egress.allow`.",
     ScheduleConflict = 409 "schedule_conflict" "Conflict with a scheduled request"
         "The change cannot be a further step of the requests that are scheduled for its configs. `change_request` names the request in its way, and `detail` says what to do.",
+    AlreadyExists = 412 "already_exists" "Name already in use"
+        "The request has `If-None-Match: *`, and an organisation, a group or a role of this name exists. Choose another name, or change the existing one. After a retry, the first attempt may have created it.",
 }
 
 /// The delay before a retry of a request that may succeed later, in seconds.

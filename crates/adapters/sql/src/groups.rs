@@ -7,10 +7,10 @@ use crate::row::SqlRow;
 use crate::statement::values;
 use crate::{Database, users};
 use application::identity::{GROUP_DEPTH_MAX, GROUPS_MAX};
-use application::ports::identity::{Group, GroupChanges, GroupStore, IdentityError, Subject};
+use application::ports::identity::{Group, GroupChanges, GroupStore, IdentityError, PutMode, Subject};
 use application::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
-use domain::{GroupName, KeptFields, KeyLabel, UserId};
+use domain::{GroupName, KeyLabel, UserId};
 
 fn group(row: &SqlRow) -> Result<Group, SqlError> {
     Ok(Group {
@@ -82,12 +82,13 @@ async fn exists(transaction: &mut PooledConnection, name: &GroupName) -> Result<
 
 #[async_trait]
 impl GroupStore for Database {
-    async fn put(&self, new: &Group, kept: &KeptFields) -> Result<Group, IdentityError> {
+    async fn put(&self, new: &Group, mode: &PutMode) -> Result<Group, IdentityError> {
         let mut transaction = self.begin_directory().await?;
         let find = "SELECT name, label, parent, created_at FROM user_groups WHERE name = $1";
         let before = transaction.row(find, &values![new.name.as_str()]).await?;
         let before = before.as_ref().map(group).transpose()?;
-        let new = new.over(before.as_ref(), kept);
+        mode.check(ResourceKind::Group, before.is_some())?;
+        let new = new.over(before.as_ref(), &mode.kept);
         if let Some(parent) = &new.parent {
             fits(&mut transaction, &new.name, parent).await?;
         }

@@ -8,11 +8,11 @@ use crate::statement::values;
 use crate::{Database, roles};
 use application::identity::ORGANISATIONS_MAX;
 use application::ports::identity::{
-    DeletedResource, IdentityError, Organisation, OrganisationStore, OwnerChange, RoleScope,
+    DeletedResource, IdentityError, Organisation, OrganisationStore, OwnerChange, PutMode, RoleScope,
 };
 use application::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
-use domain::{KeptFields, KeyLabel, OrganisationName, ProjectName};
+use domain::{KeyLabel, OrganisationName, ProjectName};
 
 fn organisation(row: &SqlRow) -> Result<Organisation, SqlError> {
     Ok(Organisation {
@@ -31,13 +31,14 @@ async fn requires(transaction: &mut PooledConnection, name: &OrganisationName) -
 
 #[async_trait]
 impl OrganisationStore for Database {
-    async fn put(&self, new: &Organisation, kept: &KeptFields) -> Result<Organisation, IdentityError> {
+    async fn put(&self, new: &Organisation, mode: &PutMode) -> Result<Organisation, IdentityError> {
         let mut transaction = self.begin_directory().await?;
         let find =
             "SELECT name, label, second_factor_required, created_at FROM organisations WHERE name = $1";
         let before = transaction.row(find, &values![new.name.as_str()]).await?;
         let before = before.as_ref().map(organisation).transpose()?;
-        let new = new.over(before.as_ref(), kept);
+        mode.check(ResourceKind::Organisation, before.is_some())?;
+        let new = new.over(before.as_ref(), &mode.kept);
         let required = before.is_some_and(|before| before.second_factor_required);
         let put = "INSERT INTO organisations (name, label, second_factor_required, created_at)
                    VALUES ($1, $2, $3, $4)

@@ -11,11 +11,11 @@ use crate::statement::values;
 use crate::{Database, grants, users};
 use application::identity::{BINDINGS_MAX, ROLES_MAX};
 use application::ports::identity::{
-    CustomRole, GrantHorizon, IdentityError, RoleBinding, RoleMember, RoleScope, RoleStore, Subject,
+    CustomRole, GrantHorizon, IdentityError, PutMode, RoleBinding, RoleMember, RoleScope, RoleStore, Subject,
 };
 use application::{IdentityLimit, ResourceKind};
 use async_trait::async_trait;
-use domain::{EnvironmentId, EnvironmentName, Grant, KeptField, KeptFields, Permission, RoleName, UserId};
+use domain::{EnvironmentId, EnvironmentName, Grant, KeptField, Permission, RoleName, UserId};
 use std::collections::BTreeSet;
 
 /// A list of texts in its stored form.
@@ -216,12 +216,14 @@ impl RoleStore for Database {
         Ok(roles.collect::<Result<_, _>>()?)
     }
 
-    async fn put_custom(&self, role: &CustomRole, kept: &KeptFields) -> Result<CustomRole, IdentityError> {
+    async fn put_custom(&self, role: &CustomRole, mode: &PutMode) -> Result<CustomRole, IdentityError> {
         let mut transaction = self.begin_directory().await?;
         let find = "SELECT description FROM custom_roles WHERE name = $1";
         let mut role = role.clone();
-        if let Some(before) = transaction.row(find, &values![role.name.as_str()]).await? {
-            kept.keep(KeptField::Description, &mut role.description, &before.get("description")?);
+        let before = transaction.row(find, &values![role.name.as_str()]).await?;
+        mode.check(ResourceKind::Role, before.is_some())?;
+        if let Some(before) = before {
+            mode.kept.keep(KeptField::Description, &mut role.description, &before.get("description")?);
         }
         let put = "INSERT INTO custom_roles (name, description, permissions, updated_at)
                    VALUES ($1, $2, $3, $4)

@@ -11,7 +11,7 @@ impl From<ConsensusError> for Error {
             ConsensusError::NoLeader => Self::NoLeader,
             ConsensusError::Behind { at, wanted } => Self::Behind { at, wanted },
             ConsensusError::Overloaded(limit) => Self::Overloaded(limit),
-            ConsensusError::DiskFull => Self::DiskFull,
+            ConsensusError::DiskFull(shortage) => Self::DiskFull(shortage),
             ConsensusError::OutcomeUnknown => Self::OutcomeUnknown,
             ConsensusError::Failed(source) => Self::Internal(source),
         }
@@ -42,6 +42,7 @@ impl From<IdentityError> for Error {
         match error {
             IdentityError::Unavailable(source) => Self::IdentityUnavailable(Some(source)),
             IdentityError::Taken(what) => Self::Taken(what),
+            IdentityError::Exists(what) => Self::AlreadyExists(what),
             IdentityError::Missing(what) => Self::NotFound { what, name: "named in the request".to_owned() },
             IdentityError::StaleCredentials => Self::SignInFailed,
             IdentityError::LastAdministrator => Self::LastAdministrator,

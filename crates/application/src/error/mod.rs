@@ -271,10 +271,9 @@ pub enum Error {
     #[error("too many requests are waiting at the limit {}; try again later", .0.name())]
     Overloaded(Overload),
     /// A member is low on disk space. Nothing was changed. Reads, deletes and pruning are still accepted.
-    #[error(
-        "a member of the cluster is low on disk space; changes that need space are refused until space is freed"
-    )]
-    DiskFull,
+    /// The text names the member.
+    #[error("{0}; changes that need space are refused until space is freed")]
+    DiskFull(String),
     /// This node did not reach the requested revision in time.
     #[error("this node is at revision {at}, behind the requested {wanted}")]
     Behind {
@@ -309,7 +308,7 @@ pub enum Error {
     /// A user of an identity provider cannot be registered without an address.
     #[error("registration needs a verified email address: {0}")]
     EmailUnusable(EmailFault),
-    /// The identity database lacks changes to the user's rights, and no administrator has confirmed the user.
+    /// An administrator locked the user, or the identity database lacks changes to the user's rights.
     #[error("the account is locked until an administrator confirms it")]
     UserLocked,
     /// The user must set up a second factor before anything else.
@@ -321,6 +320,9 @@ pub enum Error {
     /// The value of a unique field is in use.
     #[error("this {0} is already in use")]
     Taken(UniqueField),
+    /// A write that may only create found a record of its name.
+    #[error("this {0} already exists, and was not changed")]
+    AlreadyExists(ResourceKind),
     /// The change would leave the platform without an active administrator.
     #[error("this is the last active administrator")]
     LastAdministrator,
@@ -336,6 +338,12 @@ pub enum Error {
     /// The response of the identity provider fails a check, or the sign-in is unknown.
     #[error("the sign-in through the identity provider failed")]
     ProviderRefused,
+    /// This node cannot decrypt the secret of the user's authenticator.
+    #[error(
+        "the code cannot be checked, because this node lacks the cluster key that decrypts your second factor; use a \
+         recovery code, and ask an operator to run `guardian cluster keys`"
+    )]
+    ClusterKeyMissing,
     /// The node has no identity database, or it is unavailable. Nothing was changed; retry later.
     #[error("the identity database is not available")]
     IdentityUnavailable(#[source] Option<Box<dyn std::error::Error + Send + Sync>>),

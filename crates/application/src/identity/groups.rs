@@ -48,7 +48,7 @@ impl Groups {
         self.require_for_change(ctx).await?;
         let PutGroup { name, label, parent } = request;
         let group = Group { name, label, parent, created_at: self.callers.now() };
-        let group = self.store.put(&group, &ctx.kept).await?;
+        let group = self.store.put(&group, &ctx.put_mode()).await?;
         let parent = group.parent.as_ref().map_or("", |parent| parent.as_str());
         self.changes
             .record(ctx, AuditedAction::done(AuditAction::GroupPut, &group.name).with("parent", parent))

@@ -65,7 +65,7 @@ impl Organisations {
         let PutOrganisation { name, label, second_factor_required } = request;
         let organisation =
             Organisation { name, label, second_factor_required, created_at: self.checks.callers.now() };
-        let organisation = self.store.put(&organisation, &ctx.kept).await?;
+        let organisation = self.store.put(&organisation, &ctx.put_mode()).await?;
         let act = AuditedAction::done(AuditAction::OrganisationPut, &organisation.name)
             .with("second_factor_required", organisation.second_factor_required);
         self.changes.record(ctx, act).await;

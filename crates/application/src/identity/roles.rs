@@ -80,7 +80,7 @@ impl Roles {
         }
         let PutRole { name, description, permissions } = request;
         let role = CustomRole { name, description, permissions, updated_at: self.callers.now() };
-        let role = self.store.put_custom(&role, &ctx.kept).await?;
+        let role = self.store.put_custom(&role, &ctx.put_mode()).await?;
         let permissions: Vec<&str> = role.permissions.iter().map(|permission| permission.as_str()).collect();
         let act =
             AuditedAction::done(AuditAction::RolePut, &role.name).with("permissions", permissions.join(" "));

@@ -5,6 +5,7 @@ use super::route::ChangeRoute;
 use super::threads::{BlockingThreads, INLINE_BYTES_MAX};
 use crate::error::Error;
 use crate::ports::View;
+use crate::ports::identity::PutMode;
 use domain::access::{Denial, Principal, authorize, identify};
 use domain::{
     Actor, ConfigId, Digest, EnvironmentId, Idempotency, InstanceName, KeptFields, KeyFilter, Labels,
@@ -71,6 +72,8 @@ pub struct RequestContext {
     pub reveal: Option<bool>,
     /// The fields that a replacement leaves as they are stored.
     pub kept: KeptFields,
+    /// Whether a group, an organisation or a role may only be created, not replaced.
+    pub create_only: bool,
 }
 
 impl RequestContext {
@@ -94,7 +97,13 @@ impl RequestContext {
             enrolled: None,
             reveal: None,
             kept: KeptFields::NONE,
+            create_only: false,
         }
+    }
+
+    /// How the request treats a stored group, organisation or role.
+    pub(crate) fn put_mode(&self) -> PutMode {
+        PutMode { create_only: self.create_only, kept: self.kept.clone() }
     }
 
     /// Runs work on `bytes` of documents. Large work leaves the threads that serve requests, in the tenant's turn.

@@ -26,6 +26,7 @@ mod query;
 mod ready;
 mod review;
 mod secrets;
+mod user_ids;
 mod watch;
 
 pub(crate) use access::AccessQuery;
@@ -55,12 +56,12 @@ pub(crate) use lines::Lines;
 pub(crate) use overview::{ActionsQuery, ActivityQuery, BlameQuery, EventsQuery, MatrixQuery, SearchQuery};
 pub(crate) use patch::PatchBody;
 pub(crate) use path::{
-    ApiKeyPath, ConfigPath, ConfigVersionPath, EnvironmentPath, MemberPath, ProjectPath, SchemaPath,
-    SchemaVersionPath,
+    ApiKeyPath, ConfigPath, ConfigVersionPath, EnvironmentPath, MemberPath, PlatformKeyPath, ProjectPath,
+    SchemaPath, SchemaVersionPath,
 };
 pub(crate) use precondition::{
-    EnvironmentPrecondition, IfMatch, IfNoneMatch, PolicyPrecondition, PutPrecondition, RollbackPrecondition,
-    SchemaPrecondition, entity_tag,
+    CreateOnly, EnvironmentPrecondition, IfMatch, IfNoneMatch, PolicyPrecondition, PutPrecondition,
+    RollbackPrecondition, SchemaPrecondition, entity_tag,
 };
 pub(crate) use query::{
     ConfigListQuery, DryRunQuery, ImportQuery, Include, InheritedQuery, KeyQuery, OverwriteQuery,
@@ -71,4 +72,5 @@ pub(crate) use review::{
     AbortQuery, AlertListQuery, AlertPath, BriefQuery, ChangeListQuery, ChangePath, RouteQuery, WebhookPath,
 };
 pub(crate) use secrets::{RevealQuery, SealQuery};
+pub(crate) use user_ids::UserIdQuery;
 pub(crate) use watch::{LastEventId, LastStateMark, SnapshotForm, WaitQuery, WatchQuery, asked_wait};

@@ -40,6 +40,18 @@ impl<S: Send + Sync> FromRequestParts<S> for PolicyPrecondition {
     }
 }
 
+/// Extractor: whether a `PUT` of something without versions may only create it (`If-None-Match: *`).
+pub(crate) struct CreateOnly(pub(crate) bool);
+
+impl<S: Send + Sync> FromRequestParts<S> for CreateOnly {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
+        let is_asked = parts.headers.contains_key(IF_NONE_MATCH);
+        Ok(Self(is_asked && matches!(given(&parts.headers)?, Some(Precondition::Absent))))
+    }
+}
+
 /// Extractor: the entity tags that a client has (`If-None-Match`).
 pub(crate) struct IfNoneMatch(Vec<HeaderValue>);
 

@@ -237,6 +237,12 @@ fn parameter_name(parameter: &Parameter) -> String {
     let required = parameter.parameter_in == ParameterIn::Header && parameter.required == Required::True;
     let words = parameter.name.split(|c: char| !c.is_ascii_alphanumeric()).map(super::capitalised);
     let name = words.collect::<String>() + place;
+    // A write takes only `*`, a read any entity tag.
+    let has_pattern =
+        matches!(&parameter.schema, Some(RefOr::T(Schema::Object(own))) if own.pattern.is_some());
+    if name == "IfNoneMatchHeader" && has_pattern {
+        return "CreateOnlyHeader".to_owned();
+    }
     // These two parameters may be repeated in some operations, and not in others.
     match (name.as_str(), matches!(parameter.schema, Some(RefOr::T(Schema::Array(_))))) {
         ("KeyQuery", false) => return "SingleKeyQuery".to_owned(),

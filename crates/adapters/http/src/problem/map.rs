@@ -118,7 +118,7 @@ impl From<Error> for Problem {
             Error::Contended => Self::new(Code::Contended, detail),
             Error::VersionNotActive { .. } => Self::new(Code::UpgradeIncomplete, detail),
             Error::NoLeader => Self::new(Code::NoLeader, detail),
-            Error::DiskFull => Self::new(Code::DiskFull, detail),
+            Error::DiskFull(_) => Self::new(Code::DiskFull, detail),
             Error::Overloaded(limit) => Self::new(Code::Overloaded, detail).with("limit", limit.name()),
             Error::Behind { at, wanted } => {
                 Self::new(Code::Behind, detail).with("revision", at.0).with("min_revision", wanted.0)
@@ -139,12 +139,14 @@ impl From<Error> for Problem {
             Error::SecondFactorRequired => Self::new(Code::SecondFactorRequired, detail),
             Error::BeyondOwnRights => Self::new(Code::BeyondOwnRights, detail),
             Error::Taken(what) => Self::new(Code::Taken, detail).with("field", what.as_str()),
+            Error::AlreadyExists(_) => Self::new(Code::AlreadyExists, detail),
             Error::LastAdministrator => Self::new(Code::LastAdministrator, detail),
             Error::LimitReached { limit, max } => {
                 Self::new(Code::QuotaExceeded, detail).with("limit", limit.as_str()).with("max", max)
             }
             Error::ProviderUnavailable(cause) => Self::new(Code::ProviderUnavailable, detail).because(cause),
             Error::ProviderInvalid(_) => Self::new(Code::ProviderInvalid, detail),
+            Error::ClusterKeyMissing => Self::new(Code::ClusterKeyMissing, detail),
             Error::ProviderRefused => Self::new(Code::ProviderRefused, detail),
             Error::IdentityUnavailable(Some(cause)) => {
                 Self::new(Code::IdentityUnavailable, detail).because(cause)
@@ -202,6 +204,7 @@ impl From<Rejection> for Problem {
         let code = match rejection {
             Rejection::Denied(denied) => return Error::from(denied).into(),
             Rejection::GrantExceedsOwn => Code::GrantExceedsOwn,
+            Rejection::LastAdministratorKey(_) => Code::LastAdministrator,
             Rejection::AlreadyBootstrapped => Code::AlreadyBootstrapped,
             Rejection::ProjectExists(_) => Code::ProjectExists,
             Rejection::ProjectNotFound(_) => Code::ProjectNotFound,

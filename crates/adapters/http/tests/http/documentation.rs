@@ -212,7 +212,7 @@ async fn every_documented_operation_is_served() {
     let document = document(&server).await;
     assert_eq!(document["openapi"], "3.1.0");
     let operations = operations(&document);
-    assert_eq!(operations.len(), 223, "the number of operations changed");
+    assert_eq!(operations.len(), 234, "the number of operations changed");
     for (method, path, _) in operations {
         let filled = path.replace("{version}", "1").replace(['{', '}'], "").to_lowercase();
         let answer = server.raw(&method, &filled, &[], Body::empty()).await;
@@ -282,7 +282,7 @@ async fn parameters_are_documented_as_they_are_sent() {
             }
         }
     }
-    assert_eq!(preconditions, 11, "the number of preconditions changed");
+    assert_eq!(preconditions, 14, "the number of preconditions changed");
 }
 
 #[tokio::test]

@@ -123,3 +123,29 @@ async fn a_star_passes_unless_it_would_allow_an_overwrite() {
     server.send("DELETE", one, &[("if-none-match", "*")], "").await.is_problem(400, "invalid_precondition");
     server.send("DELETE", one, &[("if-match", "*")], "").await.is(204);
 }
+
+#[tokio::test]
+async fn a_creation_never_replaces_an_organisation_a_group_or_a_role() {
+    let server = Server::with_users().await;
+    let create = [("if-none-match", "*")];
+    for (kind, first, second) in [
+        ("organisations", r#"{"display_name":"A","second_factor_required":true}"#, r#"{"display_name":"A"}"#),
+        ("groups", r#"{"display_name":"A"}"#, r#"{"display_name":"B"}"#),
+        ("roles", r#"{"permissions":["config:document:read"]}"#, r#"{"permissions":["config:schema:read"]}"#),
+    ] {
+        let list = format!("/api/v1/{kind}");
+        let path = format!("{list}/one");
+        server.send("PUT", &path, &create, first).await.is(200);
+        let before = server.get(&list).await.is(200).json();
+
+        server.send("PUT", &path, &create, second).await.is_problem(412, "already_exists");
+        let tag = [("if-none-match", "\"1\"")];
+        server.send("PUT", &path, &tag, second).await.is_problem(400, "invalid_precondition");
+        let both = [("if-none-match", "*"), ("if-match", "*")];
+        server.send("PUT", &path, &both, second).await.is_problem(400, "invalid_precondition");
+        assert_eq!(server.get(&list).await.json(), before, "{kind}");
+
+        server.send("PUT", &path, &[], second).await.is(200);
+        assert_ne!(server.get(&list).await.json(), before, "{kind}");
+    }
+}

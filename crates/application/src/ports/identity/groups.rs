@@ -1,6 +1,6 @@
 //! Groups of users, which may be nested.
 
-use super::IdentityError;
+use super::{IdentityError, PutMode};
 use async_trait::async_trait;
 use domain::{GroupName, KeptField, KeptFields, KeyLabel, Timestamp, UserId};
 
@@ -42,8 +42,8 @@ pub struct GroupChanges {
 pub trait GroupStore: Send + Sync {
     /// Creates or changes a group. Fails with `Missing(Group)` if the parent does not exist, and with `Nesting` if
     /// groups would form a cycle or be nested too deeply. Fails with `Full` beyond [`crate::identity::GROUPS_MAX`].
-    /// Returns what it has stored.
-    async fn put(&self, group: &Group, kept: &KeptFields) -> Result<Group, IdentityError>;
+    /// Fails with `Exists` if `mode` allows no change. Returns what it has stored.
+    async fn put(&self, group: &Group, mode: &PutMode) -> Result<Group, IdentityError>;
 
     /// Deletes a group and its role bindings; its subgroups lose their parent. False if the group did not exist.
     async fn delete(&self, name: &GroupName) -> Result<bool, IdentityError>;

@@ -19,6 +19,7 @@ mod passwords;
 mod pending_steps;
 mod personal_data;
 mod providers;
+mod put_mode;
 mod roles;
 mod sealer;
 mod security_keys;
@@ -37,7 +38,7 @@ pub use directory::{AdmissionStore, EpochOutbox, Invitation, NewInvitation, Pend
 pub use emails::{EmailStore, VisibleEmails};
 pub use factors::{SecondFactor, SecondFactorStore, Totp, TotpSecret};
 pub use groups::{Group, GroupChanges, GroupStore};
-pub use holders::{HolderStore, RoleHolder};
+pub use holders::{DirectRights, HolderStore, RoleHolder};
 pub use key_uses::KeyUseStore;
 pub use limits::{IdentityLimit, UniqueField};
 pub use locks::{LockStore, LockSummary, LostRightsChanges, UserStanding};
@@ -52,6 +53,7 @@ pub use providers::{
     AUTHORIZATION_CODE_BYTES_MAX, EmailFault, ExternalIdentity, ExternalIdentityStore, ExternalProfile,
     IdentityProviders, PendingSignIn, ProviderError,
 };
+pub use put_mode::PutMode;
 pub use roles::{CustomRole, GrantHorizon, RoleBinding, RoleMember, RoleScope, RoleStore, Subject};
 pub use sealer::{SealedFor, Sealer};
 pub use security_keys::{Ceremony, KeyRemoval, RelyingParty, SecurityKey, SecurityKeyStore, VerifiedKey};
@@ -73,6 +75,9 @@ pub enum IdentityError {
     /// The value of a unique field is in use.
     #[error("this {0} is already in use")]
     Taken(UniqueField),
+    /// A write that may only create found a record of its name.
+    #[error("the {0} already exists")]
+    Exists(ResourceKind),
     /// The target of the change, or something that it refers to, does not exist.
     #[error("the {0} does not exist")]
     Missing(ResourceKind),

@@ -1,6 +1,6 @@
 //! Organisations, which own projects.
 
-use super::IdentityError;
+use super::{IdentityError, PutMode};
 use async_trait::async_trait;
 use domain::{
     ChangeAction, EnvironmentId, EnvironmentName, KeptField, KeptFields, KeyLabel, OrganisationName,
@@ -79,12 +79,8 @@ pub enum OwnerChange {
 #[async_trait]
 pub trait OrganisationStore: Send + Sync {
     /// Creates or changes an organisation. Fails with `Full` beyond [`crate::identity::ORGANISATIONS_MAX`].
-    /// Returns what it has stored.
-    async fn put(
-        &self,
-        organisation: &Organisation,
-        kept: &KeptFields,
-    ) -> Result<Organisation, IdentityError>;
+    /// Fails with `Exists` if `mode` allows no change. Returns what it has stored.
+    async fn put(&self, organisation: &Organisation, mode: &PutMode) -> Result<Organisation, IdentityError>;
 
     /// Deletes an organisation and the roles in it; its projects have no owner afterwards. False if the organisation
     /// did not exist.

@@ -1,10 +1,10 @@
 //! Role bindings and custom roles.
 
-use super::IdentityError;
+use super::{IdentityError, PutMode};
 use async_trait::async_trait;
 use domain::{
-    Actor, EnvironmentName, Grant, GroupName, KeptFields, OrganisationName, Permission, ProjectName,
-    RoleName, Timestamp, UserId,
+    Actor, EnvironmentName, Grant, GroupName, OrganisationName, Permission, ProjectName, RoleName, Timestamp,
+    UserId,
 };
 use std::collections::BTreeSet;
 
@@ -103,8 +103,8 @@ pub trait RoleStore: Send + Sync {
     async fn custom(&self) -> Result<Vec<CustomRole>, IdentityError>;
 
     /// Creates or changes a custom role. Fails with `Full` beyond [`crate::identity::ROLES_MAX`].
-    /// Returns what it has stored.
-    async fn put_custom(&self, role: &CustomRole, kept: &KeptFields) -> Result<CustomRole, IdentityError>;
+    /// Fails with `Exists` if `mode` allows no change. Returns what it has stored.
+    async fn put_custom(&self, role: &CustomRole, mode: &PutMode) -> Result<CustomRole, IdentityError>;
 
     /// Deletes a custom role and its bindings; false if there was none.
     async fn delete_custom(&self, name: &RoleName) -> Result<bool, IdentityError>;

@@ -4,10 +4,11 @@ use super::MemoryIdentityStore;
 use crate::identity::{GROUP_DEPTH_MAX, GROUPS_MAX, ORGANISATIONS_MAX, ROLES_MAX};
 use crate::ports::identity::{
     CustomRole, DeletedResource, GrantHorizon, Group, GroupChanges, GroupStore, IdentityError, IdentityLimit,
-    Organisation, OrganisationStore, OwnerChange, RoleBinding, RoleMember, RoleScope, RoleStore, Subject,
+    Organisation, OrganisationStore, OwnerChange, PutMode, RoleBinding, RoleMember, RoleScope, RoleStore,
+    Subject,
 };
 use async_trait::async_trait;
-use domain::{Grant, GroupName, KeptFields, OrganisationName, ProjectName, ResourceKind, RoleName, UserId};
+use domain::{Grant, GroupName, OrganisationName, ProjectName, ResourceKind, RoleName, UserId};
 use std::collections::BTreeSet;
 
 #[async_trait]
@@ -55,11 +56,12 @@ impl RoleStore for MemoryIdentityStore {
         self.read(|tables| tables.custom.values().cloned().collect())
     }
 
-    async fn put_custom(&self, role: &CustomRole, kept: &KeptFields) -> Result<CustomRole, IdentityError> {
+    async fn put_custom(&self, role: &CustomRole, mode: &PutMode) -> Result<CustomRole, IdentityError> {
         self.change(|tables| {
+            mode.check(ResourceKind::Role, tables.custom.contains_key(&role.name))?;
             let mut role = role.clone();
             if let Some(before) = tables.custom.get(&role.name) {
-                kept.keep(domain::KeptField::Description, &mut role.description, &before.description);
+                mode.kept.keep(domain::KeptField::Description, &mut role.description, &before.description);
             }
             if !tables.custom.contains_key(&role.name) && tables.custom.len() as u64 >= ROLES_MAX {
                 return Err(IdentityError::Full(IdentityLimit::CustomRoles, ROLES_MAX));
@@ -82,9 +84,10 @@ impl RoleStore for MemoryIdentityStore {
 
 #[async_trait]
 impl GroupStore for MemoryIdentityStore {
-    async fn put(&self, group: &Group, kept: &KeptFields) -> Result<Group, IdentityError> {
+    async fn put(&self, group: &Group, mode: &PutMode) -> Result<Group, IdentityError> {
         self.change(|tables| {
-            let group = group.over(tables.groups.get(&group.name), kept);
+            mode.check(ResourceKind::Group, tables.groups.contains_key(&group.name))?;
+            let group = group.over(tables.groups.get(&group.name), &mode.kept);
             let nesting = IdentityError::Nesting(GROUP_DEPTH_MAX);
             match &group.parent {
                 Some(parent) if *parent == group.name => return Err(nesting),
@@ -196,13 +199,10 @@ impl GroupStore for MemoryIdentityStore {
 
 #[async_trait]
 impl OrganisationStore for MemoryIdentityStore {
-    async fn put(
-        &self,
-        organisation: &Organisation,
-        kept: &KeptFields,
-    ) -> Result<Organisation, IdentityError> {
+    async fn put(&self, organisation: &Organisation, mode: &PutMode) -> Result<Organisation, IdentityError> {
         self.change(|tables| {
-            let organisation = organisation.over(tables.organisations.get(&organisation.name), kept);
+            mode.check(ResourceKind::Organisation, tables.organisations.contains_key(&organisation.name))?;
+            let organisation = organisation.over(tables.organisations.get(&organisation.name), &mode.kept);
             let before = tables.organisations.get(&organisation.name).cloned();
             if before.is_none() && tables.organisations.len() as u64 >= ORGANISATIONS_MAX {
                 return Err(IdentityError::Full(IdentityLimit::Organisations, ORGANISATIONS_MAX));

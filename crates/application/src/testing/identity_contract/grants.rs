@@ -1,8 +1,8 @@
 //! The contract of [`RoleStore::grants`](crate::ports::identity::RoleStore::grants).
 
 use super::{Stores, at, binding, group_name, in_project, roles::custom, user_id};
-use crate::ports::identity::{GrantHorizon, RoleScope, Subject, UserChange, UserStatus};
-use domain::{BuiltInRole, EnvironmentName, KeptFields, Permission, UserId};
+use crate::ports::identity::{GrantHorizon, PutMode, RoleScope, Subject, UserChange, UserStatus};
+use domain::{BuiltInRole, EnvironmentName, Permission, UserId};
 use std::collections::BTreeSet;
 
 /// Runs all checks of grants.
@@ -48,7 +48,7 @@ async fn check_grants_contain_their_scope(stores: &Stores) {
     stores.roles.bind(&narrow).await.expect("granted");
     stores
         .roles
-        .put_custom(&custom("watcher", &[Permission::ClusterRead]), &KeptFields::NONE)
+        .put_custom(&custom("watcher", &[Permission::ClusterRead]), &PutMode::REPLACE)
         .await
         .expect("a role");
     stores.bind(Subject::User(ada.clone()), "watcher", RoleScope::Platform).await;
@@ -89,6 +89,9 @@ async fn check_all_sources_of_roles(stores: &Stores) {
         ["bank:admin"],
         "the outer group does not have the roles of the inner ones"
     );
+    let direct = stores.holders.direct_rights(&ada).await.expect("rights");
+    assert_eq!(direct.roles.into_keys().collect::<Vec<_>>(), [in_project("shop")]);
+    assert_eq!(direct.groups, BTreeSet::from([leaf.clone()]));
     assert!(stores.groups.remove(&leaf, &ada).await.expect("removed"));
     assert_eq!(shown(stores, &ada).await, ["shop:viewer"]);
 }
@@ -132,5 +135,6 @@ async fn check_unknown_and_deactivated_users(stores: &Stores) {
     stores.bind(Subject::User(ada.clone()), "viewer", in_project("shop")).await;
     let off = UserChange { status: Some(UserStatus::Deactivated), ..UserChange::default() };
     stores.users.change(&ada, &off, at(1)).await.expect("a change");
+    assert_eq!(stores.holders.direct_rights(&ada).await.expect("rights").roles.len(), 1);
     assert!(shown(stores, &ada).await.is_empty());
 }

@@ -2,8 +2,7 @@
 
 use super::{Stores, group, group_name, in_project, label, refusal, together, user_id};
 use crate::identity::GROUP_DEPTH_MAX;
-use crate::ports::identity::{GrantHorizon, Group, GroupChanges, Subject};
-use domain::KeptFields;
+use crate::ports::identity::{GrantHorizon, Group, GroupChanges, PutMode, Subject};
 
 /// Runs all checks of this port.
 pub async fn all(open: &impl AsyncFn() -> Stores) {
@@ -21,40 +20,41 @@ async fn check_put_and_list(stores: &Stores) {
         stores.group(name, None).await;
     }
     let changed = Group { label: label("Bees"), parent: Some(group_name("ab")), ..group("b", None) };
-    stores.groups.put(&changed, &KeptFields::NONE).await.expect("a change");
+    stores.groups.put(&changed, &PutMode::REPLACE).await.expect("a change");
+    assert_eq!(refusal(stores.groups.put(&group("b", None), &PutMode::CREATE).await), "existing group");
     let first = stores.groups.list(None, 2).await.expect("a page");
     assert_eq!(first, [group("a-b", None), group("ab", None)]);
     assert_eq!(stores.groups.list(Some(&first[1].name), 2).await.expect("a page"), [changed]);
     assert_eq!(
-        refusal(stores.groups.put(&group("c", Some("none")), &KeptFields::NONE).await),
+        refusal(stores.groups.put(&group("c", Some("none")), &PutMode::REPLACE).await),
         "missing group"
     );
 }
 
 async fn check_nesting(stores: &Stores) {
-    assert_eq!(refusal(stores.groups.put(&group("own", Some("own")), &KeptFields::NONE).await), "nesting");
+    assert_eq!(refusal(stores.groups.put(&group("own", Some("own")), &PutMode::REPLACE).await), "nesting");
     stores.group("d1", None).await;
     for depth in 2..=GROUP_DEPTH_MAX {
         stores.group(&format!("d{depth}"), Some(&format!("d{}", depth - 1))).await;
     }
     let deepest = format!("d{GROUP_DEPTH_MAX}");
     assert_eq!(
-        refusal(stores.groups.put(&group("too-deep", Some(&deepest)), &KeptFields::NONE).await),
+        refusal(stores.groups.put(&group("too-deep", Some(&deepest)), &PutMode::REPLACE).await),
         "nesting"
     );
     assert_eq!(
-        refusal(stores.groups.put(&group("d1", Some("d3")), &KeptFields::NONE).await),
+        refusal(stores.groups.put(&group("d1", Some("d3")), &PutMode::REPLACE).await),
         "nesting",
         "a cycle"
     );
     assert_eq!(
-        refusal(stores.groups.put(&group("d2", Some("d2")), &KeptFields::NONE).await),
+        refusal(stores.groups.put(&group("d2", Some("d2")), &PutMode::REPLACE).await),
         "nesting",
         "its own parent"
     );
     // A move is also refused if it would nest one of the subgroups too deeply.
     stores.group("above", None).await;
-    assert_eq!(refusal(stores.groups.put(&group("d1", Some("above")), &KeptFields::NONE).await), "nesting");
+    assert_eq!(refusal(stores.groups.put(&group("d1", Some("above")), &PutMode::REPLACE).await), "nesting");
     assert_eq!(stores.groups.list(None, 100).await.expect("a page").len(), 9);
 }
 
@@ -62,7 +62,7 @@ async fn check_concurrent_changes_form_no_cycle(stores: &Stores) {
     stores.group("a", None).await;
     stores.group("b", None).await;
     let both = together([("a", "b"), ("b", "a")].map(|(name, parent)| async move {
-        stores.groups.put(&group(name, Some(parent)), &KeptFields::NONE).await
+        stores.groups.put(&group(name, Some(parent)), &PutMode::REPLACE).await
     }));
     let done = both.await.into_iter().flatten().count();
     assert_eq!(done, 1, "one of two changes that would form a cycle together");
@@ -125,7 +125,7 @@ async fn check_moving(stores: &Stores) {
     assert_eq!(stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants").len(), 1);
     stores
         .groups
-        .put(&Group { label: label("M"), ..group("middle", Some("outer")) }, &KeptFields::NONE)
+        .put(&Group { label: label("M"), ..group("middle", Some("outer")) }, &PutMode::REPLACE)
         .await
         .expect("a label");
     stores.expect_raised("another label", &[]).await;

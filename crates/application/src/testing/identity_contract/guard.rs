@@ -1,8 +1,10 @@
 //! Checks that no change can remove the last active administrator of the platform.
 
 use super::{Stores, at, binding, group, in_project, refusal, roles::custom, together};
-use crate::ports::identity::{GrantHorizon, RoleBinding, RoleScope, Subject, UserChange, UserStatus};
-use domain::{EnvironmentName, GroupName, KeptFields, Permission, UserId};
+use crate::ports::identity::{
+    GrantHorizon, PutMode, RoleBinding, RoleScope, Subject, UserChange, UserStatus,
+};
+use domain::{EnvironmentName, GroupName, Permission, UserId};
 use std::collections::BTreeSet;
 
 const LAST: &str = "last administrator";
@@ -47,7 +49,7 @@ async fn check_replacing_the_role(stores: &Stores) {
     let root = Subject::User(stores.administrator("root").await);
     stores
         .roles
-        .put_custom(&custom("watcher", &[Permission::ClusterRead]), &KeptFields::NONE)
+        .put_custom(&custom("watcher", &[Permission::ClusterRead]), &PutMode::REPLACE)
         .await
         .expect("a role");
     let less = binding(root.clone(), "watcher", RoleScope::Platform);
@@ -100,7 +102,7 @@ async fn check_through_groups(stores: &Stores) {
     assert_eq!(refusal(stores.groups.delete(&inner).await), LAST);
     assert_eq!(refusal(stores.groups.remove(&inner, &root).await), LAST);
     assert_eq!(
-        refusal(stores.groups.put(&group("inner", None), &KeptFields::NONE).await),
+        refusal(stores.groups.put(&group("inner", None), &PutMode::REPLACE).await),
         LAST,
         "the inner group would leave the outer one"
     );

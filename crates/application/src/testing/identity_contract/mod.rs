@@ -25,12 +25,12 @@ pub mod users;
 use crate::ports::identity::{
     AdmissionStore, AuditLog, EmailStore, EpochOutbox, ExternalIdentityStore, Group, GroupStore, HolderStore,
     IdentityError, KeyUseStore, LockStore, NewUser, Organisation, OrganisationStore, OwnerChange,
-    PasswordHash, PendingStepStore, RoleBinding, RoleScope, RoleStore, SecondFactorStore, SecurityKeyStore,
-    SessionStore, Subject, ThrottleStore, UserStore,
+    PasswordHash, PendingStepStore, PutMode, RoleBinding, RoleScope, RoleStore, SecondFactorStore,
+    SecurityKeyStore, SessionStore, Subject, ThrottleStore, UserStore,
 };
 use domain::{
-    Actor, Digest, Email, GroupName, KeptFields, KeyLabel, OrganisationName, ProjectName, RoleName,
-    SessionId, Timestamp, UserId,
+    Actor, Digest, Email, GroupName, KeyLabel, OrganisationName, ProjectName, RoleName, SessionId, Timestamp,
+    UserId,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -101,14 +101,14 @@ impl Stores {
 
     /// Creates a group.
     pub(crate) async fn group(&self, name: &str, parent: Option<&str>) -> GroupName {
-        self.groups.put(&group(name, parent), &KeptFields::NONE).await.expect("a group");
+        self.groups.put(&group(name, parent), &PutMode::REPLACE).await.expect("a group");
         group_name(name)
     }
 
     /// Creates an organisation that owns projects.
     pub(crate) async fn organisation(&self, name: &str, projects: &[&str]) -> OrganisationName {
         let made = organisation(name, false);
-        self.organisations.put(&made, &KeptFields::NONE).await.expect("an organisation");
+        self.organisations.put(&made, &PutMode::REPLACE).await.expect("an organisation");
         for one in projects {
             let owned = self.organisations.own(&project(one), None, Some(&made.name)).await;
             assert_eq!(owned.expect("the organisation owns a project"), OwnerChange::Moved);
@@ -246,6 +246,7 @@ pub(crate) async fn together<T>(futures: impl IntoIterator<Item = impl Future<Ou
 pub(crate) fn refusal<T: std::fmt::Debug>(result: Result<T, IdentityError>) -> String {
     match result.expect_err("a refusal") {
         IdentityError::Taken(what) => format!("taken {what}"),
+        IdentityError::Exists(what) => format!("existing {what}"),
         IdentityError::Missing(what) => format!("missing {what}"),
         IdentityError::StaleCredentials => "stale credentials".to_owned(),
         IdentityError::LastAdministrator => "last administrator".into(),

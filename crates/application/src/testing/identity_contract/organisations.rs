@@ -2,9 +2,10 @@
 
 use super::{Stores, admissions, at, group_name, in_project, organisation, project, refusal};
 use crate::ports::identity::{
-    DeletedResource, GrantHorizon, Organisation, OwnerChange, RoleBinding, RoleScope, Subject, UserChange,
+    DeletedResource, GrantHorizon, Organisation, OwnerChange, PutMode, RoleBinding, RoleScope, Subject,
+    UserChange,
 };
-use domain::{EnvironmentId, EnvironmentName, KeptFields, OrganisationName, UserId};
+use domain::{EnvironmentId, EnvironmentName, OrganisationName, UserId};
 use std::collections::BTreeSet;
 
 /// Runs all checks of this port.
@@ -23,7 +24,9 @@ async fn check_put_and_list(stores: &Stores) {
         stores.organisation(name, &[]).await;
     }
     let changed = Organisation { label: super::label("Bees"), ..organisation("b", true) };
-    stores.organisations.put(&changed, &KeptFields::NONE).await.expect("a change");
+    stores.organisations.put(&changed, &PutMode::REPLACE).await.expect("a change");
+    let again = stores.organisations.put(&organisation("b", false), &PutMode::CREATE).await;
+    assert_eq!(refusal(again), "existing organisation");
     let first = stores.organisations.list(None, 2).await.expect("a page");
     assert_eq!(first, [organisation("a-b", false), organisation("ab", false)]);
     assert_eq!(stores.organisations.list(Some(&first[1].name), 2).await.expect("a page"), [changed]);
@@ -73,7 +76,7 @@ async fn check_second_factor(stores: &Stores) {
     let cy = stores.new_user("cy").await;
     let dan = stores.new_user("dan").await;
     let strict = organisation("strict", true);
-    stores.organisations.put(&strict, &KeptFields::NONE).await.expect("an organisation");
+    stores.organisations.put(&strict, &PutMode::REPLACE).await.expect("an organisation");
     stores.organisations.own(&project("vault"), None, Some(&strict.name)).await.expect("owned");
     let lax = stores.organisation("lax", &[]).await;
     stores.group("crew", None).await;
@@ -114,7 +117,7 @@ async fn check_requiring_a_second_factor_raises_epochs(stores: &Stores) {
     stores.bind(Subject::User(dan.clone()), "viewer", in_project("shop")).await;
     stores.drain().await;
     let put = async |required: bool| {
-        stores.organisations.put(&organisation("acme", required), &KeptFields::NONE).await.expect("a change");
+        stores.organisations.put(&organisation("acme", required), &PutMode::REPLACE).await.expect("a change");
     };
     put(false).await;
     stores.expect_raised("no change", &[]).await;

@@ -1,8 +1,8 @@
 //! The contract of [`RoleStore`](crate::ports::identity::RoleStore): granting and revoking.
 
 use super::{Stores, at, binding, group_name, in_project, organisation, refusal, role_name, user_id};
-use crate::ports::identity::{CustomRole, GrantHorizon, RoleScope, Subject};
-use domain::{EnvironmentName, KeptFields, Permission};
+use crate::ports::identity::{CustomRole, GrantHorizon, PutMode, RoleScope, Subject};
+use domain::{EnvironmentName, Permission};
 use std::collections::BTreeSet;
 
 /// Runs all checks of this port except those of [`super::grants`] and [`super::guard`].
@@ -88,14 +88,16 @@ async fn check_members(stores: &Stores) {
 async fn check_custom_roles(stores: &Stores) {
     let ada = stores.new_user("ada").await;
     let deployer = custom("deployer", &[Permission::DocumentRead, Permission::DocumentWrite]);
-    stores.roles.put_custom(&deployer, &KeptFields::NONE).await.expect("a role");
-    stores.roles.put_custom(&custom("auditor", &[]), &KeptFields::NONE).await.expect("a role");
+    stores.roles.put_custom(&deployer, &PutMode::CREATE).await.expect("a role");
+    let again = stores.roles.put_custom(&custom("deployer", &[]), &PutMode::CREATE).await;
+    assert_eq!(refusal(again), "existing role");
+    stores.roles.put_custom(&custom("auditor", &[]), &PutMode::REPLACE).await.expect("a role");
     let roles = stores.roles.custom().await.expect("roles");
     assert_eq!(roles, [custom("auditor", &[]), deployer.clone()], "by name");
     stores.bind(Subject::User(ada.clone()), "deployer", in_project("shop")).await;
     stores.drain().await;
     let less = CustomRole { updated_at: at(9), ..custom("deployer", &[Permission::DocumentRead]) };
-    stores.roles.put_custom(&less, &KeptFields::NONE).await.expect("a change");
+    stores.roles.put_custom(&less, &PutMode::REPLACE).await.expect("a change");
     stores.expect_raised("a role with fewer permissions", &[&ada]).await;
     assert_eq!(
         stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants")[0].permissions,
@@ -105,7 +107,7 @@ async fn check_custom_roles(stores: &Stores) {
     stores.expect_raised("a deleted role", &[&ada]).await;
     assert!(stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants").is_empty());
     assert!(!stores.roles.delete_custom(&deployer.name).await.expect("nothing to delete"));
-    stores.roles.put_custom(&deployer, &KeptFields::NONE).await.expect("a role of the same name");
+    stores.roles.put_custom(&deployer, &PutMode::REPLACE).await.expect("a role of the same name");
     assert!(
         stores.roles.grants(&ada, GrantHorizon::Now).await.expect("grants").is_empty(),
         "no user has the new role"

@@ -1,6 +1,6 @@
 //! `guardian group`.
 
-use super::{NameArg, keeping, whole};
+use super::{NameArg, creating, keeping, whole};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
@@ -45,6 +45,9 @@ pub struct SetArgs {
     /// Remove the parent
     #[arg(long, conflicts_with = "parent")]
     no_parent: bool,
+    /// Fail if the group exists
+    #[arg(long)]
+    create: bool,
 }
 
 /// A user of a group.
@@ -70,7 +73,7 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
                 .column("PARENT", |group| group.parent.clone().unwrap_or_default());
             out.list(&whole(call(Method::GET, &[])).pages().all().await?, &table)
         }
-        GroupCommand::Set(SetArgs { name, display_name, parent, no_parent }) => {
+        GroupCommand::Set(SetArgs { name, display_name, parent, no_parent, create }) => {
             let groups: Vec<GroupBody> = whole(call(Method::GET, &[])).pages().all().await?;
             let present = groups.into_iter().find(|group| group.name == name);
             let (old_name, old_parent) = present.map(|group| (group.display_name, group.parent)).unzip();
@@ -79,7 +82,8 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
                 display_name: display_name.or(old_name).unwrap_or_else(|| name.clone()),
                 parent: parent.or(old_parent.flatten()).filter(|_| !no_parent),
             };
-            let group: GroupBody = keeping(call(Method::PUT, &[&name]), kept).body(&body).json().await?;
+            let put = creating(call(Method::PUT, &[&name]), create);
+            let group: GroupBody = keeping(put, kept).body(&body).json().await?;
             out.value(&group, &name, || format!("The group {name} is stored."))
         }
         GroupCommand::Delete(NameArg { name }) => {

@@ -20,9 +20,11 @@ mod import_secrets;
 pub mod instance;
 pub mod invitation;
 mod jobs;
+mod key_overview;
 mod limited;
 pub mod login;
 pub mod member;
+mod offboarding;
 pub mod organisation;
 mod personal_data;
 pub mod policy;
@@ -41,11 +43,12 @@ mod state_advice;
 pub mod transfer;
 mod undo;
 pub mod user;
+mod user_lock;
 pub mod webhook;
 
 use clap::Args;
 use futures_util::{StreamExt as _, TryStreamExt as _};
-use guardian_client::{Call, PAGE_SIZE_MAX};
+use guardian_client::{Call, CallPrecondition, PAGE_SIZE_MAX};
 use guardian_toolkit::failure::Result;
 use serde::de::DeserializeOwned;
 
@@ -65,6 +68,11 @@ fn whole(call: Call) -> Call {
 async fn first<T: DeserializeOwned + Send + 'static>(call: Call, limit: usize) -> Result<Vec<T>> {
     let pages = call.query("page_size", limit.clamp(1, PAGE_SIZE_MAX.into())).pages();
     Ok(pages.take(limit).try_collect().await?)
+}
+
+/// With `create_only`, asks the server to refuse a name that is in use.
+fn creating(call: Call, create_only: bool) -> Call {
+    if create_only { call.precondition(CallPrecondition::Absent) } else { call }
 }
 
 /// Asks the server to keep the stored value of each field that is marked `true`, so that a concurrent change to it is not

@@ -1,6 +1,6 @@
 //! `guardian org`.
 
-use super::{NameArg, keeping, whole};
+use super::{NameArg, creating, keeping, whole};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
@@ -42,6 +42,9 @@ pub struct SetArgs {
     /// Require a second factor for users with a role in the organisation. `--second-factor=false` turns this off
     #[arg(long, value_name = "true|false", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     second_factor: Option<bool>,
+    /// Fail if the organisation exists
+    #[arg(long)]
+    create: bool,
 }
 
 /// A project of an organisation.
@@ -67,7 +70,7 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
                 });
             out.list(&whole(call(Method::GET, &[])).pages().all().await?, &table)
         }
-        OrganisationCommand::Set(SetArgs { name, display_name, second_factor }) => {
+        OrganisationCommand::Set(SetArgs { name, display_name, second_factor, create }) => {
             let present: Vec<OrganisationBody> = whole(call(Method::GET, &[])).pages().all().await?;
             let present = present.into_iter().find(|organisation| organisation.name == name);
             let is_required = present.as_ref().is_some_and(|present| present.second_factor_required);
@@ -80,8 +83,8 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
                 display_name: display_name.or(old_name).unwrap_or_else(|| name.clone()),
                 second_factor_required: second_factor.unwrap_or(is_required),
             };
-            let organisation: OrganisationBody =
-                keeping(call(Method::PUT, &[&name]), kept).body(&body).json().await?;
+            let put = creating(call(Method::PUT, &[&name]), create);
+            let organisation: OrganisationBody = keeping(put, kept).body(&body).json().await?;
             out.value(&organisation, &name, || format!("The organisation {name} is stored."))
         }
         OrganisationCommand::Delete(NameArg { name }) => {

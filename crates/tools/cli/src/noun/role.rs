@@ -1,7 +1,6 @@
 //! `guardian role`.
 
-use super::NameArg;
-use super::keeping;
+use super::{NameArg, creating, keeping};
 use crate::complete;
 use crate::invocation::Invocation;
 use crate::output::ListTable;
@@ -40,6 +39,9 @@ pub struct SetArgs {
     /// Permission. May be repeated. Replaces the current permissions of the role
     #[arg(long = "permission", required = true, value_name = "PERMISSION", add = complete::permissions())]
     permissions: Vec<String>,
+    /// Fail if the role exists
+    #[arg(long)]
+    create: bool,
 }
 
 pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
@@ -56,7 +58,7 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
             let role: AccessRoleBody = client.call(Method::GET, &["roles", &name]).json().await?;
             invocation.out.details(&role, &name)
         }
-        RoleCommand::Set(SetArgs { name, description, permissions }) => {
+        RoleCommand::Set(SetArgs { name, description, permissions, create }) => {
             let call = keeping(
                 client.call(Method::PUT, &["roles", &name]),
                 [("description", description.is_none())],
@@ -69,7 +71,7 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
                 },
             };
             let body = AccessRolePut { description, permissions };
-            let role: AccessRoleBody = call.body(&body).json().await?;
+            let role: AccessRoleBody = creating(call, create).body(&body).json().await?;
             invocation.out.value(&role, &name, || {
                 format!("The role {name} has {} permissions.", role.permissions.len())
             })

@@ -2,7 +2,7 @@
 
 use crate::convert::group::{group_body, put_group_request};
 use crate::deprecated::{GROUP_PEOPLE, GROUP_PERSON};
-use crate::extract::{Caller, GroupPath, GroupUserPath, JsonBody, KeepHeader, PageQuery, Query};
+use crate::extract::{Caller, CreateOnly, GroupPath, GroupUserPath, JsonBody, KeepHeader, PageQuery, Query};
 use crate::openapi::{BODY, COMMON, IDENTITY, LIST, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
@@ -31,7 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 refusals! {
     ListRefusals: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::GroupNotFound];
     PutRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::GroupNotFound, Code::QuotaExceeded,
-        Code::BeyondOwnRights];
+        Code::BeyondOwnRights, Code::AlreadyExists];
     DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::GroupNotFound, Code::UserNotFound,
         Code::BeyondOwnRights, Code::LastAdministrator];
 }
@@ -56,6 +56,8 @@ async fn list_groups(
 
 /// Create or update a group
 #[utoipa::path(put, path = "/api/v1/groups/{group}", tag = "users", params(GroupPath,
+        ("If-None-Match" = Option<String>, Header, pattern = "^[*]$", example = "*",
+            description = "`*`: the name must not be in use"),
         ("Guardian-Keep" = Option<String>, Header, nullable = false, example = "display_name",
             pattern = "^((display_name|parent)(, ?|$))*$",
             description = "The members of the body that keep their stored values, separated by commas")),
@@ -66,9 +68,11 @@ async fn put_group(
     Caller(ctx): Caller,
     path: GroupPath,
     keep: KeepHeader,
+    CreateOnly(create_only): CreateOnly,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let ctx = keep.add_to(ctx, &["display_name", "parent"])?;
+    let mut ctx = keep.add_to(ctx, &["display_name", "parent"])?;
+    ctx.create_only = create_only;
     let request = put_group_request(&bytes.parse().await?, path.group)?;
     let group = api.app.identity()?.groups.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &group_body(&group))?.done())

@@ -2,7 +2,7 @@
 
 use crate::convert::group::{organisation_body, put_organisation_request};
 use crate::extract::{
-    Caller, JsonBody, KeepHeader, OrganisationPath, OrganisationProjectPath, PageQuery, Query,
+    Caller, CreateOnly, JsonBody, KeepHeader, OrganisationPath, OrganisationProjectPath, PageQuery, Query,
 };
 use crate::openapi::{BODY, COMMON, IDENTITY, LIST, refusals};
 use crate::page::Listing;
@@ -28,7 +28,8 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 
 refusals! {
     ListRefusals: COMMON, IDENTITY, LIST, &[Code::InvalidName, Code::OrganisationNotFound];
-    PutRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::QuotaExceeded, Code::BeyondOwnRights];
+    PutRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::QuotaExceeded, Code::BeyondOwnRights,
+        Code::AlreadyExists];
     DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::OrganisationNotFound, Code::ProjectNotFound,
         Code::BeyondOwnRights, Code::Contended];
 }
@@ -53,6 +54,8 @@ async fn list_organisations(
 
 /// Create or update an organisation
 #[utoipa::path(put, path = "/api/v1/organisations/{organisation}", tag = "users", params(OrganisationPath,
+        ("If-None-Match" = Option<String>, Header, pattern = "^[*]$", example = "*",
+            description = "`*`: the name must not be in use"),
         ("Guardian-Keep" = Option<String>, Header, nullable = false, example = "display_name",
             pattern = "^((display_name|second_factor_required)(, ?|$))*$",
             description = "The members of the body that keep their stored values, separated by commas")),
@@ -63,9 +66,11 @@ async fn put_organisation(
     Caller(ctx): Caller,
     path: OrganisationPath,
     keep: KeepHeader,
+    CreateOnly(create_only): CreateOnly,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let ctx = keep.add_to(ctx, &["display_name", "second_factor_required"])?;
+    let mut ctx = keep.add_to(ctx, &["display_name", "second_factor_required"])?;
+    ctx.create_only = create_only;
     let request = put_organisation_request(&bytes.parse().await?, path.organisation)?;
     let organisation = api.app.identity()?.organisations.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &organisation_body(&organisation))?.done())

@@ -1,7 +1,7 @@
 //! Built-in and custom roles.
 
 use crate::convert::role::{built_in_role_body, custom_role_body, put_role_request};
-use crate::extract::{Caller, JsonBody, KeepHeader, RolePath};
+use crate::extract::{Caller, CreateOnly, JsonBody, KeepHeader, RolePath};
 use crate::openapi::{BODY, COMMON, IDENTITY, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
@@ -20,7 +20,8 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
 refusals! {
     ListRefusals: COMMON, IDENTITY;
     ReadRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::RoleNotFound];
-    PutRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::Taken, Code::QuotaExceeded, Code::BeyondOwnRights];
+    PutRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::Taken, Code::QuotaExceeded, Code::BeyondOwnRights,
+        Code::AlreadyExists];
     DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::RoleNotFound, Code::BeyondOwnRights,
         Code::LastAdministrator];
 }
@@ -50,6 +51,8 @@ async fn get_role(State(api): State<Api>, Caller(ctx): Caller, path: RolePath) -
 ///
 /// The new permissions apply immediately, on every node, to all users and groups with the role.
 #[utoipa::path(put, path = "/api/v1/roles/{role}", tag = "users", params(RolePath,
+        ("If-None-Match" = Option<String>, Header, pattern = "^[*]$", example = "*",
+            description = "`*`: the name must not be in use"),
         ("Guardian-Keep" = Option<String>, Header, nullable = false, example = "description",
             pattern = "^((description)(, ?|$))*$",
             description = "The members of the body that keep their stored values, separated by commas")),
@@ -60,9 +63,11 @@ async fn put_role(
     Caller(ctx): Caller,
     path: RolePath,
     keep: KeepHeader,
+    CreateOnly(create_only): CreateOnly,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let ctx = keep.add_to(ctx, &["description"])?;
+    let mut ctx = keep.add_to(ctx, &["description"])?;
+    ctx.create_only = create_only;
     let request = put_role_request(bytes.parse().await?, path.role)?;
     let role = api.app.identity()?.roles.put(&ctx, request).await?;
     Ok(Reply::json(StatusCode::OK, &custom_role_body(&role))?.done())
