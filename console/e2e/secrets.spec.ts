@@ -308,5 +308,9 @@ test('the page Cluster shows the root key, and rotates it once all members have 
   await button(page, 'Rotate').click();
   await button(page, 'Done').click();
   await expect(field(page, 'Root key')).toContainText(/wraps (\d+) of \1 seed/);
+  await expect(field(page, 'Keys of the members').getByRole('row', { name: 'Root key' })).toHaveText([
+    /current/,
+    /old/,
+  ]);
   expect((await revealed('prod')).content.password).toBe('hunter2');
 });

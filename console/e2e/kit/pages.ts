@@ -40,6 +40,7 @@ export const PAGES: Record<string, [path: string, text: string]> = {
   groups: ['/access?tab=groups', 'New group'],
   organisations: ['/access?tab=organisations', 'New organisation'],
   roles: ['/access?tab=roles', 'platform-admin'],
+  'platform-keys': ['/access?tab=api-keys', 'Last used'],
   account: ['/account', 'this one'],
   cluster: ['/cluster', 'Free disk space'],
 };

@@ -96,6 +96,11 @@ export default function AccessPage({ project }: { project?: string }): ReactElem
               <Members scope={{}} />
             </Allowed>
           ),
+          'API keys': (
+            <Allowed needs="project:key:read" what="the API keys of the platform">
+              <ApiKeys />
+            </Allowed>
+          ),
           Rights: (
             <Allowed needs="project:member:read" what="the rights of others">
               <Rights />

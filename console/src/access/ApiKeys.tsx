@@ -1,21 +1,20 @@
-// The API keys of a project. A secret is shown once.
+// The API keys of a project, or of the platform. A secret is shown once.
 import { type ReactElement } from 'react';
 import { usePaged, useRefusals } from '../api/queries';
-import { request, type Schemas } from '../api/request';
-import { send } from '../api/session';
+import type { Schemas } from '../api/request';
+import { followRotation, send } from '../api/session';
 import { Badge, Button, Select, When } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty } from '../ui/states';
+import { apiKeyCalls } from './apiKeyCalls';
 import { Confirmed } from './confirm';
 import { createApiKey, showApiKey } from './createApiKey';
 import { scopeText } from './fields';
 import { PermissionFields, PermissionList, somePermissionsOf } from './PermissionFields';
-import { KEY_PERMISSIONS } from './permissions';
+import { KEY_PERMISSIONS, PLATFORM_KEY_PERMISSIONS } from './permissions';
 
-const KEYS = '/projects/{project}/api-keys';
-
-function rotate(project: string, { id, name }: Schemas['ApiKey']): void {
+function rotate(project: string | undefined, { id, name }: Schemas['ApiKey']): void {
   ask({
     title: `Rotate ${name}`,
     submit: 'Rotate',
@@ -31,25 +30,29 @@ function rotate(project: string, { id, name }: Schemas['ApiKey']): void {
       />
     ),
     action: async ({ text }) => {
-      const call = request('post', `${KEYS}/{api_key}/rotate`, {
-        path: { project, api_key: id },
-        query: { overlap_seconds: Number(text('overlap')) },
-      });
-      showApiKey(project, (await send(call)).body);
+      const call = apiKeyCalls(project).rotate(id, { overlap_seconds: Number(text('overlap')) });
+      const rotated = (await send(call)).body;
+      followRotation(rotated);
+      showApiKey(project, rotated);
     },
   });
 }
 
-function grant(project: string, { id, name, permissions }: Schemas['ApiKey']): void {
+function grantable(project: string | undefined, { permissions }: Schemas['ApiKey']): string[] {
   const held: string[] = permissions;
+  return (project ? KEY_PERMISSIONS : PLATFORM_KEY_PERMISSIONS).filter((one) => !held.includes(one));
+}
+
+function grant(project: string | undefined, key: Schemas['ApiKey']): void {
+  const { id, name } = key;
   ask({
     title: `Add permissions to ${name}`,
     submit: 'Add permissions',
     done: 'The permissions are added.',
-    content: <PermissionFields all={KEY_PERMISSIONS.filter((one) => !held.includes(one))} chosen={[]} />,
+    content: <PermissionFields all={grantable(project, key)} chosen={[]} />,
     action: async (values) => {
       const body = { permissions: somePermissionsOf(values) };
-      await send(request('post', `${KEYS}/{api_key}/permissions`, { path: { project, api_key: id }, body }));
+      await send(apiKeyCalls(project).grant(id, body));
     },
   });
 }
@@ -68,13 +71,21 @@ function Expiry({ expires_at, previous_secret_expires_at: previous }: Schemas['A
   );
 }
 
-export function ApiKeys({ project }: { project: string }): ReactElement {
+export function ApiKeys({ project }: { project?: string }): ReactElement {
   const refusals = useRefusals({ project });
   const refusal = refusals('project:key:write', 'change');
+  // Whoever may end a suspension may rotate a key during it.
+  const mayResume = !useRefusals()('platform:quota:write');
+  const rotationRefusal = mayResume ? refusals('project:key:write') : refusal;
+  const calls = apiKeyCalls(project);
   return (
     <Section
       title="API keys"
-      summary="The credentials of programs."
+      summary={
+        project
+          ? 'The credentials of programs.'
+          : 'The credentials of programs that work on the platform, or in all projects.'
+      }
       actions={
         <Button tone="primary" icon="plus" refusal={refusal} onClick={() => createApiKey(project)}>
           New API key
@@ -83,19 +94,27 @@ export function ApiKeys({ project }: { project: string }): ReactElement {
     >
       <PagedTable
         label="API keys"
-        list={usePaged(request('get', KEYS, { path: { project } }))}
+        list={usePaged(calls.list)}
         empty={
-          <Empty title="This project has no API keys yet">
-            Give each service its own, limited to its environment and its keys.
-          </Empty>
+          project ? (
+            <Empty title="This project has no API keys yet">
+              Give each service its own, limited to its environment and its keys.
+            </Empty>
+          ) : (
+            <Empty title="The platform has no API keys">
+              Create one for incidents: it works without the identity database.
+            </Empty>
+          )
         }
         columns={{
           Name: ({ name, prefix }) => (
             <>
               {name}
-              <small>
-                <code>{prefix}…</code>
-              </small>
+              {prefix && (
+                <small>
+                  <code>{prefix}…</code>
+                </small>
+              )}
             </>
           ),
           Scope: (key) => (
@@ -108,10 +127,14 @@ export function ApiKeys({ project }: { project: string }): ReactElement {
           Expires: (key) => <Expiry {...key} />,
           Actions: (key) => (
             <>
-              <Button aria-label={`Grant to ${key.name}`} refusal={refusal} onClick={() => grant(project, key)}>
+              <Button
+                aria-label={`Grant to ${key.name}`}
+                refusal={refusal ?? (grantable(project, key).length === 0 && 'It has every permission.')}
+                onClick={() => grant(project, key)}
+              >
                 Grant
               </Button>
-              <Button aria-label={`Rotate ${key.name}`} refusal={refusal} onClick={() => rotate(project, key)}>
+              <Button aria-label={`Rotate ${key.name}`} refusal={rotationRefusal} onClick={() => rotate(project, key)}>
                 Rotate
               </Button>
               <Confirmed
@@ -119,7 +142,7 @@ export function ApiKeys({ project }: { project: string }): ReactElement {
                 what={key.name}
                 consequence="Every program that uses this key is refused at once."
                 refusal={refusals('project:key:write')}
-                call={request('delete', `${KEYS}/{api_key}`, { path: { project, api_key: key.id } })}
+                call={calls.revoke(key.id)}
               />
             </>
           ),

@@ -2,7 +2,7 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { useAll, usePaged, useRefusals } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { CREATE_ONLY, request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { useQueryString } from '../shell/links';
 import { NameField } from '../start/NameField';
@@ -47,6 +47,7 @@ function edit(group?: Schemas['Group']): void {
       send(
         request('put', '/groups/{group}', {
           path: { group: text('name') },
+          headers: group ? undefined : CREATE_ONLY,
           body: { display_name: text('display'), parent: text('parent') || undefined },
         }),
       ),

@@ -60,7 +60,12 @@ export function Members({ scope }: { scope: Scope }): ReactElement {
       done: 'The role is saved.',
       content: (
         <>
-          {!member && <UserField label="User or group" hint="An e-mail address, the id of a user, or group:NAME." />}
+          {!member && (
+            <UserField
+              label="User or group"
+              hint="An e-mail address, the id of a user, or group:NAME. The role replaces any that they have here."
+            />
+          )}
           <RoleField role={member?.role} isPlatform={!project && !organisation} />
           {project && <ScopeFields project={project} limits={member} />}
         </>

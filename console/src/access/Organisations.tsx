@@ -2,7 +2,7 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
 import { usePaged, useProjects, useRefusals } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { CREATE_ONLY, request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { useQueryString } from '../shell/links';
 import { NameField } from '../start/NameField';
@@ -35,6 +35,7 @@ function edit(current?: Schemas['Organisation']): void {
       send(
         request('put', ONE, {
           path: { organisation: text('name') },
+          headers: current ? undefined : CREATE_ONLY,
           body: { display_name: text('display'), second_factor_required: text('factor') !== '' },
         }),
       ),

@@ -1,7 +1,7 @@
 // The built-in and the custom roles.
 import type { ReactElement } from 'react';
 import { usePaged, useRefusals } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import { CREATE_ONLY, request, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { NameField } from '../start/NameField';
 import { Badge, Button, Field } from '../ui/controls';
@@ -30,6 +30,7 @@ export function Roles(): ReactElement {
         send(
           request('put', '/roles/{role}', {
             path: { role: values.text('name') },
+            headers: role ? undefined : CREATE_ONLY,
             body: { description: values.text('description'), permissions: permissionsOf(values) },
           }),
         ),

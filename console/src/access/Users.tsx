@@ -9,6 +9,7 @@ import { ask, conclude } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { PagedTable, Section } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
+import { askToOffboard } from './offboarding';
 import { PERSONAL_DATA, askToErase, askToExport } from './personalData';
 import { showOnce } from './ShownOnce';
 
@@ -66,9 +67,11 @@ function manage(user: Schemas['User'], isLocked: boolean): void {
   const update = (body: Schemas['UserChange']): ApiRequest => request('patch', '/users/{user}', { path, body });
   // A function opens the next dialog itself.
   const choices: Record<string, ApiRequest | (() => unknown)> = {
-    ...(isLocked && {
-      'Unlock: the rights of the user are correct': request('post', '/users/{user}/confirm', { path }),
-    }),
+    ...(isLocked
+      ? {
+          'Unlock: the rights of the user are correct': request('post', '/users/{user}/confirm', { path }),
+        }
+      : { 'Lock, and withdraw their change requests and approvals': request('post', '/users/{user}/lock', { path }) }),
     'Make a link that sets a new password': () => showResetLink(user),
     'Lift the sign-in delay': request('delete', DELAY, { path }),
     'Remove the second factor': request('delete', '/users/{user}/second-factor', { path }),
@@ -85,6 +88,7 @@ function manage(user: Schemas['User'], isLocked: boolean): void {
           }),
         }
       : { Activate: update({ status: 'active' }) }),
+    'Offboard…': () => askToOffboard(user),
     'Export the personal data…': () => askToExport(user, request('get', PERSONAL_DATA, { path })),
     'Erase the personal data…': () => askToErase(user),
   };
@@ -102,6 +106,10 @@ function manage(user: Schemas['User'], isLocked: boolean): void {
             </label>
           ))}
         </fieldset>
+        <small>
+          Offboard a person who leaves. Deactivating leaves their webhooks and the API keys that they rotated. Revoking
+          their keys also cuts off the instances that their join tokens enrolled.
+        </small>
         <SignInDelay user={user.id} />
       </>
     ),

@@ -1,15 +1,16 @@
 // The dialog for a new API key, which starts from a preset, and the one with its secret.
 import { useState, type ReactElement } from 'react';
 import { useEnvironments, type Permission } from '../api/queries';
-import { request, type Schemas } from '../api/request';
+import type { Schemas } from '../api/request';
 import { send } from '../api/session';
 import { Connect } from '../start/Connect';
 import { Field, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { Notice } from '../ui/states';
+import { apiKeyCalls } from './apiKeyCalls';
 import { NetworksField, networksOf } from './fields';
 import { PermissionChoice, PermissionFields, somePermissionsOf } from './PermissionFields';
-import { FOR_PIPELINES, FOR_SERVICES, KEY_PERMISSIONS } from './permissions';
+import { FOR_PIPELINES, FOR_SERVICES, KEY_PERMISSIONS, PLATFORM_KEY_PERMISSIONS } from './permissions';
 import { ScopeFields, scopeOf } from './ScopeFields';
 import { showOnce } from './ShownOnce';
 
@@ -24,13 +25,13 @@ const PRESETS = {
 
 type Preset = keyof typeof PRESETS;
 
-export function showApiKey(project: string, { key, ...apiKey }: Schemas['CreatedApiKey']): void {
+export function showApiKey(project: string | undefined, { key, ...apiKey }: Schemas['CreatedApiKey']): void {
   showOnce({
     title: `The secret of ${apiKey.name}`,
     label: 'Secret',
     text: key,
-    kind: 'wide',
-    below: <Connect project={project} apiKey={apiKey} />,
+    kind: project ? 'wide' : undefined,
+    below: project && <Connect project={project} apiKey={apiKey} />,
   });
 }
 
@@ -112,9 +113,21 @@ function Access({ project }: { project: string }): ReactElement {
   );
 }
 
-export function createApiKey(project: string): void {
+function PlatformAccess(): ReactElement {
+  return (
+    <>
+      <Notice>
+        Its permissions apply in every project, including later ones. Choose only those that the program needs.
+      </Notice>
+      <PermissionFields all={PLATFORM_KEY_PERMISSIONS} chosen={[]} />
+    </>
+  );
+}
+
+/** Without a project, the key belongs to the platform. */
+export function createApiKey(project?: string): void {
   ask({
-    title: 'New API key',
+    title: project ? 'New API key' : 'New platform API key',
     submit: 'Create API key',
     content: (
       <>
@@ -131,7 +144,7 @@ export function createApiKey(project: string): void {
             ]}
           />
         </div>
-        <Access project={project} />
+        {project ? <Access project={project} /> : <PlatformAccess />}
         <NetworksField />
       </>
     ),
@@ -142,9 +155,9 @@ export function createApiKey(project: string): void {
         permissions: somePermissionsOf(values),
         expires_at: days ? new Date(Date.now() + days * DAY_MS).toISOString() : undefined,
         networks: networksOf(values),
-        ...scopeOf(values),
+        ...(project ? scopeOf(values) : {}),
       };
-      const call = request('post', '/projects/{project}/api-keys', { path: { project }, body });
+      const call = apiKeyCalls(project).create(body);
       showApiKey(project, (await send(call)).body);
     },
   });

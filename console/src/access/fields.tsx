@@ -1,7 +1,8 @@
 // The fields that several dialogs about access share.
 import { useId, type ReactElement } from 'react';
-import { pagesOf, useAll, useRefusals } from '../api/queries';
+import { useAll, useRefusals } from '../api/queries';
 import { request } from '../api/request';
+import { send } from '../api/session';
 import { hasCode } from '../api/transport';
 import { nameFault } from '../start/names';
 import { Field, Select } from '../ui/controls';
@@ -82,21 +83,16 @@ export async function subjectOf(typed: string, project?: string): Promise<string
   const wanted = typed.trim();
   if (!wanted.includes('@')) return wanted;
   try {
-    if (project) {
-      for await (const page of pagesOf(request('get', '/projects/{project}/members', { path: { project } }))) {
-        const found = page.body.items.find(({ email }) => email === wanted.toLowerCase());
-        if (found) return found.subject;
-      }
-    }
-    for await (const page of pagesOf(USERS)) {
-      const found = page.body.items.find(({ email }) => email === wanted.toLowerCase());
-      if (found) return found.id;
-    }
+    return (await send(request('get', '/user-ids', { query: { email: wanted, project } }))).body.id;
   } catch (error) {
+    if (hasCode(error, 'user_not_found')) {
+      throw new Error(`No user that you may see has the address ${wanted}. A new user needs an invitation.`, {
+        cause: error,
+      });
+    }
     if (!hasCode(error, 'forbidden')) throw error;
     throw new Error(`You may not look up ${wanted}. Enter the id that this user sees on the page Account.`, {
       cause: error,
     });
   }
-  throw new Error(`No user has the address ${wanted}. A new user needs an invitation.`);
 }

@@ -92,6 +92,9 @@ export const KEY_PERMISSIONS: Permission[] = [
   'project:enrolment:write',
 ];
 
+/** A key of the platform may have them all, because it can give others only what it has. */
+export const PLATFORM_KEY_PERMISSIONS = ORDER as Permission[];
+
 export const FOR_SERVICES: Permission[] = ['config:document:read', 'fleet:instance:report'];
 
 export const FOR_PIPELINES: Permission[] = [

@@ -51,6 +51,10 @@ export function askToErase({ id, email }: Schemas['User']): void {
           the audit. Text that the user typed, earlier backups, and audit records from before format version 4 stay as
           they are.
         </p>
+        <p>
+          Offboard the user first. Erasing leaves their webhooks and the API keys that they rotated. Revoking their keys
+          also cuts off the instances that their join tokens enrolled.
+        </p>
         <Checkbox name="revoke" label="Also revoke the API keys that the user made" />
         <Checkbox required label="Erase this user for good" />
       </>

@@ -24,8 +24,9 @@ function suspend(project: string): void {
     content: (
       <>
         <p>
-          It then takes no changes and no new credentials, not even in an emergency. Reads go on, and a rollout can
-          still abort.
+          It then takes no changes and no new credentials. Reads go on, and a rollout can still abort. Its admins can
+          still revoke access, and disable or rotate webhooks. Administrators of the platform can also rotate API keys
+          and make emergency changes.
         </p>
         <Field
           label="Reason"

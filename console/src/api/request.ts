@@ -68,3 +68,6 @@ export interface ConfigPlace {
 }
 
 export const CONFIG = '/projects/{project}/environments/{environment}/configs/{key}';
+
+/** The headers of a PUT that must not replace anything. */
+export const CREATE_ONLY = { 'If-None-Match': '*' };

@@ -132,6 +132,11 @@ export async function signInWithKey(key: string): Promise<void> {
   });
 }
 
+/** A tab that rotates its own API key goes on with the new secret. A sign-out would hide that secret for good. */
+export function followRotation({ id, key }: Schemas['CreatedApiKey']): void {
+  if (state.kind === 'open' && !('user' in state.caller) && state.caller.api_key.id === id) apiKey = key;
+}
+
 /** Ends the session, and removes the drafts of this tab. */
 export async function signOut(): Promise<void> {
   if (!apiKey) {

@@ -9,6 +9,7 @@ import { ask } from '../ui/dialogs';
 import { Facts, PageHead, Table } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
 import { Jobs } from './Jobs';
+import { KeyOverview } from './KeyOverview';
 import { Limited } from './Limited';
 import { NodeHealth } from './NodeHealth';
 import { RootKey } from './RootKey';
@@ -74,8 +75,12 @@ function Members({ cluster, refusal }: { cluster: Schemas['Cluster']; refusal?: 
             </>
           ),
           Role: ({ role }) => <Badge tone={role === 'leader' ? 'accent' : undefined}>{role}</Badge>,
-          State: ({ reachable }) => (
-            <Badge tone={reachable ? 'good' : 'bad'}>{reachable ? 'reachable' : 'unreachable'}</Badge>
+          State: ({ reachable, disk_low }) => (
+            <>
+              {' '}
+              <Badge tone={reachable ? 'good' : 'bad'}>{reachable ? 'reachable' : 'unreachable'}</Badge>{' '}
+              {disk_low && <Badge tone="bad">low on disk space</Badge>}
+            </>
           ),
           'Entries behind': ({ lag }) => lag ?? 'Unknown',
           Release: ({ release }) => release ?? 'Unknown',
@@ -114,6 +119,7 @@ export default function ClusterPage(): ReactElement {
       <Loaded query={cluster}>{({ body }) => <Members cluster={body} refusal={refusal} />}</Loaded>
       {state && <Jobs />}
       {state && <Limited />}
+      {state && <KeyOverview />}
       {state && <RootKey refusal={refusal} />}
       {state && <NodeHealth name={state.members.find(({ id }) => id === state.node_id)?.name} />}
     </>

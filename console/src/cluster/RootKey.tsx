@@ -7,7 +7,7 @@ import { Badge, Button, Checkbox } from '../ui/controls';
 import { ask, tell } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { Section, Table } from '../ui/layout';
-import { Empty, Loaded, Notice } from '../ui/states';
+import { Empty, Loaded, Notice, WarningNotices } from '../ui/states';
 
 const KEY = request('get', '/cluster/secret-key');
 const TONES: Record<string, 'good' | 'bad'> = { ready: 'good', open: 'good', unavailable: 'bad' };
@@ -29,9 +29,10 @@ function rotate({ current_root_key, unreported }: KeyState): void {
     content: (
       <>
         <p>
-          The seed of every project is wrapped with the current root key, <code>{current_root_key}</code>. This creates
-          no key: give a new one to all members first. Reads and changes continue.
+          Every project gets a new seed under the current root key, <code>{current_root_key}</code>. This creates no
+          key: give a new one to all members first. Reads and changes continue.
         </p>
+        <p>An older key opens no value that is set afterwards. Earlier values and backups stay exposed to it.</p>
         {unreported.length > 0 && (
           <Checkbox name="skip" label={`Rotate although ${unreported.join(', ')} may lack this key`} />
         )}
@@ -40,14 +41,20 @@ function rotate({ current_root_key, unreported }: KeyState): void {
     action: async ({ text }) => {
       const call = request('post', '/cluster/secret-key/rotate', { body: { skip_unreported: text('skip') !== '' } });
       let last = (await send(call)).body;
-      let count = 0;
-      for (; last.more; last = (await send(call)).body) count += last.rewrapped;
+      let count = last.rewrapped;
+      const warnings = [...(last.warnings ?? [])];
+      while (last.more) {
+        last = (await send(call)).body;
+        count += last.rewrapped;
+        warnings.push(...(last.warnings ?? []));
+      }
       tell(
-        `Wrapped ${counted(count + last.rewrapped, 'seed')} again`,
+        `Moved ${counted(count, 'project')} to the current key`,
         <>
           <p>
             The root key is <code>{last.root_key}</code>. Keep a copy of each older key: older backups need it.
           </p>
+          <WarningNotices texts={warnings} />
           {last.unavailable.length > 0 && (
             <Notice tone="warn">
               These projects keep their root key, because their seeds cannot be unwrapped: {last.unavailable.join(', ')}
@@ -109,7 +116,7 @@ export function RootKey({ refusal }: { refusal?: string }): ReactElement {
   return (
     <Section
       title="Root key"
-      summary="It wraps one seed for each project, from which the keys of its secrets are derived."
+      summary="It wraps the seeds of each project, from which the keys of its secrets are derived."
       actions={
         state && (
           <Button

@@ -1,5 +1,5 @@
 // A new flag. It starts off, so creating it changes nothing for applications.
-import { CONFIG, request, type ConfigPlace } from '../api/request';
+import { CONFIG, CREATE_ONLY, request, type ConfigPlace } from '../api/request';
 import { checkUnused } from '../config/source';
 import { review } from '../review/Review';
 import { FLAG_SCHEMA } from '../schemas/builtIn';
@@ -46,7 +46,7 @@ export function askForFlag(
         submit: 'Create flag',
         done: `${place.key} is created in ${place.environment}.`,
         message: `Create the flag ${place.key}`,
-        call: () => request('put', CONFIG, { path: place, headers: { 'If-None-Match': '*' }, body }),
+        call: () => request('put', CONFIG, { path: place, headers: CREATE_ONLY, body }),
         onDone: () => onDone(place),
       });
     },

@@ -1,6 +1,6 @@
 // The dialog that writes a first config, without leaving the steps.
 import type { ChangeEvent, ReactElement } from 'react';
-import { CONFIG, RawJson, request, type Schemas } from '../api/request';
+import { CONFIG, CREATE_ONLY, RawJson, request, type Schemas } from '../api/request';
 import { checkUnused } from '../config/source';
 import { removeDraft, useDraft } from '../editor/draft';
 import { compact, parse, rangeFault } from '../json/text';
@@ -59,7 +59,7 @@ export function askForFirstConfig(project: string, environments: Schemas['Enviro
         submit: `Save to ${path.environment}`,
         done: `${path.key} is saved.`,
         message: `Create ${path.key}`,
-        call: () => request('put', CONFIG, { path, body, headers: { 'If-None-Match': '*' } }),
+        call: () => request('put', CONFIG, { path, body, headers: CREATE_ONLY }),
         onDone: () => removeDraft(draftId(project)),
       });
     },

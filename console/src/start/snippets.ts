@@ -155,7 +155,7 @@ Live<Settings> settings(LiveProperties properties) {
   return properties.bind(Settings.class);
 }`;
   return {
-    note: `It needs Spring Boot 3.2. Only Live values follow a change; @Value keeps its first one. ${UNPUBLISHED}`,
+    note: `This is for Spring Boot 3; Boot 4 needs guardian-spring-boot4-starter. Only Live values follow a change; @Value keeps its first one. ${UNPUBLISHED}`,
     parts: {
       Install: MAVEN,
       'In pom.xml': dependency('guardian-spring-boot-starter'),

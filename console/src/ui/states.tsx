@@ -40,6 +40,21 @@ export function Notice({ tone, children }: { tone?: 'good' | 'warn'; children: R
   );
 }
 
+/** A sentence of the server, in which backticks mark code. A command after its last colon is code too. */
+export function ServerSentence({ text }: { text: string }): ReactNode {
+  return sentence(text.replace(/: (guardian [^`]*)$/, ': `$1`'))
+    .split('`')
+    .map((part, at) => (at % 2 === 1 ? <code key={at}>{part}</code> : part));
+}
+
+export function WarningNotices({ texts }: { texts: string[] }): ReactNode {
+  return [...new Set(texts)].map((text) => (
+    <Notice key={text} tone="warn">
+      <ServerSentence text={text} />
+    </Notice>
+  ));
+}
+
 export function Violations({ errors }: { errors: Schemas['Violation'][] }): ReactElement {
   return (
     <ul className="violations">

@@ -139,10 +139,14 @@ function Details({ project, webhook, refusals }: Props): ReactElement {
         <Button tone="danger" refusal={refusals(WRITE)} onClick={remove}>
           Delete
         </Button>
-        <Button refusal={refusal} onClick={() => rotateSecret(project, webhook)}>
+        <Button refusal={refusals(WRITE)} onClick={() => rotateSecret(project, webhook)}>
           Rotate secret
         </Button>
-        <Button refusal={refusal} aria-busy={switching.isPending} onClick={() => switching.mutate(isDisabled)}>
+        <Button
+          refusal={isDisabled ? refusal : refusals(WRITE)}
+          aria-busy={switching.isPending}
+          onClick={() => switching.mutate(isDisabled)}
+        >
           {isDisabled ? 'Enable' : 'Disable'}
         </Button>
         <Button tone="primary" refusal={refusal} onClick={() => changeWebhook(project, webhook)}>
