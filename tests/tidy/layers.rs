@@ -25,8 +25,8 @@ const ORDER: &[&[&str]] = &[
     &["write"],
     // Use cases.
     &["api_keys", "backups", "cluster", "drop_in", "overview", "warnings", "watch", "webhooks"],
-    &["configs", "contracts", "enrolment", "housekeeping", "projects", "schemas"],
-    &["transactions"],
+    &["configs", "contracts", "enrolment", "housekeeping", "offboarding", "projects", "schemas"],
+    &["key_rotation", "transactions"],
     &["plans", "review", "transfer"],
     &["rollouts"],
     // Wiring.

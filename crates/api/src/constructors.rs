@@ -11,14 +11,14 @@ use crate::{
     KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody, MeasuresBody, MemberChange,
     MemberPut, MetricCheckBody, NamedEnvironmentChange, NewApiKeyBody, NewApprovalBody, NewChangeRequestBody,
     NewCommentBody, NewEnvironment, NewInvitationBody, NewJoinTokenBody, NewMemberBody, NewProject,
-    NewSchema, NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OrganisationPut,
-    PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody, PolicyExceptionBody,
-    PolicyPut, ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange, ReadOnlyChange,
-    RedeliveryBody, RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange, RollbackBody,
-    RolloutPlanBody, RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody, Secret,
-    SecretPolicyChange, SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody, TransactionBody,
-    TransactionOperationBody, TransactionOperationKind, TransferBody, UserChangeBody, WebhookChangeBody,
-    WeeklyFreezeBody, WorkBody,
+    NewSchema, NewSecurityKeyBody, NewTrustRuleBody, NewUserBody, NewWebhookBody, OffboardingRequestBody,
+    OrganisationPut, PasswordBody, PasswordProofBody, PasswordResetBody, PlanBody, PlanStepBody,
+    PolicyExceptionBody, PolicyPut, ProjectChange, PromotionBody, PurgeBody, PurgePolicyChange, QuotasChange,
+    ReadOnlyChange, RedeliveryBody, RefreshBody, RegisterBody, RejectedKeyBody, RetentionChange,
+    RollbackBody, RolloutPlanBody, RotateSecretKeyBody, SchemaChange, SecondFactorBody, SecondFactorCodeBody,
+    Secret, SecretPolicyChange, SignalCountsBody, StageBody, SuspensionPut, TokenExchangeBody,
+    TransactionBody, TransactionOperationBody, TransactionOperationKind, TransferBody, UserChangeBody,
+    WebhookChangeBody, WeeklyFreezeBody, WorkBody,
 };
 
 /// Takes `Body(required: Type, …; optional, …)`. A body without required fields also gets `Default`.
@@ -86,6 +86,7 @@ constructors! {
     NewTrustRuleBody(name: String, issuer: String, audience: String, claims: std::collections::BTreeMap<String, String>, permissions: Vec<String>; require_owner, keys, environments, key_prefixes, labels, access_ends_at, networks)
     NewUserBody(email: String, name: String; password, second_factor_required)
     NewWebhookBody(url: String; events, environments, format)
+    OffboardingRequestBody(; hand_over)
     OrganisationPut(display_name: String; second_factor_required)
     PasswordBody(current_password: Secret, new_password: Secret;)
     PasswordProofBody(password: Secret;)

@@ -31,12 +31,14 @@ mod history;
 mod instance;
 mod job;
 mod join_token;
+mod key_overview;
 mod known_members;
 mod limited;
 mod list;
 mod measure;
 mod member;
 mod members;
+mod offboarding;
 mod overview;
 mod patch;
 mod personal_data;
@@ -67,7 +69,7 @@ mod webhook;
 pub use access::{AccessGrantBody, AccessReportBody, BaseAccessBody, WithheldAccessBody};
 pub use account::{
     ApiKeyCallerBody, CallerBody, GrantBody, PasswordBody, PasswordResetBody, RevokedSessionsBody,
-    SessionBody, UserCallerBody,
+    SessionBody, UserCallerBody, UserLockBody,
 };
 pub use alert::{AlertBody, HarmBody, SuspectChangeBody, SuspectUndoBody};
 pub use api_key::{
@@ -117,6 +119,7 @@ pub use join_token::{
     InstanceCertificateBody, JOIN_TOKEN_PREFIX, JoinTokenBody, NewJoinTokenBody, NewTrustRuleBody,
     SHORT_LIVED_TOKEN_PREFIX, ShortLivedTokenBody, TokenExchangeBody, TrustRuleBody,
 };
+pub use key_overview::{KeyGroupBody, KeyNeedBody, KeyOverviewBody, KeyStandingBody, PlatformKeyAgeBody};
 pub use known_members::CLIENT_HEADER;
 pub use limited::{LimitedListBody, LimitedPrincipalBody, SignInDelayBody};
 pub use list::List;
@@ -124,6 +127,7 @@ pub use measure::{
     DURATION_BOUNDS_MS, DetectionBody, MEASURES, MeasurePointBody, MeasureResultBody, MeasuresBody, WorkBody,
 };
 pub use member::{MemberPut, RoleMemberBody};
+pub use offboarding::{OffboardingBody, OffboardingItemBody, OffboardingRequestBody};
 pub use overview::{
     ActionItem, ActivityItem, Authored, BlameBody, BlameValueBody, CellDifferenceBody, ChangedKeysBody,
     MatrixBody, MatrixCellBody, MatrixColumnBody, MatrixRowBody, ProjectEventBody, SearchItem,
@@ -178,6 +182,7 @@ pub use trust_warning::trust_warning;
 pub use user::{
     CreatedInvitationBody, InvitationBody, InvitationRole, InvitationRoleBody, NewInvitationBody,
     NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
+    UserIdBody,
 };
 pub use watch::{WatchBookmark, WatchDelete, WatchEvent, WatchMeta, WatchPut, WatchReset};
 pub use watch_state::{

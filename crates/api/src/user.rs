@@ -31,6 +31,14 @@ pub struct UserBody {
     pub updated_at: String,
 }
 
+/// The id of the user who has an address.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({ "id": "0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23" })))]
+pub struct UserIdBody {
+    /// The id, which never changes.
+    pub id: String,
+}
+
 /// A new user.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({ "email": "ada@example.com", "name": "Ada" })))]

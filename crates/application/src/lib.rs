@@ -43,6 +43,8 @@ mod contracts;
 pub mod drop_in;
 pub mod enrolment;
 mod housekeeping;
+pub mod key_rotation;
+mod offboarding;
 pub mod overview;
 mod plans;
 mod projects;
@@ -83,6 +85,7 @@ pub use housekeeping::{AuditCopy, Housekeeping, PurgeReport, PurgeSelection, Pur
 pub use layer_ref::LayerRef;
 pub use layers::{ConfigTag, EffectiveChange, ResolvedConfig};
 pub use node_ports::Ports;
+pub use offboarding::{Holding, OffboardUser, Offboarding, OffboardingItem, OffboardingReport};
 pub use plans::{CheckedPlan, PLAN_STEPS_MAX, PlanRefusal, PlanStep, Plans};
 pub use ports::Overload;
 pub use ports::identity::{IdentityLimit, UniqueField};

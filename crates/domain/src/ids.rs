@@ -116,7 +116,7 @@ macro_rules! numbered_ids {
             }
 
             /// The name in the audit chain, such as `demo/changes/7`.
-            pub(crate) fn path(&self) -> String {
+            pub fn path(&self) -> String {
                 format!("{}/{}/{}", self.project, $collection, self.number)
             }
         }

@@ -79,6 +79,7 @@ pub use entities::contract::events::ContractEvent;
 pub use entities::contract::row::{Contract, ContractId, ContractVerdicts};
 pub use entities::enrolment::*;
 pub use entities::environment::{BaseLink, Environment, EnvironmentDefinition, NewEnvironmentVersion};
+pub use entities::hand_over::{HandOver, HandOverEvent, HandOverItem};
 pub use entities::history::{PruneRange, PrunedVersions, PurgeMark, PurgeRequest, PurgeTarget, PurgedConfig};
 pub use entities::member::{
     Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
@@ -113,10 +114,10 @@ pub use entities::schema::{
     BUILT_IN_VERSION, Dialect, FLAG_SCHEMA, NewSchemaVersion, Schema, SchemaCreation, SchemaMode, SchemaRef,
     SchemaUpdate, SchemaUse,
 };
-pub use entities::seed::{ProjectSeed, SeedChange, SeedCommand, SeedEvent, WrappedSeed};
+pub use entities::seed::{EarlierSeed, ProjectSeed, SeedChange, SeedCommand, SeedEvent, WrappedSeed};
 pub use entities::webhook::{
-    Webhook, WebhookCommand, WebhookEvent, WebhookFormat, WebhookPatch, WebhookPause, WebhookProgress,
-    WebhookSealing, WebhookSecret, WebhookSettings, WebhookState,
+    Webhook, WebhookCommand, WebhookEvent, WebhookFormat, WebhookHolders, WebhookPatch, WebhookPause,
+    WebhookProgress, WebhookSealing, WebhookSecret, WebhookSettings, WebhookState,
 };
 pub use entities::{ChangeAction, Command, Event, ResourceKind};
 pub use format_version::supported::{FORMAT_VERSION_MAX, FORMAT_VERSION_MIN};
@@ -148,5 +149,6 @@ pub use role::{BuiltInRole, Grant, UserRights};
 pub use secret_place::{CIPHERTEXT_PREFIX, SecretForm, SecretPlace, is_within};
 pub use state::gate::ReviewCounts;
 pub use state::impact::{ContractResult, Impact, PlanDetection, PolicyDemand, Readers};
+pub use state::revocations::{LostRevocations, RepeatedRevocation, Revocation};
 pub use state::{ApplyResult, ApplyRules, Header, LayerStack, Restore, RestoreError, Row, RowKey, State};
 pub use text::{CommentText, Description, DisplayName, KeyLabel, Message, Reason, TextError};

@@ -13,8 +13,8 @@ async fn approvers_and_freezes_change_without_losing_each_other() {
     // The administrator of a project may not list the users of the platform.
     let set = team.approver.run(&["policy", "set", "--approver", &team.email]).ok();
     assert!(set.starts_with("A change to prod needs 1 approval from Ann"), "{set}");
-    let unknown = team.approver.run_line("policy set --approver nobody@localhost").fails(6);
-    assert!(unknown.contains("give the id of the user"), "{unknown}");
+    let unknown = team.approver.run_line("policy set --approver nobody@localhost").fails(3);
+    assert!(unknown.contains("there is no user nobody@localhost"), "{unknown}");
     let approvers = policy(&team)["approvers"].clone();
     for line in ["--from 10d --until 12d --reason sale", "--from 20d --until 22d --reason audit"] {
         team.author.run_line(&format!("policy freeze {line}")).ok();

@@ -7,7 +7,7 @@ use crate::role_columns::read_scope;
 use crate::roles::{limits, permissions};
 use crate::row::SqlRow;
 use crate::statement::values;
-use application::ports::identity::{GrantHorizon, HolderStore, IdentityError, RoleHolder};
+use application::ports::identity::{DirectRights, GrantHorizon, HolderStore, IdentityError, RoleHolder};
 use async_trait::async_trait;
 use domain::{BuiltInRole, Email, Grant, GroupName, ProjectName, RoleName, UserId};
 
@@ -67,6 +67,22 @@ impl HolderStore for Database {
         let user = user.map_or("", UserId::as_str);
         let rows = self.read(HOLDERS, &values![project, user, limit]).await?;
         Ok(rows.iter().map(holder).collect::<Result<_, _>>()?)
+    }
+
+    async fn direct_rights(&self, user: &UserId) -> Result<DirectRights, IdentityError> {
+        let mut rights = DirectRights::default();
+        let roles =
+            "SELECT scope_kind, scope, role FROM bindings WHERE subject_kind = 'user' AND subject = $1";
+        for row in self.read(roles, &values![user.as_str()]).await? {
+            let scope = read_scope(&row)?.ok_or_else(|| SqlError::corrupt("scope_kind"))?;
+            rights.roles.insert(scope, row.parsed("role", RoleName::parse)?);
+        }
+
+        let groups = "SELECT group_name FROM group_members WHERE user_id = $1";
+        for row in self.read(groups, &values![user.as_str()]).await? {
+            rights.groups.insert(row.parsed("group_name", GroupName::parse)?);
+        }
+        Ok(rights)
     }
 }
 

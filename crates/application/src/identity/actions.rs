@@ -24,6 +24,7 @@ macro_rules! audit_actions {
 }
 
 audit_actions! {
+    ApiKeyUse = "api_key.use",
     AuditExport = "audit.export",
     AuditGap = "audit.gap",
     AuditRead = "audit.read",
@@ -63,6 +64,7 @@ audit_actions! {
     RoleUnbind = "role.unbind",
     SecretReveal = "secret.reveal",
     SecuritySuspicious = "security.suspicious",
+    SecurityUndelivered = "security.undelivered",
     SessionEnd = "session.end",
     SessionEndAll = "session.end_all",
     UserChange = "user.change",
@@ -75,6 +77,7 @@ audit_actions! {
     UserKeys = "user.keys",
     UserLiftDelay = "user.lift_delay",
     UserLock = "user.lock",
+    UserOffboard = "user.offboard",
     UserPassword = "user.password",
     UserResetPassword = "user.reset_password",
     UserUninvite = "user.uninvite",

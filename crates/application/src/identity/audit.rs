@@ -4,7 +4,7 @@ use super::audit_trail::{AuditTrail, AuditedAction, cut};
 use super::callers::{Callers, newest_view};
 use super::chain::{ChainVerification, verify_audit};
 use super::refusals::{RefusalKind, Refusals};
-use super::{AnonymousCaller, AuditAction, UnversionedPage};
+use super::{AnonymousCaller, AuditAction, Emails, UnversionedPage};
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::ports::identity::{AuditCursor, AuditOutcome, AuditQuery, AuditRecord, Observation};
@@ -23,6 +23,7 @@ pub struct Audit {
     pub(super) callers: Callers,
     pub(super) trail: AuditTrail,
     pub(super) refusals: Arc<Refusals>,
+    pub(super) emails: Arc<Emails>,
 }
 
 /// A bulk read, which is audited.
@@ -104,6 +105,10 @@ impl Audit {
                 return Err(Error::Invalid { field: "project", message: fault.to_string() });
             }
         };
+        if let Some(actor) = &query.actor {
+            let project = query.project.as_deref().and_then(|name| ProjectName::parse(name).ok());
+            query.actor = Some(Box::pin(self.emails.actor_filter(ctx, project.as_ref(), actor)).await?);
+        }
         Ok(query)
     }
 
@@ -193,6 +198,35 @@ impl Audit {
         if let Some(first) = self.refusals.add(principal.as_deref(), kind, record) {
             self.trail.enqueue(first);
         }
+    }
+
+    /// Queues a record of the use of a platform API key. The keys of projects get none, because they are too many.
+    pub fn record_key_use(&self, caller: &AnonymousCaller, key: &domain::KeyRef) {
+        if key.project.is_none() {
+            let act = AuditedAction::done(AuditAction::ApiKeyUse, &key.id);
+            self.trail.enqueue(self.trail.record(caller, Some(&Actor::ApiKey(key.clone())), act));
+        }
+    }
+
+    /// Records that the endpoint of the security webhook did not get the whole event of the record `number`, or the
+    /// notice of a gap. Fails if that cannot be written.
+    pub(crate) async fn record_undelivered(
+        &self,
+        number: Option<u64>,
+        event_type: &str,
+        cause: &str,
+        is_reduced: bool,
+    ) -> Result<(), Error> {
+        let request_id = self.trail.env.ids.request_id();
+        let caller = AnonymousCaller { request_id, origin: crate::request::Origin::default() };
+        let resource = number.map_or_else(|| "platform".to_owned(), |number| number.to_string());
+        let act = AuditedAction::done(AuditAction::SecurityUndelivered, resource)
+            .with("type", event_type)
+            .with("cause", cause)
+            .with("delivered", if is_reduced { "reduced" } else { "nothing" });
+        self.trail.append(&[self.trail.record(&caller, Some(&Actor::System), act)]).await?;
+        self.trail.observer.observe(Observation::SecurityEventPassedOver);
+        Ok(())
     }
 
     /// Records a bulk read by the caller.

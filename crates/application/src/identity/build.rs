@@ -277,6 +277,7 @@ impl Identity {
         let steps = build.steps();
         let callers = &build.callers;
         let changes = &build.changes;
+        let emails = Emails { callers: callers.clone(), emails: build.ports.emails.clone() };
         Box::new(Self {
             sign_in: build.sign_in(steps.clone()),
             external: build.external(steps),
@@ -308,8 +309,13 @@ impl Identity {
             },
             organisations: build.organisations(),
             key_uses: KeyUses::new(build.replica.env.clone(), build.ports.key_uses.clone()),
-            audit: Audit { callers: callers.clone(), trail: changes.audit.clone(), refusals: Arc::default() },
-            emails: Emails { callers: callers.clone(), emails: build.ports.emails.clone() },
+            audit: Audit {
+                callers: callers.clone(),
+                trail: changes.audit.clone(),
+                refusals: Arc::default(),
+                emails: Arc::new(emails.clone()),
+            },
+            emails,
             projector: build.projector(),
             epochs: changes.epochs.clone(),
             locks: callers.rights.locks.clone(),

@@ -6,7 +6,7 @@ use crate::error::Error;
 use crate::ports::Freshness;
 use crate::ports::identity::{EmailStore, VisibleEmails};
 use crate::request::RequestContext;
-use domain::{Actor, Email, Permission, ProjectName, Resource, UserId};
+use domain::{Actor, ApiKeyId, Email, Permission, ProjectName, Resource, ResourceKind, UserId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -58,6 +58,56 @@ impl Emails {
             BTreeMap::new()
         });
         names.into_iter().filter(|(_, name)| !name.contains('@')).collect()
+    }
+
+    /// The id of the user with this address, for a request about `project`, or about the platform.
+    ///
+    /// A caller who may list and grant roles there finds every user, as a grant would show the address anyway. Others find only
+    /// the addresses that they may see, and cannot tell a hidden address from an unknown one.
+    pub async fn user_id(
+        &self,
+        ctx: &RequestContext,
+        project: Option<&ProjectName>,
+        email: &Email,
+    ) -> Result<UserId, Error> {
+        let caller = self.callers.authenticate(ctx).await?;
+        let place = project.map_or(Resource::Platform, Resource::Project);
+        let require = |permission| caller.ctx.require(&caller.view, permission, place, self.callers.now());
+        let mut visible = self.callers.visible_emails(&caller, project);
+        match require(Permission::MemberRead) {
+            Ok(()) => visible.everybody |= require(Permission::MemberWrite).is_ok(),
+            Err(_) if visible.everybody || visible.organisations => {}
+            Err(refusal) => return Err(refusal),
+        }
+
+        let found = self.callers.users.by_email(email).await?;
+        let ids = found.into_iter().map(|(user, _)| user.id).collect();
+        let shown = self.emails.emails(&ids, &visible).await?;
+        shown.into_keys().next().ok_or_else(|| Error::not_found(ResourceKind::User, email))
+    }
+
+    /// The actor that a filter means, as records name it. Resolves an address, and refuses what cannot be an actor,
+    /// because an empty result would look like an all-clear.
+    pub(super) async fn actor_filter(
+        &self,
+        ctx: &RequestContext,
+        project: Option<&ProjectName>,
+        text: &str,
+    ) -> Result<String, Error> {
+        let is_actor = match text.split_once(':') {
+            Some(("user", id)) => UserId::parse(id).is_ok(),
+            Some(("api-key", id)) => ApiKeyId::parse(id).is_ok(),
+            _ => matches!(text, "system" | "anonymous"),
+        };
+        if is_actor {
+            return Ok(text.to_owned());
+        }
+        let email = Email::from_input(text.strip_prefix("user:").unwrap_or(text)).map_err(|_| {
+            let message =
+                "the actor must be an e-mail address, user:ID, api-key:ID, system or anonymous".to_owned();
+            Error::Invalid { field: "actor", message }
+        })?;
+        Ok(Actor::User(self.user_id(ctx, project, &email).await?).to_string())
     }
 
     /// Fails unless all these users exist. `field` names them in the request.

@@ -23,6 +23,7 @@ mod created_keys;
 mod durations;
 mod emails;
 mod epochs;
+mod erased_account;
 mod external;
 mod factor_checks;
 mod factors;
@@ -32,7 +33,10 @@ mod holders;
 mod invitations;
 mod issuer_rights;
 mod key_uses;
+mod leavers;
 mod locks;
+mod lost_changes;
+mod manual_locks;
 mod members;
 mod network;
 mod organisations;
@@ -77,6 +81,9 @@ pub(crate) use holders::RoleHolders;
 pub use invitations::{CreateInvitation, CreatedInvitation, Invitations};
 pub use key_uses::KeyUses;
 pub use locks::UserLocks;
+pub use lost_changes::{
+    LostChangeReport, LostChangeWarning, RevocationStep, find_lost_changes, is_replaced_secret,
+};
 pub use members::{Members, PutMember};
 pub use organisations::{Organisations, PutOrganisation};
 pub use page::UnversionedPage;

@@ -5,18 +5,19 @@
 use super::challenge::{bound_to, text};
 use super::durations::later;
 use super::issuer_rights::IssuerRights;
+use super::views::newest_view;
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::identity::{PasswordHash, SealedFor, Sealer, User, UserStatus, UserStore};
-use crate::request::Env;
-use domain::{Actor, Digest, Timestamp, UserId};
+use crate::request::{Env, RequestContext};
+use domain::{Actor, ApiKey, Digest, Timestamp, UserId};
 use secrecy::{ExposeSecret, SecretString};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The validity of a reset token.
-const RESET_VALIDITY: Duration = Duration::from_hours(24);
+pub(super) const RESET_VALIDITY: Duration = Duration::from_hours(24);
 
 /// The content of a reset token.
 #[derive(Debug, Deserialize, Serialize)]
@@ -24,6 +25,9 @@ struct PendingReset {
     user: UserId,
     /// The issuer, who must still have the right to reset the password when the token is used.
     issuer: Actor,
+    /// If the issuer is an API key: the digest of its secret, which must still be valid too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    issuer_secret: Option<Digest>,
     expires_at: Timestamp,
     bound_to: Digest,
 }
@@ -43,12 +47,18 @@ impl PasswordResets {
     /// A token for resetting a user's password, and its time of expiry.
     pub(super) async fn reset_token(
         &self,
-        issuer: &Actor,
+        ctx: &RequestContext,
         user: &UserId,
     ) -> Result<(SecretString, Timestamp), Error> {
         let expires_at = later(self.env.clock.now(), RESET_VALIDITY);
         let bound_to = bound_to(self.users.password(user).await?.as_ref(), None);
-        let resetting = PendingReset { user: user.clone(), issuer: issuer.clone(), expires_at, bound_to };
+        let resetting = PendingReset {
+            user: user.clone(),
+            issuer: ctx.actor.clone(),
+            issuer_secret: ctx.credential,
+            expires_at,
+            bound_to,
+        };
         Ok((self.sealer.seal(SealedFor::PasswordReset, &text(&resetting)), expires_at))
     }
 
@@ -69,6 +79,13 @@ impl PasswordResets {
         }
         let user = self.users.get(&resetting.user).await?;
         let Some(user) = user.filter(|user| user.status == UserStatus::Active) else { return Ok(None) };
+        if let (Actor::ApiKey(key), Some(secret)) = (&resetting.issuer, &resetting.issuer_secret) {
+            let (view, _) = newest_view(&self.issuers.callers.replica).await?;
+            let is_valid = |key: &ApiKey| key.is_opened_by(secret, self.env.clock.now());
+            if !view.state.api_key(key).is_some_and(is_valid) {
+                return Ok(None);
+            }
+        }
         let may = self.issuers.may_still_reset(&resetting.issuer, &user).await?;
         Ok(may.then_some((user, password)))
     }

@@ -157,7 +157,7 @@ impl Users {
         self.change(ctx, user, UserChange { status, ..UserChange::default() }, revoke_keys).await
     }
 
-    /// The active users who are locked because the identity database lacks changes to their rights, sorted by id.
+    /// The active users whom an administrator has locked, or whose changes the identity database lacks, sorted by id.
     pub async fn locked(
         &self,
         ctx: &RequestContext,
@@ -167,14 +167,19 @@ impl Users {
         self.callers.require(ctx, Permission::UserRead, Resource::Platform).await?;
         let locks = &self.callers.rights.locks;
         locks.admit(None).await?;
-        let found = locks.store.locked(after, size.saturating_add(1)).await?;
+        let found = self.with_any_lock(after, size.saturating_add(1)).await?;
         Ok(UnversionedPage::take(found, size, |user| user.id.clone()))
     }
 
     /// Confirms that the rights of a user in the database are right, and removes the user's lock. The caller must have
     /// all rights of the user. Does nothing if the user is not locked.
     pub async fn confirm(&self, ctx: &RequestContext, user: &UserId) -> Result<(), Error> {
-        self.other(ctx, user).await?;
+        let (administrator, _) = self.other(ctx, user).await?;
+        if administrator.view.state.is_erased(user) && !self.changes.audit.log.is_erased(user).await? {
+            let message =
+                "was erased after this copy of the database was made; erase the user again".to_owned();
+            return Err(Error::Invalid { field: "user", message });
+        }
         let locks = &self.callers.rights.locks;
         // A locked user may still have an access token with rights.
         let caller = if let Actor::User(caller) = &ctx.actor { Some(caller) } else { None };
@@ -182,6 +187,7 @@ impl Users {
             Error::UserLocked => Denial::Outdated.into(),
             other => other,
         })?;
+        Box::pin(self.remove_manual_lock(ctx, user)).await?;
         if locks.store.unlock(user).await? {
             self.changes.audit.audit_action(ctx, AuditedAction::done(AuditAction::UserConfirm, user)).await;
         }
@@ -224,7 +230,7 @@ impl Users {
             let message = "the user is deactivated".to_owned();
             return Err(Error::Invalid { field: "status", message });
         }
-        let (token, expires_at) = self.resets.reset_token(&ctx.actor, user).await?;
+        let (token, expires_at) = self.resets.reset_token(ctx, user).await?;
         self.changes.audit.audit_action(ctx, AuditedAction::done(AuditAction::UserResetPassword, user)).await;
         Ok(PasswordReset { token, expires_at })
     }

@@ -21,7 +21,9 @@ use crate::fleet::{Fleet, FleetTable};
 use crate::housekeeping::{Housekeeping, Purges};
 use crate::identity::Identity;
 use crate::jobs::Job;
+use crate::key_rotation::{KeyRotationPorts, KeyRotations};
 use crate::node_ports::Ports;
+use crate::offboarding::Offboarding;
 use crate::overview::{AccessReports, Overview};
 use crate::plans::Plans;
 use crate::ports::{Keyring, MetricSource, RootKeys};
@@ -57,6 +59,8 @@ pub struct Application {
     pub secrets: Arc<SecretValues>,
     /// The root keys of secret values.
     pub secret_keys: Box<SecretKeys>,
+    /// The keys of the members.
+    pub key_rotations: Box<KeyRotations>,
     pub alerts: Alerts,
     pub warnings: Box<ProjectWarnings>,
     pub contracts: Box<Contracts>,
@@ -98,6 +102,8 @@ pub struct OptionalPorts {
     pub keyring: Option<Arc<dyn Keyring>>,
     /// The status and the rotation of the keyring's root keys.
     pub root_keys: Option<Arc<dyn RootKeys>>,
+    /// The other keys of this node.
+    pub keys: Option<KeyRotationPorts>,
     /// The servers that answer the metric checks of rollouts.
     pub metrics: Option<Arc<dyn MetricSource>>,
     pub webhooks: Option<WebhookPorts>,
@@ -108,14 +114,14 @@ debug_by_name!(OptionalPorts);
 
 impl Application {
     pub fn new(ports: &Ports, optional: OptionalPorts) -> Self {
-        let OptionalPorts { identity, keyring, root_keys, metrics, webhooks, enrolment } = optional;
+        let OptionalPorts { identity, keyring, root_keys, keys, metrics, webhooks, enrolment } = optional;
         let engine = &ports.schemas;
         let clock = &ports.env.clock;
         let replica = LocalReplica::new(ports.state.clone(), ports.env.clone());
         let committer = Committer::new(replica.clone(), ports.consensus.clone());
 
         let audit = identity.as_ref().map(|identity| identity.audit.clone());
-        let secrets = Arc::new(SecretValues::new(keyring, clock.clone(), audit));
+        let secrets = Arc::new(SecretValues::new(keyring.clone(), clock.clone(), audit));
         let candidates = Arc::new(Candidates::new(clock.clone()));
         let fleet = Arc::new(FleetTable::new(ports.env.clone()));
         let exchange = Arc::new(MemberExchange::new(fleet.clone()));
@@ -170,7 +176,13 @@ impl Application {
                 replica: replica.clone(),
                 committer: committer.clone(),
                 members: ports.cluster.clone(),
+                keyring,
                 roots: root_keys,
+            }),
+            key_rotations: Box::new(KeyRotations {
+                replica: replica.clone(),
+                members: ports.cluster.clone(),
+                ports: keys,
             }),
             alerts: Alerts { replica: replica.clone(), committer: committer.clone() },
             warnings: Box::new(ProjectWarnings {
@@ -255,6 +267,11 @@ impl Application {
             self.warnings.job(),
             Box::new(self.eviction.clone()),
         ]
+    }
+
+    /// The use cases of offboarding. Fails as [`Self::identity`] does.
+    pub fn offboarding(&self) -> Result<Offboarding<'_>, Error> {
+        Ok(Offboarding { identity: self.identity()?, access: &self.access, webhooks: self.webhooks.as_ref() })
     }
 
     /// The identity services. Fails with [`Error::IdentityUnavailable`] on a node without an identity

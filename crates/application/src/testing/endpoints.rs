@@ -20,6 +20,7 @@ debug_by_name!(FakeEndpoints);
 #[derive(Default)]
 struct EndpointTables {
     statuses: BTreeMap<String, u16>,
+    refused: Option<(String, u16)>,
     posts: Vec<(String, OutgoingMessage)>,
     tasks: Vec<DetachedTask>,
     attempts: Vec<(Revision, DeliveryAttempt)>,
@@ -29,6 +30,11 @@ struct EndpointTables {
 }
 
 impl FakeEndpoints {
+    /// A URL that this fake accepts.
+    pub fn url(host_and_path: &str) -> String {
+        format!("https://{host_and_path}")
+    }
+
     pub fn ports(self: &Arc<Self>) -> WebhookPorts {
         let origin = "https://guardian.example".to_owned();
         WebhookPorts { egress: self.clone(), attempts: Some(self.clone()), origin, observe: Arc::new(|_| ()) }
@@ -36,6 +42,11 @@ impl FakeEndpoints {
 
     pub fn respond(&self, url: &str, status: u16) {
         self.tables().statuses.insert(url.to_owned(), status);
+    }
+
+    /// Responds with this status to every message that contains the text.
+    pub fn refuse(&self, text: &str, status: u16) {
+        self.tables().refused = Some((text.to_owned(), status));
     }
 
     /// Makes every response ask for this pause.
@@ -80,10 +91,11 @@ impl Egress for FakeEndpoints {
     async fn post(&self, url: &str, message: &OutgoingMessage) -> Result<PostReply, EgressError> {
         let mut tables = self.tables();
         tables.posts.push((url.to_owned(), message.clone()));
-        Ok(PostReply {
-            status: tables.statuses.get(url).copied().unwrap_or(204),
-            retry_after: tables.retry_after,
-        })
+        let status = match &tables.refused {
+            Some((text, status)) if message.body.contains(text) => *status,
+            _ => tables.statuses.get(url).copied().unwrap_or(204),
+        };
+        Ok(PostReply { status, retry_after: tables.retry_after })
     }
 
     fn detach(&self, task: DetachedTask) {

@@ -6,6 +6,7 @@ mod chat;
 mod delivery;
 mod dispatch;
 mod events;
+mod hand_over;
 mod sealing;
 mod security;
 

@@ -1,6 +1,7 @@
 //! Tests of the identity use cases with fake ports: sign-in, rights, audit.
 
 mod access;
+mod addresses;
 mod admission;
 mod audit;
 mod audit_retention;
@@ -14,12 +15,16 @@ mod factors;
 mod fairness;
 mod guesses;
 mod issuers;
+mod lost_changes;
+mod manual_locks;
 mod members;
+mod offboarding;
 mod older_database;
 mod personal_data;
 mod projector;
 mod recreated;
 mod rights;
+mod security_events;
 mod security_keys;
 mod sessions;
 mod spellings;

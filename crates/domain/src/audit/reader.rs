@@ -118,6 +118,7 @@ impl ChangeAction {
             | A::ConfigPrune
             | A::ConfigPurge
             | A::ConfigPut
+            | A::CredentialHandOver
             | A::EnvironmentCreate
             | A::EnvironmentDelete
             | A::EnvironmentUpdate
@@ -176,6 +177,8 @@ impl ChangeAction {
             | A::MemberRetire
             | A::MemberUpdate
             | A::RightsVersion
+            | A::UserLockCreate
+            | A::UserLockDelete
             | A::UserEpoch => None,
         }
     }

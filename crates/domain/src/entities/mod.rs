@@ -16,6 +16,7 @@ pub mod contract;
 mod declare;
 pub mod enrolment;
 pub mod environment;
+pub mod hand_over;
 pub mod history;
 pub mod member;
 mod numbered;
@@ -50,6 +51,7 @@ entity_enum! {
         Change(change::ChangeCommand),
         Contract(contract::commands::ContractCommand),
         Enrolment(enrolment::EnrolmentCommand),
+        HandOver(hand_over::HandOver),
         Policy(policy::PolicyCommand),
         Rollout(rollout::commands::RolloutCommand),
         Seed(seed::SeedCommand),
@@ -168,6 +170,10 @@ entity_enum! {
         RaiseEpochs { users: Vec<UserId> },
         /// As `RaiseEpochs`, and records that the identity database has these changes from `version` on. System actor only.
         RecordRightsChange { users: Vec<UserId>, version: RightsVersion },
+        /// Records that a user is erased, so that an older identity database cannot undo it. System actor only.
+        RecordErasure { user: UserId },
+        /// Locks a user and raises the user's epoch, or removes the lock. The lock needs no identity database.
+        SetUserLock { user: UserId, on: bool },
     }
 }
 
@@ -179,6 +185,7 @@ entity_enum! {
         Change(change::ChangeEvent),
         Contract(contract::events::ContractEvent),
         Enrolment(enrolment::EnrolmentEvent),
+        HandOver(hand_over::HandOverEvent),
         Policy(policy::PolicyEvent),
         Rollout(Box<rollout::events::RolloutEvent>),
         Seed(seed::SeedEvent),
@@ -282,6 +289,10 @@ entity_enum! {
         EpochRaised { user: UserId, epoch: Epoch },
         /// The identity database has the newest changes to the rights of these users from `version` on.
         RightsChanged { users: Vec<UserId>, version: RightsVersion },
+        /// A user was erased in the identity database.
+        UserErased { user: UserId },
+        /// An administrator locked a user, or removed the lock.
+        UserLockSet { user: UserId, on: bool },
     }
 }
 
@@ -319,6 +330,7 @@ change_actions! {
     ContractRegister = "contract.register",
     ContractResume = "contract.resume",
     ContractSuspend = "contract.suspend",
+    CredentialHandOver = "credential.hand_over",
     EnvironmentCreate = "environment.create",
     EnvironmentDelete = "environment.delete",
     EnvironmentUpdate = "environment.update",
@@ -361,6 +373,8 @@ change_actions! {
     TrustRuleCreate = "trust_rule.create",
     TrustRuleDelete = "trust_rule.delete",
     UserEpoch = "user.epoch",
+    UserLockCreate = "user_lock.create",
+    UserLockDelete = "user_lock.delete",
     WebhookCreate = "webhook.create",
     WebhookDelete = "webhook.delete",
     WebhookDisable = "webhook.disable",

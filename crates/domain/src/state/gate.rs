@@ -114,6 +114,7 @@ impl State {
             | Event::ConfigUnchanged { .. }
             | Event::Contract(_)
             | Event::Enrolment(_)
+            | Event::HandOver(_)
             | Event::EnvironmentCreated { .. }
             | Event::EpochRaised { .. }
             | Event::HistoryPruned(_)
@@ -128,6 +129,7 @@ impl State {
             | Event::ReceiptExpired { .. }
             | Event::ReceiptStored(_)
             | Event::RightsChanged { .. }
+            | Event::UserErased { .. }
             // The gate examines the request of a rollout instead.
             | Event::Rollout(_)
             // No config is bound to a schema that is deleted.
@@ -135,6 +137,7 @@ impl State {
             | Event::SchemaHeld { .. }
             | Event::Seed(_)
             | Event::Suspension(_)
+            | Event::UserLockSet { .. }
             | Event::VersionActivated { .. }
             | Event::Webhook(_) => None,
         }

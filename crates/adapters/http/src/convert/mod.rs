@@ -19,6 +19,7 @@ pub(crate) mod group;
 pub(crate) mod history;
 mod measure;
 pub(crate) mod member;
+pub(crate) mod offboarding;
 pub(crate) mod overview;
 pub(crate) mod patch;
 pub(crate) mod plan;

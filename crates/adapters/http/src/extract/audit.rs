@@ -20,7 +20,7 @@ const FILTER_BYTES_MAX: usize = 512;
 #[into_params(parameter_in = Query)]
 #[serde(default)]
 pub(crate) struct AuditSearch {
-    /// The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.
+    /// The actor: the e-mail address of a user, `user:<id>`, `api-key:<id>`, `system` or `anonymous`.
     #[param(value_type = Option<String>, max_length = 512, pattern = "^[^\\x00-\\x1f\\x7f-\\x9f]*$", example = "system")]
     #[serde(deserialize_with = "filter")]
     actor: Option<String>,

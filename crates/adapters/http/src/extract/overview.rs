@@ -69,9 +69,9 @@ pub(crate) struct ActivityQuery {
     #[param(value_type = Option<String>, max_length = 255, pattern = "key prefix", example = "checkout.")]
     #[serde(deserialize_with = "prefix")]
     pub(crate) prefix: String,
-    /// Only the changes of this author, as in `created_by`.
+    /// Only the changes of this author, as in `created_by`. An e-mail address is refused.
     #[param(value_type = Option<String>, max_length = 512, pattern = "^[^\\x00-\\x1f\\x7f-\\x9f]*$", example = "system")]
-    #[serde(deserialize_with = "filter")]
+    #[serde(deserialize_with = "author")]
     pub(crate) actor: Option<String>,
     /// The earliest time (RFC 3339), inclusive.
     #[param(value_type = Option<String>, format = DateTime, example = "2026-11-21T00:00:00Z")]
@@ -192,4 +192,12 @@ fn pointer<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Erro
             .then(|| text.to_owned())
             .ok_or_else(|| "must be a JSON Pointer, such as /db/host".to_owned())
     })
+}
+
+/// An address would match no change, and so look as if its user had made none.
+fn author<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    match filter(deserializer)? {
+        Some(text) if text.contains('@') => Err(D::Error::custom("must be user:<id>, not an e-mail address")),
+        author => Ok(author),
+    }
 }

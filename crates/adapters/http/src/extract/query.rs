@@ -222,8 +222,12 @@ impl<S: Send + Sync, T: DeserializeOwned + IntoParams> FromRequestParts<S> for Q
         }
         let deserializer = serde_html_form::Deserializer::from_bytes(query.as_bytes());
         serde_path_to_error::deserialize(deserializer).map(Self).map_err(|error| {
+            let reason = error.inner().to_string();
+            if let Some(parameter) = reason.strip_prefix("missing field ") {
+                return invalid(parameter.trim_matches('`'), "is required");
+            }
             let parameter = error.path().to_string();
-            with_limits(invalid(&parameter, &error.inner().to_string()), &parameter, T::into_params(|| None))
+            with_limits(invalid(&parameter, &reason), &parameter, T::into_params(|| None))
         })
     }
 }

@@ -41,11 +41,14 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(verify_audit))
 }
 
+/// The refusals of the filter `actor`.
+const ACTOR: &[Code] = &[Code::InvalidBody, Code::UserNotFound];
+
 refusals! {
-    SearchRefusals: COMMON, IDENTITY, LIST, &[Code::NotAcceptable, Code::Overloaded];
-    ProjectSearchRefusals: COMMON, IDENTITY, LIST, IN_PROJECT, &[Code::NotAcceptable, Code::Overloaded];
-    EventRefusals: COMMON, IDENTITY, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
-    ProjectEventRefusals: COMMON, IDENTITY, IN_PROJECT, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
+    SearchRefusals: COMMON, IDENTITY, ACTOR, LIST, &[Code::NotAcceptable, Code::Overloaded];
+    ProjectSearchRefusals: COMMON, IDENTITY, ACTOR, LIST, IN_PROJECT, &[Code::NotAcceptable, Code::Overloaded];
+    EventRefusals: COMMON, IDENTITY, ACTOR, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
+    ProjectEventRefusals: COMMON, IDENTITY, ACTOR, IN_PROJECT, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
     VerifyRefusals: COMMON, IDENTITY;
 }
 

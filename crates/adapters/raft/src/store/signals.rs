@@ -108,6 +108,7 @@ impl AffectedEnvironments {
                 | Event::ConfigUnchanged { .. }
                 | Event::Contract(_)
                 | Event::EnvironmentCreated { .. }
+                | Event::HandOver(_)
                 | Event::HistoryPruned(_)
                 | Event::KeyHeld { .. }
                 | Event::LayersHeld { .. }
@@ -123,6 +124,8 @@ impl AffectedEnvironments {
                 | Event::ReceiptExpired { .. }
                 | Event::ReceiptStored(_)
                 | Event::RightsChanged { .. }
+                | Event::UserErased { .. }
+                | Event::UserLockSet { .. }
                 | Event::Rollout(_)
                 | Event::SchemaDeleted { .. }
                 | Event::SchemaHeld { .. }

@@ -2,7 +2,8 @@
 
 use super::{IdentityError, RoleScope};
 use async_trait::async_trait;
-use domain::{Email, Grant, GroupName, ProjectName, UserId};
+use domain::{Email, Grant, GroupName, ProjectName, RoleName, UserId};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// One grant of one user.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -14,6 +15,13 @@ pub struct RoleHolder {
     /// Where the role was granted.
     pub scope: RoleScope,
     pub grant: Grant,
+}
+
+/// The roles that are granted to a user in person, and the groups that the user is a direct member of.
+#[derive(Clone, Debug, Default, Eq, PartialEq)]
+pub struct DirectRights {
+    pub roles: BTreeMap<RoleScope, RoleName>,
+    pub groups: BTreeSet<GroupName>,
 }
 
 /// Finds the holders of roles.
@@ -30,4 +38,7 @@ pub trait HolderStore: Send + Sync {
         user: Option<&UserId>,
         limit: u32,
     ) -> Result<Vec<RoleHolder>, IdentityError>;
+
+    /// The roles and groups of a user, also of a deactivated one, who would regain them when activated.
+    async fn direct_rights(&self, user: &UserId) -> Result<DirectRights, IdentityError>;
 }

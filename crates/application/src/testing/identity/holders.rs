@@ -2,7 +2,9 @@
 
 use super::MemoryIdentityStore;
 use super::tables::Tables;
-use crate::ports::identity::{HolderStore, IdentityError, RoleHolder, RoleScope, Subject, User, UserStatus};
+use crate::ports::identity::{
+    DirectRights, HolderStore, IdentityError, RoleHolder, RoleScope, Subject, User, UserStatus,
+};
 use async_trait::async_trait;
 use domain::{Grant, ProjectName, UserId};
 
@@ -23,6 +25,18 @@ impl HolderStore for MemoryIdentityStore {
                 .filter(|holder| holder.grant.project.as_ref().is_none_or(is_wanted))
                 .take(limit as usize)
                 .collect()
+        })
+    }
+
+    async fn direct_rights(&self, user: &UserId) -> Result<DirectRights, IdentityError> {
+        let subject = Subject::User(user.clone());
+        self.read(|tables| {
+            let bindings = tables.bindings.values().filter(|binding| binding.subject == subject);
+            let memberships = tables.grouped.iter().filter(|(_, member)| member == user);
+            DirectRights {
+                roles: bindings.map(|binding| (binding.scope.clone(), binding.role.clone())).collect(),
+                groups: memberships.map(|(group, _)| group.clone()).collect(),
+            }
         })
     }
 }

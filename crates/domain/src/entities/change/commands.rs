@@ -329,7 +329,7 @@ impl ChangeRequest {
     }
 
     /// The event with which the cluster itself withdraws the request, or aborts its rollout.
-    pub(super) fn withdrawn(&self, reason: &str) -> Event {
+    pub(crate) fn withdrawn(&self, reason: &str) -> Event {
         let ending = if self.is_rolling() { Ending::Aborted } else { Ending::Withdrawn };
         self.closed(ending, Message::parse(reason).expect("the reasons are plain text"))
     }

@@ -2,10 +2,12 @@
 //! settings and their cursors; the leader delivers.
 
 mod changes;
+mod holders;
 mod rules;
 mod table;
 
 pub use changes::{WebhookPatch, WebhookSealing};
+pub use holders::WebhookHolders;
 pub use rules::{WebhookCommand, WebhookEvent, WebhookProgress};
 
 use crate::{Actor, CIPHERTEXT_PREFIX, EnvironmentName, Revision, Timestamp, WebhookId};
@@ -35,6 +37,9 @@ pub struct Webhook {
     /// The ids of the last events that users have skipped, the oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub skipped: Vec<String>,
+    /// `None` until its first change under format version 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub holders: Option<WebhookHolders>,
 }
 
 /// What is sent where. `Debug` leaves out the URL, which may contain a credential.

@@ -139,6 +139,7 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
                     created_revision: revision,
                     revision,
                     skipped: Vec::new(),
+                    holders: None,
                 })))])
             }
             WebhookCommand::Update { id, settings, enabled } => {
@@ -326,7 +327,7 @@ impl State {
 }
 
 impl<'a> EntityEvent<'a> for &'a WebhookEvent {
-    fn evolve(&self, state: &mut State, _: &Commit) {
+    fn evolve(&self, state: &mut State, committed: &Commit) {
         use WebhookEvent as E;
         match *self {
             E::Created(new)
@@ -340,6 +341,9 @@ impl<'a> EntityEvent<'a> for &'a WebhookEvent {
                 state.webhooks.insert(new.id.clone(), Webhook::clone(new));
             }
             E::Deleted(id) => drop(state.webhooks.remove(id)),
+        }
+        if let E::Created(new) | E::Updated(new) | E::Rotated(new) = *self {
+            state.add_webhook_holders(&new.id, committed);
         }
     }
 

@@ -36,7 +36,7 @@ pub struct ListArgs {
     /// Records of all projects and of the platform
     #[arg(long)]
     platform: bool,
-    /// Actor, such as user:ID, api-key:ID or anonymous
+    /// Actor, such as an e-mail address, user:ID, api-key:ID or anonymous
     #[arg(long, value_name = "ACTOR")]
     actor: Option<String>,
     /// Action, such as config.put
@@ -100,6 +100,14 @@ async fn list(invocation: &Invocation, args: ListArgs) -> Result {
         invocation.call(Method::GET, path)?
     } else {
         invocation.project()?.call(Method::GET, path)
+    };
+    // The filter of a search is audited, and an erasure would not remove an address from it.
+    let actor = match actor {
+        Some(address) if address.contains('@') => {
+            let address = address.strip_prefix("user:").unwrap_or(&address);
+            Some(format!("user:{}", super::user::id(invocation, address).await?))
+        }
+        other => other,
     };
     let call = call.query_if("actor", actor).query_if("action", action).query_if("resource", resource);
     let [from, until] = [&from, &until].map(|time| time.as_ref().map(GivenTime::announce));

@@ -1,6 +1,6 @@
 //! `guardian user export`, `guardian account export` and `guardian user erase`.
 
-use super::whole;
+use super::{offboarding, whole};
 use crate::invocation::Invocation;
 use crate::output::pretty_json;
 use crate::prompt;
@@ -38,6 +38,7 @@ pub async fn export(invocation: &Invocation, path: &[&str]) -> Result {
 pub async fn erase(invocation: &Invocation, id: &str, args: &EraseArgs) -> Result {
     let EraseArgs { user, revoke_api_keys, yes } = args;
     prompt::confirm(&format!("Erase the name, addresses and credentials of {user} for good?"), *yes)?;
+    let before = offboarding::before_revocation(invocation, id, *revoke_api_keys).await;
     let call = invocation.call(Method::DELETE, &["users", id, "personal-data"])?;
     let erased: UpdatedUserBody =
         call.query_if("revoke_api_keys", revoke_api_keys.then_some(true)).json().await?;
@@ -49,5 +50,7 @@ pub async fn erase(invocation: &Invocation, id: &str, args: &EraseArgs) -> Resul
                 "{done}\nValid API keys that the user created: {left}. Revoke them: guardian user erase {id} --revoke-api-keys"
             ),
         }
-    })
+    })?;
+    offboarding::note_rest(invocation, id, &before, &[]).await;
+    Ok(())
 }

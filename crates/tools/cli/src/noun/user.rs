@@ -1,5 +1,6 @@
 //! `guardian user`: the users of the platform.
 
+use super::offboarding::{self, OffboardArgs};
 use super::personal_data::{self, EraseArgs};
 use super::whole;
 use crate::invocation::Invocation;
@@ -8,7 +9,8 @@ use crate::prompt;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
 use guardian_client::api::{
-    NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
+    Code, NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
+    UserIdBody,
 };
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -34,13 +36,25 @@ pub enum UserCommand {
     /// Deactivate a user: all sessions end immediately
     #[command(after_help = "Example: guardian user deactivate ed@example.org --revoke-api-keys")]
     Deactivate(DeactivateArgs),
+    /// End all access of a user who leaves
+    ///
+    /// Deactivates the user, and revokes their roles, invitations and open changes, and the API keys, join tokens, trust
+    /// rules and webhooks that they created, changed or rotated. An API key or a webhook that you take over gets a new
+    /// secret. Fails if anything remains, and can be repeated.
+    #[command(after_help = "Example: guardian user offboard ed@example.org --dry-run")]
+    Offboard(OffboardArgs),
     /// Print what is stored about a user, as JSON
     #[command(after_help = "Example: guardian user export ed@example.org")]
     Export(UserArg),
     /// Erase the name, addresses and credentials of a user for good. The id stays
     #[command(after_help = "Example: guardian user erase ed@example.org --revoke-api-keys")]
     Erase(EraseArgs),
-    /// List the users who are locked after a restore of the identity database
+    /// Shut a user out at once, even while the identity database is unavailable
+    ///
+    /// It needs every permission. Without the database, name the user by id. `guardian user confirm` removes the lock.
+    #[command(after_help = "Example: guardian user lock ed@example.org")]
+    Lock(UserArg),
+    /// List the users who are locked by an administrator, or after a restore of the identity database
     #[command(after_help = "Example: guardian user locked")]
     Locked,
     /// Unlock a user, with the roles and credentials that the identity database has
@@ -149,6 +163,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
             note_locks(invocation, None).await;
             Ok(())
         }
+        UserCommand::Lock(UserArg { user }) => super::user_lock::run(invocation, &user).await,
         UserCommand::Locked => out.list(&locked(invocation).await?, &table("locked users")),
         UserCommand::Confirm(UserArg { user }) => {
             let id = id(invocation, &user).await?;
@@ -179,19 +194,15 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
             };
             let call = call(Method::PATCH, &[&id(invocation, &user).await?]).body(&body);
             let changed: UpdatedUserBody = call.json().await?;
-            out.value(&changed, &user, || format!("Changed the user {}.", changed.user.email))
+            out.value(&changed, &user, || format!("Changed the user {}.", changed.user.email))?;
+            if changed.api_keys.is_some() {
+                offboarding::note_rest(invocation, &changed.user.id, &[], &[]).await;
+            }
+            Ok(())
         }
-        UserCommand::Deactivate(DeactivateArgs { user, revoke_api_keys }) => {
-            let call = call(Method::DELETE, &[&id(invocation, &user).await?]);
-            let call = call.query_if("revoke_api_keys", revoke_api_keys.then_some(true));
-            let changed: UpdatedUserBody = call.json().await?;
-            out.value(&changed, &user, || {
-                let left = changed.api_keys.as_ref().map_or(0, |keys| keys.active.len());
-                let keys = format!(
-                    "{left} API keys that the user created are still valid: guardian user api-keys {user}"
-                );
-                format!("{user} is deactivated.{}", if left > 0 { format!(" {keys}") } else { String::new() })
-            })
+        UserCommand::Deactivate(args) => deactivate(invocation, args).await,
+        UserCommand::Offboard(args) => {
+            offboarding::offboard(invocation, &id(invocation, &args.user).await?, args).await
         }
         UserCommand::Export(UserArg { user }) => {
             personal_data::export(invocation, &["users", &id(invocation, &user).await?, "personal-data"])
@@ -200,11 +211,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
         UserCommand::Erase(args) => {
             personal_data::erase(invocation, &id(invocation, &args.user).await?, &args).await
         }
-        UserCommand::ApiKeys(UserArg { user }) => {
-            let keys: UserApiKeysBody =
-                call(Method::GET, &[&id(invocation, &user).await?, "api-keys"]).json().await?;
-            made_keys(invocation, &keys)
-        }
+        UserCommand::ApiKeys(UserArg { user }) => made_keys(invocation, &id(invocation, &user).await?).await,
         UserCommand::ResetPassword(UserArg { user }) => {
             let call = call(Method::POST, &[&id(invocation, &user).await?, "password-reset"]);
             let reset: PasswordResetTokenBody = call.json().await?;
@@ -225,14 +232,40 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
     }
 }
 
-fn made_keys(invocation: &Invocation, keys: &UserApiKeysBody) -> Result {
+async fn deactivate(invocation: &Invocation, args: DeactivateArgs) -> Result {
+    let DeactivateArgs { user, revoke_api_keys } = args;
+    let id = id(invocation, &user).await?;
+    let before = offboarding::before_revocation(invocation, &id, revoke_api_keys).await;
+
+    let call = invocation.call(Method::DELETE, &["users", &id])?;
+    let changed: UpdatedUserBody =
+        call.query_if("revoke_api_keys", revoke_api_keys.then_some(true)).json().await?;
+    invocation.out.value(&changed, &user, || {
+        let left = changed.api_keys.as_ref().map_or(0, |keys| keys.active.len() as u64 + keys.more);
+        let keys =
+            format!("{left} API keys that the user created are still valid: guardian user api-keys {user}");
+        format!("{user} is deactivated.{}", if left > 0 { format!(" {keys}") } else { String::new() })
+    })?;
+    offboarding::note_rest(invocation, &id, &before, &[]).await;
+    Ok(())
+}
+
+async fn made_keys(invocation: &Invocation, id: &str) -> Result {
+    let keys: UserApiKeysBody = invocation.call(Method::GET, &["users", id, "api-keys"])?.json().await?;
     let table =
         ListTable::new("valid API keys of the user", "ID", |key: &guardian_client::api::ApiKeyBody| {
             key.id.clone()
         })
         .column("PROJECT", |key| key.project.clone().unwrap_or_default())
         .column("NAME", |key| key.name.clone());
-    invocation.out.list(&keys.active, &table)
+    invocation.out.list(&keys.active, &table)?;
+
+    if keys.more > 0 {
+        crate::output::note(&format!("warning: valid API keys that are not listed: {}", keys.more));
+    }
+    let listed: Vec<&str> = keys.active.iter().map(|key| key.id.as_str()).collect();
+    offboarding::note_rest(invocation, id, &[], &listed).await;
+    Ok(())
 }
 
 /// Resolves an e-mail address to a user id. Returns ids and group names unchanged.
@@ -240,7 +273,26 @@ pub async fn id(invocation: &Invocation, name: &str) -> Result<String> {
     if !name.contains('@') {
         return Ok(name.to_owned());
     }
-    let users = whole(invocation.call(Method::GET, &["users"])?).pages::<UserBody>().all().await?;
+    let lookup = invocation.call(Method::GET, &["user-ids"])?.query("email", name);
+    let lookup = lookup.query_if("project", invocation.target.project_name().ok());
+    let refusal = match lookup.json::<UserIdBody>().await {
+        Ok(found) => return Ok(found.id),
+        Err(error) => Failure::from(error),
+    };
+    if refusal.status != exit::NOT_FOUND {
+        return Err(refusal);
+    }
+
+    // The list has similar addresses, and it is all that a server of an earlier release offers.
+    let users = match whole(invocation.call(Method::GET, &["users"])?).pages::<UserBody>().all().await {
+        Err(error) if error.code() == Some(Code::Forbidden) && refusal.code == Some(Code::UserNotFound) => {
+            let missing = Failure::new(exit::NOT_FOUND, format!("there is no user {name} that you may see"));
+            return Err(
+                missing.advise("check the address, or give the id that `guardian whoami` shows to the user")
+            );
+        }
+        listed => listed?,
+    };
     if let Some(user) = users.iter().find(|user| user.email.eq_ignore_ascii_case(name)) {
         return Ok(user.id.clone());
     }

@@ -3,9 +3,11 @@
 mod groups;
 mod invitations;
 mod members;
+mod offboarding;
 mod organisations;
 mod personal_data;
 mod roles;
+mod user_ids;
 mod users;
 
 use crate::state::Api;
@@ -14,6 +16,8 @@ use utoipa_axum::router::OpenApiRouter;
 pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::new()
         .merge(users::routes())
+        .merge(user_ids::routes())
+        .merge(offboarding::routes())
         .merge(personal_data::routes())
         .merge(invitations::routes())
         .merge(members::routes())
