@@ -85,7 +85,8 @@ async fn a_node_writes_a_snapshot_on_request() {
 #[tokio::test]
 async fn only_platform_keys_can_change_members() {
     let project = project().await;
-    let body = json!({ "name": "k", "permissions": ["cluster:member:read", "cluster:member:write"] });
+    let permissions = ["cluster:member:read", "cluster:member:write", "project:project:read"];
+    let body = json!({ "name": "k", "permissions": permissions });
     let (_, scoped) = project.create_key(&body).await;
     let new =
         json!({ "id": "77", "name": "n77", "peer_addr": "127.0.0.1:1", "api_url": "http://127.0.0.1:2" });

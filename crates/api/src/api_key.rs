@@ -159,7 +159,7 @@ pub struct ApiKeyBody {
     /// When the previous secret expires; `null` if there is none.
     #[cfg_attr(feature = "openapi", schema(required = true, format = DateTime))]
     pub previous_secret_expires_at: Option<String>,
-    /// When the API key was last used, to within five minutes. Only when a project's keys are read. Absent after 400
+    /// When the API key was last used, to within five minutes. Only when keys are listed or read. Absent after 400
     /// days without use, or while the identity database is down.
     #[cfg_attr(feature = "openapi", schema(format = DateTime, nullable = false))]
     #[serde(skip_serializing_if = "Option::is_none")]

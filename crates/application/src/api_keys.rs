@@ -3,11 +3,11 @@
 use crate::commit::{ChangeResult, CommitMode, Committer};
 use crate::debug::debug_by_name;
 use crate::error::Error;
-use crate::ports::{Freshness, KeyMint};
+use crate::ports::{Freshness, KeyMint, View};
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, Page, PageRequest, RequestContext, check_networks};
-use domain::access::Denial;
-use domain::limits::API_KEY_SCOPES_MAX;
+use domain::access::{Denial, Scope};
+use domain::limits::{API_KEY_SCOPES_MAX, CREDENTIAL_FORMAT_VERSION};
 use domain::{
     Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyExtension, KeyLabel, KeyRef, KeyRotation,
     Networks, NewApiKey, Permission, ProjectName, Receipt, Resource, ResourceKind, Timestamp,
@@ -29,9 +29,9 @@ debug_by_name!(Access);
 
 /// An API key to create.
 #[derive(Clone, Debug)]
-pub struct CreateApiKey {
-    /// The owning project.
-    pub project: ProjectName,
+pub struct CreateApiKey<Owner = ProjectName> {
+    /// The owning project. Where the owner is optional, `None` is the platform.
+    pub project: Owner,
     pub name: KeyLabel,
     pub permissions: BTreeSet<Permission>,
     /// The environments in its scope; `None` means all.
@@ -97,13 +97,20 @@ impl Access {
         Err(Error::Unauthenticated("the API key of the client certificate does not exist".to_owned()))
     }
 
-    /// Creates an API key of a project.
-    pub async fn create(
+    /// Creates an API key of a project or of the platform.
+    pub async fn create<Owner: Into<Option<ProjectName>>>(
         &self,
         ctx: &RequestContext,
-        request: CreateApiKey,
+        request: CreateApiKey<Owner>,
     ) -> Result<ChangeResult<CreatedApiKey>, Error> {
         check_scope(&request)?;
+        let project = request.project.into();
+        let scope = Scope {
+            project: project.as_ref(),
+            environments: request.environments.as_ref(),
+            key_prefixes: request.key_prefixes.as_ref(),
+        };
+        let warning = check_permissions(scope, &request.permissions)?;
         if request.expires_at.is_some_and(|expiry| expiry <= self.replica.now()) {
             return Err(Error::Invalid { field: "expires_at", message: "must be in the future".to_owned() });
         }
@@ -119,20 +126,22 @@ impl Access {
             expires_at: request.expires_at,
             networks: request.networks,
         };
-        let command = Command::CreateApiKey { project: Some(request.project), key };
-        with_secret(self.commit(ctx, command).await?, minted.secret)
+        let command = Command::CreateApiKey { project, key };
+        let mut created = self.commit(ctx, command).await?;
+        created.warnings.extend(warning);
+        with_secret(created, minted.secret)
     }
 
     /// Rotates the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds.
     pub async fn rotate(
         &self,
         ctx: &RequestContext,
-        project: ProjectName,
+        project: impl Into<Option<ProjectName>>,
         id: ApiKeyId,
         overlap_ms: u64,
     ) -> Result<ChangeResult<CreatedApiKey>, Error> {
-        let key = KeyRef { project: Some(project), id };
-        let resource = key.project.as_ref().map_or(Resource::Platform, Resource::Project);
+        let key = KeyRef { project: project.into(), id };
+        let resource = owner(key.project.as_ref());
         // Every API key may read itself.
         let is_readable = ctx.actor == Actor::ApiKey(key.clone())
             || self.replica.permits(ctx, Permission::KeyRead, resource).await?;
@@ -150,17 +159,30 @@ impl Access {
         ctx: &RequestContext,
         extension: KeyExtension,
     ) -> Result<ChangeResult<()>, Error> {
-        Ok(self.commit(ctx, Command::ExtendApiKey(extension)).await?.done())
+        let resource = owner(extension.key.project.as_ref());
+        let view = self
+            .replica
+            .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::KeyWrite, resource)
+            .await?;
+        let warning = match view.state.api_key(&extension.key) {
+            Some(key) if key.key.project.is_none() => check_permissions(key.scope(), &extension.permissions)?,
+            Some(key) => unusable(key.scope(), &extension.permissions),
+            None => None,
+        };
+
+        let mut extended = self.commit(ctx, Command::ExtendApiKey(extension)).await?.done();
+        extended.warnings.extend(warning);
+        Ok(extended)
     }
 
     /// Permanently revokes an API key.
     pub async fn revoke(
         &self,
         ctx: &RequestContext,
-        project: ProjectName,
+        project: impl Into<Option<ProjectName>>,
         id: ApiKeyId,
     ) -> Result<ChangeResult<()>, Error> {
-        let key = KeyRef { project: Some(project), id };
+        let key = KeyRef { project: project.into(), id };
         Ok(self.commit(ctx, Command::RevokeApiKey { key }).await?.done())
     }
 
@@ -171,21 +193,37 @@ impl Access {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             ctx.check_credential(&view, self.replica.now())?;
         }
+        // Before this version, the last administrator key is not protected, and a restore revives a replaced one.
+        if command.properties().project.is_none() {
+            self.replica.require_version(CREDENTIAL_FORMAT_VERSION).await?;
+        }
         self.committer.commit(ctx, command).await
+    }
+
+    /// A view in which the caller may read the API keys of this project, or of the platform.
+    async fn readable(
+        &self,
+        ctx: &RequestContext,
+        project: Option<&ProjectName>,
+        freshness: Freshness,
+    ) -> Result<View, Error> {
+        let view = self.replica.authorized_view(ctx, freshness, Permission::KeyRead, owner(project)).await?;
+        if let Some(name) = project {
+            view.state.project(name).ok_or_else(|| Error::not_found(ResourceKind::Project, name))?;
+        }
+        Ok(view)
     }
 
     /// An API key without its secret.
     pub async fn get(
         &self,
         ctx: &RequestContext,
-        project: &ProjectName,
+        project: Option<&ProjectName>,
         id: &ApiKeyId,
         freshness: Freshness,
     ) -> Result<AtRevision<ApiKey>, Error> {
-        let resource = Resource::Project(project);
-        let view = self.replica.authorized_view(ctx, freshness, Permission::KeyRead, resource).await?;
-        view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
-        let key = KeyRef { project: Some(project.clone()), id: id.clone() };
+        let view = self.readable(ctx, project, freshness).await?;
+        let key = KeyRef { project: project.cloned(), id: id.clone() };
         let key = view.state.api_key(&key).filter(|_| view.state.enrolment_rule(&key).is_none());
         let key = key.ok_or_else(|| Error::not_found(ResourceKind::ApiKey, id))?;
         Ok(AtRevision::new(key.clone(), &view))
@@ -205,22 +243,20 @@ impl Access {
         Err(Denial::UnknownKey.into())
     }
 
-    /// The API keys of a project without their secrets, sorted by id. With `maker`, returns only the keys created by
-    /// this actor, written as `user:<id>` or `api-key:<id>`.
+    /// The API keys of a project, or of the platform, without their secrets, sorted by id. With `maker`, returns only
+    /// the keys created by this actor, written as `user:<id>` or `api-key:<id>`.
     pub async fn list(
         &self,
         ctx: &RequestContext,
-        project: &ProjectName,
+        project: Option<&ProjectName>,
         maker: Option<&str>,
         page: PageRequest<ApiKeyId>,
         freshness: Freshness,
     ) -> Result<Page<ApiKey, ApiKeyId>, Error> {
-        let resource = Resource::Project(project);
-        let view = self.replica.authorized_view(ctx, freshness, Permission::KeyRead, resource).await?;
-        view.state.project(project).ok_or_else(|| Error::not_found(ResourceKind::Project, project))?;
+        let view = self.readable(ctx, project, freshness).await?;
         let keys = view
             .state
-            .plain_api_keys(Some(project))
+            .plain_api_keys(project)
             .filter(|key| page.after.as_ref().is_none_or(|after| key.key.id > *after))
             .filter(|key| maker.is_none_or(|maker| key.created_by.to_string() == maker))
             .cloned();
@@ -228,8 +264,41 @@ impl Access {
     }
 }
 
+fn owner(project: Option<&ProjectName>) -> Resource<'_> {
+    project.map_or(Resource::Platform, Resource::Project)
+}
+
+/// Refuses permissions that cannot apply in the scope. Released programs create keys of projects with some, so such a
+/// key is refused only if it could do nothing. Otherwise this returns a warning.
+fn check_permissions(scope: Scope<'_>, permissions: &BTreeSet<Permission>) -> Result<Option<String>, Error> {
+    let is_tolerated = scope.project.is_some() && permissions.iter().any(|one| scope.can_use(*one));
+    match unusable(scope, permissions) {
+        Some(message) if !is_tolerated => Err(Error::Invalid { field: "permissions", message }),
+        warning => Ok(warning),
+    }
+}
+
+/// A sentence that names the permissions that cannot apply in the scope, if there are any.
+pub(crate) fn unusable(scope: Scope<'_>, permissions: &BTreeSet<Permission>) -> Option<String> {
+    let whole = Scope { environments: None, key_prefixes: None, ..scope };
+    let (too_narrow, for_platform): (Vec<Permission>, Vec<Permission>) =
+        permissions.iter().copied().filter(|one| !scope.can_use(*one)).partition(|one| whole.can_use(*one));
+
+    let mut clauses = Vec::new();
+    for (permissions, reason) in [
+        (for_platform, "within a project, only in a platform API key"),
+        (too_narrow, "with this limit to environments or key prefixes"),
+    ] {
+        if !permissions.is_empty() {
+            let names: Vec<&str> = permissions.into_iter().map(Permission::as_str).collect();
+            clauses.push(format!("{} cannot apply {reason}", names.join(", ")));
+        }
+    }
+    (!clauses.is_empty()).then(|| clauses.join("; "))
+}
+
 /// Checks the size of the scope.
-pub(crate) fn check_scope(request: &CreateApiKey) -> Result<(), Error> {
+pub(crate) fn check_scope<Owner>(request: &CreateApiKey<Owner>) -> Result<(), Error> {
     let scopes = request.environments.as_ref().map_or(0, BTreeSet::len);
     let prefixes = request.key_prefixes.as_ref().map_or(0, BTreeSet::len);
     for (field, count) in [("environments", scopes), ("key_prefixes", prefixes)] {

@@ -43,6 +43,9 @@ pub(crate) fn is_change(method: &Method, path: &str) -> bool {
 /// Changes to users, roles and cluster members do not, nor do the deliveries of a webhook and the reports of an
 /// instance.
 pub(crate) fn accepts_idempotency_key(method: &Method, path: &str) -> bool {
+    if path.starts_with("/api/v1/api-keys") {
+        return is_change(method, path);
+    }
     let Some(rest) = path.strip_prefix("/api/v1/projects") else { return false };
     let below_project: Vec<&str> = rest.split('?').next().unwrap_or_default().split('/').skip(2).collect();
     is_change(method, path)

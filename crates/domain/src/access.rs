@@ -290,6 +290,32 @@ pub struct Scope<'a> {
 }
 
 impl Scope<'_> {
+    /// Whether the scope covers any resource for which this permission is demanded.
+    pub fn can_use(self, permission: Permission) -> bool {
+        use Permission as P;
+
+        let has_whole_projects = self.environments.is_none() && self.key_prefixes.is_none();
+        match permission {
+            P::AuditRead
+            | P::KeyRead
+            | P::KeyWrite
+            | P::MemberRead
+            | P::MemberWrite
+            | P::ProjectDelete
+            | P::ProjectWrite
+            | P::SchemaDelete
+            | P::SchemaWrite
+            | P::WebhookWrite => has_whole_projects,
+            P::EnrolmentWrite | P::EnvironmentDelete | P::EnvironmentWrite | P::PolicyWrite => {
+                self.key_prefixes.is_none()
+            }
+            other if other.least_role() == BuiltInRole::PlatformAdmin => {
+                self.project.is_none() && has_whole_projects
+            }
+            _ => true,
+        }
+    }
+
     /// Whether `other` covers everything that this scope covers.
     pub fn is_within(self, other: Scope<'_>) -> bool {
         let project = other.project.is_none() || self.project == other.project;

@@ -134,7 +134,7 @@ const BODIES: [(&str, &str, &str); 29] = [
     (
         "POST",
         "/api-keys",
-        r#"{"name":"k","permissions":["project:key:write"],"environments":["default"],"key_prefixes":["a."]}"#,
+        r#"{"name":"k","permissions":["project:key:write","config:document:read"],"environments":["default"],"key_prefixes":["a."]}"#,
     ),
     (
         "POST",

@@ -91,7 +91,7 @@ async fn call(world: &World, ctx: &RequestContext, use_case: u8) -> Result<(), E
             app.configs.rollback(ctx, request).await.map(drop)
         }
         18 => app.configs.delete(ctx, DeleteConfig { id, expected, message }).await.map(drop),
-        19 => app.access.list(ctx, &p, None, page(9, None, None), fresh).await.map(drop),
+        19 => app.access.list(ctx, Some(&p), None, page(9, None, None), fresh).await.map(drop),
         21 => {
             let patch = Patch::merge("{}").expect("a patch");
             app.configs.patch(ctx, PatchConfig { id, patch, expected, message }).await.map(drop)

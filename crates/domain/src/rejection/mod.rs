@@ -207,6 +207,10 @@ pub enum Rejection {
     Enrolment(Box<crate::EnrolmentRefusal>),
     #[error("project {0} is suspended, and takes no changes and no new credentials")]
     ProjectSuspended(ProjectName),
+    #[error(
+        "API key {0} is the last one that has every permission, without an expiry or another limit: rotate it instead"
+    )]
+    LastAdministratorKey(ApiKeyId),
 }
 
 fn missing_schema(id: &SchemaId, version: Option<SchemaVersion>) -> String {

@@ -26,7 +26,7 @@ pub(super) fn decide_as(
     let mut events = decision.events(&proposal.command)?;
     // A granted preview only serves a review or a check, such as that of an undo against the contracts.
     if authority != Authority::Granted {
-        state.require_unsuspended(proposal, &events)?;
+        state.require_unsuspended(proposal, &events, preview.is_some())?;
     }
     let is_request = matches!(review_outcome(&events), Some((_, ReviewOutcome::Request { .. })))
         || undone(&events).is_some();
@@ -52,7 +52,11 @@ pub(super) fn decide_as(
         state.keep_contracts(proposal, &mut events)?;
     }
     // This check comes last, so that unauthorised callers do not learn that the cluster is read-only.
-    if state.header.read_only && proposal.command.properties().weight != CommandWeight::Upkeep {
+    if state.header.read_only
+        && proposal.command.properties().weight != CommandWeight::Upkeep
+        && !state.recovers_access(proposal)
+        && !state.only_disables_webhook(&proposal.command)
+    {
         Err(Rejection::ReadOnly)
     } else {
         Ok(events)

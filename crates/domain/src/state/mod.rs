@@ -13,6 +13,7 @@ pub(crate) mod gate;
 mod header;
 pub(crate) mod impact;
 mod restore;
+pub(crate) mod revocations;
 pub(crate) mod table;
 #[cfg(test)]
 mod tests;
@@ -74,6 +75,12 @@ state_tables! {
         secret_marks: 22 SecretMarks(ConfigId => crate::SecretMarks);
         /// The version of the newest change to the rights of each user.
         rights_versions: 40 RightsVersion(UserId => RightsVersion);
+        /// Erased users, with the revisions that recorded it.
+        erased_users: 45 ErasedUser(UserId => Revision);
+        /// The digests of the replaced secrets of administrator keys, with the revisions that replaced them.
+        replaced_admin_keys: 41 ReplacedAdminKey(Digest => Revision);
+        /// The users whom an administrator has locked, with the revisions of their locks.
+        user_locks: 52 UserLock(UserId => Revision);
     }
     derived {
         /// The change requests whose end is not recorded.

@@ -12,8 +12,8 @@ use std::collections::BTreeSet;
 
 pub(crate) fn create_api_key_request(
     body: ApiKeyRequestBody,
-    project: ProjectName,
-) -> Result<CreateApiKey, Problem> {
+    project: Option<ProjectName>,
+) -> Result<CreateApiKey<Option<ProjectName>>, Problem> {
     Ok(CreateApiKey {
         project,
         name: KeyLabel::parse(&body.name)?,

@@ -141,6 +141,15 @@ names! {
 }
 
 names! {
+    /// An API key of the platform.
+    PlatformKeyPath {
+        /// The id of the API key, not its secret.
+        #[param(value_type = ApiKeyIdParam, inline)]
+        platform_key: ApiKeyId = ApiKeyId::parse,
+    }
+}
+
+names! {
     /// An API key of a project.
     ApiKeyPath {
         /// The project's name.

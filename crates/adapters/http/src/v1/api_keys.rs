@@ -1,4 +1,4 @@
-//! API keys of a project.
+//! API keys of a project, and what their operations share with those of the platform's keys.
 
 use super::optional::optional;
 use crate::convert::api_key::{
@@ -14,9 +14,11 @@ use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
+use application::RequestContext;
+use application::ports::Freshness;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
-use domain::{ApiKey, ApiKeyId, KeyExtension, KeyRef, Timestamp};
+use domain::{ApiKey, ApiKeyId, KeyExtension, KeyRef, ProjectName, Timestamp};
 use guardian_api::{ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, List};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
@@ -66,18 +68,7 @@ async fn list_api_keys(
     Query(page): Query<PageQuery>,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let maker = maker.created_by.as_deref();
-    let list = Listing::new(uri.path(), maker.unwrap_or_default());
-    let (request, freshness) = list.request(&page, read.freshness(), |text| ApiKeyId::parse(text).ok())?;
-    let page = api.app.access.list(&ctx, &path.project, maker, request, freshness).await?;
-    let uses = last_uses(&api, &page.items).await;
-    let items: Vec<_> = page
-        .items
-        .iter()
-        .zip(uses)
-        .map(|(key, last_used_at)| used(api_key_body(key), last_used_at))
-        .collect();
-    list.answer(items, page.next.as_ref().map(ApiKeyId::as_str), page.revision, freshness, page.stale_for_ms)
+    list(&api, &ctx, uri.path(), Some(&path.project), &maker, &page, read.freshness()).await
 }
 
 /// Create an API key
@@ -93,14 +84,8 @@ async fn create_api_key(
     path: ProjectPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: ApiKeyRequestBody = bytes.parse().await?;
     let location = format!("/api/v1/projects/{}/api-keys", path.project);
-    let changed =
-        api.app.access.create(&change.with(&bytes), create_api_key_request(body, path.project)?).await?;
-    let id = &changed.item.key.key.id;
-    Ok(Reply::changed(StatusCode::CREATED, &created_api_key_body(&changed.item), &changed)?
-        .location(format!("{location}/{id}"))
-        .done())
+    create(&api, change, Some(path.project), &location, bytes).await
 }
 
 /// Read an API key
@@ -115,11 +100,7 @@ async fn get_api_key(
     path: ApiKeyPath,
     Query(read): Query<ReadQuery>,
 ) -> Result<Response, Problem> {
-    let freshness = read.freshness();
-    let key = api.app.access.get(&ctx, &path.project, &path.api_key, freshness).await?;
-    let last_used_at = last_uses(&api, std::slice::from_ref(&key.item)).await.pop().flatten();
-    let reply = Reply::json(StatusCode::OK, &used(api_key_body(&key.item), last_used_at))?;
-    Ok(reply.seen(key.revision, freshness, key.stale_for_ms).done())
+    read_one(&api, &ctx, Some(&path.project), &path.api_key, read.freshness()).await
 }
 
 /// Rotate the secret of an API key
@@ -137,13 +118,7 @@ async fn rotate_api_key(
     Query(overlap): Query<OverlapQuery>,
     path: ApiKeyPath,
 ) -> Result<Response, Problem> {
-    let overlap_ms = overlap.overlap_ms();
-    let changed = api.app.access.rotate(&change.alone(), path.project, path.api_key, overlap_ms).await?;
-    let key = created_api_key_body(&changed.item);
-    if !changed.item.is_readable {
-        return Ok(Reply::changed(StatusCode::OK, &reduced_api_key(key), &changed)?.done());
-    }
-    Ok(Reply::changed(StatusCode::OK, &key, &changed)?.done())
+    rotate(&api, change, KeyRef { project: Some(path.project), id: path.api_key }, overlap.overlap_ms()).await
 }
 
 /// Add permissions to an API key
@@ -159,10 +134,7 @@ async fn add_api_key_permissions(
     path: ApiKeyPath,
     bytes: JsonBody,
 ) -> Result<Response, Problem> {
-    let body: ApiKeyGrantBody = bytes.parse().await?;
-    let key = KeyRef { project: Some(path.project), id: path.api_key };
-    let extension = KeyExtension { key, permissions: permissions(&body.permissions)? };
-    Ok(Reply::gone(&api.app.access.extend(&change.with(&bytes), extension).await?)?.done())
+    extend(&api, change, KeyRef { project: Some(path.project), id: path.api_key }, bytes).await
 }
 
 /// Revoke an API key
@@ -176,4 +148,82 @@ async fn revoke_api_key(
     path: ApiKeyPath,
 ) -> Result<Response, Problem> {
     Ok(Reply::gone(&api.app.access.revoke(&change.alone(), path.project, path.api_key).await?)?.done())
+}
+
+// In the following, the project `None` is the platform.
+
+pub(super) async fn list(
+    api: &Api,
+    ctx: &RequestContext,
+    path: &str,
+    project: Option<&ProjectName>,
+    maker: &CreatedByQuery,
+    page: &PageQuery,
+    freshness: Freshness,
+) -> Result<Response, Problem> {
+    let maker = maker.created_by.as_deref();
+    let list = Listing::new(path, maker.unwrap_or_default());
+    let (request, freshness) = list.request(page, freshness, |text| ApiKeyId::parse(text).ok())?;
+    let page = api.app.access.list(ctx, project, maker, request, freshness).await?;
+    let uses = last_uses(api, &page.items).await;
+    let items: Vec<_> = page
+        .items
+        .iter()
+        .zip(uses)
+        .map(|(key, last_used_at)| used(api_key_body(key), last_used_at))
+        .collect();
+    list.answer(items, page.next.as_ref().map(ApiKeyId::as_str), page.revision, freshness, page.stale_for_ms)
+}
+
+pub(super) async fn create(
+    api: &Api,
+    change: ChangeContext,
+    project: Option<ProjectName>,
+    location: &str,
+    bytes: JsonBody,
+) -> Result<Response, Problem> {
+    let body: ApiKeyRequestBody = bytes.parse().await?;
+    let changed = api.app.access.create(&change.with(&bytes), create_api_key_request(body, project)?).await?;
+    let id = &changed.item.key.key.id;
+    Ok(Reply::changed(StatusCode::CREATED, &created_api_key_body(&changed.item), &changed)?
+        .location(format!("{location}/{id}"))
+        .done())
+}
+
+pub(super) async fn read_one(
+    api: &Api,
+    ctx: &RequestContext,
+    project: Option<&ProjectName>,
+    id: &ApiKeyId,
+    freshness: Freshness,
+) -> Result<Response, Problem> {
+    let key = api.app.access.get(ctx, project, id, freshness).await?;
+    let last_used_at = last_uses(api, std::slice::from_ref(&key.item)).await.pop().flatten();
+    let reply = Reply::json(StatusCode::OK, &used(api_key_body(&key.item), last_used_at))?;
+    Ok(reply.seen(key.revision, freshness, key.stale_for_ms).done())
+}
+
+pub(super) async fn rotate(
+    api: &Api,
+    change: ChangeContext,
+    key: KeyRef,
+    overlap_ms: u64,
+) -> Result<Response, Problem> {
+    let changed = api.app.access.rotate(&change.alone(), key.project, key.id, overlap_ms).await?;
+    let key = created_api_key_body(&changed.item);
+    if !changed.item.is_readable {
+        return Ok(Reply::changed(StatusCode::OK, &reduced_api_key(key), &changed)?.done());
+    }
+    Ok(Reply::changed(StatusCode::OK, &key, &changed)?.done())
+}
+
+pub(super) async fn extend(
+    api: &Api,
+    change: ChangeContext,
+    key: KeyRef,
+    bytes: JsonBody,
+) -> Result<Response, Problem> {
+    let body: ApiKeyGrantBody = bytes.parse().await?;
+    let extension = KeyExtension { key, permissions: permissions(&body.permissions)? };
+    Ok(Reply::gone(&api.app.access.extend(&change.with(&bytes), extension).await?)?.done())
 }

@@ -83,6 +83,7 @@ impl World {
             ("schema", "s".to_owned()),
             ("version", "1".to_owned()),
             ("member", "9".to_owned()),
+            ("platform_key", "key-1".to_owned()),
             ("group", "g".to_owned()),
             ("organisation", "o".to_owned()),
             ("role", "custom".to_owned()),

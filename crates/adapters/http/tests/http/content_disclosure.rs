@@ -108,8 +108,12 @@ async fn responses_quote_only_values_that_the_caller_may_read() {
         ("DELETE", "/environments/default", None, ""),
     ];
     let mut answered = 0;
-    for permission in Permission::ALL {
-        let (secret, _) = key(&server, "single", *permission).await;
+    for (number, permission) in Permission::ALL.iter().enumerate() {
+        let secret = if permission.least_role() == domain::BuiltInRole::PlatformAdmin {
+            server.platform_key(number, &[*permission])
+        } else {
+            key(&server, "single", *permission).await.0
+        };
         for (method, path, guard, body) in &tries {
             let kind = if *method == "PATCH" && path.contains("configs") {
                 "application/merge-patch+json"

@@ -34,6 +34,7 @@ mod negotiation;
 mod networks;
 mod origins;
 mod patches;
+mod platform_keys;
 mod preconditions;
 mod projects;
 mod rate_classes;

@@ -163,7 +163,8 @@ async fn leadership_transfers_are_audited() {
 #[tokio::test]
 async fn a_project_key_cannot_manage_members() {
     let server = Server::new().await;
-    let body = r#"{"name":"k","permissions":["cluster:member:read","cluster:member:write"]}"#;
+    let body =
+        r#"{"name":"k","permissions":["cluster:member:read","cluster:member:write","project:key:read"]}"#;
     let key = server.post("/api/v1/projects/demo/api-keys", body).await.is(201).json();
     let key = key["key"].as_str().expect("a secret").to_owned();
     let headers = [("x-api-key", key.as_str()), ("content-type", "application/json")];

@@ -14,12 +14,14 @@ use crate::codec::proto;
 use crate::observe::Observer;
 
 /// Proposes all requests concurrently, up to the limit, and sends the outcomes as they arrive. A single task serves all
-/// requests, so the outcomes of a batch cause only one wakeup.
+/// requests, so the outcomes of a batch cause only one wakeup. `is_own` says that the sender has this node's own
+/// certificate, so it is a command on this machine.
 pub(super) async fn serve_forwards(
     mut requests: Streaming<proto::ForwardRequest>,
     handler: Arc<dyn PeerHandler>,
     observer: Arc<dyn Observer>,
     replies: mpsc::Sender<proto::ForwardReply>,
+    is_own: bool,
 ) {
     let mut pending = FuturesUnordered::new();
     let mut is_open = true;
@@ -28,7 +30,7 @@ pub(super) async fn serve_forwards(
             request = requests.message(), if is_open && pending.len() < FORWARD_IN_FLIGHT_MAX => match request {
                 Ok(Some(request)) => {
                     let span = observer.forwarded_span(&request.trace_parent);
-                    pending.push(propose(handler.clone(), request, span));
+                    pending.push(propose(handler.clone(), request, span, is_own));
                 }
                 Ok(None) | Err(_) => is_open = false,
             },
@@ -42,8 +44,10 @@ async fn propose(
     handler: Arc<dyn PeerHandler>,
     request: proto::ForwardRequest,
     span: Span,
+    is_own: bool,
 ) -> proto::ForwardReply {
-    let proposed = handler.propose(request.payload).instrument(span).await;
+    let proposing = if is_own { handler.relay(request.payload) } else { handler.propose(request.payload) };
+    let proposed = proposing.instrument(span).await;
     proto::ForwardReply { id: request.id, outcome: Some(outcome(proposed)) }
 }
 
@@ -56,7 +60,7 @@ fn outcome(proposed: Result<Bytes, ProposeError>) -> proto::forward_reply::Outco
         Err(ProposeError::NotProposed(why)) => (Kind::NotProposed, why),
         Err(ProposeError::Unknown(why)) => (Kind::Unknown, why),
         Err(ProposeError::Refused(why)) => (Kind::Refused, why),
-        Err(error @ ProposeError::DiskFull) => (Kind::DiskFull, error.to_string()),
+        Err(ProposeError::DiskFull(why)) => (Kind::DiskFull, why),
     };
     Outcome::Failure(proto::ForwardFailure { kind: kind.into(), message })
 }

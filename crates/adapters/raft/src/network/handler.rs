@@ -22,9 +22,9 @@ pub enum ProposeError {
     /// Refused permanently.
     #[error("refused: {0}")]
     Refused(String),
-    /// Not proposed, because a member is low on disk space.
-    #[error("a member is low on disk space")]
-    DiskFull,
+    /// Not proposed, because a member is low on disk space. The text names the member.
+    #[error("{0}")]
+    DiskFull(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
@@ -55,6 +55,8 @@ pub struct NodeStatus {
     pub release: String,
     /// Its background jobs; `None` if its release does not report them.
     pub jobs: Option<Vec<application::jobs::JobStatus>>,
+    /// Whether it is low on disk space; `None` if its release does not report that.
+    pub disk_low: Option<bool>,
 }
 
 /// Handles the peer requests that are not Raft messages.
@@ -62,6 +64,12 @@ pub struct NodeStatus {
 pub trait PeerHandler: Send + Sync + 'static {
     /// Proposes a command, if this node is the leader, and returns its encoded outcome. Must not forward the command.
     async fn propose(&self, payload: Bytes) -> Result<Bytes, ProposeError>;
+
+    /// As [`Self::propose`], for a command on this node's machine, which does not know the leader. A handler that
+    /// knows the leader passes the proposal on.
+    async fn relay(&self, payload: Bytes) -> Result<Bytes, ProposeError> {
+        self.propose(payload).await
+    }
 
     /// The status of this node, including its view of the requesting node `requester`.
     async fn status(&self, requester: NodeId) -> NodeStatus;
@@ -131,6 +139,7 @@ impl From<NodeStatus> for proto::StatusReply {
             joining: status.joining,
             format_version_max: status.format_version_max,
             release: status.release,
+            disk_low: status.disk_low,
             jobs: status.jobs.and_then(|jobs| serde_json::to_vec(&jobs).ok()).unwrap_or_default().into(),
         }
     }
@@ -151,6 +160,7 @@ impl From<proto::StatusReply> for NodeStatus {
             joining: reply.joining,
             format_version_max: reply.format_version_max.max(FORMAT_VERSION_MIN),
             release: reply.release,
+            disk_low: reply.disk_low,
             jobs: serde_json::from_slice(&reply.jobs).ok(),
         }
     }

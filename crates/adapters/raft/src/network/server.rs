@@ -1,5 +1,5 @@
-//! The server for peers: passes Raft messages to openraft, and forwarded proposals to the node. A forwarded
-//! proposal is never forwarded again.
+//! The server for peers: passes Raft messages to openraft, and forwarded proposals to the node. A proposal
+//! from another node is never forwarded again.
 
 use std::io;
 use std::path::PathBuf;
@@ -285,11 +285,13 @@ where
         &self,
         request: Request<Streaming<proto::ForwardRequest>>,
     ) -> Result<Response<Self::ForwardStream>, Status> {
-        self.admit_member(Sender::of(&request)?)?;
+        let sender = Sender::of(&request)?;
+        self.admit_member(sender)?;
+        let is_own = sender.0 == self.raft.server_metrics().borrow_watched().id;
         let (replies, outgoing) = mpsc::channel(FORWARD_IN_FLIGHT_MAX);
         let handler = self.handler.clone();
         let observer = self.observer.clone();
-        let serving = serve_forwards(request.into_inner(), handler, observer, replies);
+        let serving = serve_forwards(request.into_inner(), handler, observer, replies, is_own);
         let shutdown = self.shutdown.clone();
         tokio::spawn(async move {
             tokio::select! {

@@ -33,6 +33,7 @@ mod propose;
 mod purge;
 mod read;
 mod recover;
+mod relay;
 mod restore;
 mod start;
 mod state;

@@ -54,8 +54,12 @@ impl PeerHandler for Handler {
             Ok(reply) => Ok(reply),
             Err(LocalError::NotProposed(why)) => Err(ProposeError::NotProposed(why)),
             Err(LocalError::Unknown(why)) => Err(ProposeError::Unknown(why)),
-            Err(LocalError::DiskFull) => Err(ProposeError::DiskFull),
+            Err(LocalError::DiskFull(why)) => Err(ProposeError::DiskFull(why)),
         }
+    }
+
+    async fn relay(&self, payload: Bytes) -> Result<Bytes, ProposeError> {
+        super::relay::to_leader(&self.0, &payload).await
     }
 
     async fn check_leader(&self, vote: Vote, log_ids: &[LogId]) -> io::Result<()> {
@@ -159,6 +163,7 @@ impl PeerHandler for Handler {
             format_version_max: FORMAT_VERSION_MAX,
             release: RELEASE.to_owned(),
             jobs: Some(self.0.jobs.statuses()),
+            disk_low: Some(self.0.space.is_low()),
         }
     }
 }

@@ -34,7 +34,7 @@ pub(super) async fn propose_here(
 ) -> Result<Bytes, LocalError> {
     let _window = shared.large.enter_window(payload.len()).await;
     if shared.space.refuses(&payload) {
-        return Err(LocalError::DiskFull);
+        return Err(LocalError::DiskFull(shared.space.shortage(&shared.display_name(shared.node_id))));
     }
     if let Some(refusal) = unsealed(shared, &payload) {
         return Ok(refusal);
@@ -108,7 +108,7 @@ impl Consensus for RaftNode {
 
 impl NodeState {
     /// The encoded outcome; `None` if the command was certainly not proposed and may be retried.
-    async fn propose_to(
+    pub(super) async fn propose_to(
         &self,
         leader: NodeId,
         payload: &Bytes,
@@ -117,7 +117,7 @@ impl NodeState {
         if leader == self.node_id {
             return match propose_here(self, payload.clone(), deadline).await {
                 Ok(reply) => Ok(Some(reply)),
-                Err(LocalError::DiskFull) => Err(ConsensusError::DiskFull),
+                Err(LocalError::DiskFull(why)) => Err(ConsensusError::DiskFull(why)),
                 Err(LocalError::NotProposed(why)) => {
                     tracing::debug!(error = %why, "proposal not accepted");
                     Ok(None)
@@ -145,7 +145,7 @@ impl NodeState {
                 tracing::warn!(leader, %error, "proposal outcome unknown: the leader did not respond");
                 Err(ConsensusError::OutcomeUnknown)
             }
-            Err(ForwardError::DiskFull) => Err(ConsensusError::DiskFull),
+            Err(ForwardError::DiskFull(why)) => Err(ConsensusError::DiskFull(why)),
             Err(error @ ForwardError::Refused { .. }) => Err(ConsensusError::Failed(error.into())),
         }
     }

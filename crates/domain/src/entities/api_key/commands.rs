@@ -1,13 +1,13 @@
 //! The commands of API keys.
 
-use crate::access::{holds, may_grant};
+use crate::access::{holds, identify, may_grant};
 use crate::entities::ApiKeyCommands;
 use crate::entities::rules::{Decision, EntityCommand};
 use crate::limits::{API_KEY_OVERLAP_MS_MAX, API_KEYS_PER_PROJECT_DEFAULT, COHORT_FORMAT_VERSION};
 use crate::{
-    Actor, ApiKey, CommandProperties, CommandWeight, EnrolmentRefusal, Event, KeyExtension, KeyRef,
-    KeyRotation, Limit, NewApiKey, NewKeySecret, Permission, ProjectName, Rejection, Resource, Timestamp,
-    UserId,
+    Actor, ApiKey, BuiltInRole, CommandProperties, CommandWeight, EnrolmentRefusal, Event, KeyExtension,
+    KeyRef, KeyRotation, Limit, NewApiKey, NewKeySecret, Permission, ProjectName, Rejection, Resource,
+    Timestamp, UserId,
 };
 
 /// Maximum number of keys that the search for the origin of a new key follows. Only keys of format version 1 need more
@@ -52,7 +52,9 @@ impl Decision<'_> {
             self.existing_project(name)?;
         }
         let key = self.free_api_key(project.cloned(), new)?;
-        self.room_for_api_key(project)?;
+        if !self.state.recovers_access(self.proposal) {
+            self.room_for_api_key(project)?;
+        }
         self.within_own_rights(&key)?;
         Ok(vec![Event::ApiKeyCreated { key }])
     }
@@ -82,6 +84,10 @@ impl Decision<'_> {
         let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
         if !self.state.needs_migration() {
             self.within_own_rights(present)?;
+        }
+        // A restore or a recovery must be able to revoke every leaked key.
+        if self.proposal.actor != Actor::System && self.state.is_last_administrator_key(present) {
+            return Err(Rejection::LastAdministratorKey(key.id.clone()));
         }
         let author = Actor::ApiKey(key.clone());
         Ok([Event::ApiKeyRevoked { key: key.clone() }]
@@ -135,9 +141,19 @@ impl Decision<'_> {
         let state = self.state;
         let who = self.proposal.principal();
         let at = self.proposal.at;
-        // The first administrator key grows like a built-in role. Whoever could revoke or rotate it still can.
-        let may = if key.is_first_administrator() && key.expires_at.is_none() {
-            holds(state, who, &key.permissions, key.scope(), at)
+        let may = if !state.has_replaceable_keys() {
+            // Older members let the first administrator key grow like a built-in role.
+            if key.is_first_administrator() && key.expires_at.is_none() {
+                holds(state, who, &key.permissions, key.scope(), at)
+            } else {
+                may_grant(state, who, key, at)
+            }
+        } else if state.is_recovery_key(who.actor) {
+            identify(state, who, at).map(|()| true)
+        } else if key.is_for_recovery() {
+            // Its secret leads to an administrator key, so it counts as one.
+            let permissions = BuiltInRole::PlatformAdmin.permissions_in(state.header().active_version);
+            may_grant(state, who, &ApiKey { permissions, expires_at: None, ..key.clone() }, at)
         } else {
             may_grant(state, who, key, at)
         };

@@ -15,6 +15,7 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
         match *self {
             Self::ApiKeyCreated { key } | Self::ApiKeyExtended { key } => state.insert_api_key(key.clone()),
             Self::ApiKeyRevoked { key } => {
+                state.retire_admin_secret(key, committed.revision);
                 state.remove_api_key(key);
                 state.remove_enrolment_rule(key);
             }
@@ -69,6 +70,7 @@ impl<'a> EntityEvent<'a> for ApiKeyEvents<'a> {
 
 fn rotate_api_key(state: &mut State, committed: &Commit, secret: &NewKeySecret) {
     let holders = state.new_holders(&committed.actor);
+    state.retire_admin_secret(&secret.key, committed.revision);
     if let Some(mut key) = state.remove_api_key(&secret.key) {
         key.holders.extend(holders);
         key.previous = secret.previous_until.map(|ends_at| PreviousSecret { hash: key.hash, ends_at });

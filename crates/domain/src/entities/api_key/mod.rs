@@ -1,7 +1,9 @@
 //! API keys, the credentials of programs.
 
+mod administrator;
 mod commands;
 mod events;
+mod recovery;
 mod table;
 
 use crate::access::Scope;

@@ -55,12 +55,12 @@ impl<'a> EntityEvent<'a> for ClusterEvents<'a> {
 }
 
 impl State {
-    /// Raises the active format version. First administrator keys gain the permissions that it adds.
+    /// Raises the active format version. Administrator keys gain the permissions that it adds.
     fn activate(&mut self, version: u32) {
         let added = self.header.active_version + 1..=version;
         let gained = Permission::ALL.iter().filter(|permission| added.contains(&permission.format_version()));
         let first: Vec<ApiKey> =
-            self.api_keys(None).filter(|key| key.is_first_administrator()).cloned().collect();
+            self.api_keys(None).filter(|key| self.gains_new_permissions(key)).cloned().collect();
         for mut key in first {
             key.permissions.extend(gained.clone());
             self.insert_api_key(key);

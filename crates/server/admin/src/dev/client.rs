@@ -100,6 +100,9 @@ impl AdminClient {
             if reply.status == StatusCode::FORBIDDEN {
                 return Ok(None);
             }
+            if reply.status == StatusCode::UNAUTHORIZED {
+                anyhow::bail!("the administrator key was replaced: write its current secret into admin.key");
+            }
             match reply.json()?.get("leader_id").context("the response has no leader_id")? {
                 Value::Null => tokio::time::sleep(RETRY_PAUSE).await,
                 Value::String(id) => return Ok(Some(id.clone())),

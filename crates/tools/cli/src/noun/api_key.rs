@@ -4,28 +4,32 @@ use super::{scope, whole};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
-use crate::output::{Format, ListTable, ago};
+use crate::output::{Format, ListTable, ago, note};
 use clap::{Args, Subcommand};
-use guardian_client::api::{ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, NoBody};
+use guardian_client::api::{
+    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, NoBody, PERMISSIONS,
+};
 use guardian_client::{Call, Method};
 use guardian_toolkit::failure::Result;
 use guardian_toolkit::given_time::{GivenTime, seconds};
 
+/// Stands for every permission.
+const ALL: &str = "all";
 /// What an instance needs to take part in rollouts.
 const INSTANCE_PERMISSIONS: [&str; 2] = ["config:document:read", "fleet:instance:report"];
 
 /// `guardian api-key`.
 #[derive(Debug, Subcommand)]
 pub enum ApiKeyCommand {
-    /// List the API keys of the project
+    /// List the API keys of the project or the platform
     #[command(after_help = "Example: guardian api-key list")]
-    List,
+    List(KeyOwnerArg),
     /// Show an API key, without its secret
     #[command(after_help = "Example: guardian api-key get 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f")]
     Get(IdArg),
     /// Create an API key. Its secret is printed once; `-o raw` prints only the secret
     #[command(
-        after_help = "Examples:\n  guardian api-key create 'checkout in prod' --only-env prod\n  guardian api-key create 'agents in prod' --only-env prod --for-instance\n  guardian api-key create 'release pipeline' --permission config:document:read --permission config:contract:write"
+        after_help = "Examples:\n  guardian api-key create 'checkout in prod' --only-env prod\n  guardian api-key create 'agents in prod' --only-env prod --for-instance\n  guardian api-key create 'release pipeline' --permission config:document:read --permission config:contract:write\n  guardian api-key create siem --platform --permission audit:record:read"
     )]
     Create(CreateArgs),
     /// Add permissions to an API key. Its secret stays valid
@@ -35,7 +39,7 @@ pub enum ApiKeyCommand {
     Grant(KeyGrantArgs),
     /// Replace the secret of an API key. The old secret stays valid for a while
     #[command(
-        after_help = "Example: guardian api-key rotate 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f --overlap 3600"
+        after_help = "Examples:\n  guardian api-key rotate 0198c0de-7a5b-7c1d-9e2f-3a4b5c6d7e8f --overlap 3600\n  guardian api-key rotate admin --platform --overlap 0"
     )]
     Rotate(RotateArgs),
     /// Revoke an API key immediately
@@ -43,11 +47,32 @@ pub enum ApiKeyCommand {
     Revoke(RevokeArgs),
 }
 
+/// Whose API keys a command is about.
+#[derive(Args, Debug)]
+pub struct KeyOwnerArg {
+    /// The API keys of the platform instead of those of the project
+    #[arg(long)]
+    platform: bool,
+}
+
+impl KeyOwnerArg {
+    /// A call of a path below the owner.
+    fn call(&self, invocation: &Invocation, method: Method, path: &[&str]) -> Result<Call> {
+        if self.platform {
+            invocation.call(method, path)
+        } else {
+            Ok(invocation.project()?.call(method, path))
+        }
+    }
+}
+
 /// The id of an API key.
 #[derive(Args, Debug)]
 pub struct IdArg {
     /// Id of the API key, as `guardian api-key list` shows it
     id: String,
+    #[command(flatten)]
+    owner: KeyOwnerArg,
 }
 
 /// `guardian api-key create`.
@@ -55,7 +80,10 @@ pub struct IdArg {
 pub struct CreateArgs {
     /// Display name
     name: String,
-    /// Permission to grant. May be repeated
+    /// Create a key for the platform and all projects. Needs --permission
+    #[arg(long, requires = "permissions")]
+    platform: bool,
+    /// Permission to grant. May be repeated. With --platform, `all` grants every permission
     #[arg(long = "permission", value_name = "PERMISSION", default_value = "config:document:read", add = complete::permissions())]
     permissions: Vec<String>,
     /// Also grant fleet:instance:report, so that an agent or a service with this API key takes part in rollouts
@@ -82,6 +110,8 @@ pub struct CreateArgs {
 pub struct KeyGrantArgs {
     /// Id of the API key, as `guardian api-key list` shows it
     id: String,
+    #[command(flatten)]
+    owner: KeyOwnerArg,
     /// Permissions to add. You must have them yourself
     #[arg(value_name = "PERMISSION", required = true, add = complete::permissions())]
     permissions: Vec<String>,
@@ -94,6 +124,8 @@ pub struct KeyGrantArgs {
 pub struct RotateArgs {
     /// Id of the API key, as `guardian api-key list` shows it
     id: String,
+    #[command(flatten)]
+    owner: KeyOwnerArg,
     /// How long the old secret stays valid: seconds, or a duration such as 2h. Default: a day
     #[arg(long, value_name = "SECONDS", value_parser = seconds::<u64>)]
     overlap: Option<u64>,
@@ -107,14 +139,18 @@ pub struct RevokeArgs {
     /// Id of the API key, as `guardian api-key list` shows it
     id: String,
     #[command(flatten)]
+    owner: KeyOwnerArg,
+    #[command(flatten)]
     change: DirectChangeArgs,
 }
 
 pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
-    let project = invocation.project()?;
     match command {
-        ApiKeyCommand::List => {
-            let keys = whole(project.call(Method::GET, &["api-keys"])).pages::<ApiKeyBody>().all().await?;
+        ApiKeyCommand::List(owner) => {
+            let keys = whole(owner.call(invocation, Method::GET, &["api-keys"])?)
+                .pages::<ApiKeyBody>()
+                .all()
+                .await?;
             let table = ListTable::new("API keys", "ID", |key: &ApiKeyBody| key.id.clone())
                 .column("NAME", |key| key.name.clone())
                 .column("USED", |key| key.last_used_at.as_deref().map(ago).unwrap_or_default())
@@ -122,15 +158,20 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
                 .column_if_used(&keys, "NETWORKS", |key| {
                     key.networks.as_deref().unwrap_or_default().join(" ")
                 })
-                .column("PERMISSIONS", |key| key.permissions.join(" "));
+                .column("PERMISSIONS", permissions);
             invocation.out.list(&keys, &table)
         }
-        ApiKeyCommand::Get(IdArg { id }) => {
-            let key: ApiKeyBody = project.call(Method::GET, &["api-keys", &id]).json().await?;
+        ApiKeyCommand::Get(IdArg { id, owner }) => {
+            let key: ApiKeyBody = owner.call(invocation, Method::GET, &["api-keys", &id])?.json().await?;
             invocation.out.details(&key, &id)
         }
         ApiKeyCommand::Create(mut args) => {
-            scope::warn_of_unknown(&project, &args.environments).await;
+            let owner = KeyOwnerArg { platform: args.platform };
+            if !owner.platform {
+                scope::warn_of_unknown(&invocation.project()?, &args.environments).await;
+            } else if args.permissions == [ALL] {
+                args.permissions = PERMISSIONS.iter().map(|&name| name.to_owned()).collect();
+            }
             for needed in INSTANCE_PERMISSIONS.iter().filter(|_| args.for_instance) {
                 if !args.permissions.iter().any(|given| given == needed) {
                     args.permissions.push((*needed).to_owned());
@@ -142,25 +183,41 @@ pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
             body.key_prefixes = some(args.key_prefixes);
             body.networks = some(args.networks);
             body.expires_at = args.expires_at.map(|time| time.announce().to_owned());
-            issue(invocation, project.call(Method::POST, &["api-keys"]).body(&body), &args.change.into())
-                .await
+            issue(
+                invocation,
+                owner.call(invocation, Method::POST, &["api-keys"])?.body(&body),
+                &args.change.into(),
+            )
+            .await
         }
-        ApiKeyCommand::Grant(KeyGrantArgs { id, permissions, change }) => {
+        ApiKeyCommand::Grant(KeyGrantArgs { id, owner, permissions, change }) => {
             let text = format!("Granted {} to the API key {id}.", permissions.join(", "));
-            let call = project.call(Method::POST, &["api-keys", &id, "permissions"]);
+            let call = owner.call(invocation, Method::POST, &["api-keys", &id, "permissions"])?;
             let done = |_: &NoBody| Confirmation::new(&id, text);
             invocation.change(call.body(&ApiKeyGrantBody::new(permissions)), &change.into(), done).await
         }
-        ApiKeyCommand::Rotate(RotateArgs { id, overlap, change }) => {
-            let call = project.call(Method::POST, &["api-keys", &id, "rotate"]);
-            issue(invocation, call.query_if("overlap_seconds", overlap), &change.into()).await
+        ApiKeyCommand::Rotate(RotateArgs { id, owner, overlap, change }) => {
+            let call = owner.call(invocation, Method::POST, &["api-keys", &id, "rotate"])?;
+            let change: ChangeArgs = change.into();
+            issue(invocation, call.query_if("overlap_seconds", overlap), &change).await?;
+            if owner.platform && overlap.is_none() && !change.dry_run {
+                note(
+                    "The old secret stays valid for a day. If it has leaked, rotate again with --overlap 0.",
+                );
+            }
+            Ok(())
         }
-        ApiKeyCommand::Revoke(RevokeArgs { id, change }) => {
-            let call = project.call(Method::DELETE, &["api-keys", &id]);
+        ApiKeyCommand::Revoke(RevokeArgs { id, owner, change }) => {
+            let call = owner.call(invocation, Method::DELETE, &["api-keys", &id])?;
             let done = |_: &NoBody| Confirmation::new(&id, format!("Revoked the API key {id}."));
             invocation.change(call, &change.into(), done).await
         }
     }
+}
+
+fn permissions(key: &ApiKeyBody) -> String {
+    let has_all = PERMISSIONS.iter().all(|known| key.permissions.iter().any(|held| held == known));
+    if has_all { ALL.to_owned() } else { key.permissions.join(" ") }
 }
 
 /// Makes a call whose response contains a secret, and prints the secret.
