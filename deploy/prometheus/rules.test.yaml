@@ -532,6 +532,21 @@ tests:
               runbook: docs/alerts.md#guardiansecuritywebhookfailing
       - {eval_time: 18m, alertname: GuardianSecurityWebhookFailing, exp_alerts: []}
 
+  - name: the endpoint of the security webhook refuses one event
+    interval: 1m
+    input_series:
+      - {series: 'guardian_identity_events_total{job="guardian", instance="a", event="undelivered"}', values: 0x5 1x70}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: GuardianSecurityEventUndelivered, exp_alerts: []}
+      - eval_time: 8m
+        alertname: GuardianSecurityEventUndelivered
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian}
+            exp_annotations:
+              summary: guardian passed over security events that the endpoint refuses
+              runbook: docs/alerts.md#guardiansecurityeventundelivered
+      - {eval_time: 70m, alertname: GuardianSecurityEventUndelivered, exp_alerts: []}
+
   - name: a guard undoes a change, another fails to, and a rollout stays paused
     interval: 1m
     input_series:
@@ -713,3 +728,28 @@ tests:
               runbook: docs/alerts.md#guardianrootkeyunusable
       - {eval_time: 11m, alertname: GuardianSecretsUnavailable, exp_alerts: []}
       - {eval_time: 11m, alertname: GuardianRootKeyUnusable, exp_alerts: []}
+
+  - name: a member joins with old secrets, while another differs only during a rolling restart
+    interval: 1m
+    input_series:
+      - {series: 'guardian_job_failing{job="guardian", instance="a", name="compare-keys"}', values: 1x5 0x20}
+      - {series: 'guardian_job_failing{job="guardian", instance="d", name="compare-keys"}', values: 1x19 0x5}
+      - {series: 'guardian_job_failing{job="guardian", instance="d", name="find-missing-keys"}', values: 1x19 0x5}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: GuardianMemberKeysDiffer, exp_alerts: []}
+      - eval_time: 3m
+        alertname: GuardianKeyMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian, instance: d}
+            exp_annotations:
+              summary: d lacks a key that some users need to sign in
+              runbook: docs/alerts.md#guardiankeymissing
+      - eval_time: 16m
+        alertname: GuardianMemberKeysDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, job: guardian, instance: d}
+            exp_annotations:
+              summary: d has other keys than other members
+              runbook: docs/alerts.md#guardianmemberkeysdiffer
+      - {eval_time: 21m, alertname: GuardianKeyMissing, exp_alerts: []}
+      - {eval_time: 21m, alertname: GuardianMemberKeysDiffer, exp_alerts: []}

@@ -300,6 +300,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }} cannot deliver its security events"
           runbook: docs/alerts.md#guardiansecuritywebhookfailing
+      - alert: GuardianSecurityEventUndelivered
+        expr: sum by (job) (increase(guardian_identity_events_total{event="undelivered"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} passed over security events that the endpoint refuses"
+          runbook: docs/alerts.md#guardiansecurityeventundelivered
       - alert: GuardianWebhookDisabled
         expr: max by (job) (guardian_alerts_open{kind="webhook"}) > 0
         labels: {severity: warning}
@@ -403,3 +409,17 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use a root key, and may serve no secret values after a restart"
           runbook: docs/alerts.md#guardianrootkeyunusable
+      - alert: GuardianMemberKeysDiffer
+        expr: max by (job, instance) (guardian_job_failing{name="compare-keys"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has other keys than other members"
+          runbook: docs/alerts.md#guardianmemberkeysdiffer
+      - alert: GuardianKeyMissing
+        expr: max by (job, instance) (guardian_job_failing{name="find-missing-keys"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} lacks a key that some users need to sign in"
+          runbook: docs/alerts.md#guardiankeymissing

@@ -18,7 +18,9 @@ async fn it_takes_no_changes_and_no_credentials_until_the_platform_resumes_it() 
     owner.delete("/suspension").send().await.is(403);
 
     for path in protection_paths::all().iter().filter(|path| path.filling == Filling::Full) {
-        let answer = path.send(&estate, &desk.0.client, EMERGENCY).await;
+        // Only the platform changes quotas, and its emergency changes pass.
+        let (caller, query) = if path.name().contains("quotas") { (desk, "") } else { (&owner, EMERGENCY) };
+        let answer = path.send(&estate, &caller.0.client, query).await;
         assert_eq!(answer.code(), "project_suspended", "{}: {}", path.name(), answer.text());
     }
     let member = format!("/members/{}", user.id);
@@ -26,6 +28,7 @@ async fn it_takes_no_changes_and_no_credentials_until_the_platform_resumes_it() 
         owner.put("staging/extra", &json!(2), ""),
         owner.put("staging/extra", &json!(2), "?dry_run=true"),
         owner.put("prod/own", &json!(2), PROPOSE),
+        owner.put("prod/own", &json!(2), EMERGENCY),
         owner.post("/api-keys").json(&json!({ "name": "more", "permissions": [READ] })),
         owner.post(&format!("/api-keys/{key}/rotate")),
         owner.post("/join-tokens").json(&json!({ "name": "hosts" })),
@@ -35,6 +38,8 @@ async fn it_takes_no_changes_and_no_credentials_until_the_platform_resumes_it() 
     }
     assert_eq!(owner.get("").await.is(200).json()["suspension"]["reason"], "incident");
     reader.get("/environments/prod/configs/own").await.is(200);
+    desk.put("staging/contained", &json!(2), EMERGENCY).send().await.is(201);
+    desk.post(&format!("/api-keys/{key}/rotate")).send().await.is(200);
     owner.delete(&format!("/api-keys/{key}")).send().await.is(204);
     desk.delete(&member).send().await.is(204);
 

@@ -308,6 +308,11 @@ async fn the_page_about_a_missing_approver_is_correct() {
     check("docs/incidents/no-approver.md", &DevCluster::single().await, reader);
 }
 
+#[tokio::test]
+async fn the_page_about_a_lost_database_is_correct() {
+    check("docs/incidents/database-down.md", cluster().await, reader);
+}
+
 /// Runs a session in which `command` is documented to exit with 5.
 fn expect_status_5(command: &str) {
     let shell = Shell::empty();

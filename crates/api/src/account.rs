@@ -151,3 +151,11 @@ pub struct RevokedSessionsBody {
     /// The number of sessions.
     pub revoked: u64,
 }
+
+/// A lock that an administrator has put on a user.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({"verified": true})))]
+pub struct UserLockBody {
+    /// Whether the id is known to be a user's. False if the identity database did not respond; the lock applies anyway.
+    pub verified: bool,
+}

@@ -115,6 +115,14 @@ impl AttemptFailure {
         }
     }
 
+    /// The failure to report. An attempt without a response must not hide what a node or a proxy said before.
+    pub(crate) fn or_earlier(self, earlier: Option<Self>) -> Self {
+        match (&self, earlier) {
+            (Self::Transport { .. }, Some(answer @ (Self::Refused { .. } | Self::Foreign { .. }))) => answer,
+            _ => self,
+        }
+    }
+
     /// The error of a call that certainly changed nothing.
     pub(crate) fn into_error(self, endpoints: String, request_id: String) -> Error {
         match self {

@@ -153,21 +153,23 @@ async fn refresh(nodes: &Nodes, token: Secret) -> Result<SignInBody, Error> {
     request.body = Some(body.map_err(|error| Error::Invalid(error.to_string()))?);
     let request_id = Uuid::now_v7().to_string();
     let deadline = Instant::now() + REFRESH_TIMEOUT;
+    let mut earlier = None;
     loop {
         let limit = deadline.saturating_duration_since(Instant::now());
         let extra = Extra { request_id: &request_id, limit, ..Extra::default() };
         let (at, _) = nodes.endpoints.current();
         let failure = match nodes.attempt(&request, extra, &ApiResponse::read).await {
             Ok(answer) => return answer.json(),
-            Err(failure) => failure,
+            Err(failure) => failure.or_earlier(earlier.take()),
         };
         match failure {
             AttemptFailure::Refused { problem, .. } if problem.status == 401 => return Err(Error::SignedOut),
             failure if Instant::now() + REFRESH_PAUSE > deadline => {
                 return Err(failure.into_error(nodes.endpoints.list(), request_id));
             }
-            _ => nodes.endpoints.leave(at),
+            failure => earlier = Some(failure),
         }
+        nodes.endpoints.leave(at);
         sleep(REFRESH_PAUSE).await;
     }
 }

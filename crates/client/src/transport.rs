@@ -165,6 +165,7 @@ impl<'a> RetryState<'a> {
         self.left = 0;
         let pause = self.pauses.next().unwrap_or(PAUSE_MAX) + failure.retry_after().unwrap_or_default();
         if now + pause >= self.deadline || failure.is_unconfigured() {
+            let failure = failure.or_earlier(self.answered.take());
             return Err(self.error(failure));
         }
         sleep(pause).await;
@@ -187,7 +188,9 @@ impl<'a> RetryState<'a> {
                 let proxy = proxy.clone();
                 Some(AttemptFailure::Refused { problem, retry_after: *retry_after, advice: *advice, proxy })
             }
-            AttemptFailure::Transport { .. } | AttemptFailure::DecodedSlash { .. } => None,
+            // One node that is down must not hide the refusals of the others.
+            AttemptFailure::Transport { .. } => earlier,
+            AttemptFailure::DecodedSlash { .. } => None,
         };
         failure
     }

@@ -18,7 +18,14 @@ pub async fn start_with_security_webhook(node: &UpgradedNode) {
     ])
     .await;
     let event = receiver.first_event(&json!([SECRET])).await;
-    assert_eq!(event["number"], node.archive.manifest.handles["users"]["undelivered_record"], "{event}");
+
+    // The release sent no changes of rights, so the first event may precede the one that it left undelivered. The
+    // creation of this webhook lies before the cursor, and must not be sent.
+    let created = "/api/v1/projects/sealed-later/audit?action=webhook.create";
+    let passed = node.admin().get(created).send().await.is(200).json()["items"][0]["number"].as_u64();
+    let undelivered = node.archive.manifest.handles["users"]["undelivered_record"].as_u64();
+    let expected = passed.expect("a record") + 1..=undelivered.expect("a number");
+    assert!(expected.contains(&event["number"].as_u64().expect("a number")), "{expected:?}: {event}");
 }
 
 /// `erin` is erased in the archive, and `paul` is erased now. Each has signed in and made a change.

@@ -45,8 +45,8 @@ impl IdentityMetrics {
             events: counters(
                 registry,
                 "guardian_identity_events_total",
-                "Security events: refresh_reused (a refresh token was used twice), suspicious (an address guesses passwords).",
-                &[("event", &["refresh_reused", "suspicious"])],
+                "Security events: refresh_reused (a refresh token was used twice), suspicious (an address guesses passwords), undelivered (the security webhook passed over an event).",
+                &[("event", &["refresh_reused", "suspicious", "undelivered"])],
             )?,
             audit_dropped: counter(
                 registry,

@@ -62,6 +62,14 @@ impl Committer {
     ) -> Result<Proposal<Command>, Error> {
         let needed = command.properties().format_version;
         self.replica.require_version(needed).await?;
+        // Overriding a suspension is a platform operation, like resuming.
+        if ctx.is_outside_admin_networks
+            && command.overrides_suspension()
+            && let Some(project) = command.properties().project
+        {
+            let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+            ctx.check_network_of_override(&view.state, project, self.replica.now())?;
+        }
         if ctx.user_rights.is_none() {
             return Ok(self.replica.env.proposal(ctx, command));
         }

@@ -47,6 +47,11 @@ impl Audit {
         Ok(batch)
     }
 
+    /// The cursor before the oldest retained record.
+    pub(crate) async fn oldest_cursor(&self) -> Result<StreamCursor, Error> {
+        Ok(StreamCursor(self.trail.log.chain(0, 0).await?.pruned))
+    }
+
     /// The next records, without a check of permissions.
     pub(crate) async fn read_forwards(&self, start: StreamStart) -> Result<AuditBatch, Error> {
         let log = self.trail.log.as_ref();

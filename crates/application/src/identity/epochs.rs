@@ -11,7 +11,7 @@ use crate::ports::Freshness;
 use crate::ports::identity::{EpochOutbox, IdentityObserver, Observation};
 use crate::replica::LocalReplica;
 use domain::limits::EPOCHS_RAISED_MAX;
-use domain::{Actor, ChangeCommand, Command, UserId};
+use domain::{Actor, ChangeCommand, Command, UserId, UserRights};
 use std::sync::Arc;
 
 /// Maximum number of outbox batches that are processed during the request that changed the rights. Housekeeping
@@ -84,7 +84,7 @@ impl Epochs {
 
     /// Withdraws the change requests and approvals for which these users no longer have the rights. Their epochs must be
     /// raised first, so that no further approval can come with the old rights.
-    async fn reassess(&self, users: &[UserId]) -> Result<(), Error> {
+    pub(super) async fn reassess(&self, users: &[UserId]) -> Result<(), Error> {
         let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
         let mut involved = std::collections::BTreeSet::new();
         let now = self.replica.now();
@@ -95,7 +95,13 @@ impl Epochs {
             involved.extend(all.filter(|user| users.contains(user)).map(|user| (user, &request.id.project)));
         }
         for (user, project) in involved {
-            let mut rights = self.rights.without_enrolment(user, state.epoch(user)).await?;
+            let epoch = state.epoch(user);
+            // A locked user has no rights, and the database may be unavailable.
+            let mut rights = if state.has_user_lock(user) {
+                UserRights { epoch, ..UserRights::default() }
+            } else {
+                self.rights.without_enrolment(user, epoch).await?
+            };
             rights.grants.retain(|grant| grant.project.as_ref().is_none_or(|own| own == project));
             if !state.reassessment(project, user, &rights, self.replica.now()).is_empty() {
                 let ctx = self.replica.system_context();

@@ -37,20 +37,23 @@ impl KeyUses {
         Self { env, store, recorded: Arc::default() }
     }
 
-    /// Records a use of a key now. Cheap enough to be called for each request.
-    pub fn record(&self, key: &KeyRef) {
+    /// Records a use of a key now. Cheap enough to be called for each request. Returns whether it is the first use
+    /// on this node for five minutes.
+    pub fn record(&self, key: &KeyRef) -> bool {
         let at = self.env.clock.now();
         let fresh = |last: &Use| (at.0 - last.at.0).abs() < ACCURACY_MS;
         if self.recorded.read().unwrap_or_else(PoisonError::into_inner).get(key).is_some_and(fresh) {
-            return;
+            return false;
         }
         let mut recorded = self.recorded.write().unwrap_or_else(PoisonError::into_inner);
-        let room = recorded.len() < RECORDED_MAX;
+        let room = key.project.is_none() || recorded.len() < RECORDED_MAX;
         match recorded.entry(key.clone()) {
             Entry::Vacant(entry) if room => drop(entry.insert(Use { at, saved: false })),
-            Entry::Vacant(_) => {}
+            Entry::Vacant(_) => return false,
+            Entry::Occupied(entry) if fresh(entry.get()) => return false,
             Entry::Occupied(mut entry) => *entry.get_mut() = Use { at, saved: false },
         }
+        true
     }
 
     /// Saves the recorded uses and returns their number. Uses that cannot be saved stay in memory.

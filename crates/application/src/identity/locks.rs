@@ -5,12 +5,13 @@
 //! version is below that of the state only if it has lost changes.
 
 use super::audit_trail::{AuditTrail, AuditedAction};
+use super::erased_account::erased_account;
 use super::restore_check::has_record;
 use super::views::newest_view;
 use super::{AnonymousCaller, AuditAction};
 use crate::debug::debug_by_name;
 use crate::error::Error;
-use crate::ports::identity::{LockStore, LostRightsChanges, Observation, UserStanding};
+use crate::ports::identity::{IdentityError, LockStore, LostRightsChanges, Observation, UserStanding};
 use crate::ports::{Freshness, Overload, View};
 use crate::replica::LocalReplica;
 use crate::request::Origin;
@@ -69,6 +70,9 @@ impl UserLocks {
         unconfirmed: bool,
         user: Option<&UserId>,
     ) -> Result<(), Error> {
+        if user.is_some_and(|user| view.state.has_user_lock(user)) {
+            return Err(Error::UserLocked);
+        }
         let seen = *self.seen();
         let standing = self.compare(view, user).await?;
         self.remember(standing.version, unconfirmed);
@@ -86,7 +90,7 @@ impl UserLocks {
         if view.state.epoch(user) < epoch {
             view = newest_view(&self.replica).await?.0;
         }
-        Ok(self.compare(&view, Some(user)).await?.is_locked)
+        Ok(view.state.has_user_lock(user) || self.compare(&view, Some(user)).await?.is_locked)
     }
 
     /// Raises the version of the database and returns it; `None` until the cluster can record versions.
@@ -116,11 +120,36 @@ impl UserLocks {
             }
             let users = view.state.users_changed_after(standing.version).cloned().collect();
             let lost = LostRightsChanges { from: standing.version, to, users, at: self.replica.now() };
+            // Before the lock, which ends the comparison: an interrupted erasure is then tried again.
+            for user in &lost.users {
+                if view.state.is_erased(user) {
+                    Box::pin(self.erase_again(user)).await?;
+                }
+            }
             if let Some(locked) = self.store.lock(&lost).await? {
                 self.report(&lost, &locked).await;
             }
         }
         Err(Error::Overloaded(Overload::IdentityDatabase))
+    }
+
+    /// Repeats an erasure that the database has lost. If that fails, as for its last administrator, the user is only
+    /// locked, and cannot be confirmed.
+    async fn erase_again(&self, user: &UserId) -> Result<(), Error> {
+        if self.audit.log.is_erased(user).await? {
+            return Ok(());
+        }
+        let account = erased_account(user, self.replica.now())?;
+        let act = match self.audit.log.erase(&account).await {
+            Ok(()) => AuditedAction::done(AuditAction::UserErase, user),
+            Err(IdentityError::Missing(_)) => return Ok(()),
+            Err(error) => {
+                tracing::error!(%user, %error, "an older identity database has an erased user: erase the user again");
+                AuditedAction::failed(AuditAction::UserErase, user)
+            }
+        };
+        self.record(&[act.with("cause", AuditAction::DatabaseOlder.as_str())]).await;
+        Ok(())
     }
 
     async fn report(&self, lost: &LostRightsChanges, locked: &[UserId]) {

@@ -120,6 +120,8 @@ impl Overview {
             ActionTarget::Config(id) => (Some(&id.project), Some(id.environment_id()), Some(id)),
         };
         let is_suspended = project.is_some_and(|name| view.state.is_suspended(name));
+        let may_override = view.state.header().active_version >= domain::limits::CREDENTIAL_FORMAT_VERSION
+            && ctx.require(&view, Permission::QuotaWrite, Resource::Platform, now).is_ok();
         let check = |&permission: &Permission| {
             let (level, is_change) = nature(permission);
             let (resource, place) = match (level, project, &environment, config) {
@@ -139,6 +141,7 @@ impl Overview {
                 Ok(()) if is_change && view.state.header().read_only => {
                     Some("The cluster is read-only for maintenance.".to_owned())
                 }
+                Ok(()) if permission == Permission::EmergencyWrite && may_override => None,
                 Ok(()) if is_change && is_suspended && !outlasts_suspension(permission) => {
                     Some("The project is suspended.".to_owned())
                 }

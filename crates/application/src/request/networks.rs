@@ -3,7 +3,8 @@
 
 use super::RequestContext;
 use crate::error::{AddressRefusal, Error};
-use domain::{ApiKey, BuiltInRole, Command, Permission, Resource};
+use domain::access::authorize;
+use domain::{ApiKey, BuiltInRole, Command, Permission, ProjectName, Resource, State, Timestamp};
 use std::net::IpAddr;
 
 /// Checks that the API key, or a credential that acts as it, can be used from this address.
@@ -34,6 +35,19 @@ impl RequestContext {
             Command::ChangeProject(update) => update.quotas.is_some(),
             // A test compares the outcome with the authorisation matrix, so that no new command slips through.
             other => !other.writes_documents() && other.properties().project.is_none(),
+        })
+    }
+
+    /// The same check for a command that overrides a suspension. Callers without that right get the state's refusal.
+    pub(crate) fn check_network_of_override(
+        &self,
+        state: &State,
+        project: &ProjectName,
+        at: Timestamp,
+    ) -> Result<(), Error> {
+        self.check_admin_networks(|| {
+            state.is_suspended(project)
+                && authorize(state, self.principal(), Permission::QuotaWrite, Resource::Platform, at).is_ok()
         })
     }
 

@@ -2,7 +2,7 @@
 
 use crate::world::*;
 use application::identity::StreamStart;
-use application::jobs::{JobBoard, JobTime, Leadership};
+use application::jobs::{Job, JobBoard, JobTime, Leadership};
 use application::ports::identity::{AuditOutcome, AuditQuery, ChainPosition, StreamCursor};
 use application::testing::FakeEndpoints;
 use application::{SecurityEndpoint, SecurityWebhook};
@@ -10,7 +10,7 @@ use serde_json::Value;
 use std::sync::Arc;
 use std::time::Duration;
 
-const URL: &str = "siem.example";
+pub const URL: &str = "siem.example";
 
 async fn end(world: &World) -> ChainPosition {
     world.id.ports.audit.chain(0, 0).await.expect("the chain").end
@@ -81,8 +81,7 @@ impl Leadership for FirstTerm {
     }
 }
 
-/// Runs a new job once, as a new leader does. Returns the seconds until its next run.
-async fn deliver(world: &World, endpoints: &Arc<FakeEndpoints>) -> u64 {
+pub fn job(world: &World, endpoints: &Arc<FakeEndpoints>) -> Box<dyn Job> {
     let webhook = SecurityWebhook {
         endpoint: SecurityEndpoint { url: URL.to_owned(), secrets: Vec::new() },
         audit: world.identity().audit.clone(),
@@ -91,7 +90,15 @@ async fn deliver(world: &World, endpoints: &Arc<FakeEndpoints>) -> u64 {
         clock: world.test.clock.clone(),
         leadership: Arc::new(FirstTerm),
     };
-    let mut job = webhook.job();
+    webhook.job()
+}
+
+/// Runs a new job once, as a new leader does. Returns the seconds until its next run.
+async fn deliver(world: &World, endpoints: &Arc<FakeEndpoints>) -> u64 {
+    run(world, job(world, endpoints).as_mut()).await
+}
+
+pub async fn run(world: &World, job: &mut dyn Job) -> u64 {
     let time = JobTime { now: world.now(), uptime: Duration::ZERO, rested: Duration::ZERO, term: Some(1) };
     let result = job.run(time, &JobBoard::default().add("security-webhook")).await;
     let pause = job.due(time).await.expect("a next run");
@@ -120,6 +127,6 @@ async fn the_webhook_waits_for_its_endpoint_and_names_a_gap() {
         .iter()
         .map(|post| serde_json::from_str::<Value>(&post.body).expect("JSON")["type"].take())
         .collect();
-    assert_eq!(kinds, ["auth.login", "auth.login", "webhook.gap", "auth.login"]);
+    assert_eq!(kinds, ["user.create", "user.create", "webhook.gap", "auth.login"]);
     assert!(posts[0].id == posts[1].id && posts[0].id != posts[3].id);
 }

@@ -33,6 +33,7 @@ pub(super) async fn post<T: DeserializeOwned>(
     let deadline = Instant::now() + PATIENCE;
     let mut tried = 0;
     let mut is_any_up = false;
+    let mut earlier = None;
     loop {
         let extra = Extra { request_id: &request_id, limit: patient(ATTEMPT_TIMEOUT), ..Extra::default() };
         let (at, _) = nodes.endpoints.current();
@@ -47,9 +48,11 @@ pub(super) async fn post<T: DeserializeOwned>(
         if !is_final {
             nodes.endpoints.leave(at);
         }
+        let failure = failure.or_earlier(earlier.take());
         if is_final || (is_round_over && (!is_any_up || Instant::now() > deadline)) {
             return Err(failure.into_error(nodes.endpoints.list(), request_id));
         }
+        earlier = Some(failure);
         if is_round_over {
             sleep(ROUND_PAUSE).await;
         }

@@ -6,7 +6,9 @@ use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::response::Response;
 use guardian_client::api::Code;
-use guardian_client::{CallPrecondition, Client, Error, Method, Selection, WatchUpdate};
+use guardian_client::{
+    CallPrecondition, Client, Credential, Error, Method, Selection, SessionFile, WatchUpdate,
+};
 use serde_json::{Value, json};
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -75,13 +77,24 @@ fn scripted(node: &Nodes, request: &Request) -> Response {
 
 /// A client of a node that returns these responses.
 async fn client(answers: impl IntoIterator<Item = ScriptedResponse>) -> (Client, Nodes) {
+    client_with(Credential::None, answers).await
+}
+
+async fn client_with(
+    credential: Credential,
+    answers: impl IntoIterator<Item = ScriptedResponse>,
+) -> (Client, Nodes) {
     let node = Arc::new(Mutex::new(Node { answers: answers.into_iter().collect(), ..Node::default() }));
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let url = format!("http://{}", listener.local_addr().expect("an address"));
     let app = Router::new().fallback(answer).with_state(node.clone());
     tokio::spawn(async move { axum::serve(listener, app).await });
-    let client =
-        Client::builder().endpoints([url]).timeout(Duration::from_secs(3)).build().expect("a client");
+    let client = Client::builder()
+        .endpoints([url])
+        .credential(credential)
+        .timeout(Duration::from_secs(3))
+        .build()
+        .expect("a client");
     (client, node)
 }
 
@@ -365,4 +378,28 @@ async fn an_unknown_code_is_retried_as_the_server_advises() {
     )
     .await;
     check(Operation::Read, [new("new_never")], Err(|error| error.problem().is_some()), 1).await;
+}
+
+#[tokio::test]
+async fn the_timeout_of_a_refresh_does_not_hide_an_earlier_refusal() {
+    let folder = std::env::temp_dir().join(format!("guardian-session-{}", std::process::id()));
+    std::fs::create_dir_all(&folder).expect("a folder");
+    let session = SessionFile::new(folder.join("session.json"));
+    let expired =
+        json!({ "access_token": "a", "refresh_token": "r", "expires_at": 0, "session": "s", "email": "e" });
+    session.write(&serde_json::from_value(expired).expect("tokens")).expect("written");
+    let answers = [refusal(Code::IdentityUnavailable), (SILENCE, None, String::new())];
+    let (client, node) = client_with(Credential::Session(session), answers).await;
+
+    let skip_the_wait = async {
+        while !node.lock().unwrap_or_else(PoisonError::into_inner).answers.is_empty() {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        tokio::time::pause();
+    };
+    let call = client.call(Method::GET, &["projects"]).json::<Value>();
+    let (result, _) = tokio::join!(call, tokio::time::timeout(Duration::from_mins(1), skip_the_wait));
+
+    std::fs::remove_dir_all(folder).expect("removed");
+    assert_eq!(result.expect_err("no token").code(), Some(Code::IdentityUnavailable));
 }

@@ -207,6 +207,7 @@ impl IdentityObserver for IdentityCounters {
             Observation::Throttled => self.0.sign_in("throttled"),
             Observation::RefreshReused => self.0.identity_event("refresh_reused"),
             Observation::Suspicious => self.0.identity_event("suspicious"),
+            Observation::SecurityEventPassedOver => self.0.identity_event("undelivered"),
             Observation::AuditDropped(records) => self.0.audit_dropped(records),
             Observation::AuditGap { after, through } => {
                 self.0.audit_gap();

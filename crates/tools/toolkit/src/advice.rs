@@ -25,6 +25,13 @@ pub fn of(error: &Error) -> Option<String> {
         Error::Refused(problem) if problem.detail.ends_with("trust rule") && problem.status == 401 => {
             "an administrator can compare the token with the rule: guardian trust-rule list"
         }
+        Error::Refused(problem)
+            if error.code() == Some(Code::IdentityUnavailable)
+                && !problem.other.contains_key("configured") =>
+        {
+            "the nodes run, but cannot use their database. API keys still work for configs: put the emergency key \
+             into GUARDIAN_TOKEN (docs/incidents/database-down.md)"
+        }
         Error::Refused(problem) if error.code() == Some(Code::Frozen) => {
             let until = problem.other.get("until").and_then(|until| until.as_str()).unwrap_or("TIME");
             return Some(format!(
@@ -183,7 +190,8 @@ fn of_code(code: Code) -> Option<&'static str> {
         Code::NoLeader => "check the members: guardian cluster status",
         Code::SecretShownOnce => "get a new secret: guardian api-key rotate ID",
         Code::ProjectSuspended => {
-            "`guardian project get NAME` shows why; an administrator of the platform can resume it"
+            "`guardian project get NAME` shows why; an administrator of the platform can resume it, or make an \
+             emergency change"
         }
         Code::ReadOnly => "try again after the maintenance; it ends with `guardian cluster read-only off`",
         Code::RouteNotFound => {
@@ -226,7 +234,7 @@ fn of_code(code: Code) -> Option<&'static str> {
             "an operator must check the root key of the nodes (docs/secret-keys.md)"
         }
         Code::SecretLost => "enter the value again: guardian set KEY --secret POINTER",
-        Code::DiskFull => "free up disk space on the nodes; deletes still work",
+        Code::DiskFull => "free up disk space on that member; deletes still work",
         _ => return None,
     })
 }

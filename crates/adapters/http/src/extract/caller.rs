@@ -114,8 +114,10 @@ async fn api_key_context(api: &Api, info: &RequestInfo, secret: &str) -> Result<
 
 /// The context of an API key. Includes the digest of the secret, unless a client certificate authenticated the key.
 fn key_context(api: &Api, info: &RequestInfo, actor: Actor, credential: Option<Digest>) -> RequestContext {
-    if let (Actor::ApiKey(key), Some(identity)) = (&actor, &api.app.identity) {
-        identity.key_uses.record(key);
+    if let (Actor::ApiKey(key), Some(identity)) = (&actor, &api.app.identity)
+        && identity.key_uses.record(key)
+    {
+        identity.audit.record_key_use(&info.anonymous_caller(), key);
     }
     let ctx = RequestContext::new(actor, info.id.clone());
     RequestContext { credential, origin: info.origin(), ..ctx }

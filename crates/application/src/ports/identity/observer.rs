@@ -14,6 +14,8 @@ pub enum Observation {
     RefreshReused,
     /// A client address had so many failures that it is considered suspicious.
     Suspicious,
+    /// The security webhook passed over an event that its endpoint refuses.
+    SecurityEventPassedOver,
     /// Number of audit records that were lost because the queue was full.
     AuditDropped(u64),
     /// The audit log lacks the changes after the revision `after`, up to `through`, and the audit chain has pruned them.

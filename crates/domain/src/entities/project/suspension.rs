@@ -1,13 +1,14 @@
 //! The suspension of a project, and the one check that enforces it on every command.
 
+use crate::access::authorize;
 use crate::audit::change::AuditChange;
 use crate::entities::rollout::guard::undone;
 use crate::entities::rules::{Decision, EntityCommand, EntityEvent};
-use crate::limits::COHORT_FORMAT_VERSION;
+use crate::limits::{COHORT_FORMAT_VERSION, CREDENTIAL_FORMAT_VERSION};
 use crate::{
-    Actor, ChangeAction, Command, CommandProperties, CommandWeight, Commit, ContractCommand, EffectAction,
-    Event, EventEffect, Permission, ProjectName, Proposal, Reason, Receipt, Rejection, Resource,
-    ResourceKind, State, Suspension, SuspensionChange, WebhookCommand,
+    Actor, ChangeAction, ChangeCommand, Command, CommandProperties, CommandWeight, Commit, ContractCommand,
+    EffectAction, Event, EventEffect, Permission, ProjectName, Proposal, Reason, Receipt, Rejection,
+    Resource, ResourceKind, State, Suspension, SuspensionChange, WebhookCommand, WebhookPatch,
 };
 
 impl<'a> EntityCommand<'a> for &'a SuspensionChange {
@@ -60,12 +61,48 @@ impl State {
         &self,
         proposal: &Proposal<Command>,
         events: &[Event],
+        is_preview: bool,
     ) -> Result<(), Rejection> {
         let CommandProperties { project, operations, .. } = proposal.command.properties();
         let others = operations.iter().map(|one| &one.id().project).filter(|name| Some(*name) != project);
         match project.into_iter().chain(others).find(|name| self.is_suspended(name)) {
-            Some(name) if !is_exempt(proposal, events) => Err(Rejection::ProjectSuspended(name.clone())),
+            Some(name) if !is_exempt(proposal, events) && !self.is_containment(proposal, is_preview) => {
+                Err(Rejection::ProjectSuspended(name.clone()))
+            }
             _ => Ok(()),
+        }
+    }
+
+    /// Whether the proposal limits the harm of an incident, and gives nothing to those whom a suspension stops.
+    fn is_containment(&self, proposal: &Proposal<Command>, is_preview: bool) -> bool {
+        if self.header.active_version < CREDENTIAL_FORMAT_VERSION {
+            return false;
+        }
+        let command = &proposal.command;
+        // The checks of an emergency change preview the plain command.
+        if command.overrides_suspension() || (is_preview && command.is_reviewable()) {
+            let who = proposal.principal();
+            return authorize(self, who, Permission::QuotaWrite, Resource::Platform, proposal.at).is_ok();
+        }
+        self.only_disables_webhook(command)
+            || matches!(command, Command::Webhook(WebhookCommand::Rotate { .. }))
+    }
+
+    /// Whether the command only disables a webhook. From format version 5, that is accepted like its deletion.
+    pub(crate) fn only_disables_webhook(&self, command: &Command) -> bool {
+        let Command::Webhook(WebhookCommand::Patch { patch, .. }) = command else { return false };
+        self.header.active_version >= CREDENTIAL_FORMAT_VERSION
+            && *patch == WebhookPatch { enabled: Some(false), ..WebhookPatch::default() }
+    }
+}
+
+impl Command {
+    /// Whether a suspended project accepts the command from those who could resume it. Nobody else may issue it,
+    /// because it would give an intruder a valid secret, or a way to write.
+    pub fn overrides_suspension(&self) -> bool {
+        match self {
+            Self::Contract(ContractCommand::Checked { command, .. }) => command.overrides_suspension(),
+            other => matches!(other, Self::RotateApiKey(_) | Self::Change(ChangeCommand::Emergency { .. })),
         }
     }
 }

@@ -11,13 +11,14 @@ use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
+use crate::v1::optional::optional;
 use axum::extract::OriginalUri;
 use axum::extract::State;
 use axum::response::Response;
 use domain::UserId;
 use guardian_api::{
     List, NewUserBody, PasswordResetTokenBody, RevokedSessionsBody, SessionBody, UpdatedUserBody,
-    UserApiKeysBody, UserBody, UserChangeBody,
+    UserApiKeysBody, UserBody, UserChangeBody, UserLockBody,
 };
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
@@ -28,6 +29,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(list_users, create_user))
         .routes(routes!(get_user, update_user, deactivate_user))
         .routes(routes!(list_locked_users))
+        .routes(routes!(lock_user))
         .routes(routes!(confirm_user))
         .routes(routes!(list_user_api_keys))
         .routes(routes!(list_sessions, revoke_sessions))
@@ -42,6 +44,8 @@ refusals! {
     ReadRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::UserNotFound];
     ChangeRefusals: COMMON, IDENTITY, BODY, &[Code::InvalidName, Code::UserNotFound, Code::Taken,
         Code::LastAdministrator, Code::BeyondOwnRights];
+    LockRefusals: COMMON, IDENTITY, &[Code::InvalidBody, Code::InvalidName, Code::UserNotFound,
+        Code::BeyondOwnRights, Code::UpgradeIncomplete];
     ConfirmRefusals: COMMON, IDENTITY, &[Code::InvalidName, Code::UserNotFound, Code::BeyondOwnRights];
     DeleteRefusals: COMMON, IDENTITY, &[Code::InvalidBody, Code::InvalidName, Code::UserNotFound,
         Code::SessionNotFound, Code::SecondFactorNotFound, Code::LastAdministrator, Code::BeyondOwnRights];
@@ -67,8 +71,8 @@ async fn list_users(
 
 /// List locked users
 ///
-/// The active users whose rights or sessions changed after the copy that the identity database was restored from.
-/// They cannot sign in until they are confirmed. Sorted by id.
+/// The active users whom an administrator has locked, or whose rights or sessions changed after the copy that the
+/// identity database was restored from. They cannot sign in until they are confirmed. Sorted by id.
 #[utoipa::path(get, path = "/api/v1/locked-users", tag = "users", params(PageQuery),
     responses((status = 200, description = "A page of users", body = List<UserBody>), ListRefusals))]
 async fn list_locked_users(
@@ -84,10 +88,26 @@ async fn list_locked_users(
     list.plain_answer(items, found.next.as_ref().map(UserId::as_str))
 }
 
+/// Lock a user
+///
+/// Refuses the user's tokens and sign-ins until the user is confirmed, and withdraws the user's change requests and
+/// approvals. It works while the identity database is unavailable, and needs every permission.
+#[utoipa::path(post, path = "/api/v1/users/{user}/lock", tag = "users", params(UserPath),
+    responses((status = 200, description = "The user is locked", body = UserLockBody), LockRefusals))]
+async fn lock_user(State(api): State<Api>, Caller(ctx): Caller, path: UserPath) -> Result<Response, Problem> {
+    let users = &api.app.identity()?.users;
+    let verified = match optional(&api, users.get(&ctx, &path.user)).await {
+        Some(Err(unknown @ application::Error::NotFound { .. })) => return Err(unknown.into()),
+        found => matches!(found, Some(Ok(_))),
+    };
+    users.lock(&ctx, &path.user).await?;
+    Ok(Reply::json(StatusCode::OK, &UserLockBody { verified })?.done())
+}
+
 /// Confirm a locked user
 ///
 /// Removes the lock: the status, roles and credentials that the identity database has for the user apply. Does nothing
-/// if the user is not locked.
+/// if the user is not locked. Removing an administrator's lock needs every permission, and ends the user's sessions.
 #[utoipa::path(post, path = "/api/v1/users/{user}/confirm", tag = "users", params(UserPath),
     responses((status = 204, description = "The user is not locked"), ConfirmRefusals))]
 async fn confirm_user(

@@ -192,6 +192,13 @@ impl CommandRecipe {
                 prefix: "gdn_sk_".to_owned(),
                 overlap_ms: u64::from(self.detail % 2) * 1000,
             }),
+            36 if self.secret == 0 => Command::SetUserLock {
+                user: UserId::parse(&format!("u{}", self.name)).expect("an id"),
+                on: self.detail > 0,
+            },
+            36 if self.secret == 1 && self.detail == 0 => {
+                Command::RecordErasure { user: UserId::parse(&format!("u{}", self.name)).expect("an id") }
+            }
             36 if self.detail > 1 => Command::RecordRightsChange {
                 users: vec![UserId::parse(&format!("u{}", self.name)).expect("an id")],
                 version: crate::RightsVersion(self.detail.into()),

@@ -1,7 +1,10 @@
-//! The leader's job that posts sign-ins, refusals and suspicious activity to the operator's endpoint.
+//! The leader's job that posts sign-ins, refusals, suspicious activity and changes of rights to the operator's endpoint.
 //!
 //! The audit log is its outbox. Each run reads the cursor from the database, so a new leader needs nothing from the old
 //! one. Two nodes that both believe that they lead can only repeat events.
+
+mod blockage;
+mod event;
 
 use super::WebhookPorts;
 use super::delivery::{ASKED_PAUSE_MAX, ATTEMPT_TIMEOUT};
@@ -10,11 +13,12 @@ use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::identity::{Audit, AuditBatch, StreamStart};
 use crate::jobs::{Job, JobError, JobFuture, JobHandle, JobPlan, JobResult, JobTime, Leadership};
-use crate::ports::identity::{AuditOutcome, AuditRecord, StreamCursor, WebhookCursorStore};
+use crate::ports::identity::{StreamCursor, WebhookCursorStore};
 use crate::ports::{AttemptCause, Clock, DeliveryAttempt, OutgoingMessage};
 use async_trait::async_trait;
-use domain::{Timestamp, WebhookSecret};
-use serde_json::{Value, json};
+use blockage::Blockage;
+use domain::WebhookSecret;
+use event::{SecurityEvent, is_security_event};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -44,7 +48,7 @@ debug_by_name!(SecurityWebhook);
 
 impl SecurityWebhook {
     pub fn job(self) -> Box<dyn Job> {
-        Box::new(SecurityJob { own: self, pause: Duration::ZERO })
+        Box::new(SecurityJob { own: self, pause: Duration::ZERO, blockage: Blockage::default() })
     }
 }
 
@@ -52,6 +56,15 @@ struct SecurityJob {
     own: SecurityWebhook,
     /// The pause after the last attempt; zero if it succeeded.
     pause: Duration,
+    blockage: Blockage,
+}
+
+/// An attempt that the endpoint did not accept.
+struct FailedPost {
+    /// `None` if there was no response.
+    status: Option<u16>,
+    retry_after: Option<Duration>,
+    cause: String,
 }
 
 impl SecurityJob {
@@ -68,17 +81,17 @@ impl SecurityJob {
         result.map(|()| Some(format!("delivered up to audit record {}", cursor.0.number)))
     }
 
-    /// Moves the cursor over each record that is delivered or is no security event.
+    /// Moves the cursor over each record that is delivered, is passed over, or is no security event.
     async fn advance(&mut self, cursor: &mut StreamCursor, time: JobTime) -> Result<(), JobError> {
         let deadline = self.own.clock.steady() + RUN_TIME_MAX;
         loop {
-            let batch = self.read(*cursor).await?;
+            let batch = self.read(cursor).await?;
             for one in &batch.records {
-                let next = StreamCursor::of(one);
                 if is_security_event(one) {
-                    self.post(format!("audit_{next}"), &one.record.action, one.record.at, data(one)).await?;
+                    Box::pin(self.deliver_or_pass_over(&SecurityEvent::whole(one), Some(one))).await?;
+                    self.pause = Duration::ZERO;
                 }
-                *cursor = next;
+                *cursor = StreamCursor::of(one);
                 if self.own.clock.steady() >= deadline || self.own.leadership.term() != time.term {
                     return Ok(());
                 }
@@ -90,29 +103,32 @@ impl SecurityJob {
         }
     }
 
-    /// The next records. If some are lost, the endpoint is told first.
-    async fn read(&mut self, cursor: StreamCursor) -> Result<AuditBatch, JobError> {
-        match self.own.audit.read_forwards(StreamStart::After(cursor)).await {
+    /// The next records. If some are lost, the endpoint is told first, and the cursor moves over them.
+    async fn read(&mut self, cursor: &mut StreamCursor) -> Result<AuditBatch, JobError> {
+        match self.own.audit.read_forwards(StreamStart::After(*cursor)).await {
             Err(error @ (Error::AuditCursorPruned { .. } | Error::AuditCursorUnknown)) => {
-                let data = json!({ "after_number": cursor.0.number, "message": error.to_string() });
-                self.post(format!("gap_{cursor}"), "webhook.gap", self.own.clock.now(), data).await?;
-                Ok(self.own.audit.read_forwards(StreamStart::Oldest).await?)
+                let gap = SecurityEvent::gap(*cursor, &error.to_string(), self.own.clock.now());
+                Box::pin(self.deliver_or_pass_over(&gap, None)).await?;
+                self.pause = Duration::ZERO;
+                *cursor = self.own.audit.oldest_cursor().await?;
+                Ok(self.own.audit.read_forwards(StreamStart::After(*cursor)).await?)
             }
             other => Ok(other?),
         }
     }
 
-    async fn post(&mut self, id: String, kind: &str, time: Timestamp, data: Value) -> Result<(), JobError> {
+    async fn post(&self, event: &SecurityEvent) -> Result<(), FailedPost> {
         let SecurityWebhook { endpoint, ports, clock, .. } = &self.own;
         let at = clock.now();
-        let body = json!({ "type": kind, "timestamp": time.to_string(), "data": data }).to_string();
+        let id = event.id.clone();
+        let body = event.body();
         let message =
             OutgoingMessage { id, at, body, secrets: endpoint.secrets.clone(), timeout: ATTEMPT_TIMEOUT };
         let reply = ports.egress.post(&endpoint.url, &message).await;
-        let asked = reply.as_ref().ok().and_then(|reply| reply.retry_after).unwrap_or_default();
+        let retry_after = reply.as_ref().ok().and_then(|reply| reply.retry_after);
         let attempt = DeliveryAttempt {
             event_id: message.id,
-            event_type: kind.to_owned(),
+            event_type: event.kind.clone(),
             cause: AttemptCause::Event,
             at,
             duration_ms: clock.now().0.saturating_sub(at.0).try_into().unwrap_or(0),
@@ -120,11 +136,20 @@ impl SecurityJob {
         };
         (ports.observe)(&attempt);
         if attempt.is_delivered() {
-            self.pause = Duration::ZERO;
             return Ok(());
         }
-        self.pause = (self.pause * 2).clamp(RETRY_PAUSE_MIN, RETRY_PAUSE_MAX).max(asked.min(ASKED_PAUSE_MAX));
-        Err(format!("the endpoint responded with status {}", attempt.result?).into())
+        let (status, cause) = match attempt.result {
+            Ok(status) => (Some(status), format!("the endpoint responded with status {status}")),
+            Err(cause) => (None, cause),
+        };
+        Err(FailedPost { status, retry_after, cause })
+    }
+
+    /// Lengthens the pause, and returns the error that ends the run.
+    fn wait_after(&mut self, failure: FailedPost) -> JobError {
+        let asked = failure.retry_after.unwrap_or_default().min(ASKED_PAUSE_MAX);
+        self.pause = (self.pause * 2).clamp(RETRY_PAUSE_MIN, RETRY_PAUSE_MAX).max(asked);
+        failure.cause.into()
     }
 }
 
@@ -146,24 +171,4 @@ impl Job for SecurityJob {
     fn run<'a>(&'a mut self, time: JobTime, _: &'a JobHandle) -> JobFuture<'a> {
         Box::pin(self.deliver(time))
     }
-}
-
-fn is_security_event(one: &AuditRecord) -> bool {
-    one.record.outcome != AuditOutcome::Success || one.record.action.starts_with("auth.")
-}
-
-/// The members have the names that the API gives them.
-fn data(one: &AuditRecord) -> Value {
-    let record = &one.record;
-    json!({
-        "number": one.number,
-        "actor": &*record.actor,
-        "address": record.address,
-        "user_agent": record.user_agent,
-        "resource": record.resource,
-        "project": record.project,
-        "outcome": record.outcome.as_str(),
-        "request_id": record.request_id,
-        "detail": serde_json::from_str::<Value>(&record.detail).unwrap_or_default(),
-    })
 }
