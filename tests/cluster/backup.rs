@@ -193,3 +193,33 @@ async fn a_folder_can_be_verified_while_its_last_increment_is_replaced() {
     let output = verify.wait_with_output().expect("it exits");
     assert!(String::from_utf8_lossy(&output.stdout).contains("configs: 2"), "{output:?}");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_member_of_a_restored_cluster_accepts_a_key_that_was_revoked_after_the_backup() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let database = Some(format!("sqlite:{}", folder.path().join("identity.db").display()));
+    let old = TestCluster::with(Options { nodes: 1, database, ..Options::default() }).await;
+    let admin = old.client(0);
+    let project = Project::create(old.client(0)).await;
+    let key = json!({ "name": "leaked", "permissions": ["config:document:read"] });
+    let key = admin.post(&project.path("/api-keys")).json(&key).send().await.is(201).json();
+    let field = |name: &str| key[name].as_str().expect("a text");
+    let backup = folder.path().join("old.backup").display().to_string();
+    std::fs::write(&backup, &admin.get("/api/v1/cluster/backup").send().await.is(200).body).expect("written");
+
+    admin.delete(&project.path(&format!("/api-keys/{}", field("id")))).send().await.is(204);
+    until("the audit log has the revocation", Duration::from_mins(1), async || {
+        let page = admin.get("/api/v1/audit?action=api_key.revoke").send().await.is(200).json();
+        page["items"].get(0).map(|_| ())
+    })
+    .await;
+    old.kill(0);
+
+    let setting = format!("identity.database_file={}", old.home().join("database").display());
+    let restore = ["--from", &backup, "--set", &setting].map(str::to_owned).to_vec();
+    let new = TestCluster::with(Options { restore, ..Options::default() }).await;
+    for at in 0..3 {
+        new.client(at).with_key(old.admin_key()).get(&project.configs("")).send().await.is(200);
+        new.client(at).with_key(field("key")).get(&project.configs("")).send().await.is(401);
+    }
+}

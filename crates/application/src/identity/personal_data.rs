@@ -2,15 +2,14 @@
 
 use super::audit_trail::AuditedAction;
 use super::callers::{AuthorizedCaller, refuse_own_account};
+use super::erased_account::erased_account;
 use super::personal_values::fill;
 use super::{AuditAction, ChangedUser, CreatedKeys, UnversionedPage, Users};
 use crate::error::Error;
-use crate::ports::identity::{
-    AuditCursor, AuditQuery, AuditRecord, ErasedAccount, NewAuditRecord, PersonalFact, User,
-};
+use crate::ports::identity::{AuditCursor, AuditQuery, AuditRecord, NewAuditRecord, PersonalFact, User};
 use crate::request::RequestContext;
-use domain::limits::PERSONAL_FORMAT_VERSION;
-use domain::{Actor, Email, KeyLabel, Permission, ProjectName, Resource, UserId};
+use domain::limits::{CREDENTIAL_FORMAT_VERSION, PERSONAL_FORMAT_VERSION};
+use domain::{Actor, Command, Permission, ProjectName, Resource, UserId};
 use serde_json::{Map, Value};
 use std::cmp::Reverse;
 
@@ -86,18 +85,16 @@ impl Users {
         user: &UserId,
         revoke_keys: bool,
     ) -> Result<ChangedUser, Error> {
-        self.other(ctx, user).await?;
+        let (caller, _) = self.other(ctx, user).await?;
         refuse_own_account(ctx, user, "another administrator must erase it")?;
         self.callers.replica.require_version(PERSONAL_FORMAT_VERSION).await?;
-        let account = ErasedAccount {
-            id: user.clone(),
-            email: Email::from_input(&format!("{user}@erased.invalid"))
-                .map_err(|fault| Error::Internal(Box::new(fault)))?,
-            name: KeyLabel::parse("Erased user").expect("a constant label"),
-            at: self.callers.now(),
-        };
+        let account = erased_account(user, self.callers.now())?;
         self.changes.audit.log.erase(&account).await?;
         self.changes.record(ctx, AuditedAction::done(AuditAction::UserErase, user)).await;
+        if caller.view.state.header().active_version >= CREDENTIAL_FORMAT_VERSION {
+            let system = self.callers.replica.system_context();
+            self.callers.committer.commit(&system, Command::RecordErasure { user: user.clone() }).await?;
+        }
         let keys = Some(self.offboard_keys(ctx, user, revoke_keys).await?);
         Ok(ChangedUser { user: self.callers.user(user).await?, keys })
     }

@@ -201,9 +201,35 @@ async fn failed_proposals_and_a_restore_of_the_cluster_lock_nobody() {
             at,
             request_id: domain::RequestId::parse("restore").expect("an id"),
             invalid: Vec::new(),
+            revocations: domain::LostRevocations::default(),
         },
     );
     world.identity().locks.watch().await.expect("compared");
     world.signed("ann").await;
     assert!(locked(&world).await.is_empty() && world.audited("database.older").await.is_empty());
+}
+
+#[tokio::test]
+async fn erased_users_are_erased_again_whether_the_copy_has_them_active_or_not() {
+    let world = World::new().await;
+    let admin = &world.test.admin;
+    let users = &world.identity().users;
+    let ann = world.new_user("ann").await;
+    let bob = world.new_user("bob").await;
+    users.deactivate(admin, &bob.id, false).await.expect("permitted");
+    let dump = world.id.store.dump();
+    let later = world.new_user("cy").await;
+    for user in [&ann, &bob, &later] {
+        users.erase(admin, &user.id, false).await.expect("permitted");
+    }
+
+    world.id.store.restore(&dump);
+    assert_eq!(refused(users.confirm(admin, &ann.id).await), "Invalid");
+    sign_in(world.identity(), "ann").await.expect_err("erased");
+    assert!(locked(&world).await.is_empty());
+    for user in [&ann, &bob] {
+        assert_eq!(users.get(admin, &user.id).await.expect("the id stays").name.as_str(), "Erased user");
+    }
+    let records = world.audited("user.erase").await;
+    assert_eq!(records.iter().map(|one| &*one.record.actor).collect::<Vec<_>>(), ["system", "system"]);
 }

@@ -137,6 +137,7 @@ async fn members_of_a_lost_project_have_no_rights_in_a_later_one() {
             at,
             request_id: domain::RequestId::parse("restore").expect("an id"),
             invalid: Vec::new(),
+            revocations: domain::LostRevocations::default(),
         },
     );
     assert_eq!(refused(projects.get(&ann, &project("a"), RECENT_SIGN_IN).await), "Unauthenticated");

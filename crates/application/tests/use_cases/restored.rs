@@ -58,6 +58,7 @@ impl World {
                 at,
                 request_id: domain::RequestId::parse("restore").expect("an id"),
                 invalid: Vec::new(),
+                revocations: domain::LostRevocations::default(),
             },
         );
     }

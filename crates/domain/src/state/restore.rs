@@ -4,8 +4,8 @@ use super::{State, evolve};
 use crate::limits::RESTORED_REVISIONS_SKIPPED;
 use crate::{
     Actor, ApiKey, ApiKeyId, AuditEntry, ChangeKind, ClusterId, Command, Commit, ConfigId, ConfigTombstone,
-    Content, Event, KeyRef, LayerMode, Message, NewApiKey, NewConfigVersion, Provenance, RequestId, Revision,
-    Timestamp, Version,
+    Content, Event, KeyRef, LayerMode, LostRevocations, Message, NewApiKey, NewConfigVersion, RequestId,
+    Revision, Timestamp, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ const MICROSECONDS: u64 = 1000;
 pub struct Restore {
     /// The id of the new cluster.
     pub cluster_id: ClusterId,
-    /// The first administrator key of the new cluster. The API keys in the backup stay valid.
+    /// The first administrator key of the new cluster. The API keys in the backup stay valid, unless revoked below.
     pub admin_key: NewApiKey,
     /// The time of the restore.
     pub at: Timestamp,
@@ -26,6 +26,8 @@ pub struct Restore {
     /// Configs to delete, because their documents break their schemas. Their history stays. If the base still has such
     /// a config, the environment gets a layer that hides it.
     pub invalid: Vec<ConfigId>,
+    /// The revocations after the backup.
+    pub revocations: LostRevocations,
 }
 
 /// The reason why a state cannot be restored into a new cluster.
@@ -37,6 +39,16 @@ pub enum RestoreError {
     /// The state is from a cluster that was never initialised.
     #[error("the backup is from a cluster that was never initialised")]
     NoCluster,
+    /// The state refuses one of the revocations.
+    #[error("a revocation cannot be repeated: {0}")]
+    Revocation(Box<crate::Rejection>),
+    /// The restore would make a secret valid again that was rotated or revoked.
+    #[error(
+        "the administrator key in bootstrap.admin_key_sha256 was rotated or revoked, and must not become valid again. \
+         Set the SHA-256 of the current administrator key there, or create the cluster's files with `guardian init`, \
+         which prints a new key. See docs/platform-keys.md"
+    )]
+    ReplacedAdminKey,
 }
 
 impl State {
@@ -46,6 +58,9 @@ impl State {
             None => return Err(RestoreError::NoCluster),
             Some(id) if *id == restore.cluster_id => return Err(RestoreError::SameCluster(id.clone())),
             Some(_) => {}
+        }
+        if self.is_replaced_admin_key(&restore.admin_key.hash) {
+            return Err(RestoreError::ReplacedAdminKey);
         }
         let from = self.revision();
         let at = self.time_of(restore.at);
@@ -69,10 +84,18 @@ impl State {
             at,
             actor: Actor::System,
             request_id: restore.request_id.clone(),
-            provenance: Provenance::default(),
+            provenance: restore.revocations.provenance(),
             events,
             rules: self.rules(),
         };
+
+        // The revocations are decided on the restored state, and join its revision.
+        let mut restored = self.clone();
+        evolve(&mut restored, &mut commit);
+        let repeated = restore.revocations.decide(restored, restore.at, &restore.request_id);
+        let repeated = repeated.map_err(|rejection| RestoreError::Revocation(Box::new(rejection)))?;
+        commit.events.extend(repeated.into_iter().flat_map(|one| one.events));
+
         let audit = evolve(self, &mut commit);
         Ok((commit, audit))
     }

@@ -1,6 +1,7 @@
 //! `guardian recover`: after the loss of a majority, creates a cluster from the data of one member.
 
 use crate::args::SettingsArgs;
+use crate::revocations::{RevocationArgs, RevocationSearch};
 use crate::terminal;
 use adapter_pki::certificate::format_time;
 use adapter_raft::{Survivor, SurvivorConfig};
@@ -8,6 +9,7 @@ use adapter_system::SystemClock;
 use anyhow::{Context as _, bail};
 use application::ports::Clock as _;
 use clap::Args;
+use domain::{KeyRef, Revocation};
 use std::io::stdin;
 
 /// `guardian recover`.
@@ -20,6 +22,8 @@ pub struct RecoverArgs {
     /// as confirmation.
     #[arg(long = "unsafe")]
     pub takes_over: bool,
+    #[command(flatten)]
+    pub revocations: RevocationArgs,
 }
 
 /// Prints what the data contains. With `--unsafe`, makes the node the only member, after a confirmation.
@@ -29,6 +33,7 @@ pub fn run(args: &RecoverArgs) -> anyhow::Result<()> {
         .with_context(|| file.display().to_string())?;
     let cluster = settings.cluster_id.clone();
     let name = settings.values.node.name.clone();
+    let database = settings.identity.as_ref().map(|identity| &identity.database);
     let config = SurvivorConfig {
         cluster_id: settings.cluster_id,
         node_id: settings.node_id,
@@ -48,6 +53,21 @@ pub fn run(args: &RecoverArgs) -> anyhow::Result<()> {
                 running.join(", ")
             );
         }
+
+        let search = RevocationSearch {
+            args: &args.revocations,
+            database,
+            state: survivor.state(),
+            after: survivor.confirmed_revision(),
+            admin_key: None,
+        };
+        let findings = search.run().await;
+        findings.print(survivor.state(), "run this command again, before you start the node");
+        let lost = findings.revocations()?;
+        if lost.steps.iter().any(|step| matches!(step, Revocation::ApiKey(KeyRef { project: None, .. }))) {
+            terminal::print("If this leaves you without a key, run 'guardian recover-access' once the node runs.");
+        }
+
         if !args.takes_over {
             terminal::print("Nothing was changed. To make a cluster from this data, add --unsafe.");
             return Ok(());
@@ -59,7 +79,7 @@ pub fn run(args: &RecoverArgs) -> anyhow::Result<()> {
         if answer.trim() != cluster.as_str() {
             bail!("not confirmed: nothing was changed");
         }
-        survivor.make_sole_member(SystemClock.now()).await?;
+        survivor.make_sole_member(SystemClock.now(), &lost).await?;
         terminal::print(format_args!(
             "{name} is the only member of {cluster} now. Start it, and add further members with new ids."
         ));
@@ -78,12 +98,13 @@ fn contents(survivor: &Survivor, name: &str) -> String {
 }
 
 fn warning(survivor: &Survivor, name: &str) -> String {
+    let others = survivor.others().join(", ");
     format!(
-        "\nWARNING: this cannot be undone.\n- Changes after revision {} are LOST, even acknowledged ones. API keys \
-         that were revoked\n  since then are valid again.\n- {} will be removed permanently. \
+        "\nWARNING: this cannot be undone.\n- Changes after revision {} are LOST, even acknowledged ones. Revocations \
+         are lost too,\n  unless they are listed above.\n- {} will be removed permanently. \
          NEVER start them again with their data: they would form a second cluster.\n- First copy the whole data folder \
          of {name}.\n",
         survivor.revision(),
-        survivor.others().join(", ")
+        if others.is_empty() { "All former members" } else { &others }
     )
 }

@@ -91,6 +91,9 @@ spec:
             {{- if $.Values.backup.restoreWithoutRootKey }}
             - --without-root-key
             {{- end }}
+            {{- if $.Values.backup.restoreSkipRevocations }}
+            - --skip-revocations
+            {{- end }}
             - --only-on={{ include "guardian.name" $ }}-0
           env: {{- include "guardian.env" $ | nindent 12 }}
           {{- with $.Values.extraEnvFrom }}

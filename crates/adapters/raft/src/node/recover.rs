@@ -1,8 +1,8 @@
 //! Recovery after the loss of a majority: one surviving member becomes a single-node cluster with its own data.
 //!
 //! The node must be stopped. Recovery only appends entries to the log: a membership with only this node, a command that
-//! skips the revisions of lost changes, and the removal of every other member. When the node starts, it elects itself
-//! and commits its whole log.
+//! skips the revisions of lost changes, the lost revocations, and the removal of every other member. When the node
+//! starts, it elects itself and commits its whole log.
 
 use super::identity::DataFolder;
 use super::start::{LOG_FOLDER, NodeError, SNAPSHOTS_FOLDER};
@@ -13,7 +13,9 @@ use crate::observe::NoRaftObserver;
 use crate::state_machine::{CURRENT, item};
 use crate::store::{DiskEngine, Store, snapshot};
 use crate::type_config::{LogEntry, LogId, NodeId, Payload, PeerInfo, RaftMembership};
-use domain::{Actor, ClusterId, Command, MemberId, Proposal, Provenance, Revision, State, Timestamp};
+use domain::{
+    Actor, ClusterId, Command, LostRevocations, MemberId, Proposal, Provenance, Revision, State, Timestamp,
+};
 use openraft::EntryPayload;
 use openraft::storage::{RaftLogReader as _, RaftLogStorage as _, RaftLogStorageExt as _};
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,6 +51,7 @@ pub struct Survivor {
     own: PeerInfo,
     last: LogId,
     unconfirmed: u64,
+    confirmed_revision: Revision,
     _lock: DataFolder,
 }
 
@@ -90,15 +93,21 @@ impl Survivor {
         let last = last.ok_or_else(|| invalid("the log is empty: the cluster was never formed"))?;
         let confirmed = log.read_committed().await?.max(applied);
         let mut next = applied.map_or(0, |log_id| log_id.index + 1);
+        let first_unconfirmed = confirmed.map_or(0, |log_id| log_id.index + 1).min(last.index + 1);
+        let mut confirmed_revision = store.published().state.revision();
         while next <= last.index {
+            let end = if next < first_unconfirmed { first_unconfirmed } else { last.index + 1 };
             // The entries are applied in memory only. The node applies them again when it starts.
-            let entries = log.limited_get_log_entries(next, last.index + 1).await?;
+            let entries = log.limited_get_log_entries(next, end).await?;
             if entries.first().is_none_or(|first| first.log_id.index != next) {
                 let why = format!("the log no longer has entry {next}, so the state file is lost or too old");
                 return Err(invalid(&why));
             }
             next += entries.len() as u64;
             store.apply(entries.into_iter().map(item).collect())?;
+            if next <= first_unconfirmed {
+                confirmed_revision = store.published().state.revision();
+            }
         }
         let published = store.published();
         let membership = published.marker.membership.membership().clone();
@@ -108,6 +117,7 @@ impl Survivor {
         Ok(Self {
             state: published.state.clone(),
             unconfirmed: last.index.saturating_sub(confirmed.map_or(0, |log_id| log_id.index)),
+            confirmed_revision,
             config,
             log,
             membership,
@@ -120,6 +130,16 @@ impl Survivor {
     /// The revision of the newest change in this data.
     pub fn revision(&self) -> Revision {
         self.state.revision()
+    }
+
+    /// The state after the whole log.
+    pub fn state(&self) -> &State {
+        &self.state
+    }
+
+    /// The revision before the unconfirmed entries. These include an earlier recovery after which the node has not run.
+    pub fn confirmed_revision(&self) -> Revision {
+        self.confirmed_revision
     }
 
     /// The time of the newest change in this data.
@@ -158,22 +178,38 @@ impl Survivor {
 
     /// Makes the node the only member. The ids of the other members are never used again. `now` is the time of the
     /// change.
-    pub async fn make_sole_member(mut self, now: Timestamp) -> Result<(), NodeError> {
-        self.append(now).await.map_err(NodeError::io("the log cannot be written"))
+    pub async fn make_sole_member(mut self, now: Timestamp, lost: &LostRevocations) -> Result<(), NodeError> {
+        let proposals =
+            self.proposals(now, lost).map_err(NodeError::io("the recovery cannot be prepared"))?;
+        self.append(&proposals).await.map_err(NodeError::io("the log cannot be written"))
     }
 
-    async fn append(&mut self, now: Timestamp) -> io::Result<()> {
+    fn proposals(&self, now: Timestamp, lost: &LostRevocations) -> io::Result<Vec<Proposal<Command>>> {
+        // Skip the revisions of lost changes first, so that these revisions are never reused.
+        let recover = Proposal { provenance: lost.provenance(), ..proposal(Command::Recover, now)? };
+        let mut recovered = State::clone(&self.state);
+        recovered.apply(&recover);
+        let repeated = lost.decide(recovered, now, &recover.request_id).map_err(io::Error::other)?;
+
+        let mut proposals = vec![recover];
+        proposals.extend(repeated.into_iter().map(|one| one.proposal));
+        for (id, _) in self.other_members() {
+            let id = MemberId::new(id).map_err(io::Error::other)?;
+            proposals.push(proposal(Command::RetireMember { id }, now)?);
+        }
+        Ok(proposals)
+    }
+
+    async fn append(&mut self, proposals: &[Proposal<Command>]) -> io::Result<()> {
         self.close_gap().await?;
         let own = self.config.node_id;
         let members = BTreeMap::from([(own, self.own.clone())]);
         let alone = RaftMembership::new(vec![BTreeSet::from([own])], members);
         let alone = alone.map_err(|error| io::Error::other(error.to_string()))?;
-        // Skip the revisions of lost changes first, so that these revisions are never reused.
-        let mut payloads =
-            vec![EntryPayload::Membership(alone), EntryPayload::Normal(payload(Command::Recover, now)?)];
-        for (id, _) in self.other_members() {
-            let id = MemberId::new(id).map_err(io::Error::other)?;
-            payloads.push(EntryPayload::Normal(payload(Command::RetireMember { id }, now)?));
+        let mut payloads = vec![EntryPayload::Membership(alone)];
+        for proposal in proposals {
+            let payload: Payload = taken(&encode_command(proposal)?, proposal.at).into();
+            payloads.push(EntryPayload::Normal(payload));
         }
         let LogId { leader_id, index } = self.last;
         let entries = (index + 1..).zip(payloads);
@@ -206,8 +242,8 @@ fn on_fatal() -> OnFatal {
     Arc::new(|error| tracing::error!(%error, "the data cannot be written"))
 }
 
-fn payload(command: Command, now: Timestamp) -> io::Result<Payload> {
-    let command = Proposal {
+fn proposal(command: Command, now: Timestamp) -> io::Result<Proposal<Command>> {
+    Ok(Proposal {
         command,
         actor: Actor::System,
         request_id: crate::random_request_id("recover")?,
@@ -215,6 +251,5 @@ fn payload(command: Command, now: Timestamp) -> io::Result<Payload> {
         idempotency: None,
         user_rights: None,
         provenance: Provenance::default(),
-    };
-    Ok(taken(&encode_command(&command)?, now).into())
+    })
 }

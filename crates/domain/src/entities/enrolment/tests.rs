@@ -146,8 +146,14 @@ fn a_restore_voids_join_tokens_and_keeps_enrolments() {
     let mut state = three_tokens();
     let cluster_id = ClusterId::parse("new").expect("an id");
     let request_id = RequestId::parse("r").expect("an id");
-    let restore =
-        Restore { cluster_id, admin_key: new_key("next"), at: Timestamp(2), request_id, invalid: Vec::new() };
+    let restore = Restore {
+        cluster_id,
+        admin_key: new_key("next"),
+        at: Timestamp(2),
+        request_id,
+        invalid: Vec::new(),
+        revocations: crate::LostRevocations::default(),
+    };
     state.restore(&restore).expect("another cluster");
     check(&state, &["half", "spent"], &["b", "a"]);
     for token in ["half", "unused"] {

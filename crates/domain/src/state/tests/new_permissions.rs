@@ -103,6 +103,7 @@ fn the_key_of_a_restore_gains_a_permission_at_the_activation() {
             at: Timestamp(2000),
             request_id: crate::RequestId::parse("restore").expect("an id"),
             invalid: Vec::new(),
+            revocations: crate::LostRevocations::default(),
         })
         .expect("restored");
     assert_eq!(owners(&state), [""; 0]);

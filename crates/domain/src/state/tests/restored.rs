@@ -37,6 +37,7 @@ fn restore(at: i64, invalid: &[&ConfigId]) -> Restore {
         at: Timestamp(at),
         request_id: crate::RequestId::parse("restore").expect("an id"),
         invalid: invalid.iter().map(|id| (*id).clone()).collect(),
+        revocations: crate::LostRevocations::default(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! The arguments of `guardian backup` and `guardian restore`.
 
 use crate::args::{SettingsArgs, cluster_id};
+use crate::revocations::RevocationArgs;
 use crate::root_key::RootKeyArgs;
 use clap::{Args, Subcommand};
 use domain::ClusterId;
@@ -74,6 +75,8 @@ pub struct RestoreArgs {
     /// neither checked nor deleted.
     #[arg(long)]
     pub without_root_key: bool,
+    #[command(flatten)]
+    pub revocations: RevocationArgs,
     /// Restores only on the member with this name. Also does nothing if the data folder already has data, or if the
     /// other members already form a cluster. Use this option if the command runs before each start of a node.
     #[arg(long, value_name = "NAME")]

@@ -52,7 +52,7 @@ fn describe(found: &IdentityMismatch) -> String {
         ));
     }
     if lines.is_empty() {
-        return "The identity database matches the backup.".to_owned();
+        return "The users and roles in the identity database fit the backup.".to_owned();
     }
     format!("The identity database does not match the backup:\n- {}", lines.join("\n- "))
 }
@@ -65,7 +65,7 @@ mod tests {
     #[test]
     fn every_mismatch_is_described() {
         let mut found = IdentityMismatch::default();
-        assert_eq!(describe(&found), "The identity database matches the backup.");
+        assert_eq!(describe(&found), "The users and roles in the identity database fit the backup.");
         let project = |name: &str| ProjectName::parse(name).expect("a name");
         let acme = OrganisationName::parse("acme").expect("a name");
         found.missing_projects = vec![(project("c"), Some(acme)), (project("d"), None)];

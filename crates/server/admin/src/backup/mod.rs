@@ -5,6 +5,7 @@ mod identity_check;
 mod root_keys;
 mod source;
 
+use crate::revocations::RevocationSearch;
 use crate::root_key::RootKeyArgs;
 use crate::terminal;
 use adapter_pki::certificate::format_time;
@@ -33,6 +34,8 @@ pub use args::{BackupCommand, RestoreArgs, WantedState};
 
 /// Maximum number of failing documents that a message names.
 const FAILURES_SHOWN: usize = 10;
+/// How to repeat a restore.
+const RETRY: &str = "empty this data folder and restore again, before you start any member";
 /// Time limit for the response of another member.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before members that did not respond are asked again.
@@ -86,7 +89,8 @@ fn print_details(backup: &VerifiedBackup) {
 
 /// Prints a new key file.
 pub fn new_key() -> anyhow::Result<()> {
-    terminal::print_secret(Keys::new_file()?.trim_end()).context("cannot make the key file owner-only")
+    let file = format!("# created: {}\n{}", format_time(SystemClock.now()), Keys::new_file()?);
+    terminal::print_secret(file.trim_end()).context("cannot make the key file owner-only")
 }
 
 /// Reads the keys from the key file on the command line, if there is one.
@@ -125,12 +129,27 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     if !invalid.is_empty() && !args.delete_invalid {
         bail!("{}\nTo restore without these documents, add --delete-invalid", summary(&invalid));
     }
+
+    let search = RevocationSearch {
+        args: &args.revocations,
+        database: settings.identity.as_ref().map(|identity| &identity.database),
+        state: backup.state(),
+        after: backup.state().revision(),
+        admin_key: Some(settings.admin_key_hash),
+    };
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let findings = runtime.context("cannot start a thread")?.block_on(search.run());
+    if findings.is_admin_key_replaced() {
+        bail!(domain::RestoreError::ReplacedAdminKey);
+    }
+
     let restore = Restore {
         cluster_id: settings.cluster_id,
         admin_key: guardian_settings::admin_key(settings.admin_key_hash)?,
         at: SystemClock.now(),
         request_id: adapter_raft::random_request_id("restore")?,
         invalid: invalid.into_iter().map(|failure| failure.id).collect(),
+        revocations: findings.revocations()?,
     };
     let member =
         RestoredMember { id: settings.node_id, data_dir: settings.data_dir, members: settings.members };
@@ -142,9 +161,14 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
         origin.cluster_id, origin.revision, restore.cluster_id
     ));
     print_details(&backup);
-    terminal::print(format_args!(
-        "Changes after {made_at} are lost. API keys revoked since then are valid again."
-    ));
+    terminal::print(format_args!("Changes after {made_at} are lost."));
+    findings.print(backup.state(), RETRY);
+    if findings.has_log_reached(revision) {
+        terminal::print_error(format_args!(
+            "warning: the audit log is beyond the new revision, which derives from the time, so it would miss the \
+             changes of this cluster. Check this machine's clock and wait a minute. Then {RETRY}"
+        ));
+    }
     if let Some(identity) = &settings.identity {
         identity_check::report(&identity.database, backup.state());
     }

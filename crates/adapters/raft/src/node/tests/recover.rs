@@ -2,9 +2,11 @@
 
 use super::*;
 use crate::log_store::{LogStore, LogStoreConfig};
+use crate::node::identity::DataFolder;
 use crate::type_config::{LeaderId, LogEntry, LogId};
 use crate::{Survivor, SurvivorConfig};
 use domain::limits::RESTORED_REVISIONS_SKIPPED;
+use domain::{LostRevocations, Revocation};
 use openraft::EntryPayload;
 use openraft::storage::{RaftLogStorage as _, RaftLogStorageExt as _};
 use openraft::vote::RaftLeaderId as _;
@@ -18,10 +20,8 @@ fn survivor(trio: &Trio, n: usize) -> SurvivorConfig {
     }
 }
 
-#[tokio::test]
-async fn data_without_its_state_file_is_refused() {
-    let trio = Trio::new();
-    let config = survivor(&trio, 0);
+/// Writes a log whose first entries are purged.
+async fn write_purged_log(config: &SurvivorConfig) {
     let mut log = LogStore::open(LogStoreConfig {
         dir: config.data_dir.join("log"),
         cluster_id: config.cluster_id.to_string(),
@@ -36,7 +36,26 @@ async fn data_without_its_state_file_is_refused() {
     log.purge(log_id(3)).await.expect("purged");
     // This append also waits until the purge is complete.
     log.blocking_append([entry(6)]).await.expect("appended");
-    drop(log);
+}
+
+#[tokio::test]
+async fn a_node_with_an_emptied_state_file_names_it_and_does_not_start() {
+    let trio = Trio::new();
+    let config = survivor(&trio, 0);
+    drop(DataFolder::claim(&config.data_dir, &config.cluster_id, config.node_id).expect("a new folder"));
+    write_purged_log(&config).await;
+    std::fs::write(config.data_dir.join("state.redb"), []).expect("written");
+
+    let started = RaftNode::start(trio.config(0, &config.data_dir)).await;
+    let text = started.map(drop).expect_err("the state is lost").to_string();
+    assert!(text.contains("state.redb is damaged") && text.contains("cluster replace"), "{text}");
+}
+
+#[tokio::test]
+async fn data_without_its_state_file_is_refused() {
+    let trio = Trio::new();
+    let config = survivor(&trio, 0);
+    write_purged_log(&config).await;
     let refused = Survivor::open(config).await.expect_err("the state is lost");
     let cause = std::error::Error::source(&refused).expect("a cause").to_string();
     assert!(cause.contains("no longer has entry 0"), "{cause}");
@@ -86,7 +105,14 @@ async fn the_data_of_one_member_becomes_a_cluster() {
     trio.stop(0).await;
     trio.stop(1).await;
     assert!(found.running().await.is_empty());
-    found.make_sole_member(Timestamp(7)).await.expect("written");
+    found.make_sole_member(Timestamp(7), &LostRevocations::default()).await.expect("written");
+
+    // A second run, before the node starts, can still learn what was lost, and revokes even the only key.
+    let again = Survivor::open(survivor(&trio, 2)).await.expect("undamaged data");
+    assert_eq!(again.confirmed_revision(), revision);
+    let key = again.state().api_keys(None).next().expect("the administrator key").key.clone();
+    let lost = LostRevocations { steps: vec![Revocation::ApiKey(key.clone())], message: None };
+    again.make_sole_member(Timestamp(8), &lost).await.expect("written");
 
     trio.start(2).await;
     trio.ready().await;
@@ -97,6 +123,7 @@ async fn the_data_of_one_member_becomes_a_cluster() {
     let members = trio.node(2).status().await.members;
     assert_eq!(members.iter().map(|member| member.id.get()).collect::<Vec<_>>(), [33]);
     let state = trio.node(2).shared.store.published().state.clone();
+    assert!(state.api_key(&key).is_none());
     assert!(state.is_retired_member(domain::MemberId::new(11).expect("an id")));
     trio.stop(2).await;
 }

@@ -48,6 +48,7 @@ fn restored(trio: &Trio, n: usize, backup: &VerifiedBackup) -> Result<Revision, 
         at: Timestamp(RESTORED_AT),
         request_id: crate::random_request_id("restore").expect("an id"),
         invalid: Vec::new(),
+        revocations: domain::LostRevocations::default(),
     };
     let NodeConfig { node_id: id, members, .. } = trio.config(n, &trio.folder(n));
     restore_member(backup, &restore, &RestoredMember { id, data_dir: trio.folder(n), members })

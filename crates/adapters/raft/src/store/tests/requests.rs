@@ -142,6 +142,7 @@ fn a_restore_has_the_bodies_of_the_backup_and_of_its_increments() {
         at: Timestamp(99),
         request_id: RequestId::parse("r-2").expect("an id"),
         invalid: Vec::new(),
+        revocations: domain::LostRevocations::default(),
     };
     let verified = BackupReader::open(&at("later")).and_then(BackupReader::finish).expect("a sound backup");
     verified.write_restored(&restore, &store.published().marker, &at("restored")).expect("written");
