@@ -2,13 +2,17 @@
 //!
 //! Private keys leave this module only as PEM text, for files readable by their owner only.
 
+use crate::certificate;
 use domain::peer_dns_name;
 use domain::{ClusterId, Timestamp};
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
     KeyUsagePurpose,
 };
+use rustls_pki_types::CertificateDer;
+use rustls_pki_types::pem::PemObject as _;
 use time::{Duration, OffsetDateTime};
+use x509_parser::parse_x509_certificate;
 
 /// Validity of the cluster's CA.
 const CA_VALIDITY: Duration = Duration::days(3650);
@@ -18,8 +22,6 @@ const NODE_VALIDITY: Duration = Duration::days(1826);
 const SERVER_VALIDITY: Duration = Duration::days(825);
 /// How far certificates are backdated, for nodes whose clock is behind.
 const CLOCK_SKEW: Duration = Duration::hours(1);
-/// The last line of a certificate in PEM.
-const PEM_END: &str = "-----END CERTIFICATE-----\n";
 
 /// A certificate could not be created.
 #[derive(Debug, thiserror::Error)]
@@ -81,17 +83,30 @@ impl ClusterCa {
         Ok(Self { cluster_id: cluster_id.clone(), issuer, cert_pem: cert_pem.to_owned(), now })
     }
 
-    /// A new authority that replaces this one. Its PEM text also contains the certificates of the former authorities,
-    /// so that members trust the old and the new ones.
-    pub fn successor(&self, now: Timestamp) -> Result<Self, PkiError> {
-        let next = Self::new(&self.cluster_id, now)?;
-        Ok(Self { cert_pem: next.cert_pem.clone() + &self.cert_pem, ..next })
+    /// A new authority that replaces those with the certificates `former_pem`, without their keys. Its PEM text also
+    /// contains those certificates, once each, so that the old and the new authorities are trusted.
+    pub fn replacing(cluster_id: &ClusterId, former_pem: &str, now: Timestamp) -> Result<Self, PkiError> {
+        let mut next = Self::new(cluster_id, now)?;
+        for former in certificate::pem_blocks(former_pem) {
+            if !next.cert_pem.contains(&former) {
+                next.cert_pem.push_str(&former);
+            }
+        }
+        Ok(next)
+    }
+
+    /// Whether the private key is that of the first certificate. Otherwise nobody would trust what it issues.
+    pub fn has_matching_key(&self) -> bool {
+        CertificateDer::from_pem_slice(self.cert_pem.as_bytes()).is_ok_and(|der| {
+            parse_x509_certificate(&der).is_ok_and(|(_, first)| {
+                *first.public_key().subject_public_key.data == *self.issuer.key().public_key_raw()
+            })
+        })
     }
 
     /// Removes the certificates of former authorities.
     pub fn drop_former(&mut self) {
-        let end = self.cert_pem.find(PEM_END).map_or(self.cert_pem.len(), |at| at + PEM_END.len());
-        self.cert_pem.truncate(end);
+        self.cert_pem = certificate::pem_blocks(&self.cert_pem).into_iter().next().unwrap_or_default();
     }
 
     /// The authority's certificate and private key.

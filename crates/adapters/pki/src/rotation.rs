@@ -5,8 +5,8 @@ use crate::certificate::is_trusted;
 use domain::Timestamp;
 use rustls_pki_types::CertificateDer;
 
-/// A step of the replacement.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+/// A step of the replacement. The steps are ordered as they run.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum RotationStep {
     /// Members trust a new authority in addition to the current one.
     NewAuthority,

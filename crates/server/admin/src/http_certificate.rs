@@ -1,6 +1,7 @@
 //! The certificates with which members serve HTTPS: from a file of the operator, or from an authority in the folder of
-//! the cluster. This authority is not that of the peers, so clients are not affected when the other is replaced.
+//! the cluster. This authority is not that of the peers, so it can outlive the cluster, as in a restore.
 
+use crate::authority_files::{self, AuthorityFiles};
 use crate::private_file;
 use adapter_pki::certificate;
 use adapter_pki::{ClusterCa, Credentials};
@@ -19,11 +20,13 @@ use std::path::{Path, PathBuf};
 
 /// Stands for the cluster id in the name of the authority, which may outlive the cluster.
 const AUTHORITY_NAME: &str = "https";
+/// The common name of every such authority.
+const AUTHORITY_SUBJECT: &str = "Guardian cluster https";
 /// The files of the authority, in the folder of the cluster.
 pub(crate) const CA_FILE: &str = "ca/http-ca.pem";
 const CA_KEY_FILE: &str = "ca/http-ca.key";
 /// The names that every certificate has beside the host of its member, one on each line.
-const NAMES_FILE: &str = "ca/http-names.txt";
+pub(crate) const NAMES_FILE: &str = "ca/http-names.txt";
 /// The files in the folder of a member.
 pub(crate) const CERT_FILE: &str = "tls/http-cert.pem";
 pub(crate) const KEY_FILE: &str = "tls/http-key.pem";
@@ -86,26 +89,41 @@ pub(crate) fn create_authority(dir: &Path, earlier: Option<&Path>, names: &[Stri
     Ok(private_file::create(&dir.join(CA_KEY_FILE), authority.key_pem.as_bytes())?)
 }
 
-/// Whether the certificate of the member in `folder` is from the authority in `dir`, valid or expired.
-pub(crate) fn is_issued(dir: &Path, folder: &Path) -> bool {
-    let (Ok(own), Ok(authority)) = (chain(&folder.join(CERT_FILE)), chain(&dir.join(CA_FILE))) else {
-        return false;
-    };
-    certificate::Certificate::first(&own)
-        .is_ok_and(|first| certificate::is_trusted(&own, &authority, first.not_after))
+/// The files of the authority in the folder of a cluster.
+pub(crate) fn authority(dir: &Path) -> anyhow::Result<AuthorityFiles> {
+    Ok(AuthorityFiles::new(dir, CA_FILE, ClusterId::parse(AUTHORITY_NAME)?))
+}
+
+/// The certificate (PEM) of the authority that issued the certificate of the member in `folder`, valid or expired.
+/// `None` if the member has no certificate, or one of the operator. Works without the files of the authority.
+pub(crate) fn issuer(dir: &Path, folder: &Path) -> anyhow::Result<Option<String>> {
+    let file = folder.join(CERT_FILE);
+    if !file.try_exists()? {
+        return Ok(None);
+    }
+    let own = chain(&file)?;
+    let valid_at = certificate::Certificate::first(&own)?.not_after;
+
+    let candidates = authority_files::read(&file)? + &authority(dir)?.pem()?.unwrap_or_default();
+    for pem in certificate::pem_blocks(&candidates) {
+        let candidate = certificate::chain(&dir.join(CA_FILE), pem.as_bytes())?;
+        if certificate::Certificate::first(&candidate)?.names == [AUTHORITY_SUBJECT]
+            && certificate::is_trusted(&own, &candidate, valid_at)
+        {
+            return Ok(Some(pem));
+        }
+    }
+    Ok(None)
 }
 
 /// Issues a certificate for the member with these settings. The chain ends with the authority, so that join tokens can
 /// pin it.
 pub(crate) fn issue(dir: &Path, settings: &Settings) -> anyhow::Result<Credentials> {
-    let read = |name: &str| {
-        let path = dir.join(name);
-        user_files::fs::read_to_string(&path).with_context(|| format!("{} cannot be read", path.display()))
-    };
-    let cluster_id = ClusterId::parse(AUTHORITY_NAME)?;
-    let ca = ClusterCa::load(&cluster_id, &read(CA_FILE)?, &read(CA_KEY_FILE)?, SystemClock.now())?;
+    let mut ca = authority(dir)?.load(SystemClock.now())?;
+    // During a rotation, the chain must not end with a former authority.
+    ca.drop_former();
     let host = own_host(settings)?;
-    let shared = read(NAMES_FILE)?;
+    let shared = authority_files::read(&dir.join(NAMES_FILE))?;
     let names: Vec<&str> = [host.as_str()].into_iter().chain(shared.split_whitespace()).collect();
     let own = ca.issue_server(&names)?;
     Ok(Credentials { cert_pem: own.cert_pem + &ca.credentials().cert_pem, ..own })

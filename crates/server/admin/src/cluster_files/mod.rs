@@ -3,6 +3,7 @@
 
 mod member_files;
 
+use crate::authority_files::AuthorityFiles;
 use crate::http_certificate::{self, HttpCertificateArgs};
 use crate::{private_file, root_key};
 use adapter_pki::ClusterCa;
@@ -118,7 +119,7 @@ fn write_all(dir: &Path, plan: &ClusterPlan) -> anyhow::Result<String> {
         plan.members.iter().zip(&ids).map(|(planned, id)| member_entry(planned, *id)).collect();
     let secrets = dir.join("secrets.new");
     create_secrets(&secrets).context("cannot create the secrets of the cluster")?;
-    root_key::add(std::slice::from_ref(&secrets))?;
+    root_key::add_first(&secrets)?;
     for (planned, id) in plan.members.iter().zip(&ids) {
         copy_secrets(&secrets, &dir.join(&planned.name).join(SECRETS_FOLDER))?;
         let mut settings = Settings { identity: plan.identity.clone(), ..Settings::default() };
@@ -186,11 +187,8 @@ pub fn add(
     }
     let (mut settings, known) = existing_settings(dir)?;
     let cluster_id = ClusterId::parse(&settings.cluster.id)?;
-    let read = |name: &str| {
-        let path = dir.join("ca").join(name);
-        user_files::fs::read_to_string(&path).with_context(|| format!("{} cannot be read", path.display()))
-    };
-    let ca = ClusterCa::load(&cluster_id, &read("ca.pem")?, &read("ca.key")?, SystemClock.now())?;
+    let authority = AuthorityFiles::of_members(dir, cluster_id);
+    let ca = authority.load(SystemClock.now())?;
     let id = node_id::random()?;
     settings.peer = PeerSection::default();
     settings.node.peer_addr.clear();
@@ -208,11 +206,14 @@ pub fn add(
     settings.cluster.members.push(member_entry(planned, id));
     let unfinished = unfinished_name(&folder)?;
     let made = (|| {
-        let has_issued = !settings.http.tls.cert_file.is_empty() && http_certificate::is_issued(dir, &known);
+        let has_issued =
+            !settings.http.tls.cert_file.is_empty() && http_certificate::issuer(dir, &known)?.is_some();
         if has_issued || certificate.tls_cert.is_some() {
             certificate.write(dir, &unfinished, &mut settings)?;
         }
-        let warnings = write_added(&known, &unfinished, settings, &ca)?;
+        let mut warnings = write_added(&known, &unfinished, settings, &ca)?;
+        warnings.extend(authority.rotation_warning()?);
+        warnings.extend(http_certificate::authority(dir)?.rotation_warning()?);
         fs::rename(&unfinished, &folder)?;
         anyhow::Ok((id, warnings))
     })();

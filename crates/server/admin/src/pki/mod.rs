@@ -2,6 +2,9 @@
 
 mod files;
 mod kubernetes;
+mod rotate;
+#[cfg(test)]
+mod tests;
 
 use crate::terminal;
 use adapter_pki::rotation::RotationStep;
@@ -26,6 +29,9 @@ pub enum PkiCommand {
     /// There are three steps. First, members trust a new authority in addition to the current one. Second, they get
     /// certificates from the new authority. Third, they stop trusting the former authority. After each step, copy the
     /// folder `tls` of each member to its machine, and wait until all nodes have logged `certificate replaced`.
+    ///
+    /// The same steps replace the HTTPS authority of `guardian init --tls`. Give `ca/http-ca.pem` to every client after
+    /// the first step, and again after the third. The private keys of the former authorities are not needed.
     #[command(after_help = "Example: guardian pki rotate --cluster cluster")]
     Rotate(ClusterFolder),
     /// Create and renew the Secrets of a cluster on Kubernetes. Runs in a pod.
@@ -40,7 +46,7 @@ pub enum PkiCommand {
 /// The folder of a cluster.
 #[derive(Args, Debug)]
 pub struct ClusterFolder {
-    /// Folder that `guardian init` created, with `ca/ca.key`.
+    /// Folder that `guardian init` created, with its folder `ca`.
     #[arg(long, value_name = "DIR")]
     cluster: PathBuf,
 }
@@ -63,24 +69,62 @@ pub fn run(command: &PkiCommand) -> anyhow::Result<()> {
             }
         }
         PkiCommand::Renew(args) => {
-            let renewed = PkiFiles::open(&args.folder.cluster)?.renew(&args.members)?;
+            let files = PkiFiles::open(&args.folder.cluster)?;
+            let renewed = files.renew(&args.members)?;
+            for authority in [&files.peer_authority, &files.https_authority] {
+                if let Some(warning) = authority.rotation_warning()? {
+                    terminal::print_error(format_args!("warning: {warning}"));
+                }
+            }
             terminal::print(format_args!("Renewed the certificates of {}.", renewed.join(", ")));
             print_copy(&args.folder);
         }
-        PkiCommand::Rotate(folder) => {
-            let done = match PkiFiles::open(&folder.cluster)?.rotate()? {
-                RotationStep::NewAuthority => {
-                    "Step 1 of 3: members also trust a new authority. Repeat the command for step 2."
-                }
-                RotationStep::NewCertificates => {
-                    "Step 2 of 3: members have certificates from the new authority. Repeat the command for step 3."
-                }
-                RotationStep::DropFormer => "Step 3 of 3: members trust only the new authority.",
-            };
-            terminal::print(done);
-            print_copy(folder);
-        }
+        PkiCommand::Rotate(folder) => rotate_authorities(folder)?,
         PkiCommand::Kubernetes(args) => kubernetes::run(args)?,
+    }
+    Ok(())
+}
+
+/// Runs the next step, and says what the operator must do before the one after it.
+fn rotate_authorities(folder: &ClusterFolder) -> anyhow::Result<()> {
+    let files = PkiFiles::open(&folder.cluster)?;
+    let report = rotate::run(&files)?;
+    for warning in &report.warnings {
+        terminal::print_error(format_args!("warning: {warning}"));
+    }
+
+    terminal::print(match report.step {
+        RotationStep::NewAuthority => {
+            "Step 1 of 3: members also trust a new authority. Repeat the command for step 2."
+        }
+        RotationStep::NewCertificates => {
+            "Step 2 of 3: members have certificates from the new authority. Repeat the command for step 3."
+        }
+        RotationStep::DropFormer => "Step 3 of 3: members trust only the new authority.",
+    });
+    print_copy(folder);
+    if report.step == RotationStep::DropFormer {
+        terminal::print(
+            "Then restart the nodes one at a time, to end connections that the former authority verified.",
+        );
+    }
+
+    if report.has_https {
+        let file = files.https_authority.cert_file.display();
+        terminal::print(match report.step {
+            RotationStep::NewAuthority => format!(
+                "HTTPS: {file} now has a new authority and the former one. Before step 2, make it the CA file of \
+                 every client, proxy and enrolled host. Otherwise they cannot connect after that step."
+            ),
+            RotationStep::NewCertificates => format!(
+                "HTTPS: the certificates are from the new authority too. Clients need {file} as of step 1, and so \
+                 does a host with an earlier join token."
+            ),
+            RotationStep::DropFormer => format!(
+                "HTTPS: {file} now has only the new authority. Give it to every client, proxy and enrolled host \
+                 again. Until then, they still trust the former one."
+            ),
+        });
     }
     Ok(())
 }

@@ -43,6 +43,10 @@ pub struct KubernetesArgs {
     /// Leaves the certificates to another tool, such as cert-manager.
     #[arg(long)]
     no_certificates: bool,
+    /// Runs the next of the three steps that replace the authority now, such as after a leak. Needs neither the former
+    /// key nor `NAME-ca`. Every pod must have logged `certificate replaced` since the previous step.
+    #[arg(long, conflicts_with = "no_certificates")]
+    rotate: bool,
     /// Adds a root key for secret values to `NAME-secrets`, unless it has one. Not for a Secret that another tool
     /// manages, which would remove the key again.
     #[arg(long, env = "GUARDIAN_ADD_ROOT_KEY")]
@@ -60,6 +64,16 @@ pub(crate) fn run(args: &KubernetesArgs) -> anyhow::Result<()> {
     };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
+        if args.rotate {
+            terminal::print(match secrets.rotate().await? {
+                RotationStep::NewAuthority => "Step 1 of 3: members also trust a new authority.",
+                RotationStep::NewCertificates => {
+                    "Step 2 of 3: members have a certificate from the new authority."
+                }
+                RotationStep::DropFormer => "Step 3 of 3: members trust only the new authority.",
+            });
+            return Ok(());
+        }
         secrets.create_missing(args.add_root_key).await?;
         if !args.no_certificates {
             secrets.renew_certificates().await?;
@@ -84,10 +98,9 @@ impl ClusterSecrets<'_> {
         let key = new_symmetric_key()?;
         let root_key = with_root_key.then_some((file_name.as_str(), key.as_str()));
         if let Some(secret) = self.api.get(&self.of("secrets")).await? {
-            if let Some(entry) = root_key
-                && secret.keys().all(|name| RootKeyFiles::number(name).is_none())
-            {
-                self.api.change(&secret, &[entry]).await?;
+            if with_root_key && secret.keys().all(|name| RootKeyFiles::number(name).is_none()) {
+                let file_name = crate::root_key::next_name(None)?;
+                self.api.change(&secret, &[(file_name.as_str(), key.as_str())]).await?;
                 terminal::print(format_args!("Added {file_name} to the Secret {}", self.of("secrets")));
             }
             return Ok(());
@@ -132,7 +145,8 @@ impl ClusterSecrets<'_> {
             terminal::print(format_args!("{} has certificates from another CA", self.of("peer-tls")));
             return Ok(());
         };
-        let mut authority = self.load(&ca)?;
+        // A lost key is reported now, and not only when a renewal is due.
+        self.load(&ca)?;
         if peers.text("ca.crt")? != ca.text("ca.crt")? {
             // An earlier run was interrupted after it had updated only one of the two Secrets.
             return self.change(&peers, &[("ca.crt", ca.text("ca.crt")?)], "the trusted authorities").await;
@@ -140,22 +154,67 @@ impl ClusterSecrets<'_> {
         let Some(step) = due(&chain(ca.text("ca.crt")?)?, &chain(peers.text("tls.crt")?)?, self.now)? else {
             return Ok(());
         };
-        match step {
-            RotationStep::NewAuthority => authority = authority.successor(self.now)?,
-            RotationStep::DropFormer => authority.drop_former(),
-            RotationStep::NewCertificates => {
-                let own = authority.issue("*")?;
-                let entries = [("tls.crt", &*own.cert_pem), ("tls.key", &*own.key_pem)];
-                return self.change(&peers, &entries, "the certificate of the members").await;
+        self.take_step(step, &ca, &peers).await
+    }
+
+    /// Runs the next step of the authority's replacement, whether it is due or not.
+    async fn rotate(&self) -> anyhow::Result<RotationStep> {
+        let name = self.of("peer-tls");
+        let peers =
+            self.api.get(&name).await?.with_context(|| format!("the Secret {name} does not exist"))?;
+        let trusted = chain(peers.text("ca.crt")?)?;
+        let own = chain(peers.text("tls.crt")?)?;
+        let Some(ca) = self.api.get(&self.of("ca")).await? else {
+            let new = ClusterCa::replacing(&self.cluster_id, peers.text("ca.crt")?, self.now)?;
+            let Credentials { cert_pem, key_pem } = new.credentials();
+            self.create("ca", OPAQUE, &[("ca.crt", &cert_pem), ("ca.key", &key_pem)]).await?;
+            self.change(&peers, &[("ca.crt", &cert_pem)], "the trusted authorities").await?;
+            return Ok(RotationStep::NewAuthority);
+        };
+
+        // The step follows from what the members trust. That is written last, so an interrupted step is repeated.
+        let can_issue = self.load(&ca).is_ok() && chain(ca.text("ca.crt")?)?.first() == trusted.first();
+        let step =
+            if can_issue { rotation::next(&trusted, &[own], self.now) } else { RotationStep::NewAuthority };
+        self.take_step(step, &ca, &peers).await?;
+        Ok(step)
+    }
+
+    async fn take_step(
+        &self,
+        step: RotationStep,
+        ca: &StoredSecret,
+        peers: &StoredSecret,
+    ) -> anyhow::Result<()> {
+        let authority = match step {
+            RotationStep::NewAuthority => {
+                ClusterCa::replacing(&self.cluster_id, peers.text("ca.crt")?, self.now)?
             }
-        }
+            RotationStep::NewCertificates => {
+                let own = self.load(ca)?.issue("*")?;
+                let entries = [("tls.crt", &*own.cert_pem), ("tls.key", &*own.key_pem)];
+                return self.change(peers, &entries, "the certificate of the members").await;
+            }
+            RotationStep::DropFormer => {
+                let mut authority = self.load(ca)?;
+                authority.drop_former();
+                authority
+            }
+        };
         let Credentials { cert_pem, key_pem } = authority.credentials();
-        self.change(&ca, &[("ca.crt", &cert_pem), ("ca.key", &key_pem)], "the authority").await?;
-        self.change(&peers, &[("ca.crt", &cert_pem)], "the trusted authorities").await
+        self.change(ca, &[("ca.crt", &cert_pem), ("ca.key", &key_pem)], "the authority").await?;
+        self.change(peers, &[("ca.crt", &cert_pem)], "the trusted authorities").await
     }
 
     fn load(&self, ca: &StoredSecret) -> anyhow::Result<ClusterCa> {
-        Ok(ClusterCa::load(&self.cluster_id, ca.text("ca.crt")?, ca.text("ca.key")?, self.now)?)
+        let key = ca.text("ca.key").unwrap_or_default();
+        let loaded = ClusterCa::load(&self.cluster_id, ca.text("ca.crt")?, key, self.now);
+        loaded.ok().filter(ClusterCa::has_matching_key).with_context(|| {
+            format!(
+                "the Secret {} lacks the key of its authority. Replace the authority with --rotate",
+                self.of("ca")
+            )
+        })
     }
 
     async fn create(&self, part: &str, kind: &str, entries: &[(&str, &str)]) -> anyhow::Result<()> {

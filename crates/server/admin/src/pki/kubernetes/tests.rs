@@ -119,7 +119,10 @@ async fn an_upgrade_adds_a_root_key_only_on_request_and_only_if_there_is_none() 
     assert_eq!(entries(&namespace).await, before);
     namespace.with_root_key = true;
     let mut after = entries(&namespace).await;
-    let key = after.as_object_mut().and_then(|all| all.remove("root-1.key")).expect("a root key");
+    let all = after.as_object_mut().expect("entries");
+    let name = all.keys().find(|name| name.starts_with("root-")).expect("a root key").clone();
+    assert_ne!(name, "root-1.key", "a lost key may have had this name");
+    let key = all.remove(&name).expect("a root key");
     assert_eq!(after, before);
     after["root-2.key"] = key;
     namespace.all.lock().expect("no panic").get_mut("g-secrets").expect("the Secret")["data"] = after.clone();
@@ -142,4 +145,36 @@ async fn certificates_and_their_authority_are_renewed_before_they_expire() {
     let last = namespace.chain("g-peer-tls", "ca.crt").await;
     assert!(last != first && last.len() == 1, "the first authority was replaced");
     assert_eq!(most, 2, "both were trusted for a while");
+}
+
+#[tokio::test]
+async fn the_authority_is_replaced_on_request_even_without_its_key() {
+    let losses: [fn(&mut BTreeMap<String, Value>); 3] = [
+        |_| {},
+        |all| all.get_mut("g-ca").expect("the Secret")["data"]["ca.key"] = json!(""),
+        |all| drop(all.remove("g-ca")),
+    ];
+    for lose in losses {
+        let namespace = Namespace::new().await;
+        namespace.run(0).await;
+        let former = namespace.chain("g-peer-tls", "tls.crt").await;
+        lose(&mut namespace.all.lock().expect("no panic"));
+
+        let cluster_id = ClusterId::parse("test").expect("an id");
+        let secrets = ClusterSecrets { api: &namespace.api, name: "g", cluster_id, now: START };
+        for step in [RotationStep::NewAuthority, RotationStep::NewCertificates, RotationStep::DropFormer] {
+            let trusted_before = namespace.chain("g-peer-tls", "ca.crt").await;
+            assert_eq!(secrets.rotate().await.expect("a step"), step);
+            // The daily run does not take the next step too early.
+            namespace.run(0).await;
+
+            let trusted = namespace.chain("g-peer-tls", "ca.crt").await;
+            let own = namespace.chain("g-peer-tls", "tls.crt").await;
+            assert!(
+                is_trusted(&own, &trusted, START) && is_trusted(&own, &trusted_before, START),
+                "{step:?}"
+            );
+            assert_eq!(is_trusted(&former, &trusted, START), step != RotationStep::DropFormer);
+        }
+    }
 }
