@@ -19,11 +19,13 @@ use crate::network::{PeerListener, PeerService, PeerServiceConfig, Peers};
 use crate::space::Space;
 use crate::state_machine::StateMachine;
 use crate::store::Store;
+use crate::store::disk_engine::{DAMAGE_ADVICE, STATE_FILE};
 use crate::type_config::{NodeId, TypeConfig};
 use futures::future::BoxFuture;
 use openraft::storage::{RaftLogReader as _, RaftLogStorage, RaftStateMachine as _};
 use openraft::{Config, SnapshotPolicy};
 use std::io;
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use tokio::runtime::Handle;
@@ -61,6 +63,13 @@ pub enum NodeError {
         what: &'static str,
         #[source]
         cause: io::Error,
+    },
+    /// The state file lacks changes that cannot be replayed.
+    #[error("{file} is damaged: it lacks changes that the log no longer has. {advice}", advice = DAMAGE_ADVICE)]
+    IncompleteState {
+        file: String,
+        #[source]
+        cause: Box<dyn std::error::Error + Send + Sync>,
     },
     /// openraft failed.
     #[error("{what}")]
@@ -155,7 +164,13 @@ impl RaftNode {
         let waits = identity.phase() == Phase::Restored && config.named_members.is_empty();
         let raft_config = raft_config(&config, !waits)?;
         let reader = SharedReader::new(log.get_log_reader().await);
-        let raft = start_raft(config.node_id, raft_config, peers.clone(), log, driven).await?;
+        let log_state = log.get_log_state().await.map_err(NodeError::io("the log cannot be read"))?;
+        let raft = match start_raft(config.node_id, raft_config, peers.clone(), log, driven).await {
+            Err(cause) if store.published().marker.applied < log_state.last_purged_log_id => {
+                return Err(incomplete_state(&config.data_dir, cause));
+            }
+            started => started?,
+        };
         // The leader's requests to add this node to the cluster. They come one at a time, so a capacity of 1 is enough.
         let (invitations, invited) = mpsc::channel(1);
         let (crash_hints, hinted) = mpsc::channel(CRASH_HINTS_MAX);
@@ -258,6 +273,12 @@ async fn start_raft(
         );
     }
     Ok(raft)
+}
+
+/// The error for a state file that is empty, or older than the start of the log. Its checksums do not show that.
+fn incomplete_state(data_dir: &Path, cause: NodeError) -> NodeError {
+    let file = data_dir.join(STATE_FILE);
+    NodeError::IncompleteState { file: file.display().to_string(), cause: Box::new(cause) }
 }
 
 /// Whether the log contains a vote or an entry.

@@ -8,6 +8,7 @@ mod compaction;
 mod file;
 mod folder;
 mod index;
+mod integrity;
 mod segments;
 #[cfg(test)]
 mod tests;
@@ -15,6 +16,7 @@ mod transaction;
 mod view;
 
 pub use folder::{SegmentFile, SegmentFolder};
+pub(crate) use integrity::DAMAGE_ADVICE;
 
 use super::engine::{Batch, Engine, EngineView, Table};
 use arc_swap::ArcSwap;
@@ -64,8 +66,8 @@ impl fmt::Debug for DiskEngine {
 }
 
 impl DiskEngine {
-    /// Opens or creates the files in a data folder. Fails if a segment is missing or too short; the error names the
-    /// segment.
+    /// Opens or creates the files in a data folder. Fails if the state file is damaged, or if a segment is missing or
+    /// too short; the error names the file.
     pub fn open(data_dir: &Path) -> io::Result<Self> {
         Self::open_files(data_dir, CACHE_BYTES, Duration::ZERO)
     }
@@ -78,9 +80,9 @@ impl DiskEngine {
     /// The files are not locked: the caller holds the lock of the data folder.
     fn open_files(data_dir: &Path, cache_bytes: usize, space_timeout: Duration) -> io::Result<Self> {
         let folder = Arc::new(HistoryFolder::create(data_dir, HISTORY_FOLDER, space_timeout)?);
-        let state_file = DataFile::open_or_create(&data_dir.join(STATE_FILE), space_timeout)?;
-        let database = Database::builder().set_cache_size(cache_bytes).create_with_backend(state_file);
-        Self::new(database.map_err(other)?, folder, SEGMENT_BYTES)
+        let path = data_dir.join(STATE_FILE);
+        let state_file = DataFile::open_or_create(&path, space_timeout)?;
+        Self::new(integrity::open_checked(state_file, &path, cache_bytes)?, folder, SEGMENT_BYTES)
     }
 
     /// Opens or creates the files on another kind of disk. Segments are full at `segment_bytes`.
@@ -89,8 +91,8 @@ impl DiskEngine {
         folder: Arc<dyn SegmentFolder>,
         segment_bytes: u64,
     ) -> io::Result<Self> {
-        let database = Database::builder().set_cache_size(CACHE_BYTES).create_with_backend(state_file);
-        Self::new(database.map_err(other)?, folder, segment_bytes)
+        let database = integrity::open_checked(state_file, Path::new(STATE_FILE), CACHE_BYTES)?;
+        Self::new(database, folder, segment_bytes)
     }
 
     fn new(database: Database, folder: Arc<dyn SegmentFolder>, segment_bytes: u64) -> io::Result<Self> {
