@@ -39,10 +39,20 @@ async fn a_low_disk_of_one_member_stops_only_growing_changes() {
         ready.is_ok_and(|ready| ready.status == 200).then_some(())
     };
     until("the member accepts clients", SOON, is_ready).await;
+    let low_id = cluster.client(low).get("/api/v1/cluster").send().await.is(200).json()["node_id"].clone();
     // Reads and deletions work on every node.
     for at in 0..cluster.size() {
         let own = project.through(cluster.client(at));
-        assert_eq!(put(&own, "a").await.0, 507, "through node {at}");
+        let name = until("the status names the member", SOON, async || {
+            let status = own.client.get("/api/v1/cluster").send().await.is(200).json();
+            let member = status["members"].as_array()?.iter().find(|member| member["disk_low"] == true)?;
+            assert_eq!(member["id"], low_id);
+            member["name"].as_str().map(str::to_owned)
+        })
+        .await;
+        let write = own.client.put(&own.config("a")).if_any().json(&json!({ "content": 1 }));
+        let detail = write.send().await.is(507).json()["detail"].to_string();
+        assert!(detail.contains(&format!("member {name} is low")), "through node {at}: {detail}");
         assert_eq!(own.read("a").await["content"], 1);
     }
     let at_low = project.through(cluster.client(low));

@@ -73,6 +73,9 @@ pub struct MemberBody {
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(required = true))]
     pub release: Option<String>,
+    /// Whether the member is low on disk space, so that changes are refused with `disk_full`; absent if unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disk_low: Option<bool>,
 }
 
 /// The Raft role of a member.

@@ -41,6 +41,8 @@ pub struct ClusterMember {
     pub format_version_max: Option<u32>,
     /// Its background jobs; `None` if it did not answer, or its release does not report them.
     pub jobs: Option<Vec<JobStatus>>,
+    /// Whether it is low on disk space; `None` if it did not answer, or its release does not report that.
+    pub disk_low: Option<bool>,
 }
 
 /// The cluster as this node sees it.

@@ -20,9 +20,9 @@ pub enum ConsensusError {
     #[error("too many requests are waiting at the limit {}", .0.name())]
     Overloaded(super::Overload),
     /// A member is low on disk space, and the command increases disk use. Nothing was proposed; commands that
-    /// do not increase it are still accepted.
-    #[error("a member of the cluster is low on disk space")]
-    DiskFull,
+    /// do not increase it are still accepted. The text names the member.
+    #[error("{0}")]
+    DiskFull(String),
     /// The command was proposed, but its outcome is unknown and may never become known.
     #[error("the leader was lost before it responded: the outcome is unknown")]
     OutcomeUnknown,

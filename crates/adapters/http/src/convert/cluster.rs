@@ -67,6 +67,7 @@ pub(crate) fn member_body(member: &ClusterMember) -> MemberBody {
         peer_addr: member.peer_addr.clone(),
         api_url: member.api_url.clone(),
         release: member.release.clone(),
+        disk_low: member.disk_low,
     }
 }
 

@@ -28,9 +28,9 @@ pub enum ForwardError {
         /// The reason that the leader gave.
         why: String,
     },
-    /// Not proposed, because a member is low on disk space.
-    #[error("not proposed: a member is low on disk space")]
-    DiskFull,
+    /// Not proposed, because a member is low on disk space. The text is that of the leader.
+    #[error("not proposed: {0}")]
+    DiskFull(String),
 }
 
 impl ForwardError {

@@ -2,6 +2,7 @@
 
 use super::RaftNode;
 use crate::disk;
+use crate::space::describe_shortage;
 use crate::store::backup;
 use application::ports::{ArchiveError, Backup, BackupContent, BackupSource, ConsensusError};
 use async_trait::async_trait;
@@ -31,7 +32,10 @@ impl BackupSource for RaftNode {
             }
         });
         let (origin, view) = begun.await.map_err(|error| match error.kind() {
-            ErrorKind::StorageFull => ConsensusError::DiskFull,
+            ErrorKind::StorageFull => {
+                let own = self.shared.display_name(self.shared.node_id);
+                ConsensusError::DiskFull(describe_shortage(&[own]))
+            }
             _ => ConsensusError::Failed(error.into()),
         })?;
         let revision = origin.revision;

@@ -30,8 +30,8 @@ pub(super) enum LocalError {
     NotProposed(String),
     /// The command may be in a log.
     Unknown(String),
-    /// The command is not in any log, because a member is low on disk space.
-    DiskFull,
+    /// The command is not in any log, because a member is low on disk space. The text names the member.
+    DiskFull(String),
 }
 
 /// The encoded outcome of a local proposal.

@@ -334,7 +334,11 @@ impl ClusterView for RaftNode {
         let own_index = shared.store.published().marker.applied.map_or(0, |log_id| log_id.index);
         let asked = membership.nodes().map(|(id, info)| async {
             let status = if *id == shared.node_id {
-                Some(NodeStatus { jobs: Some(shared.jobs.statuses()), ..own_status(own_index) })
+                Some(NodeStatus {
+                    jobs: Some(shared.jobs.statuses()),
+                    disk_low: Some(shared.space.is_low()),
+                    ..own_status(own_index)
+                })
             } else {
                 shared.peers.status(*id, deadline).await.ok()
             };
@@ -360,6 +364,7 @@ impl ClusterView for RaftNode {
                 lag: status.as_ref().and_then(|status| Some(most?.saturating_sub(status.applied_index))),
                 format_version_max: status.as_ref().map(|status| status.format_version_max),
                 jobs: status.as_ref().and_then(|status| status.jobs.clone()),
+                disk_low: status.as_ref().and_then(|status| status.disk_low),
                 release: status.map(|status| status.release).filter(|release| !release.is_empty()),
                 peer_addr: info.peer_addr,
                 api_url: info.api_url,

@@ -12,14 +12,21 @@ use tokio::time::Instant;
 const HEARD_WITHIN: Duration = Duration::from_secs(3);
 
 #[derive(Debug, Default)]
-pub(super) struct MemberLevels(Mutex<BTreeMap<NodeId, (Level, Instant)>>);
+pub(super) struct MemberLevels(Mutex<BTreeMap<NodeId, LevelReport>>);
+
+#[derive(Debug)]
+struct LevelReport {
+    name: String,
+    level: Level,
+    at: Instant,
+}
 
 impl MemberLevels {
     pub(super) fn heard(&self, member: NodeId, name: &str, level: Level) {
-        let now = Instant::now();
+        let report = LevelReport { name: name.to_owned(), level, at: Instant::now() };
         let before = {
             let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-            known.insert(member, (level, now)).map_or(Level::Ample, |(level, _)| level)
+            known.insert(member, report).map_or(Level::Ample, |earlier| earlier.level)
         };
         if before < level {
             tracing::warn!(
@@ -36,7 +43,14 @@ impl MemberLevels {
     /// The worst level among the members that reported recently.
     pub(super) fn worst(&self) -> Level {
         let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let lately = known.values().filter(|(_, at)| at.elapsed() < HEARD_WITHIN);
-        lately.map(|(level, _)| *level).max().unwrap_or_default()
+        let lately = known.values().filter(|report| report.at.elapsed() < HEARD_WITHIN);
+        lately.map(|report| report.level).max().unwrap_or_default()
+    }
+
+    /// The names of the members that recently reported a lack of space.
+    pub(super) fn low(&self) -> Vec<String> {
+        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let lately = known.values().filter(|report| report.at.elapsed() < HEARD_WITHIN);
+        lately.filter(|report| report.level != Level::Ample).map(|report| report.name.clone()).collect()
     }
 }

@@ -138,6 +138,21 @@ impl Space {
         self.members.heard(member, name, level);
     }
 
+    /// Whether this node's own disk is below its limit.
+    pub(crate) fn is_low(&self) -> bool {
+        self.level() != Level::Ample
+    }
+
+    /// Says which members are low on space, for an error message.
+    pub(crate) fn shortage(&self, own_name: &str) -> String {
+        let mut names = self.members.low();
+        if self.is_low() {
+            names.push(own_name.to_owned());
+        }
+        names.sort();
+        describe_shortage(&names)
+    }
+
     fn cluster_level(&self) -> Level {
         self.level().max(self.members.worst())
     }
@@ -168,6 +183,15 @@ impl Space {
             let limit = watched.limit.load(Ordering::Relaxed);
             free.is_ok_and(|free| free >= bytes.saturating_add(limit))
         })
+    }
+}
+
+/// Says that these members are low on space. There are none if the shortage has just ended.
+pub(crate) fn describe_shortage(names: &[String]) -> String {
+    match names {
+        [] => "a member is low on disk space".to_owned(),
+        [name] => format!("the member {name} is low on disk space"),
+        _ => format!("the members {} are low on disk space", names.join(", ")),
     }
 }
 

@@ -169,3 +169,16 @@ fn the_default_limit_depends_on_the_size_of_the_disk() {
     assert_eq!(limit(1024 * 1024 * MIB), 1024 * MIB);
     assert_eq!(SpaceLimits { free_bytes_min: 7 }.limit(1024 * MIB), 7);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_shortage_names_the_members_that_report_it() {
+    let space = Space::default();
+    space.heard(2, "b", Level::Low);
+    space.heard(3, "c", Level::Full);
+    space.heard(4, "d", Level::Ample);
+    assert_eq!(space.shortage("a"), "the members b, c are low on disk space");
+
+    tokio::time::advance(std::time::Duration::from_secs(4)).await;
+    space.heard(3, "c", Level::Low);
+    assert_eq!(space.shortage("a"), "the member c is low on disk space");
+}

@@ -278,11 +278,8 @@ impl MembershipChange<'_> {
                 Ok(Outcome::Rejected { .. }) => Err(ChangeError::Rejected(reply)),
                 Err(error) => Err(ChangeError::Unknown(error.to_string())),
             },
-            Err(LocalError::NotProposed(why)) => Err(ChangeError::NotDone(why)),
+            Err(LocalError::NotProposed(why) | LocalError::DiskFull(why)) => Err(ChangeError::NotDone(why)),
             Err(LocalError::Unknown(why)) => Err(ChangeError::Unknown(why)),
-            Err(LocalError::DiskFull) => {
-                Err(ChangeError::NotDone("a member is low on disk space".to_owned()))
-            }
         }
     }
 
