@@ -376,6 +376,9 @@ pub struct StatusReply {
     /// The status of the node's background jobs, as JSON; empty in releases before format version 3.
     #[prost(bytes = "bytes", tag = "13")]
     pub jobs: ::prost::bytes::Bytes,
+    /// Whether the node is low on disk space; absent in releases before format version 5.
+    #[prost(bool, optional, tag = "14")]
+    pub disk_low: ::core::option::Option<bool>,
 }
 /// Sent by the leader to a node that waits to join: the node then participates permanently. Only sent before
 /// the node becomes a member.

@@ -282,5 +282,6 @@ fn unseen(new: &NewMember, voter: bool) -> ClusterMember {
         release: None,
         format_version_max: None,
         jobs: None,
+        disk_low: None,
     }
 }

@@ -178,7 +178,8 @@ impl RolloutJob {
     }
 
     fn record_refusal(&mut self, request: &ChangeRequest, error: &Error) {
-        let cause = if matches!(error, Error::DiskFull) { Blocker::DiskFull } else { Blocker::CommitFailed };
+        let cause =
+            if matches!(error, Error::DiskFull(_)) { Blocker::DiskFull } else { Blocker::CommitFailed };
         if let Some(watched) = self.watched.get_mut(&(request.id.clone(), request.revision)) {
             watched.refused_step = Some(RefusedStep { at: self.rollouts.cohorts.fleet.now(), cause });
         }

@@ -170,7 +170,7 @@ impl Consensus for SingleNode {
             Some(InjectedFault::DiskFull)
                 if matches!(command.command.properties().weight, domain::CommandWeight::Grows { .. }) =>
             {
-                Err(ConsensusError::DiskFull)
+                Err(ConsensusError::DiskFull("the member node-1 is low on disk space".to_owned()))
             }
             Some(InjectedFault::OutcomeUnknownLost) => Err(ConsensusError::OutcomeUnknown),
             Some(InjectedFault::OutcomeUnknownApplied) => {
@@ -251,6 +251,7 @@ impl ClusterView for SingleNode {
             release: Some("1.2.3".to_owned()),
             format_version_max: Some(if outdated { FORMAT_VERSION_MIN } else { FORMAT_VERSION_MAX }),
             jobs: None,
+            disk_low: Some(inner.fault == Some(InjectedFault::DiskFull)),
         };
         let others = inner.others.iter().map(|other| {
             let voter = !inner.learners.contains(&other.id);

@@ -92,7 +92,7 @@ fn is_outside(error: &Error) -> bool {
         Error::NoLeader
         | Error::Overloaded(_)
         | Error::ChecksBusy
-        | Error::DiskFull
+        | Error::DiskFull(_)
         | Error::Behind { .. }
         | Error::OutcomeUnknown
         | Error::Contended

@@ -312,7 +312,7 @@ fn depends_on_view(error: &Error) -> bool {
             | Error::Behind { .. }
             | Error::ChecksBusy
             | Error::CheckTooExpensive { .. }
-            | Error::DiskFull
+            | Error::DiskFull(_)
             | Error::OutcomeUnknown
             | Error::Internal(_)
     )

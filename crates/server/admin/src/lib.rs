@@ -3,16 +3,20 @@
 
 pub mod args;
 pub mod audit_anchor;
+mod authority_files;
 pub mod backup;
 pub mod check_config;
 pub mod cluster_files;
 pub mod database;
 pub mod dev;
 mod http_certificate;
+pub mod identity_key;
 pub mod init;
 pub mod pki;
 mod private_file;
 pub mod recover;
+pub mod recover_access;
+pub mod revocations;
 pub mod rollout;
 pub mod root_key;
 pub mod signals;

@@ -3,6 +3,7 @@
 use super::audit_retention::{self, AuditRetentionArgs};
 use super::backup::{self, BackupArgs};
 use super::bundle;
+use super::key_overview::{self, KeyOverviewArgs};
 use super::secret_key::{self, SecretKeyCommand};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
@@ -97,6 +98,9 @@ pub enum ClusterCommand {
     /// `identity.audit_kept_days`.
     #[command(after_help = "Example: guardian cluster audit-retention --keep-days 90")]
     AuditRetention(AuditRetentionArgs),
+    /// Show the keys of the members: their age, what still needs them, and the next step of a rotation
+    #[command(after_help = "Example: guardian cluster keys")]
+    Keys(KeyOverviewArgs),
     /// Show and rotate the root key of secret values
     #[command(subcommand)]
     SecretKey(SecretKeyCommand),
@@ -153,6 +157,7 @@ pub async fn run(invocation: &Invocation, command: ClusterCommand) -> Result {
         ClusterCommand::Members => out.list(&members(invocation).await?, &table()),
         ClusterCommand::Limited => super::limited::list(invocation).await,
         ClusterCommand::Jobs { all } => super::jobs::list(invocation, all).await,
+        ClusterCommand::Keys(args) => key_overview::run(invocation, args).await,
         ClusterCommand::SecretKey(command) => secret_key::run(invocation, command).await,
         ClusterCommand::Add { member, learner } => {
             let mut body = new_member(&member)?;
@@ -316,5 +321,9 @@ fn status(cluster: &ClusterBody, width: Option<usize>) -> String {
     let read_only = if cluster.read_only { ", read-only" } else { "" };
     let members = table().render(&cluster.members, width);
     let numbers = format!("revision {revision}, term {term}{read_only}, format version {active_version}");
-    format!("Cluster {cluster_id}: {leader}, {numbers}\n\n{members}")
+    let mut lines = vec![format!("Cluster {cluster_id}: {leader}, {numbers}")];
+    for member in cluster.members.iter().filter(|member| member.disk_low == Some(true)) {
+        lines.push(format!("{} is low on disk space, so changes that need space are refused.", member.name));
+    }
+    format!("{}\n\n{members}", lines.join("\n"))
 }
