@@ -38,7 +38,7 @@ impl AuthorityFiles {
         ensure!(
             self.dir.join("ca").is_dir(),
             "{0}/ca is missing. Put it back if you keep it offline. If it is lost, create it as an empty folder, and \
-             replace the authorities with `guardian pki rotate --cluster {0}`",
+             replace the authorities with `guardian pki rotate --https --cluster {0}`",
             self.dir.display()
         );
         read_if_present(&self.cert_file)
@@ -62,7 +62,7 @@ impl AuthorityFiles {
         self.find(now)?.with_context(|| {
             format!(
                 "{} is missing, or is not the key of the first certificate in {}. If either file is lost, replace \
-                 the authorities with `guardian pki rotate --cluster {}`, which needs no old key",
+                 the authorities with `guardian pki rotate --https --cluster {}`, which needs no old key",
                 self.key_file.display(),
                 self.cert_file.display(),
                 self.dir.display()

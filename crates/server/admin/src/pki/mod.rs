@@ -30,10 +30,9 @@ pub enum PkiCommand {
     /// certificates from the new authority. Third, they stop trusting the former authority. After each step, copy the
     /// folder `tls` of each member to its machine, and wait until all nodes have logged `certificate replaced`.
     ///
-    /// The same steps replace the HTTPS authority of `guardian init --tls`. Give `ca/http-ca.pem` to every client after
-    /// the first step, and again after the third. The private keys of the former authorities are not needed.
+    /// The private keys of the former authorities are not needed.
     #[command(after_help = "Example: guardian pki rotate --cluster cluster")]
-    Rotate(ClusterFolder),
+    Rotate(PkiRotateArgs),
     /// Create and renew the Secrets of a cluster on Kubernetes. Runs in a pod.
     ///
     /// Creates `NAME-secrets` and `NAME-peer-tls` for the members, `NAME-ca` with the authority, and `NAME-admin` with
@@ -49,6 +48,17 @@ pub struct ClusterFolder {
     /// Folder that `guardian init` created, with its folder `ca`.
     #[arg(long, value_name = "DIR")]
     cluster: PathBuf,
+}
+
+/// `guardian pki rotate`.
+#[derive(Args, Debug)]
+pub struct PkiRotateArgs {
+    #[command(flatten)]
+    folder: ClusterFolder,
+    /// Also replace the HTTPS authority of `guardian init --tls`. Give `ca/http-ca.pem` to every client after the first
+    /// step, and again after the third.
+    #[arg(long)]
+    https: bool,
 }
 
 /// `guardian pki renew`.
@@ -79,16 +89,16 @@ pub fn run(command: &PkiCommand) -> anyhow::Result<()> {
             terminal::print(format_args!("Renewed the certificates of {}.", renewed.join(", ")));
             print_copy(&args.folder);
         }
-        PkiCommand::Rotate(folder) => rotate_authorities(folder)?,
+        PkiCommand::Rotate(args) => rotate_authorities(&args.folder, args.https)?,
         PkiCommand::Kubernetes(args) => kubernetes::run(args)?,
     }
     Ok(())
 }
 
 /// Runs the next step, and says what the operator must do before the one after it.
-fn rotate_authorities(folder: &ClusterFolder) -> anyhow::Result<()> {
+fn rotate_authorities(folder: &ClusterFolder, with_https: bool) -> anyhow::Result<()> {
     let files = PkiFiles::open(&folder.cluster)?;
-    let report = rotate::run(&files)?;
+    let report = rotate::run(&files, with_https)?;
     for warning in &report.warnings {
         terminal::print_error(format_args!("warning: {warning}"));
     }

@@ -36,12 +36,21 @@ struct AuthorityUse<'a> {
     now: Timestamp,
 }
 
-/// Runs the next step.
-pub(super) fn run(files: &PkiFiles) -> anyhow::Result<RotationReport> {
+/// Runs the next step. A rotation for HTTPS needs work at every client, so it begins only `with_https`.
+pub(super) fn run(files: &PkiFiles, with_https: bool) -> anyhow::Result<RotationReport> {
     ensure!(!files.members.is_empty(), "no member in {} has the file {CERT_FILE}", files.dir.display());
     let mut warnings = omissions(files)?;
     let peers = AuthorityUse::for_peers(files)?;
-    let https = AuthorityUse::for_https(files)?;
+    let mut https = AuthorityUse::for_https(files)?;
+    if !with_https
+        && let Some(authority) = &https
+        && authority.next_step()? == RotationStep::NewAuthority
+    {
+        warnings
+            .push("the authority for HTTPS stays. If its key has leaked or is lost, add --https".to_owned());
+        https = None;
+    }
+
     let peer_step = peers.next_step()?;
     let https_step = https.as_ref().map(AuthorityUse::next_step).transpose()?;
     let step = match https_step {

@@ -82,7 +82,7 @@ impl PkiFolder {
             let peers = self.of_members(CERT_FILE);
             let served = self.of_members(http_certificate::CERT_FILE);
             let files = self.files();
-            assert_eq!(rotate::run(&files).expect("a step").step, *step);
+            assert_eq!(rotate::run(&files, true).expect("a step").step, *step);
 
             for trusted in trusted.iter().chain(&self.of_members(TRUSTED_FILE)) {
                 for own in peers.iter().chain(&self.of_members(CERT_FILE)) {
@@ -152,7 +152,7 @@ fn a_key_may_be_lost_before_any_step() {
 fn the_folder_of_the_authorities_counts_as_lost_only_once_it_is_empty() {
     PkiFolder::check_replaced(|folder| {
         fs::remove_dir_all(folder.dir.join("ca")).expect("removed");
-        let refused = rotate::run(&folder.files()).expect_err("it may be offline");
+        let refused = rotate::run(&folder.files(), true).expect_err("it may be offline");
         assert!(refused.to_string().contains("offline"), "{refused}");
         fs::create_dir(folder.dir.join("ca")).expect("created");
         folder.rotate(&STEPS);
@@ -168,7 +168,7 @@ fn an_interrupted_step_is_repeated() {
             PkiFolder::check_replaced(|folder| {
                 folder.rotate(&STEPS[..done]);
                 fs::create_dir(folder.dir.join(temporary)).expect("created");
-                rotate::run(&folder.files()).expect_err("a folder is in the way");
+                rotate::run(&folder.files(), true).expect_err("a folder is in the way");
                 fs::remove_dir(folder.dir.join(temporary)).expect("removed");
                 folder.rotate(&STEPS[done..]);
             });
@@ -227,7 +227,7 @@ fn what_a_rotation_leaves_out_is_named() {
     fs::remove_dir_all(folder.dir.join("b")).expect("removed");
 
     for _ in STEPS {
-        let text = rotate::run(&folder.files()).expect("a step").warnings.concat();
+        let text = rotate::run(&folder.files(), true).expect("a step").warnings.concat();
         assert!(text.contains("a keeps its HTTPS") && text.contains("b has no certificate"), "{text}");
     }
     assert_eq!(fs::read_to_string(path).expect("a file"), own);
@@ -252,4 +252,18 @@ fn only_the_named_members_are_renewed() {
     assert!(after[0] == before[0] && after[1] != before[1]);
     assert!(is_trusted(&after[1], &folder.chain("a/tls/ca.pem"), files.now));
     files.renew(&["c".to_owned()]).expect_err("not a member");
+}
+
+#[test]
+fn clients_keep_their_authority_unless_https_is_asked_for() {
+    let folder = PkiFolder::new();
+    let known_to_clients = folder.chain(CA_FILE);
+    for step in STEPS {
+        let report = rotate::run(&folder.files(), false).expect("a step");
+        assert_eq!(report.step, step);
+        assert!(report.warnings.concat().contains("--https"));
+        for served in folder.of_members(http_certificate::CERT_FILE) {
+            assert!(is_trusted(&served, &known_to_clients, folder.files().now), "{step:?}");
+        }
+    }
 }
