@@ -81,6 +81,102 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 400 `invalid_name`; 404 `user_not_found`, `api_key_not_found`; 422 `invalid_body`
+  /api/v1/api-keys:
+    get:
+      tags: [api-keys]
+      summary: List platform API keys
+      description: Sorted by id, without secrets.
+      operationId: list_platform_api_keys
+      parameters:
+      - $ref: '#/components/parameters/CreatedByQuery'
+      - $ref: '#/components/parameters/PageSizeQuery'
+      - $ref: '#/components/parameters/PageTokenQuery'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200': {$ref: '#/components/responses/ApiKeyListResponse'}
+        default: {$ref: '#/components/responses/Refusal'}
+    post:
+      tags: [api-keys]
+      summary: Create a platform API key
+      description: |-
+        Its permissions apply to the platform and to every project. One that cannot apply with the given `environments` or
+        `key_prefixes` is refused. Only this response contains the secret, as `key`.
+      operationId: create_platform_api_key
+      parameters:
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewApiKey'}}}, required: true}
+      responses:
+        '201': {$ref: '#/components/responses/CreatedApiKeyResultCreated'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 400 `invalid_name`; 403 `grant_exceeds_own`, `quota_exceeded`; 409 `api_key_exists`, `secret_shown_once`
+  /api/v1/api-keys/{platform_key}:
+    get:
+      tags: [api-keys]
+      summary: Read a platform API key
+      description: Without its secret. The first administrator key has the id `admin`.
+      operationId: get_platform_api_key
+      parameters:
+      - $ref: '#/components/parameters/PlatformKeyPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200': {$ref: '#/components/responses/ApiKeyResponse'}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `api_key_not_found`'}
+    delete:
+      tags: [api-keys]
+      summary: Revoke a platform API key
+      description: Cannot be undone. The last key that has every permission and no limit can only be rotated.
+      operationId: revoke_platform_api_key
+      parameters:
+      - $ref: '#/components/parameters/PlatformKeyPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `grant_exceeds_own`; 404 `api_key_not_found`; 409 `last_administrator`
+  /api/v1/api-keys/{platform_key}/permissions:
+    post:
+      tags: [api-keys]
+      summary: Add permissions to a platform API key
+      description: The caller must have all permissions that the key will have.
+      operationId: add_platform_api_key_permissions
+      parameters:
+      - $ref: '#/components/parameters/PlatformKeyPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/ApiKeyGrant'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/DryRunResponse'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: The API key has the permissions}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `grant_exceeds_own`; 404 `api_key_not_found`
+  /api/v1/api-keys/{platform_key}/rotate:
+    post:
+      tags: [api-keys]
+      summary: Rotate the secret of a platform API key
+      description: As for the API key of a project. After a leak, set `overlap_seconds` to 0.
+      operationId: rotate_platform_api_key
+      parameters:
+      - $ref: '#/components/parameters/PlatformKeyPath'
+      - $ref: '#/components/parameters/OverlapSecondsQuery'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      responses:
+        '200': {$ref: '#/components/responses/CreatedApiKeyResultResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `grant_exceeds_own`; 404 `api_key_not_found`; 409 `secret_shown_once`
   /api/v1/audit:
     get:
       tags: [audit]
@@ -101,7 +197,7 @@ paths:
       - $ref: '#/components/parameters/PageTokenQuery'
       responses:
         '200': {$ref: '#/components/responses/AuditRecordListResponse'}
-        default: {$ref: '#/components/responses/Refusal'}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `user_not_found`; 422 `invalid_body`'}
   /api/v1/audit/events:
     get:
       tags: [audit]
@@ -120,7 +216,7 @@ paths:
         '200': {$ref: '#/components/responses/AuditEventsResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 409 `audit_cursor_unknown`; 410 `audit_cursor_pruned`
+          description: 404 `user_not_found`; 409 `audit_cursor_unknown`; 410 `audit_cursor_pruned`; 422 `invalid_body`
   /api/v1/audit/verification:
     get:
       tags: [audit]
@@ -408,7 +504,9 @@ paths:
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/SecondFactor'}}}, required: true}
       responses:
         '200': {$ref: '#/components/responses/SignInResponse'}
-        default: {$ref: '#/components/responses/Refusal', description: '401 `second_factor_failed`; 403 `user_locked`'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 401 `second_factor_failed`; 403 `user_locked`; 409 `cluster_key_missing`
       security: []
   /api/v1/auth/second-factor/confirmation:
     post:
@@ -647,7 +745,7 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/AuditRetentionChange'}}}
         required: true
       responses:
-        '204': {$ref: '#/components/responses/NoContentWithRevision'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Set}
         default:
           $ref: '#/components/responses/Refusal'
           description: 400 `invalid_idempotency_key`; 409 `project_suspended`, `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
@@ -694,6 +792,20 @@ paths:
           description: The jobs
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
           content: {application/json: {schema: {$ref: '#/components/schemas/JobList'}}}
+        default: {$ref: '#/components/responses/Refusal'}
+  /api/v1/cluster/keys:
+    get:
+      tags: [cluster]
+      summary: Read the keys of the members
+      description: |-
+        Each key with its age, the members that have it, what still needs it, and the next step of its rotation. Works
+        without a leader and without the identity database, and says what it could not count.
+      operationId: get_cluster_keys
+      responses:
+        '200':
+          description: The keys
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/KeyOverview'}}}
         default: {$ref: '#/components/responses/Refusal'}
   /api/v1/cluster/leadership-transfer:
     post:
@@ -812,7 +924,7 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/ReadOnlyChange'}}}
         required: true
       responses:
-        '204': {$ref: '#/components/responses/NoContentWithRevision'}
+        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Set}
         default:
           $ref: '#/components/responses/Refusal'
           description: 400 `invalid_idempotency_key`; 409 `project_suspended`, `upgrade_incomplete`; 422 `idempotency_key_reused`; 503 `read_only`; 504 `outcome_unknown`; 507 `disk_full`
@@ -849,8 +961,9 @@ paths:
       tags: [cluster]
       summary: Rotate the root key
       description: |-
-        Wraps the seeds of all projects with the current root key, which must be the same on every member. Documents do not
-        change. Repeat the request while `more` is true. Earlier backups still need the earlier key.
+        Gives each project a new seed under the current root key, which must be the same on every member. The earlier key opens
+        no value that is written afterwards. Documents do not change, and earlier values stay readable.
+        Repeat the request while `more` is true. Earlier backups still need the earlier key.
       operationId: rotate_secret_key
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/RotateSecretKey'}}}
@@ -893,6 +1006,7 @@ paths:
       operationId: put_group
       parameters:
       - $ref: '#/components/parameters/GroupPath'
+      - $ref: '#/components/parameters/CreateOnlyHeader'
       - name: Guardian-Keep
         in: header
         description: The members of the body that keep their stored values, separated by commas
@@ -903,7 +1017,7 @@ paths:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/Group'}}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`, `beyond_own_rights`; 404 `group_not_found`
+          description: 403 `quota_exceeded`, `beyond_own_rights`; 404 `group_not_found`; 412 `already_exists`
     delete:
       tags: [users]
       summary: Delete a group
@@ -1031,8 +1145,8 @@ paths:
       tags: [users]
       summary: List locked users
       description: |-
-        The active users whose rights or sessions changed after the copy that the identity database was restored from.
-        They cannot sign in until they are confirmed. Sorted by id.
+        The active users whom an administrator has locked, or whose rights or sessions changed after the copy that the
+        identity database was restored from. They cannot sign in until they are confirmed. Sorted by id.
       operationId: list_locked_users
       parameters: [{$ref: '#/components/parameters/PageSizeQuery'}, {$ref: '#/components/parameters/PageTokenQuery'}]
       responses:
@@ -1107,6 +1221,7 @@ paths:
       operationId: put_organisation
       parameters:
       - $ref: '#/components/parameters/OrganisationPath'
+      - $ref: '#/components/parameters/CreateOnlyHeader'
       - name: Guardian-Keep
         in: header
         description: The members of the body that keep their stored values, separated by commas
@@ -1119,7 +1234,9 @@ paths:
         '200':
           description: The organisation
           content: {application/json: {schema: {$ref: '#/components/schemas/Organisation'}}}
-        default: {$ref: '#/components/responses/Refusal', description: '403 `quota_exceeded`, `beyond_own_rights`'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `quota_exceeded`, `beyond_own_rights`; 412 `already_exists`
     delete:
       tags: [users]
       summary: Delete an organisation
@@ -1341,7 +1458,7 @@ paths:
         description: Only the changes of this environment, and those of its bases that reached it.
       - $ref: '#/components/parameters/SinglePrefixQuery'
       - $ref: '#/components/parameters/ActorQuery'
-        description: Only the changes of this author, as in `created_by`.
+        description: Only the changes of this author, as in `created_by`. An e-mail address is refused.
       - $ref: '#/components/parameters/FromQuery'
       - $ref: '#/components/parameters/UntilQuery'
       - $ref: '#/components/parameters/PageSizeQuery'
@@ -1410,20 +1527,13 @@ paths:
       operationId: list_api_keys
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
-      - name: created_by
-        in: query
-        description: 'Only API keys that this actor created: `user:<id>`, `api-key:<id>` or `system`.'
-        schema: {type: string, maxLength: 128, pattern: '^[a-z0-9:_-]*$'}
-        example: system
+      - $ref: '#/components/parameters/CreatedByQuery'
       - $ref: '#/components/parameters/PageSizeQuery'
       - $ref: '#/components/parameters/PageTokenQuery'
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       responses:
-        '200':
-          description: A page of API keys
-          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
-          content: {application/json: {schema: {$ref: '#/components/schemas/ApiKeyList'}}}
+        '200': {$ref: '#/components/responses/ApiKeyListResponse'}
         default: {$ref: '#/components/responses/Refusal'}
     post:
       tags: [api-keys]
@@ -1437,12 +1547,7 @@ paths:
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/NewApiKey'}}}, required: true}
       responses:
-        '201':
-          description: The API key with its secret
-          headers:
-            Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
-            Location: {$ref: '#/components/headers/Location'}
-          content: {application/json: {schema: {$ref: '#/components/schemas/CreatedApiKeyResult'}}}
+        '201': {$ref: '#/components/responses/CreatedApiKeyResultCreated'}
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `grant_exceeds_own`, `quota_exceeded`; 409 `api_key_exists`, `secret_shown_once`
@@ -1458,10 +1563,7 @@ paths:
       - $ref: '#/components/parameters/ConsistencyQuery'
       - $ref: '#/components/parameters/MinRevisionQuery'
       responses:
-        '200':
-          description: The API key
-          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
-          content: {application/json: {schema: {$ref: '#/components/schemas/ApiKey'}}}
+        '200': {$ref: '#/components/responses/ApiKeyResponse'}
         default: {$ref: '#/components/responses/Refusal', description: '404 `api_key_not_found`'}
     delete:
       tags: [api-keys]
@@ -1476,7 +1578,7 @@ paths:
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       responses:
         '200': {$ref: '#/components/responses/DryRunResponse'}
-        '204': {$ref: '#/components/responses/NoContentWithRevision', description: Revoked}
+        '204': {$ref: '#/components/responses/NoContentWithRevision'}
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `grant_exceeds_own`; 404 `api_key_not_found`
@@ -1519,10 +1621,7 @@ paths:
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
       responses:
-        '200':
-          description: The API key with its secret
-          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
-          content: {application/json: {schema: {$ref: '#/components/schemas/CreatedApiKeyResult'}}}
+        '200': {$ref: '#/components/responses/CreatedApiKeyResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `grant_exceeds_own`; 404 `api_key_not_found`; 409 `secret_shown_once`
@@ -1544,7 +1643,7 @@ paths:
       - $ref: '#/components/parameters/PageTokenQuery'
       responses:
         '200': {$ref: '#/components/responses/AuditRecordListResponse'}
-        default: {$ref: '#/components/responses/Refusal'}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `user_not_found`; 422 `invalid_body`'}
   /api/v1/projects/{project}/audit/events:
     get:
       tags: [audit]
@@ -1564,7 +1663,7 @@ paths:
         '200': {$ref: '#/components/responses/AuditEventsResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 409 `audit_cursor_unknown`; 410 `audit_cursor_pruned`
+          description: 404 `user_not_found`; 409 `audit_cursor_unknown`; 410 `audit_cursor_pruned`; 422 `invalid_body`
   /api/v1/projects/{project}/changes:
     get:
       tags: [changes]
@@ -2207,11 +2306,7 @@ paths:
         schema: {type: boolean}
         example: false
       - $ref: '#/components/parameters/IfMatchHeader'
-      - name: If-None-Match
-        in: header
-        description: '`*`: the config must not exist'
-        schema: {type: string, pattern: '^[*]$'}
-        example: '*'
+      - {$ref: '#/components/parameters/CreateOnlyHeader', description: '`*`: the config must not exist'}
       - $ref: '#/components/parameters/DryRunQuery'
       - $ref: '#/components/parameters/MessageQuery'
       - $ref: '#/components/parameters/IdempotencyKeyHeader'
@@ -3939,6 +4034,7 @@ paths:
       operationId: put_role
       parameters:
       - $ref: '#/components/parameters/RolePath'
+      - $ref: '#/components/parameters/CreateOnlyHeader'
       - name: Guardian-Keep
         in: header
         description: The members of the body that keep their stored values, separated by commas
@@ -3949,7 +4045,7 @@ paths:
         '200': {$ref: '#/components/responses/AccessRoleResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `quota_exceeded`, `beyond_own_rights`; 409 `taken`
+          description: 403 `quota_exceeded`, `beyond_own_rights`; 409 `taken`; 412 `already_exists`
     delete:
       tags: [users]
       summary: Delete a role
@@ -3961,6 +4057,29 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 403 `beyond_own_rights`; 404 `role_not_found`; 409 `last_administrator`
+  /api/v1/user-ids:
+    get:
+      tags: [users]
+      summary: Find the id of a user
+      description: |-
+        Needs the permission to read users or members. A caller who may read and grant roles finds every user. For others,
+        an address that they may not see is unknown.
+      operationId: get_user_id
+      parameters:
+      - name: email
+        in: query
+        description: The whole e-mail address.
+        required: true
+        schema:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u0020\u0040\u007f-\u00a0\u00ad\u034f\u061c\u115f-\u1160\u1680\u17b4-\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u206f\u2100-\u214f\u2800\u3000\u3164\ue000-\uf8ff\ufdd0-\ufdef\ufe00-\ufe0f\ufeff\uffa0\ufff0-\uffff𛲠-𛲣𝅳-𝅺󠀀-􏿿]{1,64}@[A-Za-z0-9]([A-Za-z0-9.-]{0,186}[A-Za-z0-9])?$
+        example: ann@example.org
+      - $ref: '#/components/parameters/ProjectQuery'
+        description: 'The project in which the caller manages members. Default: the platform.'
+      responses:
+        '200': {description: The id, content: {application/json: {schema: {$ref: '#/components/schemas/UserId'}}}}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `user_not_found`'}
   /api/v1/users:
     get:
       tags: [users]
@@ -4040,12 +4159,63 @@ paths:
       summary: Confirm a locked user
       description: |-
         Removes the lock: the status, roles and credentials that the identity database has for the user apply. Does nothing
-        if the user is not locked.
+        if the user is not locked. Removing an administrator's lock needs every permission, and ends the user's sessions.
       operationId: confirm_user
       parameters: [{$ref: '#/components/parameters/UserPath'}]
       responses:
         '204': {$ref: '#/components/responses/NoContent', description: The user is not locked}
         default: {$ref: '#/components/responses/Refusal', description: '403 `beyond_own_rights`; 404 `user_not_found`'}
+  /api/v1/users/{user}/lock:
+    post:
+      tags: [users]
+      summary: Lock a user
+      description: |-
+        Refuses the user's tokens and sign-ins until the user is confirmed, and withdraws the user's change requests and
+        approvals. It works while the identity database is unavailable, and needs every permission.
+      operationId: lock_user
+      parameters: [{$ref: '#/components/parameters/UserPath'}]
+      responses:
+        '200':
+          description: The user is locked
+          content: {application/json: {schema: {$ref: '#/components/schemas/UserLock'}}}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `upgrade_incomplete`; 422 `invalid_body`
+  /api/v1/users/{user}/offboarding:
+    post:
+      tags: [users]
+      summary: Offboard a user
+      description: |-
+        Deactivates the user, and revokes every item that is not handed over to the caller. An API key or a webhook that is
+        handed over gets a new secret, which only this response contains. If `complete` is `false`, access remains: remove
+        the obstacles, and repeat the request. The caller needs every permission.
+      operationId: offboard_user
+      parameters: [{$ref: '#/components/parameters/UserPath'}]
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/OffboardingRequest'}}}
+        required: true
+      responses:
+        '200': {$ref: '#/components/responses/OffboardingResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `upgrade_incomplete`, `last_administrator`
+  /api/v1/users/{user}/offboarding/preview:
+    post:
+      tags: [users]
+      summary: Preview the offboarding of a user
+      description: |-
+        Lists all that the user created, rotated or can still receive, and what would stop working. Changes nothing. The
+        caller needs every permission.
+      operationId: preview_offboarding
+      parameters: [{$ref: '#/components/parameters/UserPath'}]
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/OffboardingRequest'}}}
+        required: true
+      responses:
+        '200': {$ref: '#/components/responses/OffboardingResponse', description: The plan}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `beyond_own_rights`; 404 `user_not_found`; 409 `upgrade_incomplete`
   /api/v1/users/{user}/password-reset:
     post:
       tags: [users]
@@ -4536,7 +4706,7 @@ components:
           type: string
           format: date-time
           description: |-
-            When the API key was last used, to within five minutes. Only when a project's keys are read. Absent after 400
+            When the API key was last used, to within five minutes. Only when keys are listed or read. Absent after 400
             days without use, or while the identity database is down.
         name: {type: string, description: The display name.}
         networks:
@@ -6802,12 +6972,85 @@ components:
       properties: {challenge: {type: string, description: The challenge of the first step., maxLength: 2048}}
       additionalProperties: false
       example: {challenge: gdn_mfa_4hT8}
+    KeyGroup:
+      type: object
+      description: The keys of one kind.
+      required: [kind, keys, differing_members, next_step]
+      properties:
+        differing_members:
+          type: array
+          items: {type: string}
+          description: The members that have or use other keys than most members; all of them in a tie.
+        keys:
+          type: array
+          items: {$ref: '#/components/schemas/KeyStanding'}
+          description: The keys, those in use first.
+        kind: {type: string, description: '`signing`, `pepper`, `cluster`, `root`, `backup`, `peer_ca` or `https_ca`.'}
+        next_step:
+          type: [string, 'null']
+          description: What an operator should do next; `null` if nothing is left to do.
+    KeyNeed:
+      type: object
+      description: Something that needs a key.
+      required: [what, count, until]
+      properties:
+        count:
+          type: [integer, 'null']
+          format: int64
+          description: How many there are; `null` if they were not counted.
+          minimum: 0
+        until:
+          type: [string, 'null']
+          format: date-time
+          description: When the last of them has certainly expired; `null` if they do not expire.
+        what:
+          type: string
+          description: '`passwords`, `second_factors`, `projects`, `backups`, `access_tokens` or `instance_credentials`.'
     KeyOptions:
       type: object
       description: The start of the registration of a security key.
       required: [options]
       properties: {options: {type: object, description: 'The options for `navigator.credentials.create`.'}}
       example: {options: {challenge: 4hT8}}
+    KeyOverview:
+      type: object
+      description: The keys of all members, and the state of their rotation.
+      required: [kinds, platform_keys, unreported, omissions]
+      properties:
+        kinds:
+          type: array
+          items: {$ref: '#/components/schemas/KeyGroup'}
+          description: One entry for each kind of key that the cluster has or needs.
+        omissions:
+          type: array
+          items: {type: string}
+          description: What could not be counted or listed, and why, as sentences.
+        platform_keys:
+          type: array
+          items: {$ref: '#/components/schemas/PlatformKeyAge'}
+          description: The API keys of the platform. Empty if the caller may not list them.
+        unreported:
+          type: array
+          items: {type: string}
+          description: The names of the members that did not respond, or whose release does not report its keys.
+      example:
+        kinds:
+        - differing_members: []
+          keys:
+          - created_at: 2026-11-21T09:30:00.000Z
+            fingerprint: 6f1c0a52d3b49e87
+            held_by: [node1]
+            keep_because: it is in use on node1
+            name: pepper-1795253400
+            needed_by: [{count: 12, until: null, what: passwords}]
+            state: current
+            used_by: [node1]
+            users: []
+          kind: pepper
+          next_step: null
+        omissions: []
+        platform_keys: []
+        unreported: []
     KeyReaders:
       type: object
       description: The instances that name a key.
@@ -6841,14 +7084,51 @@ components:
         rewrapped:
           type: integer
           format: int64
-          description: The number of seeds that this request wrapped with it.
+          description: The number of projects that this request moved to it.
           minimum: 0
         root_key: {type: string, description: The current root key.}
         unavailable:
           type: array
           items: {type: string}
           description: The projects whose seeds the node cannot unwrap. They keep their root key.
-      example: {more: false, rewrapped: 12, root_key: 'file:6f1c0a52d3b49e87', unavailable: []}
+        warnings:
+          type: array
+          items: {type: string}
+          description: Why projects get no new seed, so that an earlier root key may open their later values too.
+      example: {more: false, rewrapped: 12, root_key: 'file:6f1c0a52d3b49e87', unavailable: [], warnings: []}
+    KeyStanding:
+      type: object
+      description: One key.
+      required: [name, fingerprint, created_at, state, held_by, used_by, needed_by, keep_because, users]
+      properties:
+        created_at:
+          type: [string, 'null']
+          format: date-time
+          description: When it was created; `null` if that is not known.
+        fingerprint:
+          type: string
+          description: Identifies the key, and is not secret. For a missing key, it is what the stored data calls the key.
+        held_by: {type: array, items: {type: string}, description: The members that have loaded it.}
+        keep_because:
+          type: [string, 'null']
+          description: Why it must not be removed yet; `null` if it can be removed.
+        name: {type: string, description: 'The name of its file without the extension, or else its fingerprint.'}
+        needed_by:
+          type: array
+          items: {$ref: '#/components/schemas/KeyNeed'}
+          description: What would stop working without it.
+        state:
+          type: string
+          description: |-
+            `current` if a member uses it for new data; `next` before that, and `old` afterwards; `missing` if stored data
+            needs it, but no member reports it.
+        used_by: {type: array, items: {type: string}, description: The members that use it for new data.}
+        users:
+          type: array
+          items: {type: string}
+          description: |-
+            The e-mail addresses of up to 10,000 users who need a key that is not current. Empty if the caller may not list
+            users.
     Layer:
       type: object
       description: A layer of a document.
@@ -7060,6 +7340,9 @@ components:
           format: int64
           description: The applied log index; `null` if unknown.
           minimum: 0
+        disk_low:
+          type: boolean
+          description: Whether the member is low on disk space, so that changes are refused with `disk_full`; absent if unknown.
         id:
           type: string
           description: The id. A decimal number as a string, because it may exceed 2^53.
@@ -7694,6 +7977,59 @@ components:
           pattern: ^https?://[!-~]+$
       additionalProperties: false
       example: {events: ['change.*', 'alert.*'], url: 'https://hooks.example.com/guardian'}
+    Offboarding:
+      type: object
+      description: The plan or the result of an offboarding.
+      required: [items, complete, warnings]
+      properties:
+        complete: {type: boolean, description: Whether a last search has found nothing left.}
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/OffboardingItem'}
+          description: Everything that gives or gave the user access.
+        warnings: {type: array, items: {type: string}, description: 'What a person must check, as sentences.'}
+      example: {complete: true, items: [], warnings: []}
+    OffboardingItem:
+      type: object
+      description: Something that gives a user access.
+      required: [id, kind, name, can_hand_over, action, effect, instances, done]
+      properties:
+        action: {type: string, description: '`revoke` or `hand_over`.'}
+        can_hand_over: {type: boolean, description: 'Whether `hand_over` may name it.'}
+        done: {type: boolean, description: Whether the action was carried out.}
+        effect: {type: string, description: What the action stops or changes.}
+        id: {type: string, description: 'The id, for `hand_over`.'}
+        instances: {type: array, items: {type: string}, description: The instances that a join token has enrolled.}
+        kind:
+          type: string
+          description: |-
+            `account`, `session`, `role`, `group`, `invitation`, `password_reset`, `api_key`, `join_token`, `trust_rule`,
+            `webhook`, `change_request` or `approval`.
+        name: {type: string, description: A text by which a person recognises it.}
+        obstacle: {type: string, description: 'Why the action has failed or, in a preview, would be refused.'}
+        secret:
+          type: string
+          description: The new secret of an API key or a webhook that was handed over. Only this response contains it.
+      example:
+        action: revoke
+        can_hand_over: true
+        done: false
+        effect: deliveries stop
+        id: shop/webhooks/1
+        instances: []
+        kind: webhook
+        name: hooks.example.org
+    OffboardingRequest:
+      type: object
+      description: What to keep when a user leaves.
+      properties:
+        hand_over:
+          type: array
+          items: {type: string}
+          description: The ids of the items that the caller takes over. All other items are revoked.
+          maxItems: 1000
+      additionalProperties: false
+      example: {hand_over: []}
     Organisation:
       type: object
       description: An organisation.
@@ -7951,6 +8287,25 @@ components:
       additionalProperties: false
       maxProperties: 1
       minProperties: 1
+    PlatformKeyAge:
+      type: object
+      description: The age of an API key of the platform.
+      required: [id, name, secret_created_at, expires_at, previous_expires_at]
+      properties:
+        expires_at:
+          type: [string, 'null']
+          format: date-time
+          description: When it expires; `null` if it never does.
+        id: {type: string, description: The id of the key.}
+        name: {type: string}
+        previous_expires_at:
+          type: [string, 'null']
+          format: date-time
+          description: When the secret from before its rotation expires; `null` if none is valid.
+        secret_created_at:
+          type: [string, 'null']
+          format: date-time
+          description: When it was created or last rotated; `null` if that is not known.
     Policy:
       type: object
       description: The policy of a protected environment.
@@ -8945,7 +9300,7 @@ components:
       example: {stages: [{bake_seconds: 300, percent: 5}, {bake_seconds: 300, percent: 100}]}
     RotateSecretKey:
       type: object
-      description: A request to wrap all seeds with the current root key.
+      description: A request to give all projects a new seed under the current root key.
       properties: {skip_unreported: {type: boolean, description: Go on although some members do not report their keys.}}
       additionalProperties: false
       example: {skip_unreported: false}
@@ -9893,6 +10248,12 @@ components:
         status: {type: [string, 'null'], description: '`active` or `deactivated`.', pattern: '^(active|deactivated)$'}
       additionalProperties: false
       example: {status: deactivated}
+    UserId:
+      type: object
+      description: The id of the user who has an address.
+      required: [id]
+      properties: {id: {type: string, description: 'The id, which never changes.'}}
+      example: {id: 0198c0de-5b1e-7c3a-9d41-6f0a2b8c1d23}
     UserList:
       type: object
       description: A page of a list.
@@ -9900,6 +10261,15 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/User'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    UserLock:
+      type: object
+      description: A lock that an administrator has put on a user.
+      required: [verified]
+      properties:
+        verified:
+          type: boolean
+          description: Whether the id is known to be a user's. False if the identity database did not respond; the lock applies anyway.
+      example: {verified: true}
     Violation:
       type: object
       description: One reason why a document does not satisfy its schema, or why a schema is invalid.
@@ -10157,6 +10527,14 @@ components:
     AccessRoleResponse:
       description: The role
       content: {application/json: {schema: {$ref: '#/components/schemas/AccessRole'}}}
+    ApiKeyListResponse:
+      description: A page of API keys
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ApiKeyList'}}}
+    ApiKeyResponse:
+      description: The API key
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ApiKey'}}}
     AuditEventsResponse:
       description: The next records
       content: {application/json: {schema: {$ref: '#/components/schemas/AuditEvents'}}}
@@ -10199,6 +10577,16 @@ components:
         ETag: {$ref: '#/components/headers/ETag'}
         Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
       content: {application/json: {schema: {$ref: '#/components/schemas/ConfigResult'}}}
+    CreatedApiKeyResultCreated:
+      description: The API key with its secret
+      headers:
+        Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+        Location: {$ref: '#/components/headers/Location'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/CreatedApiKeyResult'}}}
+    CreatedApiKeyResultResponse:
+      description: The API key with its secret
+      headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+      content: {application/json: {schema: {$ref: '#/components/schemas/CreatedApiKeyResult'}}}
     DryRunResponse:
       description: 'With `dry_run=true`: the effects of the change'
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
@@ -10223,13 +10611,16 @@ components:
       content: {application/json: {schema: {$ref: '#/components/schemas/Member'}}}
     NoContent: {description: The session has ended}
     NoContentWithRevision:
-      description: Set
+      description: Revoked
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
     NotModifiedWithRevision:
       description: Not changed since the entity tag in `If-None-Match`
       headers:
         ETag: {schema: {type: string}, description: The entity tag of the current version}
         Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
+    OffboardingResponse:
+      description: What was done, and what remains
+      content: {application/json: {schema: {$ref: '#/components/schemas/Offboarding'}}}
     PersonalDataResponse:
       description: The data
       content: {application/json: {schema: {$ref: '#/components/schemas/PersonalData'}}}
@@ -10308,7 +10699,7 @@ components:
     ActorQuery:
       name: actor
       in: query
-      description: 'The actor: `user:<id>`, `api-key:<id>`, `system` or `anonymous`.'
+      description: 'The actor: the e-mail address of a user, `user:<id>`, `api-key:<id>`, `system` or `anonymous`.'
       schema: {type: string, maxLength: 512, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
       example: system
     AfterKeyQuery:
@@ -10377,6 +10768,18 @@ components:
       required: true
       schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'}
       example: proxy-2.4
+    CreateOnlyHeader:
+      name: If-None-Match
+      in: header
+      description: '`*`: the name must not be in use'
+      schema: {type: string, pattern: '^[*]$'}
+      example: '*'
+    CreatedByQuery:
+      name: created_by
+      in: query
+      description: 'Only API keys that this actor created: `user:<id>`, `api-key:<id>` or `system`.'
+      schema: {type: string, maxLength: 128, pattern: '^[a-z0-9:_-]*$'}
+      example: system
     DryRunQuery:
       name: dry_run
       in: query
@@ -10556,6 +10959,12 @@ components:
       in: query
       description: 'With `propose=true`: the plan of a rollout, as JSON. Default: the `min_plan` of the policy, or none.'
       schema: {type: string, pattern: '^\{.*\}$'}
+    PlatformKeyPath:
+      name: platform_key
+      in: path
+      description: The id of the API key, not its secret.
+      required: true
+      schema: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
     PrefixQuery:
       name: prefix
       in: query

@@ -40,6 +40,7 @@ async fn it_takes_no_changes_and_no_credentials_until_the_platform_resumes_it() 
     reader.get("/environments/prod/configs/own").await.is(200);
     desk.put("staging/contained", &json!(2), EMERGENCY).send().await.is(201);
     desk.post(&format!("/api-keys/{key}/rotate")).send().await.is(200);
+    desk.post("/api-keys").json(&json!({ "name": "successor", "permissions": [READ] })).send().await.is(201);
     owner.delete(&format!("/api-keys/{key}")).send().await.is(204);
     desk.delete(&member).send().await.is(204);
 

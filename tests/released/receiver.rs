@@ -21,11 +21,18 @@ pub struct Receiver {
 
 impl Receiver {
     pub async fn start() -> Self {
+        Self::keeping(|_| true).await
+    }
+
+    /// Keeps the first message whose body is wanted.
+    pub async fn keeping(is_wanted: fn(&str) -> bool) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let url = format!("http://{}/", listener.local_addr().expect("an address"));
         let (sender, messages) = mpsc::channel(1);
         let receive = move |headers: HeaderMap, body: String| {
-            _ = sender.try_send((headers, body));
+            if is_wanted(&body) {
+                _ = sender.try_send((headers, body));
+            }
             async {}
         };
         tokio::spawn(axum::serve(listener, Router::new().fallback(receive)).into_future());

@@ -5,6 +5,7 @@ use clap::{Arg, ArgMatches, Args, CommandFactory as _, Parser, Subcommand};
 use guardian_admin::args::SettingsArgs;
 use guardian_admin::backup::{BackupCommand, RestoreArgs};
 use guardian_admin::dev::DevArgs;
+use guardian_admin::identity_key::IdentityKeyCommand;
 use guardian_admin::init::{AddMemberArgs, InitArgs};
 use guardian_admin::pki::PkiCommand;
 use guardian_admin::recover::RecoverArgs;
@@ -75,6 +76,9 @@ pub enum ProgramCommand {
     /// Files with the root keys of secret values.
     #[command(subcommand)]
     RootKey(RootKeyCommand),
+    /// Files with signing keys, peppers and cluster keys.
+    #[command(subcommand)]
+    IdentityKey(IdentityKeyCommand),
     /// Check a backup; `guardian cluster backup` makes one.
     #[command(subcommand)]
     Backup(BackupCommand),
@@ -94,6 +98,12 @@ pub enum ProgramCommand {
     /// section "After the loss of a majority" in docs/operations.md.
     #[command(after_help = "Example: guardian recover --config guardian.toml --unsafe")]
     Recover(RecoverArgs),
+    /// Get back in after the loss of all credentials.
+    ///
+    /// Run it on the machine of a running member. It prints a platform API key that is valid for an hour, and that can
+    /// replace the administrator key. The audit records it. See docs/incidents/locked-out.md.
+    #[command(after_help = "Example: guardian recover-access --config guardian.toml > recovery.key")]
+    RecoverAccess(SettingsArgs),
     /// Restart the outdated pods of a cluster on Kubernetes, one at a time. Runs in a pod.
     ///
     /// For a `StatefulSet` with the strategy `OnDelete`. A pod is restarted only while all others are ready.
@@ -127,10 +137,12 @@ const OWN_GROUPS: &[(&str, &[&str])] = &[
             "add-member",
             "pki",
             "root-key",
+            "identity-key",
             "backup",
             "restore",
             "migrate",
             "recover",
+            "recover-access",
             "restart-members",
         ],
     ),

@@ -4,7 +4,9 @@ use clap::FromArgMatches as _;
 use guardian::cli::{Cli, ProgramCommand, matches, program, version};
 use guardian::{EXIT_SETTINGS, server};
 use guardian_admin::backup::{self, BackupCommand};
-use guardian_admin::{check_config, database, dev, init, pki, recover, rollout, root_key, terminal};
+use guardian_admin::{
+    check_config, database, dev, identity_key, init, pki, recover, rollout, root_key, terminal,
+};
 use guardian_agent::{check_agent_file, is_agent_file};
 use guardian_settings::SettingsError;
 use std::process::ExitCode;
@@ -28,6 +30,7 @@ fn main() -> ExitCode {
         ProgramCommand::AddMember(args) => init::add_member(&args),
         ProgramCommand::Pki(command) => pki::run(&command),
         ProgramCommand::RootKey(command) => root_key::run(&command),
+        ProgramCommand::IdentityKey(command) => identity_key::run(&command),
         ProgramCommand::Backup(BackupCommand::Verify { from, wanted, keys }) => {
             backup::verify(&from, &wanted, &keys)
         }
@@ -35,6 +38,7 @@ fn main() -> ExitCode {
         ProgramCommand::Restore(args) => backup::restore(&args),
         ProgramCommand::Migrate(args) => database::migrate(&args),
         ProgramCommand::Recover(args) => recover::run(&args),
+        ProgramCommand::RecoverAccess(args) => guardian_admin::recover_access::run(&args),
         ProgramCommand::RestartMembers(args) => rollout::run(&args),
         ProgramCommand::Agent(command) => return command.run(),
         ProgramCommand::Client(command) => match command.offline_audit() {

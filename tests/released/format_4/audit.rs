@@ -9,7 +9,7 @@ use serde_json::json;
 const SECRET: &str = "whsec_dGhlIHNlY3VyaXR5IHdlYmhvb2sgb2YgdGhlIHRlc3Q=";
 
 pub async fn start_with_security_webhook(node: &UpgradedNode) {
-    let receiver = Receiver::start().await;
+    let receiver = Receiver::keeping(is_of_released_kind).await;
     let file = node.archive.path("security-webhook.secret");
     write_private(&file, SECRET);
     node.start_with(&[
@@ -18,14 +18,13 @@ pub async fn start_with_security_webhook(node: &UpgradedNode) {
     ])
     .await;
     let event = receiver.first_event(&json!([SECRET])).await;
+    assert_eq!(event["number"], node.archive.manifest.handles["users"]["undelivered_record"], "{event}");
+}
 
-    // The release sent no changes of rights, so the first event may precede the one that it left undelivered. The
-    // creation of this webhook lies before the cursor, and must not be sent.
-    let created = "/api/v1/projects/sealed-later/audit?action=webhook.create";
-    let passed = node.admin().get(created).send().await.is(200).json()["items"][0]["number"].as_u64();
-    let undelivered = node.archive.manifest.handles["users"]["undelivered_record"].as_u64();
-    let expected = passed.expect("a record") + 1..=undelivered.expect("a number");
-    assert!(expected.contains(&event["number"].as_u64().expect("a number")), "{expected:?}: {event}");
+/// Whether the release sent such an event too. It sent no changes of rights.
+fn is_of_released_kind(body: &str) -> bool {
+    let event: serde_json::Value = serde_json::from_str(body).expect("JSON");
+    event["type"].as_str().expect("a type").starts_with("auth.") || event["data"]["outcome"] != "success"
 }
 
 /// `erin` is erased in the archive, and `paul` is erased now. Each has signed in and made a change.

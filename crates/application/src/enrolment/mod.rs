@@ -7,8 +7,8 @@ mod pass;
 mod ports;
 mod rules;
 
-pub use admission::{IssuedCertificate, IssuedPass};
 pub(crate) use admission::{CERTIFICATE_LIFETIME_MS, TOKEN_LIFETIME_MS};
+pub use admission::{IssuedCertificate, IssuedPass};
 pub use pass::Pass;
 pub use ports::{CertificateIssuer, EnrolmentPorts, ForeignFault, ForeignTokens, PassMint, SignedAssertion};
 pub use rules::{CreateEnrolmentRule, EnrolledDetail, EnrolmentRuleDetail};

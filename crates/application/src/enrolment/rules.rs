@@ -1,7 +1,7 @@
 //! What an administrator does: creating, reading and deleting join tokens and trust rules, and deregistering.
 
 use super::{Enrolments, Pass};
-use crate::api_keys::{CreateApiKey, check_scope};
+use crate::api_keys::{CreateApiKey, check_scope, unusable};
 use crate::commit::{ChangeResult, CommitMode};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
@@ -140,7 +140,7 @@ impl Enrolments {
         });
         let command =
             EnrolmentCommand::Create { project, key, labels: labels.clone(), terms: Box::new(terms.clone()) };
-        let created = self.committer.commit(ctx, Command::Enrolment(command)).await?.map(|receipt| {
+        let mut created = self.committer.commit(ctx, Command::Enrolment(command)).await?.map(|receipt| {
             let Receipt::ApiKey(key) = receipt else { return Err(Error::unexpected_receipt()) };
             Ok(EnrolmentRuleDetail {
                 rule: EnrolmentRule { key: key.key.clone(), labels, terms },
@@ -148,6 +148,7 @@ impl Enrolments {
                 enrolled: 0,
             })
         })?;
+        created.warnings.extend(unusable(created.item.key.scope(), &created.item.key.permissions));
         Ok((created, minted.secret))
     }
 

@@ -138,7 +138,8 @@ impl<'a> Offboarding<'a> {
                 )));
             }
             warnings.push(format!(
-                "{id} was handed over earlier; if a new secret has not reached you, rotate it"
+                "{id} was handed over earlier. If it is an API key or a webhook whose new secret you lack, rotate \
+                 it. If a restore has removed it since, create it again"
             ));
         }
         Ok((leaver, OffboardingReport { is_complete: items.is_empty(), items, warnings }))

@@ -21,6 +21,7 @@ mod import;
 mod instances;
 mod jobs;
 mod join_tokens;
+mod key_overview;
 mod limited;
 mod lists;
 mod names;
@@ -29,6 +30,7 @@ mod outcome;
 mod overview;
 mod patch;
 mod plans;
+mod platform_keys;
 mod policies;
 mod projects;
 mod promotions;
@@ -78,6 +80,7 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(export::routes())
         .merge(import::routes())
         .merge(api_keys::routes())
+        .merge(platform_keys::routes())
         .merge(join_tokens::routes())
         .merge(auth::routes())
         .merge(identity::routes())
@@ -87,5 +90,6 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(cluster::routes())
         .merge(jobs::routes())
         .merge(secret_key::routes())
+        .merge(key_overview::routes())
         .merge(backup::routes())
 }

@@ -102,7 +102,8 @@ impl Command {
     pub fn overrides_suspension(&self) -> bool {
         match self {
             Self::Contract(ContractCommand::Checked { command, .. }) => command.overrides_suspension(),
-            other => matches!(other, Self::RotateApiKey(_) | Self::Change(ChangeCommand::Emergency { .. })),
+            Self::CreateApiKey { .. } | Self::RotateApiKey(_) => true,
+            other => matches!(other, Self::Change(ChangeCommand::Emergency { .. })),
         }
     }
 }

@@ -168,7 +168,7 @@ enum CommandTree {
     /// Schemas of the project
     #[command(subcommand)]
     Schema(schema::SchemaCommand),
-    /// API keys of the project
+    /// API keys of the project or the platform
     #[command(subcommand)]
     ApiKey(api_key::ApiKeyCommand),
     /// Roles of users and groups in the project
