@@ -50,7 +50,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("operating-system", &[]),
     ("format-writers", &["exact-json"]),
     ("rollout-rules", &["domain"]),
-    ("application", &["backup-names", "domain", "exact-json", "rollout-rules"]),
+    ("application", &["backup-names", "domain", "exact-json", "flag-rules", "rollout-rules"]),
     // This crate is independent of Guardian too.
     ("flag-rules", &["exact-json"]),
     // What the adapters `http` and `compat` know of each other.

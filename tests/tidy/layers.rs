@@ -17,7 +17,7 @@ const ORDER: &[&[&str]] = &[
     &["replica"],
     &["commit"],
     // Shared services.
-    &["candidates", "fleet", "identity"],
+    &["candidates", "change_warnings", "fleet", "identity"],
     &["exchange", "secrets"],
     &["cohorts"],
     // The way of a write.

@@ -22,6 +22,7 @@ mod code;
 mod config;
 mod constructors;
 mod contract;
+mod copy;
 mod document;
 mod dry_run;
 mod environment;
@@ -58,10 +59,12 @@ mod secret_key;
 mod secret_members;
 mod secret_policy;
 mod security_key;
+mod segment;
 mod transaction;
 mod transfer;
 mod trust_warning;
 mod user;
+mod warning;
 mod watch;
 mod watch_state;
 mod webhook;
@@ -97,6 +100,7 @@ pub use config::{
     RollbackBody, SchemaRefBody,
 };
 pub use contract::{ContractBody, ContractPut, ContractVerdictBody};
+pub use copy::CopyBody;
 pub use document::{CIPHERTEXT_PREFIX, Document};
 pub use dry_run::{ConfigNameBody, DryRunAnswer, DryRunBody, EffectBody, NoBody, UnboundAnswer};
 pub use environment::{
@@ -170,6 +174,7 @@ pub use security_key::{
     AddedSecurityKeyBody, CodeLoginBody, KeyChallengeBody, KeyChallengeRequestBody, KeyOptionsBody,
     KeyResponseBody, NewSecurityKeyBody, SecondFactorsBody, SecurityKeyBody, SignInCodeBody,
 };
+pub use segment::{SegmentUseBody, SegmentUsesBody};
 pub use transaction::{
     EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion, TransactionAnswer, TransactionBody,
     TransactionOperationBody, TransactionOperationKind, TransactionOperationResultBody,
@@ -184,6 +189,7 @@ pub use user::{
     NewUserBody, PasswordResetTokenBody, UpdatedUserBody, UserApiKeysBody, UserBody, UserChangeBody,
     UserIdBody,
 };
+pub use warning::WarningBody;
 pub use watch::{WatchBookmark, WatchDelete, WatchEvent, WatchMeta, WatchPut, WatchReset};
 pub use watch_state::{
     HEARTBEAT_HEADER, HeartbeatBody, RETRY_HEADER, StateBody, StateCandidate, StateDeletion, UnreadableConfig,

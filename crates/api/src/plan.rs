@@ -69,4 +69,7 @@ pub struct PlanCheckBody {
     pub transaction_operations_max: u64,
     /// The warnings about each schema of the plan, in order.
     pub schemas: Vec<SchemaWarningsBody>,
+    /// The warnings about its changes to documents.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warning_details: Vec<crate::WarningBody>,
 }

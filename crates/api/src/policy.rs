@@ -107,7 +107,7 @@ pub struct PolicyBody {
     /// The period of a weekly freeze that is in force, or else the next one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_weekly_freeze: Option<FreezeBody>,
-    /// The exceptions that match no config, and a lack of approvers. Absent in lists.
+    /// The exceptions that match no config or never apply, and a lack of approvers. Absent in lists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }
@@ -122,10 +122,12 @@ pub struct ImpactBody {
     pub approvals_needed: u32,
     /// The policies of these environments.
     pub policies: Vec<PolicyDemandBody>,
-    /// In a dry run: the texts of the header `Guardian-Warning`, which name the scheduled requests that the change stops,
-    /// and a rollout of the same content that Guardian has stopped.
+    /// The messages of `warning_details`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// What the author may not have meant: in a dry run, in a new request, and when one open request is read.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warning_details: Vec<crate::WarningBody>,
     /// For a change to documents: who reads them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub readers: Option<crate::ReadersBody>,
@@ -144,7 +146,7 @@ pub struct PolicyDemandBody {
     /// The ids of the only users whose approvals count; absent if every user with the permission counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approvers: Option<Vec<String>>,
-    /// The freeze that is in force.
+    /// The freeze that is in force, or for a scheduled request the one at its time. Its end includes adjoining freezes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub freeze: Option<FreezeBody>,
     /// Changes to documents need a rollout whose plan is at least as careful as this one.

@@ -145,6 +145,9 @@ pub struct ImportReportBody {
     pub schemas: ImportCountsBody,
     /// Configs.
     pub configs: ImportCountsBody,
+    /// The warnings about its changes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warning_details: Vec<crate::WarningBody>,
 }
 
 /// The counts of one kind of item.

@@ -1,6 +1,6 @@
 //! API keys: authentication, creation, rotation and revocation.
 
-use crate::commit::{ChangeResult, CommitMode, Committer};
+use crate::commit::{ChangeResult, ChangeWarning, CommitMode, Committer, WarningCode};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::{Freshness, KeyMint, View};
@@ -270,16 +270,21 @@ fn owner(project: Option<&ProjectName>) -> Resource<'_> {
 
 /// Refuses permissions that cannot apply in the scope. Released programs create keys of projects with some, so such a
 /// key is refused only if it could do nothing. Otherwise this returns a warning.
-fn check_permissions(scope: Scope<'_>, permissions: &BTreeSet<Permission>) -> Result<Option<String>, Error> {
+fn check_permissions(
+    scope: Scope<'_>,
+    permissions: &BTreeSet<Permission>,
+) -> Result<Option<ChangeWarning>, Error> {
     let is_tolerated = scope.project.is_some() && permissions.iter().any(|one| scope.can_use(*one));
     match unusable(scope, permissions) {
-        Some(message) if !is_tolerated => Err(Error::Invalid { field: "permissions", message }),
+        Some(ChangeWarning { message, .. }) if !is_tolerated => {
+            Err(Error::Invalid { field: "permissions", message })
+        }
         warning => Ok(warning),
     }
 }
 
-/// A sentence that names the permissions that cannot apply in the scope, if there are any.
-pub(crate) fn unusable(scope: Scope<'_>, permissions: &BTreeSet<Permission>) -> Option<String> {
+/// A warning that names the permissions that cannot apply in the scope, if there are any.
+pub(crate) fn unusable(scope: Scope<'_>, permissions: &BTreeSet<Permission>) -> Option<ChangeWarning> {
     let whole = Scope { environments: None, key_prefixes: None, ..scope };
     let (too_narrow, for_platform): (Vec<Permission>, Vec<Permission>) =
         permissions.iter().copied().filter(|one| !scope.can_use(*one)).partition(|one| whole.can_use(*one));
@@ -294,7 +299,7 @@ pub(crate) fn unusable(scope: Scope<'_>, permissions: &BTreeSet<Permission>) -> 
             clauses.push(format!("{} cannot apply {reason}", names.join(", ")));
         }
     }
-    (!clauses.is_empty()).then(|| clauses.join("; "))
+    (!clauses.is_empty()).then(|| ChangeWarning::new(WarningCode::UnusablePermission, clauses.join("; ")))
 }
 
 /// Checks the size of the scope.

@@ -31,6 +31,7 @@ pub mod identity;
 mod secrets;
 
 // The way of a write.
+mod change_warnings;
 mod checks;
 mod write;
 
@@ -66,7 +67,7 @@ pub use api_keys::{Access, CreateApiKey, CreatedApiKey};
 pub use backups::{BackupCheck, BackupSchemas};
 pub use cluster::{AddedMember, Cluster, UpdateMember};
 pub use cohorts::{RolloutPhase, RolloutProgress};
-pub use commit::{ChangeResult, CommitMode, Effect};
+pub use commit::{ChangeResult, ChangeWarning, CommitMode, Effect, WarningCode};
 pub use configs::{
     CompareEnvironments, ComparedConfig, Configs, DeleteConfig, DifferingConfigs, PATCH_OPERATIONS_MAX,
     Patch, PatchConfig, PutConfig, Rollback, WrittenConfig,
@@ -79,7 +80,7 @@ pub use documents::{
 pub use domain::{EffectAction, KeyFilter, ResourceKind};
 pub use error::{
     AddressRefusal, BrokenDocuments, ContractViolation, DocumentFailure, DocumentFault, Error,
-    FAILURES_LISTED_MAX, PromotionConflict, PromotionConflicts, SecretError, StepFailure,
+    FAILURES_LISTED_MAX, PromotionConflict, PromotionConflicts, SecretError, SegmentRefusal, StepFailure,
 };
 pub use housekeeping::{AuditCopy, Housekeeping, PurgeReport, PurgeSelection, Purges};
 pub use layer_ref::LayerRef;
@@ -112,7 +113,7 @@ pub use secrets::{
 };
 pub use services::{Application, OptionalPorts, TransferredLeadership};
 pub use transactions::{
-    BindConfigs, DivergedConfig, Portion, Promote, PromotionStrategy, RestoreEnvironment, Step, StepKind,
+    BindConfigs, CopyConfig, DivergedConfig, Portion, Promote, PromotionStrategy, RestoreEnvironment, Step, StepKind,
     StepResult, Transact, TransactionResult, Transactions,
 };
 pub use transfer::{

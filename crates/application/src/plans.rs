@@ -2,6 +2,7 @@
 //!
 //! The use cases of the changes run on a trial state, so a plan is refused exactly as its changes would be.
 
+use crate::commit::{ChangeWarning, add_warnings};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::{
@@ -59,6 +60,8 @@ pub struct CheckedPlan {
     pub transaction_operations_max: usize,
     /// The warnings about each schema of the plan, in order.
     pub warnings: Vec<SchemaWarnings>,
+    /// The warnings about its changes to documents.
+    pub change_warnings: Vec<ChangeWarning>,
 }
 
 /// The reason why a plan is refused.
@@ -83,6 +86,7 @@ impl Plans {
             revision: view.state.revision(),
             transaction_operations_max: view.state.header().transaction_operations_max(),
             warnings: Vec::new(),
+            change_warnings: Vec::new(),
         };
         let inner = self.engine.clone();
         let real = view.state.clone();
@@ -96,8 +100,8 @@ impl Plans {
             if self.replica.now() > deadline {
                 return Err(refused(None, Error::Overloaded(Overload::PlanCheck)));
             }
-            let made = Box::pin(trial.make(&ctx, step)).await;
-            checked.warnings.extend(made.map_err(|error| refused(Some(number), error))?);
+            let made = Box::pin(trial.make(&ctx, step, &mut checked)).await;
+            made.map_err(|error| refused(Some(number), error))?;
         }
         Ok(checked)
     }
@@ -119,30 +123,40 @@ impl Plans {
         within_limits(steps).map(|()| view)
     }
 
-    /// Makes the change. Returns the warnings if it is a schema.
-    async fn make(&self, ctx: &RequestContext, step: PlanStep) -> Result<Option<SchemaWarnings>, Error> {
+    /// Makes the change, and adds its warnings to the result.
+    async fn make(
+        &self,
+        ctx: &RequestContext,
+        step: PlanStep,
+        checked: &mut CheckedPlan,
+    ) -> Result<(), Error> {
         let writer = self.writer.clone();
-        match step {
+        let warnings = match step {
             PlanStep::CreateEnvironment(new) => {
-                Projects::new(writer).create_environment(ctx, new).await.map(|_| None)
+                Projects::new(writer).create_environment(ctx, new).await?.changed()?.warnings
             }
             PlanStep::UpdateEnvironment(change) => {
-                Projects::new(writer).update_environment(ctx, change).await.map(|_| None)
+                Projects::new(writer).update_environment(ctx, change).await?.changed()?.warnings
             }
             PlanStep::PutSchema(change) => {
                 let exists = self.replica.view(Freshness::STALE).await?.state.schema(&change.id).is_some();
                 let schemas = Schemas::new(writer, self.engine.clone());
-                if exists {
-                    return Ok(Some(schemas.update(ctx, change).await?.changed()?.item.detail.warnings));
-                }
-                let UpdateSchema { id, schema, mode, .. } = change;
-                let new = CreateSchema { id, schema, mode: mode.unwrap_or_default() };
-                Ok(Some(schemas.create(ctx, new).await?.changed()?.item.warnings))
+                let made = if exists {
+                    schemas.update(ctx, change).await?.changed()?.map(|updated| Ok(updated.detail))?
+                } else {
+                    let UpdateSchema { id, schema, mode, .. } = change;
+                    let new = CreateSchema { id, schema, mode: mode.unwrap_or_default() };
+                    schemas.create(ctx, new).await?.changed()?
+                };
+                checked.warnings.push(made.item.warnings);
+                made.warnings
             }
             PlanStep::Transact(transaction) => {
-                Transactions::new(writer).transact(ctx, transaction).await.map(|_| None)
+                Transactions::new(writer).transact(ctx, transaction).await?.changed()?.warnings
             }
-        }
+        };
+        add_warnings(&mut checked.change_warnings, warnings);
+        Ok(())
     }
 }
 

@@ -34,6 +34,7 @@ pub struct ClientBuilder {
     identity: Option<Vec<u8>>,
     on_attempt: Option<AttemptHook>,
     on_warning: Option<fn(&str)>,
+    on_coded_warning: Option<fn(&str, &str)>,
 }
 
 impl Default for ClientBuilder {
@@ -48,6 +49,7 @@ impl Default for ClientBuilder {
             identity: None,
             on_attempt: None,
             on_warning: None,
+            on_coded_warning: None,
         }
     }
 }
@@ -108,6 +110,12 @@ impl ClientBuilder {
         self
     }
 
+    /// As [`Self::on_warning`], with the code and then the message. The code is empty if the server is too old for one.
+    pub fn on_coded_warning(mut self, hook: fn(&str, &str)) -> Self {
+        self.on_coded_warning = Some(hook);
+        self
+    }
+
     /// Calls a function after each attempt of a call, for logs and metrics. The function must return quickly.
     pub fn on_attempt(mut self, hook: impl Fn(&Attempt<'_>) + Send + Sync + 'static) -> Self {
         self.on_attempt = Some(AttemptHook(Arc::new(hook)));
@@ -157,6 +165,7 @@ impl ClientBuilder {
             endpoints: Endpoints::new(urls),
             on_attempt: self.on_attempt,
             on_warning: self.on_warning,
+            on_coded_warning: self.on_coded_warning,
         };
         let Self { credential, timeout, attempt_timeout, .. } = self;
         Ok(Client::new(Transport {

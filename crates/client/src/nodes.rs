@@ -20,6 +20,7 @@ pub(crate) struct Nodes {
     pub(crate) endpoints: Endpoints,
     pub(crate) on_attempt: Option<AttemptHook>,
     pub(crate) on_warning: Option<fn(&str)>,
+    pub(crate) on_coded_warning: Option<fn(&str, &str)>,
 }
 
 /// The parts that one attempt adds to the request.
@@ -40,6 +41,20 @@ impl Nodes {
             endpoints: Endpoints::new(vec![url.to_owned()]),
             on_attempt: self.on_attempt.clone(),
             on_warning: self.on_warning,
+            on_coded_warning: self.on_coded_warning,
+        }
+    }
+
+    fn report_warnings(&self, headers: &reqwest::header::HeaderMap) {
+        let texts = |name: &'static str| headers.get_all(name).into_iter().flat_map(HeaderValue::to_str);
+        let mut codes = texts("guardian-warning-codes").flat_map(|list| list.split(','));
+        for message in texts("guardian-warning") {
+            if let Some(hook) = self.on_warning {
+                hook(message);
+            }
+            if let Some(hook) = self.on_coded_warning {
+                hook(codes.next().unwrap_or_default().trim(), message);
+            }
         }
     }
 
@@ -69,14 +84,7 @@ impl Nodes {
             let is_success =
                 response.status().is_success() && !foreign::is_web_page(request.path(), &response);
             if is_success || response.status() == StatusCode::NOT_MODIFIED {
-                if let Some(hook) = self.on_warning {
-                    response
-                        .headers()
-                        .get_all("guardian-warning")
-                        .iter()
-                        .flat_map(HeaderValue::to_str)
-                        .for_each(hook);
-                }
+                self.report_warnings(response.headers());
                 return Ok(read(response).await?);
             }
             Err(refusal(response, request, extra.request_id).await)

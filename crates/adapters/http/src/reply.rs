@@ -2,13 +2,14 @@
 
 use crate::compress::Compressible;
 use crate::convert::dry_run::{config_names, dry_run_answer};
+use crate::convert::warning::{header_warnings, impact_with_warnings};
 use crate::problem::Problem;
 use application::ports::{Consistency, Freshness};
-use application::{ChangeResult, CommitMode};
+use application::{ChangeResult, ChangeWarning, CommitMode};
 use axum::body::Body;
 use axum::response::Response;
 use domain::Revision;
-use guardian_api::{ImpactAnswer, ImpactBody, NoBody, UnboundAnswer};
+use guardian_api::{ImpactAnswer, NoBody, UnboundAnswer};
 use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, LOCATION, VARY};
 use http::{HeaderName, HeaderValue, StatusCode};
 use serde::Serialize;
@@ -18,13 +19,12 @@ const REVISION: HeaderName = HeaderName::from_static("guardian-revision");
 const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
 const DRY_RUN: HeaderName = HeaderName::from_static("guardian-dry-run");
 const WARNING: HeaderName = HeaderName::from_static("guardian-warning");
+const WARNING_CODES: HeaderName = HeaderName::from_static("guardian-warning-codes");
 const CONSISTENCY: HeaderName = HeaderName::from_static("guardian-consistency");
 const STALE_FOR_MS: HeaderName = HeaderName::from_static("guardian-stale-for-ms");
 const JSON: HeaderValue = HeaderValue::from_static("application/json");
 /// The number of headers of a typical response, including those that the middleware adds.
 const HEADERS_EXPECTED: usize = 24;
-/// Proxies limit the size of the headers of a response.
-const WARNINGS_MAX: usize = 10;
 
 /// The size of a small config with its metadata.
 const BODY_BYTES_EXPECTED: usize = 1024;
@@ -58,8 +58,8 @@ impl Reply {
         let unbound = &changed.unbound;
         let reply = match &changed.mode {
             CommitMode::DryRun(effects) => {
-                let impact = changed.impact.as_deref().map(crate::convert::policy::impact_body);
-                let impact = impact.map(|impact| ImpactBody { warnings: changed.warnings.clone(), ..impact });
+                let impact =
+                    changed.impact.as_deref().map(|impact| impact_with_warnings(impact, &changed.warnings));
                 Self::json(status, &ImpactAnswer { body: dry_run_answer(body, effects, unbound), impact })?
             }
             CommitMode::Committed | CommitMode::Replayed if unbound.is_empty() => Self::json(status, body)?,
@@ -82,14 +82,27 @@ impl Reply {
     /// Adds the revision, the warnings, and whether the change was replayed or a dry run.
     fn mode<T>(self, changed: &ChangeResult<T>) -> Self {
         let yes = HeaderValue::from_static("true");
-        let mut reply = self.revision(changed.revision);
-        for warning in changed.warnings.iter().take(WARNINGS_MAX).flat_map(HeaderValue::try_from) {
-            reply.0.headers_mut().append(WARNING, warning);
-        }
+        let reply = self.revision(changed.revision).warnings(&changed.warnings);
         match changed.mode {
             CommitMode::Committed => reply,
             CommitMode::Replayed => reply.header::<()>(REPLAYED, Ok(yes)),
             CommitMode::DryRun(_) => reply.header::<()>(DRY_RUN, Ok(yes)),
+        }
+    }
+
+    /// Adds a header for each of the first warnings, and one with their codes in the same order.
+    fn warnings(mut self, warnings: &[ChangeWarning]) -> Self {
+        let mut codes = Vec::new();
+        for warning in header_warnings(warnings) {
+            if let Ok(message) = HeaderValue::try_from(warning.message) {
+                self.0.headers_mut().append(WARNING, message);
+                codes.push(warning.code.as_str());
+            }
+        }
+        if codes.is_empty() {
+            self
+        } else {
+            self.header(WARNING_CODES, HeaderValue::try_from(codes.join(", ")))
         }
     }
 

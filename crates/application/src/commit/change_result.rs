@@ -1,6 +1,7 @@
 //! The result of a change: committed, replayed, or a dry run.
 
 use super::effects::Effect;
+use super::warning::ChangeWarning;
 use crate::commit::effects::LayerEffects;
 use crate::error::Error;
 use crate::ports::Freshness;
@@ -21,8 +22,8 @@ pub struct ChangeResult<T> {
     /// Configs in inheriting environments that lose their inherited schema. The list is truncated, and has only configs
     /// that the caller may read.
     pub unbound: Vec<ConfigId>,
-    /// What the caller may not have meant, in ASCII.
-    pub warnings: Vec<String>,
+    /// What the caller may not have meant.
+    pub warnings: Vec<ChangeWarning>,
     /// In the dry run of a change that a policy can concern: what the policies demand.
     pub impact: Option<Box<domain::Impact>>,
     /// In a dry run: the copy of the state that it changed.

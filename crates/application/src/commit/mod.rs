@@ -9,6 +9,7 @@ mod preview;
 mod scheduled_view;
 mod stopped;
 mod trial_archive;
+mod warning;
 
 pub use change_result::{ChangeResult, CommitMode};
 pub(crate) use committer::{CommitFuture, Committer, checked_size, with_digests};
@@ -19,3 +20,5 @@ pub(crate) use preview::{ChangePreview, apply_to_copy};
 pub(crate) use scheduled_view::{ScheduledView, require_first_step};
 pub(crate) use stopped::{WatchedSchedule, stop_warning};
 pub(crate) use trial_archive::{PlannedConfigs, PlannedSchemas, TrialArchive, planned_configs};
+pub(crate) use warning::add_warnings;
+pub use warning::{ChangeWarning, WarningCode};

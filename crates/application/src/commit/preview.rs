@@ -8,7 +8,7 @@ use super::stopped::WatchedSchedule;
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
-use crate::request::RequestContext;
+use crate::request::{ChangeRoute, RequestContext};
 use domain::{
     ApplyResult, Authority, Command, Commit, Event, Permission, Proposal, Receipt, Resource, State,
 };
@@ -44,7 +44,14 @@ impl ChangePreview {
         let mut effects = effects(&before, &proposal.command, applied.committed.as_ref(), &may_read)?;
         add_differences(ctx, &mut effects).await?;
         result.mode = CommitMode::DryRun(effects);
-        if ctx.route.schedule().is_none() && authority != Authority::Granted {
+        // A scheduled change is a step among the others, and does not stop those that follow it.
+        let is_unscheduled = match &ctx.route {
+            ChangeRoute::Review(id) => {
+                before.state.change(id).is_some_and(|own| own.window.not_before.is_none())
+            }
+            route => route.schedule().is_none() && authority != Authority::Granted,
+        };
+        if is_unscheduled {
             result.warnings = WatchedSchedule::before(ctx, &before.state, &proposal.command).warnings(
                 ctx,
                 &after,

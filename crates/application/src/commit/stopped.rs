@@ -1,5 +1,6 @@
 //! Finds the scheduled requests that a command stops, so that its caller can be warned.
 
+use super::warning::{ChangeWarning, WarningCode};
 use crate::request::RequestContext;
 use domain::{
     Actor, ChangeRequest, ChangeRequestId, ChangeTarget, Command, ContractCommand, Ending, State, Timestamp,
@@ -42,7 +43,7 @@ impl WatchedSchedule {
     }
 
     /// The warnings for the state after the command.
-    pub(crate) fn warnings(&self, ctx: &RequestContext, after: &State, now: Timestamp) -> Vec<String> {
+    pub(crate) fn warnings(&self, ctx: &RequestContext, after: &State, now: Timestamp) -> Vec<ChangeWarning> {
         let warning = |request: &ChangeRequest| {
             let condition = match &request.end {
                 Some(end) if end.ending == Ending::Withdrawn => "",
@@ -50,12 +51,14 @@ impl WatchedSchedule {
                 None if is_overtaken(after, request) => ", unless the rollout is aborted",
                 _ => return None,
             };
-            Some(stop_warning(ctx, after, request, now) + condition)
+            let mut warning = stop_warning(ctx, after, request, now);
+            warning.message.push_str(condition);
+            Some(warning)
         };
         let mut warnings: Vec<_> = self.0.iter().filter_map(|id| warning(after.change(id)?)).collect();
         if warnings.len() > NAMED_MAX {
             let all = format!("this change stops {} scheduled requests in all", warnings.len());
-            warnings.splice(NAMED_MAX.., [all]);
+            warnings.splice(NAMED_MAX.., [ChangeWarning::new(WarningCode::ScheduleStopped, all)]);
         }
         warnings
     }
@@ -66,11 +69,14 @@ pub(crate) fn stop_warning(
     state: &State,
     request: &ChangeRequest,
     now: Timestamp,
-) -> String {
+) -> ChangeWarning {
     let start = request.window.not_before.filter(|_| state.may_read_change(ctx.principal(), request, now));
     let time = start.map(|start| format!(" for {start}")).unwrap_or_default();
     let number = request.id.number;
-    format!("with this change, change request {number}, which is scheduled{time}, can no longer be applied")
+    let message = format!(
+        "with this change, change request {number}, which is scheduled{time}, can no longer be applied"
+    );
+    ChangeWarning::new(WarningCode::ScheduleStopped, message)
 }
 
 /// Keeps the cost of a schedule away from writes to other keys.

@@ -31,20 +31,23 @@ impl From<MergeFault> for ArchiveError {
 /// Merges the layers. They are ordered from the environment itself down through its bases. If the lowest layer is a
 /// merge patch, it applies to `{}`. Numbers and strings are copied byte for byte.
 pub(crate) fn merged(layers: &[ConfigRevision]) -> Result<Content, MergeFault> {
-    let text = |layer: &ConfigRevision| layer.content.clone().ok_or(MergeFault::Unreadable);
-    if let [only] = layers
-        && only.mode == LayerMode::Replace
-    {
-        return text(only);
+    let contents: Option<Vec<_>> =
+        layers.iter().map(|layer| Some((layer.mode, layer.content.clone()?))).collect();
+    merged_contents(&contents.ok_or(MergeFault::Unreadable)?)
+}
+
+/// As [`merged`], for layers that need not be stored.
+pub(crate) fn merged_contents(layers: &[(LayerMode, Content)]) -> Result<Content, MergeFault> {
+    if let [(LayerMode::Replace, only)] = layers {
+        return Ok(only.clone());
     }
-    let texts = layers.iter().map(text).collect::<Result<Vec<_>, _>>()?;
     let mut secrets: Vec<SecretPlace> = Vec::new();
     let mut node = JsonNode::Object(Vec::new());
-    for (layer, text) in layers.iter().zip(&texts).rev() {
+    for (mode, text) in layers.iter().rev() {
         let next = parse(text.as_str()).ok_or(MergeFault::Unreadable)?;
         secrets.retain(|below| !next.overrides(&below.pointer));
         secrets.extend_from_slice(text.secrets());
-        node = match (layer.mode, &node, &next) {
+        node = match (mode, &node, &next) {
             (LayerMode::Replace, ..) => next,
             (_, JsonNode::Object(_), JsonNode::Object(_)) => merge(node, next),
             _ => return Err(MergeFault::NotAnObject),

@@ -18,7 +18,7 @@ pub(crate) use changes::{is_relinked, layered_changes};
 pub use history::EffectiveChange;
 pub(crate) use history::effective_history;
 pub(crate) use list::{candidate_keys, fingerprint_layered, list_resolved};
-pub(crate) use merge::MergeFault;
+pub(crate) use merge::{MergeFault, merged_contents};
 pub(crate) use merger::{EffectiveFault, Merger, content_bytes};
 pub(crate) use past::{base_at, last_cause, past};
 pub(crate) use present::{is_based, present, present_blocking, read_error};

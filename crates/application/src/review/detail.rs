@@ -11,10 +11,11 @@ use crate::request::{AtRevision, ChangeRoute, RequestContext};
 use crate::write::ChangeSummary;
 use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
-    Actor, ChangeRequest, ChangeRequestId, ChangeSubject, ChangeTarget, Command, Content, EffectAction,
-    LayerMode, Operation, ResourceKind, SchemaCreation, SchemaUpdate, SchemaVersion, State, Timestamp,
-    Version,
+    Actor, ChangeRequest, ChangeRequestId, ChangeSubject, ChangeTarget, Command, ConfigId, Content,
+    EffectAction, LayerMode, Operation, ResourceKind, SchemaCreation, SchemaUpdate, SchemaVersion, State,
+    Timestamp, Version,
 };
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Once the earlier documents of a request reach this size, in bytes, further effects have none.
@@ -85,6 +86,7 @@ impl ChangeRequests {
                 RequestContext { dry_run: true, route: ChangeRoute::Review(id.clone()), ..ctx.clone() };
             validation = Some(match self.check_and_commit(&review, id).await {
                 Ok(tried) => {
+                    summary.warnings = tried.warnings;
                     summary.impact.readers = tried.impact.and_then(|impact| impact.readers);
                     effects = if let CommitMode::DryRun(found) = tried.mode { Some(found) } else { None };
                     Ok(())
@@ -179,16 +181,22 @@ fn written(
 ) -> Result<Vec<Effect>, Error> {
     let mut effects = Vec::new();
     let mut bytes = 0;
+    let planned = planned_documents(ctx, view, request, now)?;
     for (number, target) in request.targets.iter().enumerate().filter(|(_, target)| !target.is_check()) {
-        // The version that an earlier step did not make may be that of another change.
-        let is_readable = request.awaited().next().is_none() && may_read(ctx, view, target, now);
+        let is_readable = planned.is_some() && may_read(ctx, view, target, now);
         let is_too_large = is_readable && bytes >= EARLIER_BYTES_MAX;
         let is_shown = is_readable && !is_too_large;
         let (kind, name, before) = match &target.subject {
             ChangeSubject::Config(id) => {
-                let found =
-                    if is_shown { view.archive.config_revision(id, Version(target.version))? } else { None };
-                (ResourceKind::Config, id.to_string(), found.map(|found| found.content))
+                // The version that an earlier step did not make may be that of another change.
+                let found = match planned.as_ref().and_then(|planned| planned.get(id)) {
+                    _ if !is_shown => None,
+                    Some(document) => Some(document.clone()),
+                    None => {
+                        view.archive.config_revision(id, Version(target.version))?.map(|found| found.content)
+                    }
+                };
+                (ResourceKind::Config, id.to_string(), found)
             }
             ChangeSubject::Schema(id) => {
                 let found = if is_shown {
@@ -221,6 +229,40 @@ fn written(
         });
     }
     Ok(effects)
+}
+
+/// What the steps that a request awaits would have made of its layers. `None` if a step is no longer retained, if the
+/// caller may not read it, or if the steps are too large.
+fn planned_documents(
+    ctx: &RequestContext,
+    view: &View,
+    request: &ChangeRequest,
+    now: Timestamp,
+) -> Result<Option<BTreeMap<ConfigId, Option<Content>>>, Error> {
+    let mut unknown: BTreeSet<_> = request.layers().collect();
+    let mut planned = BTreeMap::new();
+    let mut bytes = 0;
+    for earlier in request.follows.iter().rev().filter(|step| step.applied.is_none()) {
+        let id = ChangeRequestId { number: earlier.number, ..request.id.clone() };
+        let Ok(step) = view.state.visible_change(ctx.principal(), &id, now) else { return Ok(None) };
+        if !step.changed_layers().any(|layer| unknown.contains(layer)) {
+            continue;
+        }
+        if bytes >= EARLIER_BYTES_MAX as u64 {
+            return Ok(None);
+        }
+        bytes += step.body_bytes;
+
+        let Some(body) = view.archive.change_body(&id.body())? else { return Ok(None) };
+        for (number, target) in step.targets.iter().enumerate().filter(|(_, target)| target.is_guarded) {
+            if let Some(layer) = target.layer()
+                && unknown.remove(layer)
+            {
+                planned.insert(layer.clone(), proposed(&body.command, number).cloned());
+            }
+        }
+    }
+    Ok(Some(planned))
 }
 
 /// The content that the command gives to its target with this index; `None` if it deletes or hides the target.

@@ -4,6 +4,7 @@ use super::import::{Import, PlannedRecord};
 use super::plan::ImportAction;
 use super::series::{ResolvedBinding, VersionSlot};
 use super::{ConfigRecord, SchemaRecord};
+use crate::commit::add_warnings;
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::schemas::{CreateSchema, UpdateSchema};
@@ -24,9 +25,25 @@ struct Write {
     expected: Precondition,
 }
 
+/// Moves the segments before the other configs, because their flags may be in another transaction.
+fn segments_first(planned: &mut [PlannedRecord]) {
+    fn config(planned: &PlannedRecord) -> Option<&ConfigRecord> {
+        if let ImportAction::Config { record, .. } = &planned.action { Some(record) } else { None }
+    }
+    let is_segment = |record: &&ConfigRecord| {
+        record.binding.as_ref().is_some_and(|binding| binding.schema.as_str() == domain::SEGMENT_SCHEMA)
+    };
+    let keys: std::collections::BTreeSet<_> =
+        planned.iter().filter_map(config).filter(is_segment).map(|record| record.key.clone()).collect();
+    for configs in planned.chunk_by_mut(|one, next| config(one).is_some() && config(next).is_some()) {
+        configs.sort_by_key(|one| config(one).is_none_or(|record| !keys.contains(&record.key)));
+    }
+}
+
 impl Import {
     /// Executes the changes in order, until one fails.
-    pub(super) async fn execute(&mut self, planned: Vec<PlannedRecord>) {
+    pub(super) async fn execute(&mut self, mut planned: Vec<PlannedRecord>) {
+        segments_first(&mut planned);
         let mut batch = Vec::new();
         let mut bytes = 0;
         for PlannedRecord { line, action } in planned {
@@ -71,6 +88,7 @@ impl Import {
                 let made = self.tools.projects.update_environment(&self.ctx, moved).await?.changed()?;
                 self.report.revision = made.revision;
                 self.report.environments.updated += 1;
+                add_warnings(&mut self.report.warnings, made.warnings);
             }
             ImportAction::Schema { id, record, new } => self.register(id, record, new).await?,
             ImportAction::Config { .. } => {}
@@ -144,7 +162,7 @@ impl Import {
                 }
                 other => (first, other),
             })?;
-        self.report.warnings.extend(made.warnings);
+        add_warnings(&mut self.report.warnings, made.warnings);
         self.report.revision = made.revision;
         let created = batch.iter().filter(|write| write.expected == Precondition::Absent).count() as u64;
         self.report.configs.created += created;

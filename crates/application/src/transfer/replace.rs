@@ -1,6 +1,7 @@
 //! Deletes entities that are not in the file: configs first, then environments and schemas.
 
 use super::import::Import;
+use crate::commit::add_warnings;
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::transactions::{Step, Transact, is_conflict};
@@ -132,7 +133,7 @@ impl Import {
             attempts = Attempts::linearizable(&self.tools.writer, &self.ctx);
             self.report.revision = done.revision;
             self.report.configs.deleted += count;
-            self.report.warnings.extend(done.warnings);
+            add_warnings(&mut self.report.warnings, done.warnings);
             if self.ctx.dry_run {
                 let ids = done.item.results.iter().map(|result| result.id.to_string());
                 ids.for_each(|name| self.report.effect(EffectAction::Delete, ResourceKind::Config, name));

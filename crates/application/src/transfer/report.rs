@@ -1,7 +1,7 @@
 //! The report of an import.
 
 use super::Totals;
-use crate::commit::{ChangeResult, Effect};
+use crate::commit::{ChangeResult, ChangeWarning, Effect};
 use crate::error::{Error, SecretError};
 use crate::write::ChangeSummary;
 use domain::{EffectAction, Rejection, ResourceKind, Revision};
@@ -46,7 +46,7 @@ pub struct ImportReport {
     /// In a dry run: what the policies demand.
     pub impact: domain::Impact,
     /// The warnings of its transactions.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<ChangeWarning>,
     /// The number of refused records.
     pub failed: u64,
     /// The first refused records.

@@ -2,14 +2,15 @@
 
 use super::import::{Import, ImportMode, PlannedRecord};
 use super::plan::ImportAction;
-use crate::commit::{require_first_step, stop_warning};
+use crate::change_warnings::{EditedLayer, LayerEdits, WarningOccasion, document_warnings, freeze_warnings};
+use crate::commit::{add_warnings, require_first_step, stop_warning};
 use crate::error::Error;
 use crate::ports::View;
 use crate::projects::{BaseChange, UpdateEnvironment};
 use crate::request::ChangeRoute;
 use crate::transactions::Transact;
 use crate::write::{WriteOutcome, visible_impact};
-use domain::{ChangeSubject, ConfigKey, EnvironmentId};
+use domain::{BindingChange, ChangeSubject, ConfigKey, EnvironmentId};
 
 fn not_one_transaction(why: &str) -> Error {
     let message = format!(
@@ -61,17 +62,37 @@ impl Import {
             self.report.stopped = Some(self.tools.replica.refusal(&self.ctx, refusal.into()).await);
         }
         self.report.impact = visible_impact(&self.ctx, &view.state, &self.project, impact, now);
-        // A dry run makes no transaction that would find these.
-        if self.ctx.dry_run && view.state.scheduled(&self.project).next().is_some() {
-            let written = planned.iter().filter_map(|one| match &one.action {
-                ImportAction::Config { record, .. } => Some(self.config_id(record)),
-                _ => None,
-            });
-            let steps = view.state.steps_on(&view.state.layers_near(&written.collect::<Vec<_>>()), None);
-            self.report
-                .warnings
-                .extend(steps.iter().map(|step| stop_warning(&self.ctx, &view.state, step, now)));
+        if self.ctx.dry_run {
+            Box::pin(self.preview_warnings(view, planned)).await;
         }
+    }
+
+    /// Adds the warnings of the transactions that a dry run does not make.
+    async fn preview_warnings(&mut self, view: &View, planned: &[PlannedRecord]) {
+        let mut edits = LayerEdits::default();
+        let mut written = Vec::new();
+        for PlannedRecord { action, .. } in planned {
+            let ImportAction::Config { record, .. } = action else { continue };
+            let binding = if record.inherits_binding {
+                BindingChange::Inherit
+            } else {
+                BindingChange::Set(record.binding.clone())
+            };
+            let id = self.config_id(record);
+            edits
+                .put(id.clone(), EditedLayer { content: record.content.clone(), mode: record.mode, binding });
+            written.push(id);
+        }
+
+        let now = self.tools.replica.now();
+        let mut warnings =
+            document_warnings(&self.ctx, view.clone(), edits, WarningOccasion::Preview, now).await;
+        warnings.extend(freeze_warnings(&self.ctx, &view.state, &self.report.impact, None, now));
+        if view.state.scheduled(&self.project).next().is_some() {
+            let steps = view.state.steps_on(&view.state.layers_near(&written), None);
+            warnings.extend(steps.iter().map(|step| stop_warning(&self.ctx, &view.state, step, now)));
+        }
+        add_warnings(&mut self.report.warnings, warnings);
     }
 
     fn environments_in_scope(&self, view: &View) -> Vec<EnvironmentId> {

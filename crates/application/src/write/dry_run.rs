@@ -3,6 +3,7 @@
 use super::summary::visible_impact;
 use super::writer::{Writer, changes_something};
 use crate::candidates::{AffectedKeys, differing_keys};
+use crate::change_warnings::{LayerEdits, WarningOccasion, document_warnings, freeze_warnings};
 use crate::commit::{ChangePreview, ChangeResult, WatchedSchedule, apply_to_copy};
 use crate::error::Error;
 use crate::ports::View;
@@ -61,6 +62,12 @@ impl Writer {
             return Ok(preview.into_result());
         };
         let mut impact = visible_impact(ctx, &view.state, project, impact, proposal.at);
+        let edits = LayerEdits::of(&view.state, &command);
+        let mut warnings =
+            document_warnings(ctx, view.clone(), edits, WarningOccasion::Preview, proposal.at).await;
+        warnings.extend(freeze_warnings(ctx, &view.state, &impact, request, proposal.at));
+        warnings.extend(self.new_key_warnings(ctx, view, &command).await?);
+        preview.result.warnings.extend(warnings);
         if command.writes_documents() || !contracts.is_empty() {
             contracts.retain(|one| {
                 ctx.require(view, Permission::DocumentRead, Resource::Config(&one.id.config), proposal.at)

@@ -5,16 +5,22 @@
 
 mod attempts;
 mod dry_run;
+mod duplicate;
 mod holds;
+mod intent;
+mod new_keys;
 mod outcome;
 mod queues;
 mod repetition;
 mod routes;
 mod summary;
 mod trial;
+mod warnings;
 mod writer;
 
 pub(crate) use attempts::{Attempts, Preparation};
+pub(crate) use new_keys::{buckets_depend_on_key, is_flag_layer};
+pub(crate) use intent::unreachable_exceptions;
 pub use outcome::WriteOutcome;
 pub use summary::ChangeSummary;
 pub(crate) use summary::{summary, visible_impact};

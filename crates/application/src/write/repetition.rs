@@ -2,6 +2,7 @@
 //! because the application may have been repaired since.
 
 use super::writer::Writer;
+use crate::commit::{ChangeWarning, WarningCode};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext};
@@ -23,9 +24,8 @@ impl Writer {
         &self,
         ctx: &RequestContext,
         command: &Command,
-    ) -> Result<Option<String>, Error> {
-        let is_unread = self.is_trial
-            || matches!(ctx.route, ChangeRoute::Review(_) | ChangeRoute::Finish(..) | ChangeRoute::Undo(_));
+    ) -> Result<Option<ChangeWarning>, Error> {
+        let is_unread = matches!(ctx.route, ChangeRoute::Finish(..) | ChangeRoute::Undo(_));
         let Some(project) = command.properties().project.filter(|_| command.writes_documents() && !is_unread)
         else {
             return Ok(None);
@@ -63,19 +63,20 @@ fn first_repetition(
     view: &View,
     stopped: &[ChangeRequest],
     written: &WrittenLayers,
-) -> Result<Option<String>, Error> {
+) -> Result<Option<ChangeWarning>, Error> {
     for request in stopped {
         let Some(body) = view.archive.change_body(&request.id.body())? else { continue };
         let earlier = written_layers(&body.command, |write| written.contains_key(&write.id));
         let is_repeated =
             |id: &&ConfigId| written.get(*id).is_some_and(|content| earlier.get(*id) == Some(content));
 
-        if let Some(ConfigId { key, environment, .. }) = request.changed_layers().find(is_repeated) {
+        if let Some(id @ ConfigId { key, environment, .. }) = request.changed_layers().find(is_repeated) {
             let code = stop_code(request).map(|code| format!(" ({})", code.name())).unwrap_or_default();
             let number = request.id.number;
-            return Ok(Some(format!(
+            let message = format!(
                 "Guardian stopped the same change of {key} in {environment} before: see change request {number}{code}"
-            )));
+            );
+            return Ok(Some(ChangeWarning::new(WarningCode::HarmRepeated, message).about(id)));
         }
     }
     Ok(None)

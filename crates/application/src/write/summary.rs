@@ -1,6 +1,7 @@
 //! The standing of a change request, as one caller may see it.
 
 use crate::cohorts::RolloutProgress;
+use crate::commit::ChangeWarning;
 use crate::request::RequestContext;
 use domain::access::authorize;
 use domain::{
@@ -21,6 +22,8 @@ pub struct ChangeSummary {
     /// The request whose rollout locks one of its configs.
     pub locked_by: Option<u64>,
     pub impact: Impact,
+    /// Empty unless the request was just submitted, or is read with its diffs.
+    pub warnings: Vec<ChangeWarning>,
     /// The name of the API key that is the author, if the caller may read that key.
     pub author_key: Option<KeyLabel>,
     /// `None` before its rollout starts, and in lists.
@@ -34,10 +37,17 @@ pub(crate) fn summary(
     now: Timestamp,
 ) -> ChangeSummary {
     let ending = request.ending_at(now);
-    let impact = match ending {
+    let mut impact = match ending {
         None => state.impact_of_change(request, now),
         Some(_) => Impact { environments: request.environments.clone(), ..Impact::default() },
     };
+    // A scheduled request meets the freezes of its own time.
+    let start = request.window.ahead_of(now).not_before.unwrap_or(now);
+    for demand in &mut impact.demands {
+        demand.freeze =
+            state.policy(&demand.environment).and_then(|policy| policy.rules.unbroken_freeze_at(start));
+    }
+
     let key = if let Actor::ApiKey(key) = &request.author { state.api_key(key) } else { None };
     let author_key = key.filter(|key| {
         let owner = key.key.project.as_ref().map_or(Resource::Platform, Resource::Project);
@@ -51,6 +61,7 @@ pub(crate) fn summary(
             .flatten(),
         lost_step: state.lost_step(request),
         progress: None,
+        warnings: Vec::new(),
         is_ready: request.rollout.is_none()
             && state.require_applicable(request, now).is_ok()
             && impact.refusal(true).is_none(),

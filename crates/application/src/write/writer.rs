@@ -5,11 +5,12 @@ use super::queues::WriteQueues;
 use super::routes::routed;
 use super::summary::summary;
 use super::trial::Trial;
+use crate::change_warnings::freeze_warnings;
 use crate::checks::{ContractChecks, DocumentChecks, check_variables, may_reach_contracts};
 use crate::cohorts::Cohorts;
 use crate::commit::{
-    ChangeResult, CommitFuture, CommitMode, Committer, ScheduledView, apply_to_copy, checked_size,
-    with_digests,
+    ChangeResult, ChangeWarning, CommitFuture, CommitMode, Committer, ScheduledView, WarningCode,
+    add_warnings, apply_to_copy, checked_size, with_digests,
 };
 use crate::debug::debug_by_name;
 use crate::error::Error;
@@ -141,10 +142,11 @@ impl Writer {
             ctx.check_network_of_command(&command)?;
             let bytes = checked_size(&command)?;
             let command = with_digests(ctx, command).await?;
-            let repetition = self.repetition_warning(ctx, &command).await?;
+            let mut about_intent = self.intent_warnings(ctx, &command).await?;
+            about_intent.extend(self.repetition_warning(ctx, &command).await?);
             if ctx.dry_run {
                 let mut tried = Box::pin(self.dry_run(ctx, command)).await?;
-                tried.warnings.extend(repetition);
+                add_warnings(&mut tried.warnings, about_intent);
                 return Ok(WriteOutcome::Changed(tried));
             }
             if self.becomes_request(ctx, &command) {
@@ -153,6 +155,7 @@ impl Writer {
                 }
                 self.check_proposed_plan(ctx, &command)?;
             }
+            let about_documents = Box::pin(self.write_warnings(ctx, &command)).await?;
             let verdicts = if may_reach_contracts(&self.replica, &command).await? {
                 Box::pin(self.check_contracts(ctx, &command)).await?
             } else {
@@ -166,7 +169,11 @@ impl Writer {
             }
             let proposal = self.proposal(ctx, command).await?;
             let mut changed = self.committer.append(ctx, proposal, bytes).await?;
-            changed.warnings.extend(repetition);
+            // A replayed change met an earlier state.
+            if matches!(changed.mode, CommitMode::Committed) {
+                changed.warnings.extend(about_documents);
+            }
+            add_warnings(&mut changed.warnings, about_intent);
             self.outcome(ctx, changed).await
         })
     }
@@ -193,7 +200,11 @@ impl Writer {
             return Ok(None);
         }
         let mut unchanged = ChangeResult::of(&self.replica, ctx, applied.outcome).await?;
-        unchanged.warnings.extend(ctx.route.schedule().map(|_| NOTHING_SCHEDULED.to_owned()));
+        unchanged.warnings.extend(
+            ctx.route
+                .schedule()
+                .map(|_| ChangeWarning::new(WarningCode::NothingScheduled, NOTHING_SCHEDULED)),
+        );
         Ok(Some(WriteOutcome::Changed(ChangeResult { revision: view.state.revision(), ..unchanged })))
     }
 
@@ -268,7 +279,13 @@ impl Writer {
         let state = changed.state_after(&self.replica).await?;
         let request =
             state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
-        let proposed = changed.map(|_| Ok(summary(ctx, &state, request, self.replica.now())))?;
+        let now = self.replica.now();
+        let mut proposed = changed.map(|_| Ok(summary(ctx, &state, request, now)))?;
+        add_warnings(
+            &mut proposed.warnings,
+            freeze_warnings(ctx, &state, &proposed.item.impact, Some(request), now),
+        );
+        proposed.item.warnings.clone_from(&proposed.warnings);
         Ok(WriteOutcome::Proposed(Box::new(proposed)))
     }
 }

@@ -11,6 +11,7 @@ mod parse;
 mod patch;
 mod places;
 mod pointer;
+mod suspicion;
 #[cfg(test)]
 mod tests;
 mod three_way;
@@ -24,6 +25,7 @@ pub use node::{JsonMember, JsonNode};
 pub use parse::{NESTING_MAX, parse};
 pub use patch::{JsonOperation, JsonOperations, PatchError, PatchLimits, PatchedDocument};
 pub use places::PlaceFault;
+pub use suspicion::{Suspicion, is_placeholder, suspicion};
 pub use three_way::{MergeConflict, MergeSide, ThreeVersions, ThreeWayMerge};
 pub use unified::{DiffSide, unified};
 pub use visit::{JsonPlace, visit};

@@ -4,6 +4,7 @@
 //! JavaScript original of `JsonLogic`. `tests/drop_in/flagd` compares the two. The crate knows nothing of configs,
 //! requests or clocks.
 
+mod branches;
 mod bucketing;
 mod check;
 mod coercion;
@@ -17,17 +18,20 @@ mod functions;
 mod operator;
 mod outcomes;
 mod rule;
+mod segment;
 #[cfg(test)]
 mod tests;
 mod value;
 mod version;
 mod walk;
 
+pub use branches::{has_equal_branches, has_flag_shape, has_kill_switch, is_killed, unreachable_rules};
 pub use constants::misread_constants;
 pub use context::FlagContext;
 pub use doubts::doubts;
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
+pub use segment::{SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, segment_condition, segment_copies, segment_copies_bytes, segment_faults, with_segment_copies};
 
 /// The JSON Schema of a flag, draft 2020-12. [`Flag::parse`] checks all that it says, and more.
 pub const SCHEMA: &str = include_str!("schema.json");

@@ -52,6 +52,8 @@ pub fn add_impact(total: &mut Option<ImpactBody>, next: Option<ImpactBody>) {
     if let Some(next) = next.readers {
         add_readers(&mut total.readers, next);
     }
+    total.warnings.extend(next.warnings);
+    total.warning_details.extend(next.warning_details);
     total.environments.extend(next.environments);
     total.environments.sort_unstable();
     total.environments.dedup();

@@ -13,4 +13,5 @@ pub mod process;
 pub mod replacement;
 pub mod runtime;
 pub mod suggest;
+pub mod warnings;
 pub mod writer;

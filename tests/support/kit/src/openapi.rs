@@ -310,6 +310,7 @@ fn check_headers(response: &Value, answer: &Answer) -> Result<(), String> {
             | "guardian-restart"
             | "guardian-dry-run"
             | "guardian-warning"
+            | "guardian-warning-codes"
             | "ratelimit"
             | "ratelimit-policy"
             | "traceresponse" => false,

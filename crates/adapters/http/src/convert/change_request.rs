@@ -1,9 +1,10 @@
 //! Bodies of change requests.
 
 use super::dry_run::effect_body;
-use super::policy::{impact_body, readable_plan};
+use super::policy::readable_plan;
 use super::rollout::{rollout_body, stage_number};
 use super::settings_effect::settings_effect;
+use super::warning::impact_with_warnings;
 use crate::problem::Problem;
 use application::{ChangeDetail, ChangeOffer, ChangeSummary, Error};
 use domain::{ChangeSubject, ChangeTarget, Ending, ReviewOutcome};
@@ -49,7 +50,7 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
         targets: targets().take(TARGETS_LISTED_MAX).map(target_body).collect(),
         target_count: targets().count() as u64,
         approvals: request.approvals.iter().map(approval).collect(),
-        impact: impact_body(&summary.impact),
+        impact: impact_with_warnings(&summary.impact, &summary.warnings),
         comment_count: request.comments.len() as u64,
         closed_at: summary.ending.map(|_| end.map_or(request.expires_at(), |end| end.at).to_string()),
         closed_by: end.filter(|end| end.ending != Ending::Expired).map(|end| end.by.to_string()),
@@ -162,10 +163,11 @@ fn checks(
         1 => Some("1 more approval is needed.".to_owned()),
         more => Some(format!("{more} more approvals are needed.")),
     };
+    let when = if request.window.not_before > Some(now) { " at the scheduled time" } else { "" };
     let frozen = impact.demands.iter().find_map(|demand| {
         let name = &demand.environment.name;
         let freeze = demand.freeze.as_ref()?;
-        Some(format!("{name} is frozen until {}: {}", freeze.until, freeze.reason.as_str()))
+        Some(format!("{name} is frozen{when} until {}: {}", freeze.until, freeze.reason.as_str()))
     });
     let early = request
         .window
@@ -183,7 +185,7 @@ fn checks(
         Some(check("current", stale, "Nothing that it changes was changed since the submission.")),
         valid,
         Some(check("approvals", missing, "It has the approvals that it needs.")),
-        Some(check("freeze", frozen, "No environment that it reaches is frozen.")),
+        Some(check("freeze", frozen, &format!("No environment that it reaches is frozen{when}."))),
         request
             .rollout
             .is_none()

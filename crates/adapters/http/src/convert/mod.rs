@@ -36,6 +36,7 @@ pub(crate) mod transaction;
 pub(crate) mod transfer;
 pub(crate) mod user;
 pub(crate) mod violation;
+pub(crate) mod warning;
 pub(crate) mod watch;
 pub(crate) mod webhook;
 mod weekly_freeze;

@@ -4,6 +4,7 @@ use super::environment::{environment_update, new_environment};
 use super::invalid;
 use super::schema::{schema_mode, warnings_body};
 use super::transaction::steps;
+use super::warning::warning_bodies;
 use crate::problem::Problem;
 use application::{CheckedPlan, PlanStep, Transact, UpdateSchema, compact};
 use domain::limits::SCHEMA_BYTES_MAX;
@@ -42,5 +43,6 @@ pub(crate) fn plan_check_body(checked: &CheckedPlan) -> PlanCheckBody {
         revision: checked.revision.0,
         transaction_operations_max: checked.transaction_operations_max as u64,
         schemas: checked.warnings.iter().map(warnings_body).collect(),
+        warning_details: warning_bodies(&checked.change_warnings),
     }
 }

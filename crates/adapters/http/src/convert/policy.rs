@@ -111,6 +111,7 @@ pub(crate) fn impact_body(impact: &Impact) -> ImpactBody {
         environments: impact.environments.iter().map(ToString::to_string).collect(),
         approvals_needed: impact.approvals_needed,
         warnings: Vec::new(),
+        warning_details: Vec::new(),
         policies: impact.demands.iter().map(demand).collect(),
         readers: impact.readers.as_ref().map(readers_body),
     }

@@ -2,6 +2,7 @@
 
 use super::config::{layer_content, layer_mode, layer_mode_body};
 use super::schema::{mode_body, schema_mode};
+use super::warning::warning_bodies;
 use super::{document, invalid};
 use crate::problem::{Code, Problem};
 use crate::strict;
@@ -161,5 +162,6 @@ pub(crate) fn import_answer(
         environments: counts_body(report.environments),
         schemas: counts_body(report.schemas),
         configs: counts_body(report.configs),
+        warning_details: warning_bodies(&report.warnings),
     }
 }

@@ -17,7 +17,7 @@ const PROBLEM: &str = "application/problem+json";
 /// The component that every `default` response refers to.
 const REFUSAL: &str = "Refusal";
 /// Headers not listed per operation. `components` defines them; the introduction says when they are sent.
-const EVERYWHERE: [&str; 11] = [
+const EVERYWHERE: [&str; 12] = [
     "X-Request-ID",
     "traceresponse",
     "RateLimit",
@@ -28,6 +28,7 @@ const EVERYWHERE: [&str; 11] = [
     "Guardian-Change-Requests",
     "Guardian-Dry-Run",
     "Guardian-Warning",
+    "Guardian-Warning-Codes",
     "Idempotent-Replayed",
 ];
 
@@ -140,7 +141,8 @@ fn describe(description: &mut String) {
          Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have\n\
          `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`, and reads with candidates add\n\
          `Guardian-Change-Requests`. Changes may have\n\
-         `Guardian-Dry-Run`, `Guardian-Warning` and `Idempotent-Replayed`.\n\nThe response `default` stands for every refusal. It lists \
+         `Guardian-Dry-Run`, `Guardian-Warning`, `Guardian-Warning-Codes` and \
+         `Idempotent-Replayed`.\n\nThe response `default` stands for every refusal. It lists \
          the codes of the operation by status.\n`/problems/<code>` explains a code. General codes are listed only \
          here:\n",
     );

@@ -45,7 +45,7 @@ fn every_body_has_a_valid_example() {
 }
 
 /// Headers that the introduction of the compact document describes for all operations.
-const GENERAL_HEADERS: [&str; 11] = [
+const GENERAL_HEADERS: [&str; 12] = [
     "X-Request-ID",
     "traceresponse",
     "RateLimit",
@@ -56,6 +56,7 @@ const GENERAL_HEADERS: [&str; 11] = [
     "Guardian-Change-Requests",
     "Guardian-Dry-Run",
     "Guardian-Warning",
+    "Guardian-Warning-Codes",
     "Idempotent-Replayed",
 ];
 

@@ -34,7 +34,8 @@ fn has_alert(campus: &Campus) -> bool {
 async fn warnings(campus: &Campus, ctx: &RequestContext, text: &str) -> Vec<String> {
     let request = put_request("k", text, BindingChange::Keep, Precondition::Present);
     let written = Box::pin(campus.world.test.application.configs.put(ctx, request)).await;
-    written.and_then(WriteOutcome::changed).expect("accepted").warnings
+    let warnings = written.and_then(WriteOutcome::changed).expect("accepted").warnings;
+    warnings.into_iter().map(|warning| warning.message).collect()
 }
 
 #[tokio::test]

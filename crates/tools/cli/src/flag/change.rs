@@ -3,6 +3,7 @@
 use super::edit::{EditedFlag, FlagEdit, FlagEditArgs};
 use super::kill::{KillSwitch, has_kill};
 use super::object::{TextObject, quoted};
+use super::segments::SegmentBranches;
 use super::summary::{ENABLED, FlagOutline, OFF_MEANS, STATE, TARGETING, TargetingForm};
 use super::{heirs, obstacles};
 use crate::built_in::{self, is_flag};
@@ -11,14 +12,14 @@ use crate::complete;
 use crate::config::update::{ConfigUpdate, REPLACE, put_body, tree, until_unopposed};
 use crate::config::{suggest, written};
 use crate::invocation::{Confirmation, Invocation};
-use crate::output::note;
+use crate::output::{inert, note};
 use crate::secret::mask::is_ciphertext;
 use clap::Args;
 use exact_json::{JsonNode, compose, merge, merge_patch};
 use guardian_client::api::{Code, ConfigBody, ConfigPut, Document, TransactionAnswer, TransactionBody};
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, FLAG_SCHEMA, Method};
-use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::{exit, warnings};
 
 /// `guardian flag set`.
 #[derive(Args, Debug)]
@@ -71,6 +72,9 @@ pub async fn kill(invocation: &Invocation, KillArgs { variant, flag }: KillArgs)
 
 /// Changes an existing flag.
 pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, edit: FlagEdit) -> Result {
+    if edit.ends_kill() {
+        warnings::omit("kill_ended");
+    }
     let change = FlagChange { invocation, environment: invocation.environment()?, args, edit };
     let done = change.update().await.map_err(|failure| match failure.code {
         Some(Code::ConfigNotFound) => {
@@ -276,7 +280,7 @@ impl FlagChange<'_> {
     fn warn(&self, definition: &str) {
         if self.edit.names_rule() {
             for doubt in flag_rules::doubts(definition, None) {
-                note(&format!("warning: {doubt}"));
+                note(&inert(&format!("warning: {doubt}")));
             }
         }
     }
@@ -291,6 +295,8 @@ impl FlagChange<'_> {
 fn loses_rule(mut before: TextObject, mut after: TextObject) -> bool {
     KillSwitch::take(&mut before);
     KillSwitch::take(&mut after);
+    SegmentBranches::take(&mut before);
+    SegmentBranches::take(&mut after);
     matches!(TargetingForm::of(&before), TargetingForm::Custom)
         && before.get(TARGETING) != after.get(TARGETING)
 }

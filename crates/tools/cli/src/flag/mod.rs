@@ -4,10 +4,11 @@ mod change;
 mod edit;
 mod evaluate;
 mod heirs;
-pub mod kill;
-mod list;
+mod kill;
+pub mod list;
 pub mod object;
 mod obstacles;
+mod segments;
 mod split;
 mod summary;
 

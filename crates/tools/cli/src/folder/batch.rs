@@ -4,6 +4,7 @@ use super::change::PlannedChange;
 use guardian_client::api::{Code, DocumentFailureBody, ImpactBody, ProblemBody, TransactionBody};
 use guardian_client::{ApiResponse, Call, Error, Method, ProjectClient, ProposalOptions};
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::warnings;
 
 /// Maximum size of the documents in a transaction.
 const DOCUMENT_BYTES_MAX: usize = 8 * 1024 * 1024;
@@ -70,8 +71,21 @@ pub async fn try_batch(project: &ProjectClient, batch: &[PlannedChange]) -> Resu
     answer.and_then(|answer| answer.impact()).map_err(|error| failure(error, batch))
 }
 
-/// Sends a call that changes nothing. If the caller may not make the change, checks it as a proposal.
+/// Sends a call that changes nothing. Prints the warnings of its impact, which has more of them than the headers.
 pub async fn check_call(call: Call) -> std::result::Result<ApiResponse, Error> {
+    let response = warnings::silently(Box::pin(send_or_propose(call))).await?;
+    if let Some(impact) = response.impact()? {
+        // An older server sends no codes.
+        let mut codes = impact.warning_details.iter().map(|warning| warning.code.as_str());
+        for message in &impact.warnings {
+            warnings::print(codes.next().unwrap_or_default(), message);
+        }
+    }
+    Ok(response)
+}
+
+/// If the caller may not make the change, checks it as a proposal.
+async fn send_or_propose(call: Call) -> std::result::Result<ApiResponse, Error> {
     match call.clone().send().await {
         Err(refusal) if refusal.code() == Some(Code::Forbidden) => {
             let proposal = call.another().as_proposal(&ProposalOptions::default());

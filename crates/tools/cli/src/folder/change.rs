@@ -2,7 +2,6 @@
 
 use super::files::DocumentFile;
 use super::server::{KeyTrace, SchemaPin, ServerConfig};
-use crate::flag::kill::has_kill;
 use crate::output::{compact, note, unified_with};
 use crate::secret::mask::{DiffMask, is_ciphertext};
 use crate::secret::suspect::{self, Suspect};
@@ -45,6 +44,12 @@ pub struct PlannedChange {
     hidden: Option<BTreeSet<String>>,
 }
 
+/// The compact text of a file. A flag gets the server's copies of its segments, as it would when it is written.
+fn refreshed(file: &DocumentFile, before: Option<&ServerConfig>) -> String {
+    let copies = before.map(|before| flag_rules::segment_copies(&compact(before.content.as_str())));
+    flag_rules::with_segment_copies(&compact(file.content.as_str()), &copies.unwrap_or_default())
+}
+
 impl PlannedChange {
     /// Compares a config; `None` if nothing differs.
     pub fn between(
@@ -59,7 +64,7 @@ impl PlannedChange {
             (None, Some(_)) => Action::Create,
             (Some(_), None) => Action::Delete,
             (Some(before), Some(file)) => {
-                let same = compact(before.content.as_str()) == compact(file.content.as_str());
+                let same = compact(before.content.as_str()) == refreshed(file, Some(before));
                 let seals = file.content.secrets().iter().any(|new| !before.content.secrets().contains(new));
                 if same && !seals && before.mode == file.mode && is_bound(before.binding.as_ref(), &schema) {
                     return None;
@@ -72,7 +77,7 @@ impl PlannedChange {
             // A value inside a stored secret is sealed with it.
             let mut named = file.content.secrets().to_vec();
             named.retain(|new| !stored.iter().any(|old| old != new && is_within(new, old)));
-            Document::from_checked(compact(file.content.as_str()).into()).with_secrets(named)
+            Document::from_checked(refreshed(file, before).into()).with_secrets(named)
         });
         Some(Self {
             secrets: after.iter().flat_map(Document::secrets).chain(stored).cloned().collect(),
@@ -209,14 +214,6 @@ impl PlannedChange {
             }
         }
         report.add(&self.environment, &self.key, &self.suspects());
-    }
-
-    /// Warns if the change removes the kill switch of a flag.
-    pub fn report_ended_kill(&self) {
-        let was_killed = self.before.as_ref().is_some_and(|before| has_kill(&before.content));
-        if was_killed && !self.after.as_ref().is_some_and(has_kill) {
-            note(&format!("warning: this ends the kill of {} in {}", self.key, self.environment));
-        }
     }
 
     fn named_secrets(&self) -> &[String] {

@@ -13,6 +13,7 @@ use guardian_client::api::{
 };
 use guardian_client::{Error, Method, ProjectClient};
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::warnings;
 
 /// The server's limits for one check.
 const STEPS_MAX: usize = 1000;
@@ -79,7 +80,7 @@ impl Plan {
                 self.warn_unchecked(reason);
             }
         }
-        self.print_impact_of_steps(project).await;
+        warnings::silently(Box::pin(self.print_impact_of_steps(project))).await;
         Ok(())
     }
 
@@ -133,7 +134,12 @@ impl Plan {
                 return Ok(too_large);
             }
             warnings = match send(project, steps).await {
-                Ok(checked) => checked.schemas,
+                Ok(checked) => {
+                    for warning in &checked.warning_details {
+                        warnings::print(&warning.code, &warning.message);
+                    }
+                    checked.schemas
+                }
                 Err(Error::OutcomeUnknown { .. }) => {
                     return Ok(CheckVerdict::Unchecked("the check took too long"));
                 }

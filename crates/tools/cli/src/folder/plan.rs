@@ -12,7 +12,7 @@ use super::schemas::{self, SchemaDifference};
 use super::secrets::PlanTrial;
 use super::server::{self, KeyTrace};
 use crate::invocation::Invocation;
-use crate::output::{Format, ListTable, coloured, counted, note};
+use crate::output::{Format, ListTable, coloured, counted, inert, note};
 use guardian_client::api::{BaseField, BindingField, LayerModeBody};
 use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::failure::Result;
@@ -68,7 +68,8 @@ impl Plan {
             layout.environments.values().flatten().flat_map(|folder| folder.documents.keys()).collect();
         for pattern in manifest.unused_bindings(&keys) {
             note(&format!(
-                "warning: guardian.yaml: the binding `{pattern}` matches no file, so it checks nothing"
+                "warning: guardian.yaml: the binding `{}` matches no file, so it checks nothing",
+                inert(pattern)
             ));
         }
         let schemas = schemas::compare(project, &layout.schemas).await?;
@@ -84,7 +85,6 @@ impl Plan {
             // invalidate the document in an environment that inherits from that base.
             plan.configs.sort_by(|a, b| a.key.cmp(&b.key));
         }
-        plan.configs.iter().for_each(PlannedChange::report_ended_kill);
         plan.fit(project).await?;
         Ok(plan)
     }
@@ -261,7 +261,7 @@ impl Line {
     }
 
     fn title(&self) -> String {
-        format!("{} {} {}{}", self.action, self.kind, self.name, self.note())
+        inert(&format!("{} {} {}{}", self.action, self.kind, self.name, self.note()))
     }
 
     fn note(&self) -> String {

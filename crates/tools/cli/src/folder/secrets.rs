@@ -13,6 +13,7 @@ use crate::output::{note, unpermitted_line};
 use crate::secret::{SuspectReport, mask};
 use guardian_client::api::{BindingField, DryRunAnswer, ImpactBody, TransactionAnswer, TransactionBody};
 use guardian_client::{Method, ProjectClient};
+use guardian_toolkit::warnings;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The advice for suspects in a folder.
@@ -61,6 +62,7 @@ impl Plan {
     /// Finds the values that will be sealed, and drops the changes that only repeat a secret. A plan has no diffs of
     /// configs before this. One that is not printed and has no sign of a secret needs no request.
     pub async fn find_secrets(&mut self, project: &ProjectClient, is_printed: bool) {
+        SuspectReport::replace_warnings();
         if !is_printed && !self.configs.iter().any(PlannedChange::concerns_secrets) {
             return;
         }
@@ -69,7 +71,9 @@ impl Plan {
         for base in bases {
             self.trace(&server::configs(project, &base, false).await.ok().flatten().unwrap_or_default());
         }
-        let trial = self.try_configs(project).await;
+        let trial = Box::pin(self.try_configs(project));
+        // If schemas or environments change first, only the check of the whole plan has the right warnings.
+        let trial = if self.changes_only_configs() { trial.await } else { warnings::silently(trial).await };
         self.unpermitted =
             trial.impact.as_ref().and_then(|impact| unpermitted_line(impact.readers.as_ref()?));
         for config in &mut self.configs {
@@ -120,7 +124,7 @@ impl Plan {
                 for operation in &mut transaction.operations {
                     operation.schema = BindingField::Null;
                 }
-                trial.add(project, &transaction).await;
+                warnings::silently(Box::pin(trial.add(project, &transaction))).await;
             }
         }
         trial

@@ -17,8 +17,9 @@ mod walk;
 
 use crate::built_in;
 use crate::change::ReviewArgs;
-use crate::folder::{DocumentFile, PlanSubmission, PlannedChange};
+use crate::folder::{DocumentFile, PlanSubmission};
 use crate::invocation::Invocation;
+use crate::output::{inert, note};
 use crate::prompt::confirm;
 use crate::secret::{SuspectReport, suspect};
 use findings::ForeignConfig;
@@ -77,7 +78,7 @@ impl Migration {
             let place = environment.as_deref().unwrap_or(base);
             let is_word = |character: Option<char>| character.is_some_and(char::is_alphanumeric);
             if is_word(prefix.chars().next_back()) && is_word(name[prefix.len()..].chars().next()) {
-                crate::output::note(&format!("warning: the prefix {prefix:?} ends inside a word of {name}"));
+                note(&format!("warning: the prefix {prefix:?} ends inside a word of {}", inert(&name)));
             }
             let key = names.key(place, &name, &name[prefix.len()..])?;
             layers.empty_files.extend(empty_file.map(|file| ((place.to_owned(), key.clone()), file)));
@@ -99,7 +100,6 @@ impl Migration {
         if shows_plan {
             plan.print(invocation)?;
         }
-        plan.configs.iter().for_each(PlannedChange::report_ended_kill);
         plan.report_secrets(invocation, &project, SuspectReport::IMPORT);
         if !self.dry_run {
             plan.report_unpermitted();

@@ -154,6 +154,10 @@ pub fn request_page(request: &ChangeRequestBody, link: &str, hints: &HintOptions
         let mark = if check.passed { "yes" } else { "NO" };
         let _ = write!(page, "{gap}\n{mark:<3}  {:<9}  {}", check.name, inert(&check.detail));
     }
+    for (at, warning) in request.impact.warnings.iter().enumerate() {
+        let gap = if at == 0 { "\n" } else { "" };
+        let _ = write!(page, "{gap}\nwarning: {}", inert(warning));
+    }
     for effect in request.effects.iter().flatten() {
         let _ = write!(page, "\n\n{}", effect_text(effect));
     }

@@ -1,6 +1,6 @@
 //! Warns when a value is sealed at a place where the history has plaintext. Sealing rewrites no history.
 
-use super::{is_within, mask, places, suspect};
+use super::{is_within, mask, places};
 use crate::output::note;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Document, HistoryVersion};
@@ -68,7 +68,7 @@ pub async fn layer(environment: &EnvironmentClient, key: &str, version: u64) -> 
 pub fn has_plaintext(document: &Document, pointer: &str) -> bool {
     let found = document::at(document, pointer).map(|value| leaves(&value, true)).unwrap_or_default();
     found.iter().any(|leaf| {
-        !leaf.is_null() && !mask::is_ciphertext(&leaf.json) && !suspect::is_placeholder(&leaf.plain())
+        !leaf.is_null() && !mask::is_ciphertext(&leaf.json) && !exact_json::is_placeholder(&leaf.plain())
     })
 }
 

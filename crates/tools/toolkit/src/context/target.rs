@@ -3,6 +3,7 @@
 use super::{Context, ContextFile, Options, short_lived};
 use crate::failure::{Failure, Result};
 use crate::output::note;
+use crate::warnings;
 use guardian_client::api::Secret;
 use guardian_client::{
     Attempt, Client, Credential, EnvironmentClient, ProjectClient, SessionFile, ShortLivedCredential,
@@ -150,7 +151,7 @@ impl Target {
         let mut builder = Client::builder()
             .endpoints(servers)
             .credential(credential)
-            .on_warning(print_warning)
+            .on_coded_warning(warnings::print)
             .user_agent(concat!("guardian-cli/", env!("CARGO_PKG_VERSION")));
         if let Some(seconds) = seconds {
             builder = builder.timeout(Duration::from_secs(seconds.into()));
@@ -229,21 +230,9 @@ fn ca_of_variable(path: &Path) -> Result<Vec<u8>> {
 /// An empty file is only a warning, because it may be filled while the command runs. A pipe can be read only once.
 fn key_file(path: PathBuf) -> Credential {
     if path.is_file() && fs::read_to_string(&path).is_ok_and(|text| text.trim().is_empty()) {
-        print_warning(&format!("the API key file {} is empty", path.display()));
+        warnings::print("empty_key_file", &format!("the API key file {} is empty", path.display()));
     }
     Credential::ApiKeyFile(path)
-}
-
-/// Prints each warning once, although a command may try its change before it makes it.
-fn print_warning(text: &str) {
-    static PRINTED: std::sync::Mutex<Vec<String>> = std::sync::Mutex::new(Vec::new());
-    let line = format!("warning: {text}");
-    if let Ok(mut printed) = PRINTED.lock()
-        && !printed.contains(&line)
-    {
-        note(&line);
-        printed.push(line);
-    }
 }
 
 fn print_attempt(attempt: &Attempt<'_>) {

@@ -4,6 +4,7 @@
 mod exceptions;
 mod guard;
 mod held_back;
+mod intent;
 mod measures;
 mod plans;
 mod root_keys;
@@ -11,6 +12,7 @@ mod schedules;
 mod steering;
 mod suspension;
 mod unsealing;
+mod warnings;
 mod weekly_freezes;
 
 use crate::support::{Answer, PROJECT, Server};

@@ -1,0 +1,37 @@
+//! Keeps users' names short enough for the one line of a warning.
+
+/// Maximum number of items that a warning names.
+const NAMED_MAX: usize = 3;
+/// Maximum length of a quoted pointer, in bytes.
+const POINTER_BYTES_MAX: usize = 60;
+
+/// The first items of a list, and the number of the others.
+#[derive(Default)]
+pub(super) struct ShortList {
+    named: Vec<String>,
+    more: usize,
+}
+
+impl ShortList {
+    pub(super) fn push(&mut self, item: String) {
+        if self.named.len() < NAMED_MAX {
+            self.named.push(item);
+        } else {
+            self.more += 1;
+        }
+    }
+
+    /// `None` for an empty list.
+    pub(super) fn text(&self) -> Option<String> {
+        let more = if self.more == 0 { String::new() } else { format!(", and {} more", self.more) };
+        (!self.named.is_empty()).then(|| self.named.join(", ") + &more)
+    }
+}
+
+pub(super) fn place_name(pointer: &str) -> String {
+    match pointer.char_indices().find(|(at, _)| *at >= POINTER_BYTES_MAX) {
+        Some((end, _)) => format!("{}...", &pointer[..end]),
+        None if pointer.is_empty() => "the document".to_owned(),
+        None => pointer.to_owned(),
+    }
+}

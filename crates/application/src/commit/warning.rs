@@ -1,0 +1,117 @@
+//! What the author of a change may not have meant. A warning never refuses a change.
+
+use domain::{ConfigId, ConfigKey, EnvironmentName};
+use std::collections::BTreeSet;
+
+/// Maximum number of warnings about one change.
+const LISTED_MAX: usize = 100;
+
+/// A warning about a change. It quotes only what its reader may read.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub struct ChangeWarning {
+    pub code: WarningCode,
+    pub environment: Option<EnvironmentName>,
+    pub key: Option<ConfigKey>,
+    /// One line of printable ASCII that is understood without the other fields.
+    pub message: String,
+}
+
+/// The kinds of warnings, the most important first.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub enum WarningCode {
+    KillEnded,
+    KillMissed,
+    ScheduleStopped,
+    TermsDropped,
+    NothingScheduled,
+    HarmRepeated,
+    Frozen,
+    LongFreeze,
+    UnreachableException,
+    DuplicateRequest,
+    OverrideLost,
+    Emptied,
+    Doubled,
+    BucketsChanged,
+    ReadersLeft,
+    PlaintextSecret,
+    UnboundFlag,
+    EqualBranches,
+    UnreachableRule,
+    UnusablePermission,
+    InheritedChange,
+    /// Warnings were left out, or documents were not examined.
+    Incomplete,
+}
+
+impl ChangeWarning {
+    /// Escapes every character of the message that is not printable ASCII.
+    pub fn new(code: WarningCode, message: impl Into<String>) -> Self {
+        let mut escaped = String::new();
+        for character in message.into().chars() {
+            match character {
+                ' '..='~' => escaped.push(character),
+                _ => escaped.extend(character.escape_default()),
+            }
+        }
+        Self { code, environment: None, key: None, message: escaped }
+    }
+
+    /// Names the config that the warning is about.
+    #[must_use]
+    pub fn about(self, id: &ConfigId) -> Self {
+        Self { key: Some(id.key.clone()), ..self.in_environment(&id.environment) }
+    }
+
+    /// Names the environment that the warning is about.
+    #[must_use]
+    pub fn in_environment(self, name: &EnvironmentName) -> Self {
+        Self { environment: Some(name.clone()), ..self }
+    }
+}
+
+/// Adds warnings to a list, and keeps the most important ones, each once. A last warning says if there were more.
+pub(crate) fn add_warnings(list: &mut Vec<ChangeWarning>, more: impl IntoIterator<Item = ChangeWarning>) {
+    list.extend(more);
+    let mut seen = BTreeSet::new();
+    list.retain(|warning| seen.insert(warning.message.clone()));
+    list.sort_by_key(|warning| warning.code);
+
+    if list.len() > LISTED_MAX {
+        list.truncate(LISTED_MAX);
+        list.push(ChangeWarning::new(
+            WarningCode::Incomplete,
+            format!("only the first {LISTED_MAX} warnings are listed"),
+        ));
+    }
+}
+
+impl WarningCode {
+    /// The stable name that clients see.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::KillEnded => "kill_ended",
+            Self::KillMissed => "kill_missed",
+            Self::ScheduleStopped => "schedule_stopped",
+            Self::TermsDropped => "terms_dropped",
+            Self::NothingScheduled => "nothing_scheduled",
+            Self::HarmRepeated => "harm_repeated",
+            Self::Frozen => "frozen",
+            Self::LongFreeze => "long_freeze",
+            Self::UnreachableException => "unreachable_exception",
+            Self::DuplicateRequest => "duplicate_request",
+            Self::OverrideLost => "override_lost",
+            Self::Emptied => "emptied",
+            Self::Doubled => "doubled",
+            Self::BucketsChanged => "buckets_changed",
+            Self::ReadersLeft => "readers_left",
+            Self::PlaintextSecret => "plaintext_secret",
+            Self::UnboundFlag => "unbound_flag",
+            Self::EqualBranches => "equal_branches",
+            Self::UnreachableRule => "unreachable_rule",
+            Self::UnusablePermission => "unusable_permission",
+            Self::InheritedChange => "inherited_change",
+            Self::Incomplete => "incomplete",
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! The warnings of a command that is about to be committed or submitted. They are those of its dry run.
+
+use super::summary::visible_impact;
+use super::writer::Writer;
+use crate::change_warnings::{LayerEdits, WarningOccasion, document_warnings, freeze_warnings};
+use crate::commit::{ChangeWarning, ScheduledView, WatchedSchedule, apply_to_copy};
+use crate::error::Error;
+use crate::ports::{Freshness, View};
+use crate::request::RequestContext;
+use domain::{Authority, ChangeSubject, Command};
+use std::sync::Arc;
+
+impl Writer {
+    /// Uses the state that this node has applied, so that a plain write waits for no other member.
+    pub(super) async fn write_warnings(
+        &self,
+        ctx: &RequestContext,
+        command: &Command,
+    ) -> Result<Vec<ChangeWarning>, Error> {
+        let mut view = self.replica.view(Freshness::STALE).await?;
+        let now = self.replica.now();
+        let mut warnings = Vec::new();
+        let mut occasion = WarningOccasion::Preview;
+        if self.is_trial {
+            warnings = self.freezes_of_trial(ctx, &view, command);
+        } else if ctx.route.schedule().is_some() {
+            view = Box::pin(ScheduledView::of(ctx, view, &command.layers(), now)).await?.view;
+        } else if self.becomes_request(ctx, command) {
+            warnings = Box::pin(self.stopped_when_applied(ctx, &view, command)).await?;
+        } else {
+            occasion = WarningOccasion::Write;
+        }
+
+        warnings.extend(self.new_key_warnings(ctx, &view, command).await?);
+        let edits = LayerEdits::of(&view.state, command);
+        warnings.extend(document_warnings(ctx, view, edits, occasion, now).await);
+        Ok(warnings)
+    }
+
+    /// A freeze does not refuse the changes of a trial.
+    fn freezes_of_trial(&self, ctx: &RequestContext, view: &View, command: &Command) -> Vec<ChangeWarning> {
+        let Some(project) = command.properties().project else { return Vec::new() };
+        let now = self.replica.now();
+        let subjects = command.layers().into_iter().cloned().map(ChangeSubject::Config).collect();
+        let impact = visible_impact(ctx, &view.state, project, view.state.impact_of(&subjects, now), now);
+        freeze_warnings(ctx, &view.state, &impact, None, now)
+    }
+
+    /// Names the scheduled requests that a proposal stops once it is applied.
+    async fn stopped_when_applied(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        command: &Command,
+    ) -> Result<Vec<ChangeWarning>, Error> {
+        let watched = WatchedSchedule::before(ctx, &view.state, command);
+        if watched.is_empty() {
+            return Ok(Vec::new());
+        }
+        let proposal = Arc::new(self.proposal(ctx, command.clone()).await?);
+        let (after, _) = apply_to_copy(ctx, view, &proposal, Authority::Proposer).await?;
+        Ok(watched.warnings(ctx, &after, proposal.at))
+    }
+}
