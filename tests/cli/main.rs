@@ -48,4 +48,5 @@ mod supervision;
 mod terminal;
 mod times;
 mod tls;
+mod user_text;
 mod written;

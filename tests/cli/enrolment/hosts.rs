@@ -82,6 +82,12 @@ async fn a_reused_token_is_refused_and_raises_one_alert() {
     assert!(first.run_line("set web 2").fails(6).contains("config:document:write"));
     invite(&site, &second, "");
     assert!(second.run_line(JOIN).fails(4).contains("already enrolled"));
+    let ids = site.admin().run_line("join-token list -o name").ok();
+    for id in ids.lines() {
+        site.admin().run(&["join-token", "delete", id]).ok();
+    }
+    let refused = second.run_line(JOIN).fails(6);
+    assert!(refused.contains("join-token create") && !refused.contains("guardian login"), "{refused}");
 }
 
 #[tokio::test]

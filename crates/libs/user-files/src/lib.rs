@@ -10,6 +10,8 @@ pub use encoding::{decode, read_text};
 pub use error::ReadError;
 
 #[cfg(feature = "syntaxes")]
+pub mod comments;
+#[cfg(feature = "syntaxes")]
 mod dotenv;
 #[cfg(feature = "syntaxes")]
 pub mod json;

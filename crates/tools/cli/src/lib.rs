@@ -27,7 +27,9 @@ mod proposal;
 mod readers;
 mod schema_warnings;
 mod secret;
+mod segment;
 mod staging;
+mod typed_document;
 
 pub use command::{ClientCommand, GROUPS, command_names};
 pub use complete::complete;

@@ -1,6 +1,7 @@
 //! Questions to the user at the terminal. Without a terminal, secrets come from standard input, and confirmation needs
 //! `--yes`.
 
+use crate::output::{inert, inert_output};
 use dialoguer::{Input, Password};
 use guardian_client::api::Secret;
 use guardian_toolkit::failure::{Failure, Result};
@@ -20,7 +21,7 @@ fn failed(error: dialoguer::Error) -> Failure {
 /// Reads a secret: from the terminal without showing it, or the next line of standard input.
 pub fn secret(question: &str) -> Result<Secret> {
     let text = if is_terminal() {
-        Password::new().with_prompt(question).interact().map_err(failed)?
+        Password::new().with_prompt(inert(question)).interact().map_err(failed)?
     } else {
         let mut line = String::new();
         io::stdin()
@@ -58,7 +59,7 @@ pub fn text(question: &str, option: &str) -> Result<String> {
         return Err(Failure::usage(format!("{question}: cannot prompt without a terminal"))
             .advise(format!("use {option}")));
     }
-    Input::new().with_prompt(question).interact_text().map_err(failed)
+    Input::new().with_prompt(inert(question)).interact_text().map_err(failed)
 }
 
 /// Asks before a change that is hard to undo, unless `--yes` was given.
@@ -72,7 +73,7 @@ pub fn confirm(question: &str, yes: bool) -> Result {
     }
     // `dialoguer` is not used here: its prompt hides the cursor, and Ctrl-C would leave the cursor hidden.
     let unanswered = |error| Failure::io("the question was not answered", &error);
-    write!(io::stderr(), "{question} [y/N] ").map_err(unanswered)?;
+    write!(io::stderr(), "{} [y/N] ", inert_output(question, false)).map_err(unanswered)?;
     let mut answer = String::new();
     io::stdin().read_line(&mut answer).map_err(unanswered)?;
     if matches!(answer.trim().to_lowercase().as_str(), "y" | "yes") {

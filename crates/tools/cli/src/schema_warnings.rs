@@ -1,6 +1,6 @@
 //! Prints the server's warnings about a schema.
 
-use crate::output::{counted, note};
+use crate::output::{counted, inert, note};
 use guardian_client::api::SchemaWarningsBody;
 use std::fmt::Display;
 
@@ -8,7 +8,7 @@ use std::fmt::Display;
 pub fn print(source: &dyn Display, found: &SchemaWarningsBody) {
     for warning in &found.warnings {
         let colon = if warning.pointer.is_empty() { "" } else { ": " };
-        note(&format!("warning: {source}: {}{colon}{}", warning.pointer, warning.message));
+        note(&inert(&format!("warning: {source}: {}{colon}{}", warning.pointer, warning.message)));
     }
     let unlisted = found.warnings_total.unwrap_or_default().saturating_sub(found.warnings.len() as u64);
     if unlisted > 0 {

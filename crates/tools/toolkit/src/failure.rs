@@ -2,7 +2,7 @@
 
 use crate::advice;
 use crate::exit;
-use crate::output::{ago, inert};
+use crate::output::{ago, inert, inert_output};
 use console::style;
 use guardian_client::Error;
 use guardian_client::api::{Code, DocumentFailureBody, ProblemBody, ProblemCode, ViolationBody};
@@ -130,11 +130,12 @@ impl Failure {
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", style("error:").for_stderr().red().bold(), self.message)?;
+        write!(f, "{} {}", style("error:").for_stderr().red().bold(), inert(&self.message))?;
         for detail in &self.details {
-            write!(f, "\n  {detail}")?;
+            write!(f, "\n  {}", inert(detail))?;
         }
         if let Some(advice) = &self.advice {
+            let advice = inert_output(advice, false);
             write!(f, "\n{} {advice}", style("help:").for_stderr().cyan())?;
         }
         if let Some(id) = &self.request_id {
@@ -233,7 +234,11 @@ fn details(problem: &ProblemBody) -> Vec<String> {
         let value = |value: &Option<Value>| value.as_ref().map_or("nothing".to_owned(), Value::to_string);
         let from = value(&conflict.from);
         let to = value(&conflict.to);
-        lines.push(format!("{} {}: {from}, but {to} in the target", conflict.key, conflict.pointer));
+        let kill = match &conflict.killed_in[..] {
+            [] => String::new(),
+            environments => format!(" (the flag is killed in {})", environments.join(" and ")),
+        };
+        lines.push(format!("{} {}{kill}: {from}, but {to} in the target", conflict.key, conflict.pointer));
     }
     for refused in problem.refused.iter().flatten() {
         // That is the mode of a layer, which `import --mode` does not set.

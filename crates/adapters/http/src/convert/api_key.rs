@@ -31,8 +31,8 @@ pub(crate) fn permissions(texts: &[String]) -> Result<BTreeSet<Permission>, Prob
         return Err(invalid("permissions", "must not be empty"));
     }
     let permission = |(at, text): (usize, &String)| {
-        Permission::parse(text)
-            .ok_or_else(|| invalid(format!("permissions[{at}]"), "is not a known permission"))
+        let rule = || format!("is not a known permission: `{text:.40}`");
+        Permission::parse(text).ok_or_else(|| invalid(format!("permissions[{at}]"), &rule()))
     };
     texts.iter().enumerate().map(permission).collect()
 }

@@ -22,8 +22,8 @@ pub(crate) struct AccessQuery {
 }
 
 fn permission<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Permission>, D::Error> {
-    let rule = || "must be a permission, such as config:document:write".to_owned();
-    parsed(deserializer, |text| Permission::parse(text).map(Some).ok_or_else(rule))
+    let rule = |text: &str| format!("must be a permission, such as config:document:write, not `{text:.40}`");
+    parsed(deserializer, |text| Permission::parse(text).map(Some).ok_or_else(|| rule(text)))
 }
 
 fn principal<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<PrincipalId>, D::Error> {

@@ -8,7 +8,7 @@ use crate::noun::{
     session, transfer, user, webhook,
 };
 use crate::output::Output;
-use crate::{complete, config, flag, folder, misspelt, process};
+use crate::{complete, config, flag, folder, misspelt, process, segment};
 use clap::{ArgMatches, FromArgMatches, Subcommand};
 use guardian_toolkit::context::{Options, with_options};
 use guardian_toolkit::exit;
@@ -22,10 +22,10 @@ pub const GROUPS: &[(&str, &[&str])] = &[
         "Configs",
         &[
             "get", "set", "edit", "patch", "delete", "undelete", "list", "matrix", "search", "history",
-            "log", "blame", "diff", "rollback", "promote",
+            "log", "blame", "diff", "rollback", "promote", "copy", "move",
         ],
     ),
-    ("Feature flags", &["flag"]),
+    ("Feature flags", &["flag", "segment"]),
     ("Follow changes", &["agent", "watch", "events", "run"]),
     ("A folder in Git as desired state", &["plan", "apply", "pull"]),
     ("Protected environments", &["policy", "change", "rollout", "alert", "webhook"]),
@@ -101,9 +101,23 @@ enum CommandTree {
     /// environments that inherit from the target.
     #[command(after_help = "Example: guardian promote --from staging --to prod --exclude /db/url")]
     Promote(config::PromoteArgs),
+    /// Copy a config to a new key, in all environments
+    ///
+    /// The copy has the same layers, schema and secrets. It is one atomic change.
+    #[command(after_help = "Example: guardian copy checkout.db search.db")]
+    Copy(config::CopyArgs),
+    /// Rename a config, in all environments
+    ///
+    /// The command copies the config and deletes the old key, as one atomic change. It shows the effects first, and names
+    /// the instances that select the old key. The history stays with the old key.
+    #[command(after_help = "Example: guardian move db database")]
+    Move(config::MoveArgs),
     /// Switch, split and evaluate feature flags
     #[command(subcommand)]
     Flag(flag::FlagVerb),
+    /// Keep lists of users, or rules, that several flags share
+    #[command(subcommand)]
+    Segment(segment::SegmentVerb),
     /// Print changes, or run a command for each change
     #[command(
         after_help = "Examples:\n  guardian watch checkout.\n  guardian watch checkout. -- ./notify.sh"
@@ -289,7 +303,7 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         }
         CommandTree::Completion { shell } => {
             let script = complete::completion_script(&shell, "guardian")?;
-            return Output::new(options.output).text(&script).map(|()| 0);
+            return Output::new(options.output).data(&script).map(|()| 0);
         }
         _ => {}
     }
@@ -320,7 +334,10 @@ async fn run(options: Options, command: CommandTree) -> Result<u8> {
         CommandTree::Diff(args) => config::diff(invocation, args).await,
         CommandTree::Rollback(args) => config::rollback(invocation, args).await,
         CommandTree::Promote(args) => config::promote(invocation, args).await,
+        CommandTree::Copy(args) => config::copy(invocation, args).await,
+        CommandTree::Move(args) => config::move_config(invocation, args).await,
         CommandTree::Flag(command) => flag::run(invocation, command).await,
+        CommandTree::Segment(command) => segment::run(invocation, command).await,
         CommandTree::Plan(args) => folder::plan(invocation, args).await,
         CommandTree::Apply(args) => folder::apply(invocation, args).await,
         CommandTree::Pull(args) => folder::pull(invocation, args).await,

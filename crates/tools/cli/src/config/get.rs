@@ -76,7 +76,7 @@ pub async fn run(invocation: &Invocation, args: GetArgs) -> Result {
         }
         None => content.clone(),
     };
-    if string { out.text(&text(&part)?) } else { out.document(&part) }?;
+    if string { out.data(&text(&part)?) } else { out.document(&part) }?;
     if !string && out.format() == Some(Format::Raw) && out.is_terminal() && part.as_str().starts_with('"') {
         note("\nnote: -o raw prints the exact JSON; --string prints the text without quotes");
     }

@@ -42,13 +42,13 @@ pub async fn run(invocation: &Invocation, args: EvaluateArgs) -> Result {
         && let Ok(config) = environment.config(key).await
     {
         for doubt in doubts(config.content.as_str(), Some(&context)) {
-            note(&format!("warning: {doubt}"));
+            note(&inert(&format!("warning: {doubt}")));
         }
     }
     let cause = if evaluated.reason == "DISABLED" { "is off" } else { "has no default variant" };
     let off = format!("{key} {cause}: {OFF_MEANS}.");
     match (out.format(), &evaluated.value) {
-        (Some(Format::Raw), Some(value)) => out.text(value.as_str()),
+        (Some(Format::Raw), Some(value)) => out.data(value.as_str()),
         (Some(Format::Raw), None) => {
             note(&off);
             Ok(())

@@ -3,7 +3,7 @@
 use super::files::{DocumentFile, MODES, find, mode_folder};
 use super::manifest::{FILE, Manifest};
 use super::scan::{FolderScan, SkippedEntry, entries, is_present, repeated};
-use crate::output::note;
+use crate::output::{inert, note};
 use guardian_client::api::LayerModeBody;
 use guardian_toolkit::failure::Result;
 use std::collections::BTreeMap;
@@ -74,7 +74,7 @@ impl FolderLayout {
     /// Names every skipped file and folder on standard error.
     pub fn note_skipped(&self) {
         for entry in &self.skipped {
-            note(&entry.to_string());
+            note(&inert(&entry.to_string()));
         }
     }
 }

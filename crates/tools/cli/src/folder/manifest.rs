@@ -1,5 +1,6 @@
 //! `guardian.yaml`: the project, its environments and the bindings of its configs.
 
+use super::comments::write_file;
 use super::scan::{check_link, is_present};
 use crate::output::json_text;
 use guardian_client::ProjectClient;
@@ -7,7 +8,6 @@ use guardian_client::api::BaseField;
 use guardian_toolkit::context::Target;
 use guardian_toolkit::document::{Syntax, read};
 use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::replacement::replace;
 use guardian_toolkit::writer::yaml;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -111,7 +111,7 @@ impl Manifest {
     pub fn write(&self, folder: &Path) -> Result {
         let path = folder.join(FILE);
         let text = yaml::from_json(&json_text(self)?)?;
-        let written = std::fs::create_dir_all(folder).and_then(|()| replace(&path, &text));
+        let written = std::fs::create_dir_all(folder).and_then(|()| write_file(&path, &text));
         written.map_err(|error| Failure::io(path.display(), &error))
     }
 }

@@ -5,6 +5,7 @@ mod batch;
 mod binding;
 mod change;
 mod check;
+mod comments;
 mod environments;
 pub mod files;
 mod impact;

@@ -5,7 +5,7 @@ use super::manifest::{EnvironmentSettings, Manifest, is_folder};
 use super::rewrite::{FileFormat, FolderRewrite};
 use super::server::{self, ServerConfigs};
 use crate::invocation::Invocation;
-use crate::output::{counted, note};
+use crate::output::{counted, inert, note};
 use clap::Args;
 use guardian_client::api::{BaseField, Document, EnvironmentBody, LayerModeBody, SchemaVersionBody};
 use guardian_client::{Method, ProjectClient};
@@ -57,7 +57,7 @@ pub async fn pull(invocation: &Invocation, args: PullArgs) -> Result {
     let pulled = PulledProject::read(&project, &manifest).await?;
     pulled.bind(&mut manifest)?;
     let (written, removed) = pulled.rewrite(&layout, format, prune)?.run()?;
-    // Writing the manifest drops its comments.
+    // Writing the manifest changes its layout.
     if before.as_ref() != Some(&manifest) {
         manifest.write(&folder)?;
     }
@@ -135,7 +135,7 @@ impl PulledProject {
             if is_explained || prune {
                 rewrite.remove(path)?;
             } else {
-                let path = path.display();
+                let path = inert(&path.to_string_lossy());
                 note(&format!(
                     "warning: kept {path}, of which the server has no record. Add --prune to remove it."
                 ));

@@ -1,15 +1,15 @@
 //! The changes that `pull` makes to files. All are worked out before the first is made, so that a refusal leaves the
 //! folder as it was.
 
+use super::comments::{remove_file, write_file};
 use super::files::new_file;
 use super::layout::DocumentFolder;
 use super::scan::{canonical, is_present};
-use crate::output::{compact, note, pretty};
+use crate::output::{compact, inert, note, pretty};
 use clap::ValueEnum;
 use guardian_client::api::Document;
 use guardian_toolkit::document::{Syntax, file};
 use guardian_toolkit::failure::{Failure, Result};
-use guardian_toolkit::replacement::replace;
 use guardian_toolkit::writer::yaml;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -92,14 +92,14 @@ impl FolderRewrite {
                 return Err(occupied(path));
             }
             let folder = path.parent().unwrap_or(Path::new("."));
-            let written = fs::create_dir_all(folder).and_then(|()| replace(path, text));
+            let written = fs::create_dir_all(folder).and_then(|()| write_file(path, text));
             written.map_err(|error| Failure::io(format_args!("cannot write {}", path.display()), &error))?;
         }
         // Last, so that a failed write loses no document that moves to another file.
         for path in &self.removals {
             let failed = |error| Failure::io(format_args!("cannot remove {}", path.display()), &error);
-            fs::remove_file(path).map_err(failed)?;
-            note(&format!("Removed {}.", path.display()));
+            remove_file(path).map_err(failed)?;
+            note(&inert(&format!("Removed {}.", path.display())));
         }
         Ok((self.writes.len(), self.removals.len()))
     }

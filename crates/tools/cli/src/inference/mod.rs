@@ -4,7 +4,7 @@ mod shape;
 
 use crate::complete;
 use crate::invocation::Invocation;
-use crate::output::{Format, counted, note, pretty};
+use crate::output::{Format, counted, inert, note, pretty};
 use crate::secret::sealed_content;
 use clap::Args;
 use futures_util::StreamExt as _;
@@ -69,11 +69,11 @@ pub async fn run(invocation: &Invocation, args: InferArgs) -> Result {
     let (schema, omissions) = shape.schema(args.closed)?;
     note(&format!("Inferred from {}{read}.", counted(&count, "document")));
     for omission in omissions {
-        note(&format!("warning: {omission}"));
+        note(&inert(&format!("warning: {omission}")));
     }
     match invocation.out.format() {
         None | Some(Format::Table) => {
-            invocation.out.text(&pretty(schema.as_str(), console::colors_enabled()))
+            invocation.out.data(&pretty(schema.as_str(), console::colors_enabled()))
         }
         _ => invocation.out.document(&schema),
     }

@@ -1,7 +1,7 @@
 //! What an import finds in its source: configs, and remarks on everything that it skips, changes or guesses.
 
 use super::options::BinaryHandling;
-use crate::output::{counted, note};
+use crate::output::{counted, inert, note};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use guardian_client::api::Document;
@@ -70,7 +70,7 @@ impl Findings {
     /// Prints each remark once. Fails if there are binary values without a handling.
     pub fn report(&self) -> Result {
         for remark in &self.remarks {
-            note(remark);
+            note(&inert(remark));
         }
         if self.binary.is_empty() {
             return Ok(());

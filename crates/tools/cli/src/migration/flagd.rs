@@ -16,7 +16,8 @@ const COPIED_BYTES_MAX: usize = 1024 * 1024;
 /// Reads the flags with the prefix. Fails with the faults of all flags.
 pub fn read(path: &Path, prefix: &str) -> Result<Findings> {
     let file = TextObject::of(&guardian_toolkit::document::argument(&format!("@{}", path.display()))?)?;
-    let flags = flags(&file).ok_or_else(|| {
+    let mut faults = Vec::new();
+    let flags = flags(&file, &mut faults).ok_or_else(|| {
         Failure::usage(format!("{} is no file of flagd", path.display())).advise(
             "it needs the member `flags`: an object of flags, or an array of flags that each have a `key`",
         )
@@ -31,9 +32,8 @@ pub fn read(path: &Path, prefix: &str) -> Result<Findings> {
     }
     let evaluators = file.object("$evaluators");
     let metadata = file.object("metadata");
-    let mut faults = Vec::new();
     for (key, flag) in flags.into_iter().filter(|(key, _)| key.starts_with(prefix)) {
-        match definition(flag, &evaluators, metadata.clone()) {
+        match definition(&flag, &evaluators, metadata.clone()) {
             Err(fault) => faults.push(format!("{key}: {fault}")),
             Ok(text) => {
                 for doubt in doubts(&text, None) {
@@ -51,30 +51,40 @@ pub fn read(path: &Path, prefix: &str) -> Result<Findings> {
     Err(faults.iter().fold(failure, Failure::detail).advise("correct or remove them; nothing was imported"))
 }
 
-/// The flags with their keys.
-fn flags(file: &TextObject) -> Option<Vec<(String, TextObject)>> {
+/// The keys and the JSON of the flags. An item without a key is added to `faults`.
+fn flags(file: &TextObject, faults: &mut Vec<String>) -> Option<Vec<(String, String)>> {
     let keyed = |item: &JsonNode<'_>| {
         let mut flag = TextObject::parse(&item.text())?;
         let key = flag.string("key")?;
         flag.remove("key");
-        Some((key, flag))
+        Some((key, flag.text()))
     };
     match parse(file.get("flags")?)? {
-        JsonNode::Object(members) => members
-            .iter()
-            .map(|member| Some((member.name().into_owned(), TextObject::parse(&member.value.text())?)))
-            .collect(),
-        JsonNode::Array(items) => items.iter().map(keyed).collect(),
+        JsonNode::Object(members) => {
+            Some(members.iter().map(|member| (member.name().into_owned(), member.value.text())).collect())
+        }
+        JsonNode::Array(items) => {
+            let mut flags = Vec::new();
+            for (at, item) in items.iter().enumerate() {
+                match keyed(item) {
+                    Some(flag) => flags.push(flag),
+                    None => faults.push(format!("flags[{at}]: a flag in an array is an object with a `key`")),
+                }
+            }
+            Some(flags)
+        }
         JsonNode::Scalar(_) => None,
     }
 }
 
 /// The document of a flag, or its first fault.
 fn definition(
-    mut flag: TextObject,
+    flag: &str,
     evaluators: &TextObject,
     mut metadata: TextObject,
 ) -> std::result::Result<String, String> {
+    let mut flag =
+        TextObject::parse(flag).ok_or("a flag is an object with `state`, `variants` and `defaultVariant`")?;
     if let Some(mut rule) = flag.get("targeting").and_then(parse) {
         expand(&mut rule, evaluators, 0, &mut 0)?;
         let text = rule.text();

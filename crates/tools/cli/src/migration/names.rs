@@ -1,6 +1,6 @@
 //! Converts names of other systems to config keys.
 
-use crate::output::note;
+use crate::output::{inert, note};
 use guardian_toolkit::failure::{Failure, Result};
 use std::collections::BTreeMap;
 
@@ -35,7 +35,7 @@ impl Names {
     pub fn print(&self, prefix: &str) {
         for ((environment, key), name) in &self.names {
             if name.strip_prefix(prefix) != Some(key) {
-                note(&format!("{name} becomes {environment}/{key}"));
+                note(&inert(&format!("{name} becomes {environment}/{key}")));
             }
         }
     }

@@ -7,10 +7,10 @@ use crate::invocation::{Confirmation, Invocation};
 use crate::output::{Format, ListTable, ago, note};
 use clap::{Args, Subcommand};
 use guardian_client::api::{
-    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, NoBody, PERMISSIONS,
+    ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, Code, CreatedApiKeyBody, NoBody, PERMISSIONS,
 };
 use guardian_client::{Call, Method};
-use guardian_toolkit::failure::Result;
+use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::{GivenTime, seconds};
 
 /// Stands for every permission.
@@ -61,7 +61,17 @@ impl KeyOwnerArg {
         if self.platform {
             invocation.call(method, path)
         } else {
-            Ok(invocation.project()?.call(method, path))
+            let project = invocation.project().map_err(|failure| with_advice(failure, self.other_owner()))?;
+            Ok(project.call(method, path))
+        }
+    }
+
+    /// The advice for an API key that this owner does not have.
+    fn other_owner(&self) -> &'static str {
+        if self.platform {
+            "for an API key of a project, leave out --platform"
+        } else {
+            "for an API key of the platform, such as admin, add --platform"
         }
     }
 }
@@ -145,6 +155,24 @@ pub struct RevokeArgs {
 }
 
 pub async fn run(invocation: &Invocation, command: ApiKeyCommand) -> Result {
+    let advice = match &command {
+        ApiKeyCommand::List(_) | ApiKeyCommand::Create(_) => return execute(invocation, command).await,
+        ApiKeyCommand::Get(IdArg { owner, .. })
+        | ApiKeyCommand::Grant(KeyGrantArgs { owner, .. })
+        | ApiKeyCommand::Rotate(RotateArgs { owner, .. })
+        | ApiKeyCommand::Revoke(RevokeArgs { owner, .. }) => owner.other_owner(),
+    };
+    execute(invocation, command).await.map_err(|failure| match failure.code {
+        Some(Code::ApiKeyNotFound | Code::ProjectNotFound) => with_advice(failure, advice),
+        _ => failure,
+    })
+}
+
+fn with_advice(failure: Failure, advice: &str) -> Failure {
+    failure.map_advice(|first| format!("{first}; {advice}")).or_advise(advice)
+}
+
+async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
     match command {
         ApiKeyCommand::List(owner) => {
             let keys = whole(owner.call(invocation, Method::GET, &["api-keys"])?)

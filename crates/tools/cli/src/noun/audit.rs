@@ -167,7 +167,7 @@ async fn read_forwards(invocation: &Invocation, call: Call, mut cursor: String, 
 
 fn print_record(invocation: &Invocation, record: &AuditRecordBody) -> Result {
     match invocation.out.format() {
-        Some(Format::Json) => return invocation.out.text(&json_text(record)?),
+        Some(Format::Json) => return invocation.out.data(&json_text(record)?),
         Some(Format::Yaml) => invocation.out.text("---")?,
         _ => {}
     }

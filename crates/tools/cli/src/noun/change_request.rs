@@ -12,6 +12,7 @@ use crate::output::{
 use crate::prompt::{confirm, is_terminal};
 use crate::proposal::RequestWait;
 use crate::staging::{StagingArgs, WaitLimitArg, warn_of_gaps};
+use crate::typed_document;
 use clap::{Args, Subcommand};
 use guardian_client::api::{ChangeRequestBody, Code, NewApprovalBody, NewChangeRequestBody, NewCommentBody};
 use guardian_client::{Call, Error, Method};
@@ -19,6 +20,7 @@ use guardian_toolkit::advice;
 use guardian_toolkit::document;
 use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
+use std::path::Path;
 
 /// `guardian change`.
 #[derive(Debug, Subcommand)]
@@ -73,6 +75,8 @@ pub enum ChangeRequestVerb {
     #[command(after_help = "Example: guardian change undo 7 -m 'the queue grows'")]
     Undo(Box<UndoArgs>),
     /// Submit the content of an aborted request again, and start it unless it needs an approval
+    ///
+    /// The new request keeps the plan, the waivers, the reason, and the times that are still ahead.
     #[command(after_help = "Example: guardian change retry 7 --wait")]
     #[command(mut_arg("wait", |wait| wait.help("Wait for the approvals, and follow the rollout")))]
     Retry(ApplyArgs),
@@ -290,8 +294,9 @@ pub fn print_status(invocation: &Invocation, request: &ChangeRequestBody, prefix
 
 async fn submit(invocation: &Invocation, args: SubmitArgs) -> Result {
     let invalid = |error| Failure::usage(format!("the transaction is not valid: {error}"));
+    let file = args.transaction.strip_prefix('@').map(Path::new);
     let mut body: NewChangeRequestBody =
-        serde_json::from_str(document::argument(&args.transaction)?.as_str()).map_err(invalid)?;
+        typed_document::parse(document::argument(&args.transaction)?.as_str(), file).map_err(invalid)?;
     let timestamp = |time: Option<GivenTime>| time.map(|time| time.timestamp().to_owned());
     body.message = args.message.or(body.message);
     body.not_before = timestamp(args.at).or(body.not_before);

@@ -31,8 +31,10 @@ pub async fn export(invocation: &Invocation, path: &[&str]) -> Result {
         all.audit.extend(page.audit);
         all.next_page_token = page.next_page_token;
     }
-    let text = pretty_json(&all)?;
-    invocation.out.value(&all, &all.user.id, || text)
+    if invocation.out.is_text() {
+        return invocation.out.data(&pretty_json(&all)?);
+    }
+    invocation.out.value(&all, &all.user.id, String::new)
 }
 
 pub async fn erase(invocation: &Invocation, id: &str, args: &EraseArgs) -> Result {

@@ -274,7 +274,7 @@ async fn issue(invocation: &Invocation, call: Call, change: DirectChangeArgs) ->
     let id = webhook.id.to_string();
     let secret = webhook.secret.as_ref().ok_or_else(missing)?.expose();
     if invocation.out.format() == Some(Format::Raw) {
-        return invocation.out.text(secret);
+        return invocation.out.data(secret);
     }
     invocation.out.value(&webhook, &id, || format!("Webhook {id}. Its secret is shown only now:\n{secret}"))
 }

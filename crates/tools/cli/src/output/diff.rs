@@ -1,6 +1,6 @@
 //! Differences between documents, for users.
 
-use super::compact;
+use super::{compact, inert, shortened};
 use crate::secret::mask::DiffMask;
 use console::style;
 use exact_json::{DiffSide, parse};
@@ -28,10 +28,11 @@ pub fn unified_with(before: Option<&Document>, after: Option<&Document>, mask: &
         .collect()
 }
 
-/// A unified diff with colours, if standard output supports colours.
+/// A unified diff for users: shortened, escaped, and with colours if standard output supports them.
 pub fn coloured(diff: &str) -> String {
     let mut out = String::new();
-    for line in diff.lines() {
+    for line in shortened(diff).lines().map(inert) {
+        let line = line.as_str();
         let styled_line = match line.as_bytes().first() {
             _ if line.starts_with("+++") || line.starts_with("---") => style(line).bold(),
             Some(b'+') => style(line).green(),

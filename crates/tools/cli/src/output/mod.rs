@@ -6,6 +6,7 @@ mod diff;
 mod evidence;
 mod json;
 mod live;
+mod long_lines;
 mod measures;
 mod pager;
 mod plan;
@@ -24,9 +25,10 @@ use std::io::{self, Write as _};
 
 pub use amount::{INSTANCES_SHOWN_MAX, counted, named, span, tally};
 pub use diff::{coloured, unified, unified_with};
-pub use guardian_toolkit::output::{Format, ago, inert, note, parse_time};
+pub use guardian_toolkit::output::{Format, ago, inert, inert_output, note, parse_time};
 pub use json::{compact, pretty};
 pub use live::LiveStatus;
+pub use long_lines::shortened;
 pub use plan::{label_terms, plan_facts, stages_text, unpermitted_line, unstaged_lines, untested_line};
 pub use progress::Progress;
 pub use review::{actor_name, comment_text, impact_lines, request_page, request_status};
@@ -84,8 +86,18 @@ impl Output {
         })
     }
 
-    /// Prints text, and ends it with exactly one line break.
+    /// Prints text for users, escaped by [`inert_output`].
     pub fn text(&self, text: &str) -> Result {
+        self.line(&inert_output(text, console::colors_enabled()))
+    }
+
+    /// Prints data for programs. It is escaped only on a terminal, and never with `-o raw`.
+    pub fn data(&self, text: &str) -> Result {
+        if self.is_terminal() && self.format != Some(Format::Raw) { self.text(text) } else { self.line(text) }
+    }
+
+    /// Prints text, and ends it with exactly one line break.
+    fn line(&self, text: &str) -> Result {
         let mut text = text.trim_end_matches('\n').to_owned();
         text.push('\n');
         self.bytes(text.as_bytes())
@@ -93,7 +105,7 @@ impl Output {
 
     /// Prints text that may be long, in a pager if it does not fit the terminal.
     pub fn long_text(&self, text: &str) -> Result {
-        if self.is_terminal() && pager::show(text, &self.terminal) {
+        if self.is_terminal() && pager::show(&inert_output(text, console::colors_enabled()), &self.terminal) {
             return Ok(());
         }
         self.text(text)
@@ -103,10 +115,10 @@ impl Output {
     pub fn value<T: Serialize>(&self, value: &T, name: &str, text: impl FnOnce() -> String) -> Result {
         match self.format.unwrap_or(Format::Table) {
             Format::Table | Format::Markdown => self.text(&text()),
-            Format::Name => self.text(name),
-            Format::Json => self.text(&pretty_json(value)?),
-            Format::Yaml => self.text(&yaml::from_json(&json_text(value)?)?),
-            Format::Raw => self.text(&json_text(value)?),
+            Format::Name => self.data(name),
+            Format::Json => self.data(&pretty_json(value)?),
+            Format::Yaml => self.data(&yaml::from_json(&json_text(value)?)?),
+            Format::Raw => self.data(&json_text(value)?),
         }
     }
 
@@ -129,14 +141,14 @@ impl Output {
                 let lines: Vec<String> = items.iter().map(json_text).collect::<Result<_>>()?;
                 self.lines(lines.into_iter())
             }
-            Format::Json => self.text(&pretty_json(&items)?),
-            Format::Yaml => self.text(&yaml::from_json(&json_text(&items)?)?),
+            Format::Json => self.data(&pretty_json(&items)?),
+            Format::Yaml => self.data(&yaml::from_json(&json_text(&items)?)?),
         }
     }
 
     fn lines(&self, lines: impl Iterator<Item = String>) -> Result {
         let text: String = lines.map(|line| line + "\n").collect();
-        self.bytes(text.as_bytes())
+        if text.is_empty() { Ok(()) } else { self.data(&text) }
     }
 
     /// Prints a document. By default, a terminal gets it pretty-printed, and a pipe gets its exact bytes and a line
@@ -144,10 +156,10 @@ impl Output {
     pub fn document(&self, document: &Document) -> Result {
         match self.format {
             Some(Format::Raw) => self.bytes(document.as_str().as_bytes()),
-            Some(Format::Yaml) => self.text(&yaml::from_json(document.as_str())?),
-            Some(Format::Json) => self.text(&pretty(document.as_str(), console::colors_enabled())),
+            Some(Format::Yaml) => self.data(&yaml::from_json(document.as_str())?),
+            Some(Format::Json) => self.data(&pretty(document.as_str(), console::colors_enabled())),
             _ if self.is_terminal() => self.long_text(&pretty(document.as_str(), console::colors_enabled())),
-            _ => self.text(document.as_str()),
+            _ => self.data(document.as_str()),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Tables without borders. On a narrow terminal, columns are omitted, and a last line names them. The first column is
 //! always shown.
 
+use super::inert;
 use console::{Alignment, measure_text_width, pad_str, style, truncate_str};
 
 const GAP: &str = "  ";
@@ -131,9 +132,9 @@ pub fn wrapped(text: &str, limit: usize) -> Vec<String> {
     lines
 }
 
-/// Joins a multi-line text, such as a message, into one line.
+/// Joins a multi-line text, such as a message, into one line, and escapes it.
 fn one_line(text: &str) -> String {
-    text.lines().map(str::trim).collect::<Vec<_>>().join(" ")
+    inert(&text.lines().map(str::trim).collect::<Vec<_>>().join(" "))
 }
 
 #[cfg(test)]
@@ -158,6 +159,12 @@ mod tests {
         let words = "KEY web grö… … no room for SIZE, MESSAGE; use a wider terminal or -o yaml";
         let lines: Vec<_> = words.split(' ').collect();
         check(Some(4), &[&lines[..3], &["… no"], &lines[5..]].concat());
+    }
+
+    #[test]
+    fn a_cell_has_no_colours_of_its_own() {
+        let table = ListTable::new("things", "KEY", |(): &()| "x\u{1b}[31m".to_owned());
+        assert!(table.render(&[()], None).ends_with(r"x\u{1b}[31m"));
     }
 
     #[test]

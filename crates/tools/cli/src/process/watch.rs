@@ -122,7 +122,9 @@ async fn follow(
                     continue;
                 }
                 let Some(signals) = signals.as_mut().filter(|_| !args.command.is_empty()) else {
-                    invocation.out.text(&change.line(invocation.out.format())?)?;
+                    let out = &invocation.out;
+                    let line = change.line(out.format())?;
+                    if out.is_text() { out.text(&line) } else { out.data(&line) }?;
                     continue;
                 };
                 let status = match execute(args, &change, signals).await? {

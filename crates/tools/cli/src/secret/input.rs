@@ -88,7 +88,7 @@ fn hidden(question: &str) -> io::Result<(String, String)> {
     let mut read = || {
         let mut line = String::new();
         let mut rest = String::new();
-        io::stderr().write_all(question.as_bytes())?;
+        io::stderr().write_all(crate::output::inert(question).as_bytes())?;
         io::stdin().read_line(&mut line)?;
         // A read now ends after 0.1 s without input.
         modes.local_flags.remove(LocalFlags::ICANON);

@@ -1,5 +1,7 @@
 //! The plan of a rollout, from a list of stages such as `@staging,zone=a+10%+manual,50%` and from a file.
 
+use crate::output::inert;
+use crate::typed_document;
 use guardian_client::api::{RolloutPlanBody, StageBody, UntestedBody};
 use guardian_toolkit::document;
 use guardian_toolkit::given_time::seconds;
@@ -87,12 +89,13 @@ pub fn percent(text: &str) -> Result<u8, String> {
 /// Reads a plan in the form of the API. The stages may be missing.
 pub fn plan_file(path: &str) -> Result<RolloutPlanBody, String> {
     let path = Path::new(path.strip_prefix('@').unwrap_or(path));
-    let document = document::file(path).map_err(|failure| failure.message().to_owned())?;
+    let document = document::file(path).map_err(|failure| inert(failure.message()))?;
     let Ok(Value::Object(mut plan)) = serde_json::from_str(document.as_str()) else {
         return Err("a plan is an object with `stages` and `checks`".to_owned());
     };
     plan.entry("stages").or_insert_with(|| Value::Array(Vec::new()));
-    serde_json::from_value(Value::Object(plan)).map_err(|error| format!("the plan is not valid: {error}"))
+    typed_document::parse(&Value::Object(plan).to_string(), Some(path))
+        .map_err(|error| format!("the plan is not valid: {}", inert(&error)))
 }
 
 /// The options that make up a plan.

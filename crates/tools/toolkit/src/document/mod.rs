@@ -4,8 +4,9 @@ mod leaves;
 mod pointer;
 
 use crate::failure::{Failure, Result};
+use crate::output::{inert, note};
 use guardian_client::api::Document;
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Read as _};
 use std::path::Path;
 use user_files::ReadError;
 
@@ -106,7 +107,7 @@ fn to_json(text: &str, syntax: Syntax, name: &str) -> std::result::Result<String
     let json = user_files::parse(text, syntax).map_err(|error| error.in_file(name))?;
     if syntax == Syntax::Yaml && json.starts_with('"') && user_files::yaml::is_string_by_accident(text) {
         let advice = "check that it is the right file; a member is `name: value`, with a space. Quotes end this warning";
-        let _ = writeln!(io::stderr(), "warning: {name}: the whole document is one string; {advice}");
+        note(&format!("warning: {}: the whole document is one string; {advice}", inert(name)));
     }
     Ok(json)
 }

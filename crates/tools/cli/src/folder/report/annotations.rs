@@ -1,12 +1,13 @@
 //! Errors in the formats that CI services show beside the lines of a pull request.
 
 use super::faults::FileFault;
-use crate::output::{inert, note};
+use crate::output::inert;
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use clap::Args;
 use guardian_toolkit::failure::{Failure, Result};
+use guardian_toolkit::output::note_workflow_command;
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
@@ -29,7 +30,7 @@ impl AnnotationArgs {
     /// Reports the errors. GitLab needs a report also if there are none.
     pub fn write(&self, faults: &[FileFault]) -> Result {
         for fault in faults.iter().filter(|_| self.github_annotations) {
-            note(&workflow_command(fault));
+            note_workflow_command(&workflow_command(fault));
         }
         let Some(path) = &self.gitlab_report else { return Ok(()) };
         let report: Value = faults.iter().map(code_quality_issue).collect();
@@ -41,12 +42,7 @@ impl AnnotationArgs {
 fn workflow_command(FileFault { path, line, check, message }: &FileFault) -> String {
     let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
-    format!(
-        "::error file={},line={line},title={}::{}",
-        property(path),
-        property(check),
-        data(&inert(message))
-    )
+    format!("error file={},line={line},title={}::{}", property(path), property(check), data(&inert(message)))
 }
 
 /// See <https://docs.gitlab.com/ci/testing/code_quality/>. GitLab shows one issue for each fingerprint.

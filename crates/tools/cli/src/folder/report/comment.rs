@@ -2,7 +2,7 @@
 //! mention or HTML.
 
 use super::faults::FileFault;
-use crate::output::inert;
+use crate::output::{inert, shortened};
 
 /// GitHub accepts 65,536 characters. The rest is for the last heading, and for text that a workflow adds.
 const COMMENT_BYTES_MAX: usize = 60_000;
@@ -41,7 +41,7 @@ impl PlanComment {
             LIST_BYTES_MAX,
         );
         let diffs = self.changes.iter().filter(|change| !change.diff.is_empty());
-        let diffs = diffs.map(|change| format!("# {}\n{}", inert(&change.title), change.diff));
+        let diffs = diffs.map(|change| format!("# {}\n{}", inert(&change.title), shortened(&change.diff)));
         text += &section("Diffs", "diff", diffs, COMMENT_BYTES_MAX.saturating_sub(text.len()));
         text
     }

@@ -7,12 +7,17 @@ use crate::noun::whole;
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{
-    EnrolledInstanceBody, InstanceAssertionBody, InstanceCertificateBody, NoBody, ShortLivedTokenBody,
+    Code, EnrolledInstanceBody, InstanceAssertionBody, InstanceCertificateBody, NoBody, ShortLivedTokenBody,
 };
-use guardian_client::{Credential, EnrolmentFolder, Method, ShortLivedCredential};
+use guardian_client::{Credential, EnrolmentFolder, Error, Method, ShortLivedCredential};
 use guardian_toolkit::failure::{Failure, Result};
 use serde::de::DeserializeOwned;
 use std::path::PathBuf;
+
+const NEW_TOKEN: &str =
+    "the join token may be deleted, expired or used up; get a new one: guardian join-token create NAME";
+const ENROL_AGAIN: &str =
+    "check this host's clock; if it was deregistered, enrol it into an empty folder with a new join token";
 
 /// `guardian enrolment`.
 #[derive(Debug, Subcommand)]
@@ -78,9 +83,10 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
         }
         EnrolmentVerb::Join { id, token_file, folder } => {
             let folder = EnrolmentFolder::new(folder.folder);
+            let advice = if folder.enrolment()?.is_some() { ENROL_AGAIN } else { NEW_TOKEN };
             let credential = ShortLivedCredential::joining(folder.clone(), token_file, &id);
             let client = invocation.target.client_as(Credential::ShortLived(credential))?;
-            client.call(Method::GET, &["auth", "me"]).send().await?;
+            client.call(Method::GET, &["auth", "me"]).send().await.map_err(|error| refused(error, advice))?;
             let other = || {
                 Failure::usage("the folder has the enrolment of another instance")
                     .advise("use another folder")
@@ -110,5 +116,12 @@ async fn prove<T: DeserializeOwned>(
     // The credential brings the pinned certificate authority.
     let client =
         invocation.target.client_as(Credential::ShortLived(ShortLivedCredential::enrolled(folder)))?;
-    Ok(client.call(Method::POST, &["auth", operation]).body(&body).json().await?)
+    let answer = client.call(Method::POST, &["auth", operation]).body(&body).json().await;
+    answer.map_err(|error| refused(error, ENROL_AGAIN))
+}
+
+/// Replaces the advice to sign in, which a host cannot follow.
+fn refused(error: Error, advice: &str) -> Failure {
+    let failure = Failure::from(error);
+    if failure.code == Some(Code::Unauthenticated) { failure.advise(advice) } else { failure }
 }
