@@ -104,6 +104,8 @@ async fn refusals_about_layers_come_early_and_fit_the_command() {
         "the base of prod cannot be removed: web merges",
     );
     shell.run_line("export e.ndjson -e prod").ok();
+    check(&shell.run_line("import e.ndjson").ok(), "configs: 0 created, 0 updated, 0 deleted, 1 unchanged");
+    shell.run_line("set web 3 --pointer /db/n -e prod").ok();
     other.write("e.ndjson", shell.run_line("export -e prod --own").ok());
     for line in ["import e.ndjson --dry-run", "import e.ndjson"] {
         check(&shell.run_line(line).fails(2), "is inherited or merged\nhelp: the file has whole documents");

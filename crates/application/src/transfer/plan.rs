@@ -9,6 +9,7 @@ use super::{
 };
 use crate::configs::layer_mode;
 use crate::error::Error;
+use crate::layers::{is_based, present, read_error};
 use crate::ports::{CompiledSchema, SchemaFault, View};
 use crate::projects::{BaseChange, CreateEnvironment, UpdateEnvironment};
 use crate::request::RequestContext;
@@ -258,6 +259,9 @@ impl Import {
         let resolve_binding = record.binding.as_ref().map(|binding| self.known.resolve_binding(binding));
         let write = self.sealed(view, record, resolve_binding.as_ref()).await?;
         let binding = self.check(view, &write, record, resolve_binding).await?;
+        if Box::pin(self.is_in_effect(view, record, &binding)).await? {
+            return Ok(None);
+        }
         let Some(current) = view.state.config(&id) else {
             self.check_mode(view, &id, record)?;
             return Ok(Some(ImportAction::Config { record: record.clone(), expected: Precondition::Absent }));
@@ -280,6 +284,43 @@ impl Import {
         self.check_mode(view, &id, record)?;
         let expected = Precondition::Version(current.version);
         Ok(Some(ImportAction::Config { record: record.clone(), expected }))
+    }
+
+    /// Whether the file has effective documents, and the layers of the environment already give this one.
+    async fn is_in_effect(
+        &self,
+        view: &View,
+        record: &ConfigRecord,
+        binding: &PlannedBinding,
+    ) -> Result<bool, Error> {
+        let ctx = &self.ctx;
+        let id = self.config_id(record);
+        if self.has_modes
+            || !is_based(view, &id.environment_id())
+            || !matches!(binding, PlannedBinding::Registered(own) if own.as_ref() == view.state.stack(&id).binding())
+        {
+            return Ok(false);
+        }
+
+        let merger = self.tools.writer.replica.merger(ctx);
+        let found = present(view, &id, merger).await.map_err(|fault| read_error(view, fault))?;
+        let Some(effective) = found.and_then(|found| found.config.content) else { return Ok(false) };
+        let is_sealed = |pointer: &str| effective.secrets().iter().any(|place| place.pointer == pointer);
+        if !record.content.secrets().iter().all(|place| is_sealed(&place.pointer)) {
+            return Ok(false);
+        }
+        if effective.as_str() == record.content.as_str() {
+            return Ok(true);
+        }
+
+        // The file may have plaintext. Without the permission, a comparison would confirm a guess.
+        let secrets = &self.tools.secrets;
+        if secrets.require_secrets(ctx, view, [&id]).is_err() {
+            return Ok(false);
+        }
+        let opened = secrets.opened(ctx, view, &id, &effective).await;
+        // An import may replace secrets whose key is lost.
+        Ok(opened.is_ok_and(|opened| opened.as_str() == record.content.as_str()))
     }
 
     /// Refuses a mode that the write would refuse, unless the file itself may change the bases before that.
