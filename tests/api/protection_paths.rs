@@ -215,6 +215,7 @@ fn documents(environment: &str, key: &str) -> Vec<SidePath> {
         (Method::POST, "/transactions".to_owned(), Json(mixed)),
         (Method::POST, "/transactions".to_owned(), Json(json!({ "operations": [deletion] }))),
         (Method::POST, "/promotions".to_owned(), Json(promotion)),
+        (Method::POST, "/copies".to_owned(), Json(json!({ "from": key, "to": "moved", "move": true }))),
     ];
     paths.map(|(method, path, payload)| SidePath::new(method, &path, payload, DOCUMENTS)).to_vec()
 }

@@ -5,7 +5,7 @@
 use crate::{
     AccessRolePut, ApiKeyGrantBody, ApiKeyRequestBody, AuditRetentionChange, BindingBody, BindingField,
     BindingsBody, BootstrapBody, CandidateReportBody, CandidateStateBody, CodeLoginBody, ConfigPut,
-    ContractPut, DiscardSeedBody, Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange,
+    ContractPut, CopyBody, DiscardSeedBody, Document, EnrolBody, EnrolmentRequestBody, EnvironmentChange,
     EnvironmentRollback, EnvironmentRollbackBody, ExpectedVersion, FreezeBody, GroupPut, HealthStateBody,
     InstanceAssertionBody, InstanceHealthBody, InstanceReportBody, InvitationRole, KeptValueBody,
     KeyChallengeRequestBody, KeyResponseBody, LogFilterChange, LoginBody, MeasuresBody, MemberChange,
@@ -54,6 +54,7 @@ constructors! {
     CodeLoginBody(code: Secret; device)
     ConfigPut(content: Document; mode, schema, inherit_schema, message)
     ContractPut(schema: Document; permanent)
+    CopyBody(from: String, to: String; is_move, allow_new_buckets, expected_revision, message)
     DiscardSeedBody(project: String; skip_unreported)
     EnrolBody(token: Secret, instance: String, public_key: String;)
     EnrolmentRequestBody(; password)

@@ -125,3 +125,17 @@ async fn an_older_override_is_sealed_by_its_next_write_unless_it_is_unsealed() {
     editor.merge("prod/db", json!({ "pw": "again" }), "").await.is(200);
     owner.assert_sealed("prod/db", "again").await;
 }
+
+#[tokio::test]
+async fn a_move_seals_the_secrets_of_every_layer_again() {
+    let (owner, editor) = desks().await;
+    owner.environment(&json!({ "name": "prod", "base": "default" })).await;
+    editor.seal(DB, "base").send().await.is(201);
+    editor.merge("prod/db", json!({ "pw": "own" }), "").await.is(200);
+
+    editor.post("/copies").json(&json!({ "from": "db", "to": "new" })).send().await.is(403);
+    owner.post("/copies").json(&json!({ "from": "db", "to": "new", "move": true })).send().await.is(200);
+    owner.assert_sealed("default/new", "base").await;
+    owner.assert_sealed("prod/new", "own").await;
+    owner.read("prod/db", "").await.is(404);
+}

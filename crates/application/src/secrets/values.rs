@@ -13,7 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const TELLING_CHARS: usize = 32;
 
 const FOREIGN: &str = "has ciphertext that was changed, or was made for another cluster, project, environment, key \
-                       or pointer; write the plaintext";
+                       or pointer; write the plaintext and mark it as a secret, or use `guardian copy`, which \
+                       keeps the seals under a new key";
 
 /// A write while it is sealed.
 #[derive(Clone)]

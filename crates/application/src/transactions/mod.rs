@@ -1,6 +1,7 @@
 //! Transactions: several changes to a project as one revision, all or none.
 
 mod bind;
+mod copy;
 mod diverged;
 
 mod portion;
@@ -8,6 +9,7 @@ mod promote;
 mod rollback;
 
 pub use bind::BindConfigs;
+pub use copy::CopyConfig;
 pub use diverged::DivergedConfig;
 pub use portion::Portion;
 pub(crate) use portion::{Capacity, unchanged_since};

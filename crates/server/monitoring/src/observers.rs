@@ -13,7 +13,7 @@ use std::time::Duration;
 use tracing::Span;
 
 /// The operations on configs, by operation id, with their names in metrics.
-const CONFIG_OPERATIONS: [(&str, &str); 17] = [
+const CONFIG_OPERATIONS: [(&str, &str); 18] = [
     ("list_configs", "list"),
     ("get_config", "get"),
     ("get_config_content", "get"),
@@ -26,6 +26,7 @@ const CONFIG_OPERATIONS: [(&str, &str); 17] = [
     ("diff_config", "diff"),
     ("rollback_environment", "rollback"),
     ("transact", "transaction"),
+    ("copy_config", "transaction"),
     ("compare_environments", "compare"),
     ("promote", "promote"),
     ("import_project", "import"),

@@ -105,7 +105,7 @@ pub(super) fn check_preconditions(operation: &OperationInfo, parts: &Parts) -> R
             && !operation.headers.iter().any(|own| own == name)
         {
             let advice = match operation.id.as_str() {
-                "rollback_environment" | "promote" => "; send expected_revision in the body",
+                "rollback_environment" | "promote" | "copy_config" => "; send expected_revision in the body",
                 "transact" => "; send expected_version in each operation",
                 _ => "",
             };

@@ -12,7 +12,7 @@ use utoipa::openapi::{Ref, RefOr};
 
 /// The operations that can be proposed. A policy binds all others too; they only lack a way to ask for approval.
 const REVIEWABLE: &str = "\
-    bind_configs create_environment create_schema delete_config delete_environment delete_policy delete_project \
+    bind_configs copy_config create_environment create_schema delete_config delete_environment delete_policy delete_project \
     delete_schema import_project patch_config promote purge_deleted put_config put_policy put_purge_policy \
     rollback_config rollback_environment transact undo_change update_environment update_project update_schema";
 

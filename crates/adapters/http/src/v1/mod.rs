@@ -11,6 +11,7 @@ mod changes;
 mod cluster;
 mod configs;
 mod contracts;
+mod copies;
 mod diff;
 mod environments;
 mod events;
@@ -70,6 +71,7 @@ pub(crate) fn routes() -> OpenApiRouter<Api> {
         .merge(rollback::routes())
         .merge(transactions::routes())
         .merge(promotions::routes())
+        .merge(copies::routes())
         .merge(plans::routes())
         .merge(changes::routes())
         .merge(rollouts::routes())

@@ -163,9 +163,10 @@ fn document_case(operation: &str) -> Option<Case> {
         "watch_configs" | "list_schemas" | "get_schema" | "list_schema_failures" | "get_schema_version" => {
             PLAIN
         }
-        "get_matrix" | "list_activity" | "blame_config" | "watch_project" => PLAIN,
+        "get_matrix" | "list_activity" | "blame_config" | "get_segment_uses" | "watch_project" => PLAIN,
         "search_configs" => Case { query: "?q=canary", ..PLAIN },
         "compare_environments" => Case { query: "?from=default&to=empty", ..PLAIN },
+        "copy_config" => body(r#"{"from":"a","to":"copied"}"#),
         "promote" => body(r#"{"from":"empty","to":"default","prefix":""}"#),
         "diff_config" => Case { query: "?from_version=1&to_version=2", ..PLAIN },
         "delete_schema" => guarded(""),

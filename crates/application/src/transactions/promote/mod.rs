@@ -206,8 +206,8 @@ fn guarded(view: &View, mut step: Step) -> Step {
 }
 
 /// Rewrites the error to name configs instead of operations, because the caller never sees the operations of a
-/// promotion.
-fn named(error: Error, steps: &[Step]) -> Error {
+/// promotion or a copy.
+pub(super) fn named(error: Error, steps: &[Step]) -> Error {
     match error {
         Error::Step { error, .. } => *error,
         Error::Rejected(Rejection::Operation { rejection, .. }) => Error::Rejected(*rejection),

@@ -3,6 +3,7 @@
 mod base_changes;
 mod base_rollback;
 mod blame;
+mod copy;
 mod delete;
 mod diff;
 mod edit;
@@ -27,6 +28,7 @@ mod set_stored;
 pub mod update;
 
 pub use blame::BlameArgs;
+pub use copy::{CopyArgs, MoveArgs, copy, move_config};
 pub use delete::{DeleteArgs, UndeleteArgs, delete, undelete};
 pub use diff::DiffArgs;
 pub use edit::EditArgs;

@@ -1,0 +1,218 @@
+//! Copies and moves a config to another key: one transaction with its layers in all environments.
+
+use super::promote::named;
+use super::{
+    Capacity, Portion, Step, StepKind, Transact, TransactionResult, Transactions, is_conflict,
+    unchanged_since,
+};
+use crate::commit::{ChangeResult, require_first_step};
+use crate::error::Error;
+use crate::ports::{Freshness, View};
+use crate::request::{RequestContext, yield_now};
+use crate::write::{Attempts, WriteOutcome, buckets_depend_on_key};
+use domain::{
+    BindingChange, ChangeKind, Config, ConfigId, ConfigKey, Content, EnvironmentId, Message, Permission,
+    Precondition, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, Version,
+};
+
+/// The environment has no layer of its own.
+const NO_LAYER: Precondition = Precondition::Version(Version(0));
+
+#[derive(Clone, Debug)]
+pub struct CopyConfig {
+    pub project: ProjectName,
+    pub from: ConfigKey,
+    /// A key that no environment has.
+    pub to: ConfigKey,
+    /// Whether to delete the old key.
+    pub is_move: bool,
+    /// Whether to move a flag whose percentages then select other users.
+    pub allows_new_buckets: bool,
+    /// The revision of a dry run. The config may not have changed since then.
+    pub expected: Option<Revision>,
+    pub message: Message,
+}
+
+impl CopyConfig {
+    /// The history stays with the old key, so the default message leads from each key to the other.
+    fn message_or_default(&self) -> Message {
+        if self.message != Message::default() {
+            return self.message.clone();
+        }
+        let verb = if self.is_move { "Move" } else { "Copy" };
+        Message::parse(&format!("{verb} {} to {}", self.from, self.to)).unwrap_or_default()
+    }
+}
+
+impl Transactions {
+    /// Copies or moves a config in all environments, as one revision or not at all. The results are sorted by
+    /// environment and key.
+    pub async fn copy(
+        &self,
+        ctx: &RequestContext,
+        request: CopyConfig,
+    ) -> Result<WriteOutcome<TransactionResult>, Error> {
+        if request.from == request.to {
+            return Err(Error::Invalid {
+                field: "to",
+                message: "the new key must differ from the old one".to_owned(),
+            });
+        }
+        if let Some(earlier) = self.writer.replayed(ctx).await? {
+            return earlier.and_then_async(|earlier| self.copied_before(ctx, &request, earlier)).await;
+        }
+
+        let copy = || async {
+            let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+            let steps = self.copy_steps(ctx, &view, &request).await?;
+            let transaction = Transact { steps: steps.clone(), message: request.message_or_default() };
+            Box::pin(self.transact(ctx, transaction)).await.map_err(|error| named(error, &steps))
+        };
+        // A key that is taken stays taken, so only a concurrent change to the old key is worth another attempt.
+        let is_outdated = |rejection: &Rejection| {
+            is_conflict(rejection) && !matches!(rejection, Rejection::VersionConflict { expected: None, .. })
+        };
+        Attempts::repeat(&self.writer, ctx, copy, is_outdated).await?.map(|mut done| {
+            done.results.retain(|result| result.step != StepKind::Check);
+            done.results.sort_by(|a, b| a.id.cmp(&b.id));
+            Ok(done)
+        })
+    }
+
+    /// For a retry: rebuilds the result of the first request.
+    async fn copied_before(
+        &self,
+        ctx: &RequestContext,
+        request: &CopyConfig,
+        earlier: ChangeResult<Receipt>,
+    ) -> Result<ChangeResult<TransactionResult>, Error> {
+        let view = self.replica.view(Freshness::LINEARIZABLE).await?;
+        let mut results = Vec::new();
+        for environment in self.copied_environments(ctx, &view, request)? {
+            if view.state.layer_changed(&environment.config(&request.to)).is_some() {
+                results.extend(self.restored_before(&environment, earlier.clone()).await?.item.results);
+            }
+        }
+        earlier.map(|_| Ok(TransactionResult { results, secrets_left_out: Vec::new() }))
+    }
+
+    /// All environments of the project. The caller must be able to read both keys in each, so that no layer is left
+    /// behind unseen. The transaction checks the permission to change each layer.
+    fn copied_environments(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &CopyConfig,
+    ) -> Result<Vec<EnvironmentId>, Error> {
+        let now = self.replica.now();
+        let all: Vec<_> = view.state.environments(&request.project).map(|one| one.id.clone()).collect();
+        let may_read = |id: ConfigId| self.require_read(ctx, view, &id).is_ok();
+        let may_read_both =
+            |one: &EnvironmentId| may_read(one.config(&request.from)) && may_read(one.config(&request.to));
+
+        if all.is_empty() || !all.iter().all(may_read_both) {
+            // This refusal names no environment.
+            ctx.require(view, Permission::DocumentRead, Resource::Project(&request.project), now)?;
+        }
+        if view.state.project(&request.project).is_none() {
+            return Err(Error::not_found(ResourceKind::Project, &request.project));
+        }
+        Ok(all)
+    }
+
+    fn require_read(&self, ctx: &RequestContext, view: &View, id: &ConfigId) -> Result<(), Error> {
+        ctx.require(view, Permission::DocumentRead, Resource::Config(id), self.replica.now())
+    }
+
+    /// An operation on each key in each environment. The checks among them fail if a layer appears or changes before
+    /// the commit, which for a change request may be days later.
+    async fn copy_steps(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &CopyConfig,
+    ) -> Result<Vec<Step>, Error> {
+        let environments = self.copied_environments(ctx, view, request)?;
+        if !environments.iter().any(|one| view.state.config(&one.config(&request.from)).is_some()) {
+            return Err(Error::not_found(ResourceKind::Config, &request.from));
+        }
+
+        let max = view.state.header().transaction_operations_max();
+        let mut capacity = Capacity::new("copy", &Portion::Whole, max);
+        let mut steps = Vec::new();
+        for environment in &environments {
+            yield_now().await;
+            let from = environment.config(&request.from);
+            let to = environment.config(&request.to);
+            require_free(view, &to)?;
+            require_first_step(ctx, &view.state, environment, |key| {
+                *key == request.from || *key == request.to
+            })?;
+            if let Some(expected) = request.expected {
+                unchanged_since(view, &from, Some(&from), expected)?;
+            }
+
+            let Some(layer) = view.state.config(&from) else {
+                // An API key of the whole project can use an abstract environment only if it names it.
+                let readable = [to, from].into_iter().filter(|id| self.require_read(ctx, view, id).is_ok());
+                steps.extend(readable.map(|id| Step::Check { id, expected: NO_LAYER }));
+                continue;
+            };
+            let content = self.copied_content(ctx, view, request, layer).await?;
+            capacity.admits(Some(&content))?;
+            steps.push(put_like(layer, to, content));
+
+            let expected = Precondition::Version(layer.version);
+            steps.push(if request.is_move {
+                Step::Delete { id: from, expected }
+            } else {
+                Step::Check { id: from, expected }
+            });
+        }
+        Ok(steps)
+    }
+
+    /// The document of a layer. Ciphertext is bound to its key, so the secrets are open, and the transaction seals them.
+    async fn copied_content(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        request: &CopyConfig,
+        layer: &Config,
+    ) -> Result<Content, Error> {
+        self.require_read(ctx, view, &layer.id)?;
+        let stored = view.archive.config_revision(&layer.id, layer.version)?.ok_or(Error::Contended)?;
+        let content = stored.content.unwrap_or_else(Content::empty);
+
+        let needs_consent = request.is_move && !request.allows_new_buckets && !ctx.dry_run;
+        if needs_consent && buckets_depend_on_key(ctx, &view.state, &layer.id, &content).await? {
+            let message = format!(
+                "the flag {} splits users by its key in {}, so a move gives some of them another variant",
+                layer.id.key, layer.id.environment
+            );
+            return Err(Error::Invalid { field: "allow_new_buckets", message });
+        }
+        self.writer.checks.secrets.revealed(ctx, view, &layer.id, &content).await
+    }
+}
+
+fn require_free(view: &View, id: &ConfigId) -> Result<(), Error> {
+    let Some(taken) = view.state.config(id) else { return Ok(()) };
+    Err(Error::Rejected(Rejection::VersionConflict {
+        id: id.clone(),
+        expected: None,
+        current: taken.version,
+        updated_by: Some(taken.updated_by.clone()),
+        updated_at: Some(taken.updated_at),
+    }))
+}
+
+/// Creates a layer with the mode and the binding of another.
+fn put_like(layer: &Config, id: ConfigId, content: Content) -> Step {
+    let binding = if layer.inherits_binding {
+        BindingChange::Inherit
+    } else {
+        BindingChange::Set(layer.binding.clone())
+    };
+    Step::Put { id, content, mode: Some(layer.mode), binding, expected: NO_LAYER, kind: ChangeKind::Create }
+}

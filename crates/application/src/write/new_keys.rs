@@ -1,0 +1,191 @@
+//! Warns of what does not follow a document to a new key: its readers, and the buckets of a flag.
+//!
+//! Copies and moves are recognised in the command. So the approver of a request gets the same warnings as its author,
+//! and a renamed file gets them too.
+
+use super::writer::Writer;
+use crate::commit::{ChangeWarning, WarningCode};
+use crate::error::Error;
+use crate::ports::View;
+use crate::request::{RequestContext, yield_now};
+use domain::{
+    Command, ConfigId, ConfigWrite, Content, EnvironmentId, FLAG_SCHEMA, Operation, Permission, Resource,
+    State,
+};
+use exact_json::{JsonNode, parse};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of instances that a warning names. It counts the others.
+const INSTANCES_NAMED_MAX: usize = 5;
+
+/// A layer whose document a transaction writes under a new key.
+struct CopiedLayer<'a> {
+    from: &'a ConfigId,
+    write: &'a ConfigWrite,
+    is_move: bool,
+}
+
+impl Writer {
+    /// The warnings about the copies and moves in a command. The view is from before the command.
+    pub(super) async fn new_key_warnings(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        command: &Command,
+    ) -> Result<Vec<ChangeWarning>, Error> {
+        let Command::Transact { operations, .. } = command.unlayered() else { return Ok(Vec::new()) };
+        if operations.iter().all(|operation| matches!(operation, Operation::Put(_))) {
+            return Ok(Vec::new());
+        }
+        let now = self.replica.now();
+        let may_read =
+            |id: &ConfigId| ctx.require(view, Permission::DocumentRead, Resource::Config(id), now).is_ok();
+
+        let mut warnings = Vec::new();
+        let mut left = BTreeMap::<EnvironmentId, BTreeSet<ConfigId>>::new();
+        for CopiedLayer { from, write, is_move } in copied_layers(&view.state, operations) {
+            yield_now().await;
+            if !may_read(from) || !may_read(&write.id) {
+                continue;
+            }
+            if buckets_depend_on_key(ctx, &view.state, from, &write.content).await? {
+                let message = format!(
+                    "in {}, the percentages of {} select other users than those of {}, because they depend on the key",
+                    from.environment, write.id.key, from.key
+                );
+                warnings.push(ChangeWarning::new(WarningCode::BucketsChanged, message).about(&write.id));
+            }
+            for environment in view.state.subtree(&from.environment_id()) {
+                let id = environment.config(&from.key);
+                if is_move
+                    && may_read(&id)
+                    && view.state.stack(&id).layers.iter().any(|layer| layer.id == *from)
+                {
+                    left.entry(environment).or_default().insert(id);
+                }
+            }
+        }
+
+        for (environment, configs) in &left {
+            warnings.extend(self.readers_left(view, environment, configs).await);
+        }
+        Ok(warnings)
+    }
+
+    /// Names the running instances that select the old keys.
+    async fn readers_left(
+        &self,
+        view: &View,
+        environment: &EnvironmentId,
+        configs: &BTreeSet<ConfigId>,
+    ) -> Vec<ChangeWarning> {
+        let instances = self.cohorts.fleet.histories(&view.state, environment);
+        let mut warnings = Vec::new();
+        for id in configs {
+            yield_now().await;
+            let names: BTreeSet<_> = instances
+                .iter()
+                .filter(|instance| instance.is_present() && instance.report().reads.covers(&id.key))
+                .map(|instance| instance.report().identity.name.as_str())
+                .collect();
+            if names.is_empty() {
+                continue;
+            }
+
+            let listed = names.iter().take(INSTANCES_NAMED_MAX).copied().collect::<Vec<_>>().join(", ");
+            let others = match names.len().saturating_sub(INSTANCES_NAMED_MAX) {
+                0 => String::new(),
+                count => format!(" and {count} more"),
+            };
+            let message = format!(
+                "in {}, instances still select the old key {}: {listed}{others}",
+                id.environment, id.key
+            );
+            warnings.push(ChangeWarning::new(WarningCode::ReadersLeft, message).about(id));
+        }
+        warnings
+    }
+}
+
+/// Pairs each layer that the operations check or delete with a new one that has its document. Ciphertext differs under
+/// each key, so documents with secrets count as equal if they have the same size.
+fn copied_layers<'a>(state: &State, operations: &'a [Operation]) -> Vec<CopiedLayer<'a>> {
+    let mut created = BTreeMap::new();
+    for operation in operations {
+        if let Operation::Put(write) = operation
+            && state.config(&write.id).is_none()
+        {
+            let content = &write.content;
+            let digest = (!content.has_secrets()).then(|| write.digest.unwrap_or_else(|| content.digest()));
+            created.insert((&write.id.environment, content.as_str().len(), digest), write);
+        }
+    }
+
+    let sources = operations.iter().filter(|operation| !matches!(operation, Operation::Put(_)));
+    let pair = |operation: &'a Operation| {
+        let from = operation.id();
+        let layer = state.config(from)?;
+        let find = |digest| created.get(&(&from.environment, layer.bytes as usize, digest)).copied();
+        let write = find(Some(layer.digest)).or_else(|| state.marks(from).and(find(None)))?;
+        Some(CopiedLayer { from, write, is_move: matches!(operation, Operation::Delete { .. }) })
+    };
+    sources.filter_map(pair).collect()
+}
+
+/// Whether the layer belongs to a flag, and this content of it gives users other variants under another key.
+pub(crate) async fn buckets_depend_on_key(
+    ctx: &RequestContext,
+    state: &State,
+    layer: &ConfigId,
+    content: &Content,
+) -> Result<bool, Error> {
+    if !is_flag_layer(state, layer) {
+        return Ok(false);
+    }
+    let content = content.clone();
+    ctx.work(content.as_str().len(), move || {
+        parse(content.as_str()).is_some_and(|flag| flag.place("/targeting").is_ok_and(uses_key))
+    })
+    .await
+}
+
+/// Whether the config is a feature flag, in its environment or in one that inherits from it.
+pub(crate) fn is_flag_layer(state: &State, layer: &ConfigId) -> bool {
+    state
+        .subtree(&layer.environment_id())
+        .iter()
+        .any(|environment| state.has_built_in(&environment.config(&layer.key), FLAG_SCHEMA))
+}
+
+/// Whether a rule reads the flag's key. A split does, unless its first operand is a value to hash instead of a bucket.
+fn uses_key(rule: &JsonNode<'_>) -> bool {
+    match rule {
+        JsonNode::Scalar(text) => *text == r#""$flagd.flagKey""#,
+        JsonNode::Array(operands) => operands.iter().any(uses_key),
+        JsonNode::Object(operators) => {
+            let first = match rule.place("/fractional") {
+                Ok(JsonNode::Array(operands)) => operands.first(),
+                _ => None,
+            };
+            matches!(first, Some(JsonNode::Array(_)))
+                || operators.iter().any(|operator| uses_key(&operator.value))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_split_uses_the_key_unless_it_hashes_something_else() {
+        let check = |rule| uses_key(&parse(rule).expect("JSON"));
+        assert!(check(r#"{"fractional":[["on",1],["off",9]]}"#));
+        assert!(check(r#"{"if":["killed","off",{"fractional":[["on",1],["off",9]]}]}"#));
+        assert!(check(
+            r#"{"fractional":[{"cat":[{"var":"$flagd.flagKey"},{"var":"team"}]},["on"],["off"]]}"#
+        ));
+        assert!(!check(r#"{"fractional":[{"var":"team"},["on",1],["off",9]]}"#));
+        assert!(!check(r#"{"fractional":null,"if":[{"var":"fractional"},"on","off"]}"#));
+    }
+}
