@@ -163,6 +163,9 @@ pub struct PromotionConflictBody {
     /// The value in `to`; absent if missing or too long.
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub to: Option<Value>,
+    /// For a flag's targeting or a whole flag: those of the two environments whose value has the kill switch.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub killed_in: Vec<String>,
 }
 
 /// The result of a promotion.

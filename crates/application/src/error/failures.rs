@@ -44,6 +44,8 @@ pub struct PromotionConflict {
     pub from: Option<String>,
     /// The JSON text of the value in the target; `None` if the value is missing or too long to quote.
     pub to: Option<String>,
+    /// The environments in which the value has the kill switch of a flag.
+    pub killed_in: Vec<domain::EnvironmentName>,
 }
 
 /// The values that both environments changed.

@@ -401,3 +401,29 @@ async fn the_retry_of_a_proposed_promotion_gets_its_request_after_the_source_is_
     assert!(matches!(again.mode, CommitMode::Replayed));
     assert_eq!(again.item.request.id, first.item.request.id);
 }
+
+#[tokio::test]
+async fn the_targeting_of_a_flag_is_one_conflict_that_names_a_kill() {
+    let flag = |rule: &str| {
+        format!(
+            r#"{{"state":"ENABLED","variants":{{"on":true,"off":false}},"defaultVariant":"off","targeting":{rule}}}"#
+        )
+    };
+    let split = flag(r#"{"fractional":[["on",1],["off",9]]}"#);
+    let killed = flag(r#"{"if":["killed","off",null]}"#);
+    for (strategy, wanted) in [(PromotionStrategy::From, &split), (PromotionStrategy::To, &killed)] {
+        let world = World::staged().await;
+        for (name, text) in [("staging", &split), ("prod", &killed)] {
+            let binding = follow(domain::FLAG_SCHEMA);
+            world.layer_with(name, "f", None, text, binding, Precondition::Any).await.expect("a flag");
+        }
+
+        let refused = world.promoted(promote(&["f"])).await;
+        let Err(Error::PromotionConflicts(found)) = refused else { panic!("{refused:?}") };
+        assert_eq!((found.total, found.conflicts[0].pointer.as_str()), (1, "/targeting"));
+        assert_eq!(found.conflicts[0].killed_in, [environment("prod").name]);
+
+        world.promoted(Promote { strategy: Some(strategy), ..promote(&["f"]) }).await.expect("resolved");
+        assert_eq!(world.show("prod", "f").await.as_ref(), Some(wanted));
+    }
+}

@@ -44,6 +44,8 @@ pub struct ThreeVersions<'n, 'a> {
 pub struct ThreeWayMerge {
     /// Pointers to values of `ours` that the merge must not change.
     excluded: BTreeSet<String>,
+    /// Pointers to objects that are compared and taken as a whole.
+    whole: BTreeSet<String>,
     /// The side that wins conflicts; `None` keeps `ours` and reports the conflict.
     prefer: Option<MergeSide>,
     conflicts: Vec<MergeConflict>,
@@ -59,7 +61,12 @@ impl ThreeWayMerge {
         for text in &excluded {
             pointer::Pointer::parse(text).map_err(|rule| (text.clone(), rule))?;
         }
-        Ok(Self { excluded, prefer, conflicts: Vec::new() })
+        Ok(Self { excluded, whole: BTreeSet::new(), prefer, conflicts: Vec::new() })
+    }
+
+    /// Treats the object at the pointer as one value, unless a value in it is excluded.
+    pub fn keep_whole(&mut self, pointer: &str) {
+        self.whole.insert(pointer.to_owned());
     }
 
     /// Merges the versions of a document. Returns the merged document, or `None` if it is removed.
@@ -79,7 +86,8 @@ impl ThreeWayMerge {
             return ours.cloned();
         }
         // An object that contains an excluded value is merged member by member, even if one side lacks the object.
-        let is_shared = members(theirs).is_some() && members(ours).is_some();
+        let is_shared =
+            members(theirs).is_some() && members(ours).is_some() && !self.whole.contains(path.as_str());
         let may_be_parted =
             [theirs, ours].into_iter().flatten().all(|node| matches!(node, JsonNode::Object(_)));
         if is_shared || (may_be_parted && self.excludes_below(path)) {

@@ -111,6 +111,7 @@ pub(crate) fn conflict_bodies(conflicts: &[PromotionConflict]) -> Vec<PromotionC
         pointer: conflict.pointer.clone(),
         from: value(&conflict.from),
         to: value(&conflict.to),
+        killed_in: conflict.killed_in.iter().map(ToString::to_string).collect(),
     };
     conflicts.iter().map(body).collect()
 }

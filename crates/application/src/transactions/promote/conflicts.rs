@@ -4,6 +4,8 @@ use crate::error::{Error, PromotionConflict, PromotionConflicts};
 use domain::ConfigId;
 use exact_json::MergeConflict;
 
+/// The rule of a flag. Parts of two rules make no rule, so it is merged as one value.
+pub(super) const TARGETING: &str = "/targeting";
 /// Maximum number of conflicts that a refusal lists. The total counts all conflicts.
 const CONFLICTS_LISTED_MAX: usize = 100;
 /// Maximum size of a value that a refusal quotes, in bytes.
@@ -25,6 +27,7 @@ impl ConflictList {
             pointer,
             from: short(theirs),
             to: short(ours),
+            killed_in: Vec::new(),
         };
         let room = CONFLICTS_LISTED_MAX - self.conflicts.len();
         self.conflicts.extend(found.into_iter().take(room).map(conflict));
@@ -33,6 +36,15 @@ impl ConflictList {
     /// Adds a config whose layers cannot be merged.
     pub(super) fn add_layer(&mut self, id: &ConfigId) {
         self.add(id, vec![MergeConflict { pointer: String::new(), base: None, theirs: None, ours: None }]);
+    }
+
+    /// Notes at the conflicts over a flag's targeting that this environment has killed the flag.
+    pub(super) fn note_kill(&mut self, id: &ConfigId) {
+        for conflict in &mut self.conflicts {
+            if conflict.key == id.key && domain::is_within(TARGETING, &conflict.pointer) {
+                conflict.killed_in.push(id.environment.clone());
+            }
+        }
     }
 
     /// Fails if there are conflicts.

@@ -1,7 +1,7 @@
 //! The promotion of one config: finds the changes to the layer of the source, and applies them to the layer of the
 //! target.
 
-use super::conflicts::ConflictList;
+use super::conflicts::{ConflictList, TARGETING};
 use super::{Promote, PromotionStrategy, secrets};
 use crate::documents::history::{self, Instant};
 use crate::error::Error;
@@ -9,6 +9,7 @@ use crate::layers::{content_bytes, is_based};
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
 use crate::transactions::Step;
+use crate::write::is_flag_layer;
 use domain::{
     BindingChange, ChangeKind, Config, ConfigId, ConfigRevision, Content, LayerMode, Precondition, Version,
 };
@@ -41,7 +42,7 @@ impl PromotedLayer<'_> {
         if kept.contains("") {
             return Ok(None);
         }
-        let base = self.base().await?;
+        let base = self.base().await?.map(|base| self.without_copies(base));
         let Some(source) = state.config(&self.from) else {
             return self.deletion(base.as_ref(), prefer, conflicts);
         };
@@ -77,7 +78,9 @@ impl PromotedLayer<'_> {
         let to = self.to.clone();
         let exclude = &self.request.exclude | &kept;
         let copies = self.copies();
-        let merge = LayerMerge { to, exclude, copies, secrets, prefer, base, theirs, ours: ours.clone() };
+        let is_flag = is_flag_layer(state, &self.from) || is_flag_layer(state, &self.to);
+        let merge =
+            LayerMerge { to, exclude, copies, is_flag, secrets, prefer, base, theirs, ours: ours.clone() };
         let mut listed = std::mem::take(conflicts);
         let merged;
         (merged, *conflicts) =
@@ -130,7 +133,25 @@ impl PromotedLayer<'_> {
     }
 
     fn read(&self, layer: &Config) -> Result<ConfigRevision, Error> {
-        self.view.archive.config_revision(&layer.id, layer.version)?.ok_or(Error::Contended)
+        let found = self.view.archive.config_revision(&layer.id, layer.version)?.ok_or(Error::Contended)?;
+        Ok(self.without_copies(found))
+    }
+
+    /// A flag's copies of segments are no changes to promote: the write takes them from the target's segments.
+    fn without_copies(&self, mut layer: ConfigRevision) -> ConfigRevision {
+        let state = &self.view.state;
+        let is_filled =
+            state.has_built_in(&self.to, domain::FLAG_SCHEMA) && state.has_segments(&self.to.project);
+        if let Some(content) = layer.content.as_mut().filter(|_| is_filled) {
+            let names = flag_rules::segment_copies(content.as_str()).into_keys();
+            let blanks = names.map(|name| (name, "false".to_owned())).collect();
+            if let Ok(blank) =
+                Content::from_compact(&flag_rules::with_segment_copies(content.as_str(), &blanks))
+            {
+                *content = blank.with_secrets(content.secrets().to_vec());
+            }
+        }
+        layer
     }
 
     /// The common ancestor for the three-way merge: the source's layer at the revision `since`, or at the last
@@ -209,6 +230,7 @@ struct LayerMerge {
     to: ConfigId,
     exclude: BTreeSet<String>,
     copies: bool,
+    is_flag: bool,
     secrets: BTreeSet<String>,
     prefer: Option<MergeSide>,
     base: Option<ConfigRevision>,
@@ -219,7 +241,14 @@ struct LayerMerge {
 impl LayerMerge {
     /// As [`Self::merged`], which may take whole objects and layers with the secrets in them.
     fn without_secrets(&self, conflicts: &mut ConflictList) -> Result<Option<(LayerMode, Content)>, Error> {
-        let Some((mode, mut content)) = self.merged(conflicts)? else { return Ok(None) };
+        let merged = self.merged(conflicts)?;
+        for layer in [&self.theirs].into_iter().chain(&self.ours) {
+            if self.is_flag && tree(Some(layer)).as_ref().is_some_and(flag_rules::has_kill_switch) {
+                conflicts.note_kill(&layer.id);
+            }
+        }
+
+        let Some((mode, mut content)) = merged else { return Ok(None) };
         let target = self.ours.as_ref().and_then(|ours| ours.content.as_ref());
         if !self.secrets.is_empty()
             && let Some(text) = secrets::with_own(&content, target, &self.secrets)
@@ -261,6 +290,9 @@ impl LayerMerge {
             field: "exclude",
             message: format!("{pointer:?} {rule}"),
         })?;
+        if self.is_flag {
+            merge.keep_whole(TARGETING);
+        }
         let base = tree(base);
         let changed = tree(Some(theirs));
         let ours = tree(ours);
