@@ -185,3 +185,17 @@ async fn the_creation_of_an_environment_is_no_change_of_its_base() {
     paste(&shell, &shell.run_line("rollback --all --to 1d -e prod").fails(0), "To undo it:", "--yes");
     assert_eq!(shell.run_line("get db -e prod").ok(), "10");
 }
+
+#[tokio::test]
+async fn the_command_for_the_base_keeps_the_emergency() {
+    let (shell, good) = project().await;
+    shell.run_line(r#"set db {"pool":1} -e common"#).ok();
+    shell.run_line("policy freeze prod --until 1h --reason sale").ok();
+    let all = shell
+        .run_line(&format!("rollback --all --to {} -e prod --emergency down", good["revision"]))
+        .fails(0);
+    let one = shell.run_line("rollback db -e prod --emergency down").fails(4);
+    for said in [all, one] {
+        assert!(said.contains("--emergency down --env common"), "{said}");
+    }
+}

@@ -33,9 +33,10 @@ async fn reads_and_rollbacks_take_relative_times() {
     for (time, oracle) in
         [("10 hours ago", "10 hours ago"), ("600m", "10 hours ago"), ("3d ago", "3 days ago")]
     {
-        let plan = check(&shell, "rollback --all --dry-run --to", time, oracle).0.ok();
-        assert!(plan.starts_with("would delete config"), "{plan}");
+        let said = check(&shell, "rollback --all --yes --to", time, oracle).0.fails(2);
+        assert!(said.contains("default was created at"), "{said}");
     }
+    assert_eq!(shell.run_line("get a").ok(), "1");
     assert_eq!(check(&shell, "audit list -o name --until", "1h", "1 hour ago").0.ok(), "");
     assert_eq!(check(&shell, "audit list -o name --from", "in 1h", "1 hour").0.ok(), "");
 }

@@ -45,6 +45,7 @@ pub struct MatrixRowBody {
     /// The config key.
     pub key: String,
     /// Whether the readable environments that are not abstract get different documents, or only some get one.
+    /// An environment without any config does not count.
     pub differs: bool,
     /// One cell for each of the `environments`.
     pub cells: Vec<MatrixCellBody>,

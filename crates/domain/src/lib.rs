@@ -69,6 +69,7 @@ pub use entities::change::{
     ChangeRequest, ChangeWindow, Ending, RequestTerms, Submission,
 };
 pub use entities::cluster::ClusterBootstrap;
+pub use entities::config::segments::SegmentStamp;
 pub use entities::config::write::{
     BindingChange, ConfigTombstone, ConfigWrite, DeferredUnseal, DeletionRequest, NewConfigVersion,
     Operation, Precondition, SealTerms,
@@ -85,8 +86,8 @@ pub use entities::member::{
     Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
 };
 pub use entities::policy::{
-    Freeze, Policy, PolicyCommand, PolicyEvent, PolicyException, PolicyRules, WeekTime, WeeklyFreeze,
-    ZoneOffset,
+    Freeze, Policy, PolicyCommand, PolicyEvent, PolicyException, PolicyRules, ShadowedException, WeekTime,
+    WeeklyFreeze, ZoneOffset,
 };
 pub use entities::project::{Project, ProjectBounds, ProjectUpdate, Suspension, SuspensionChange};
 pub use entities::receipt::NewReceipt;
@@ -111,8 +112,8 @@ pub use entities::rules::{
     ArchivedContent, CommandProperties, CommandWeight, Commit, EffectAction, EventEffect, NamedEffects,
 };
 pub use entities::schema::{
-    BUILT_IN_VERSION, Dialect, FLAG_SCHEMA, NewSchemaVersion, Schema, SchemaCreation, SchemaMode, SchemaRef,
-    SchemaUpdate, SchemaUse,
+    BUILT_IN_VERSION, Dialect, FLAG_SCHEMA, NewSchemaVersion, SEGMENT_SCHEMA, Schema, SchemaCreation,
+    SchemaMode, SchemaRef, SchemaUpdate, SchemaUse,
 };
 pub use entities::seed::{EarlierSeed, ProjectSeed, SeedChange, SeedCommand, SeedEvent, WrappedSeed};
 pub use entities::webhook::{

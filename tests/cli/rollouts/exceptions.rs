@@ -90,6 +90,9 @@ async fn a_policy_loses_nothing_that_a_command_does_not_name() {
 
     edit("exception remove --key web").fails(3);
     shell.run_line("policy exception remove --key web --prefix w --emergency over").ok();
+    assert!(edit("exception set --prefix nothing.more").fails(0).contains("again with --first"));
+    assert!(!edit("exception set --prefix nothing.more --first").fails(0).contains("never applies"));
+    edit("exception remove --prefix nothing.more").ok();
     edit("set --min-guard 0").ok();
     edit("exception remove --prefix nothing.").ok();
     edit("set --no-allow-untested").ok();

@@ -9,11 +9,11 @@ use crate::ports::{Consensus, Consistency, Freshness};
 use crate::replica::LocalReplica;
 use crate::request::RequestContext;
 use domain::limits::COMMAND_CONTENT_BYTES_MAX;
-use domain::{Authority, Command, Proposal, Receipt, Rejection};
+use domain::{Actor, Authority, Command, Proposal, Receipt, Rejection};
 use std::pin::Pin;
 use std::sync::Arc;
 
-/// A command with at least this many bytes of documents is tested against the current state before it is proposed.
+/// A command with at least this many bytes is tested against the current state before it is proposed.
 const LARGE_COMMAND_BYTES: usize = 4096;
 
 /// Boxed, so that the futures of the many use cases that commit stay small, and quick to compile.
@@ -87,7 +87,7 @@ impl Committer {
         // The log would keep the plaintext of a refused unseal.
         let unseals = proposal.command.writes_mut().iter().any(|write| !write.sealing.unsealed.is_empty());
         let proposal = Arc::new(proposal);
-        if (unseals || bytes + proposal.command.properties().operations_bytes() >= LARGE_COMMAND_BYTES)
+        if (unseals || is_large(&proposal, bytes))
             && let Some(rejection) = self.refused(ctx, &proposal).await?
         {
             return Err(self.replica.refusal(ctx, rejection).await);
@@ -130,6 +130,20 @@ impl Committer {
         }
         Ok(None)
     }
+}
+
+/// Whether a proposal with `bytes` of documents is large. Lists, such as the keys of a policy, can also make it so.
+fn is_large(proposal: &Proposal<Command>, bytes: usize) -> bool {
+    let command = &proposal.command;
+    if bytes + command.properties().operations_bytes() >= LARGE_COMMAND_BYTES {
+        return true;
+    }
+    if proposal.actor == Actor::System || command.writes_documents() {
+        return false;
+    }
+    // The encoding stops as soon as the buffer is full.
+    let mut buffer = [0_u8; LARGE_COMMAND_BYTES];
+    serde_json::to_writer(buffer.as_mut_slice(), command).is_err_and(|error| error.is_io())
 }
 
 /// The size of the documents in a command, in bytes. Fails if one entry of the log cannot hold them.

@@ -8,8 +8,9 @@ use crate::layers::ResolvedConfig;
 use crate::ports::Freshness;
 use crate::request::{Page, PageRequest, RequestContext};
 use domain::limits::DOCUMENT_BYTES_MAX;
-use domain::{ConfigKey, Content, EnvironmentName, LayerMode, Version};
+use domain::{ConfigKey, Content, EnvironmentId, EnvironmentName, LayerMode, State, Version};
 use exact_json::{changes, parse};
+use std::ops::Bound;
 
 /// Maximum number of differences that a cell lists.
 const DIFFERENCES_MAX: usize = 5;
@@ -34,6 +35,7 @@ pub struct MatrixColumn {
 pub struct MatrixRow {
     pub key: ConfigKey,
     /// Whether two readable environments that are not abstract get different documents, or only one of them gets one.
+    /// An environment without any config does not count.
     pub differs: bool,
     pub cells: Vec<MatrixCell>,
 }
@@ -115,6 +117,12 @@ impl Overview {
             let is_abstract = link.is_some_and(|link| link.is_abstract);
             columns.push(MatrixColumn { name: reach.id.name.clone(), base, is_abstract });
         }
+        let is_compared: Vec<bool> = walk
+            .reaches
+            .iter()
+            .zip(&columns)
+            .map(|(reach, column)| !column.is_abstract && has_configs(&walk.view.state, &reach.id))
+            .collect();
         let mut rows = Vec::new();
         while let Some(key) = walk.next(rows.len())? {
             let configs = walk.configs(&key).await?;
@@ -122,8 +130,8 @@ impl Overview {
             mark_differences(ctx, &mut cells, &columns, &configs).await?;
             let served = cells
                 .iter()
-                .zip(&columns)
-                .filter(|(cell, column)| !column.is_abstract && cell.state != CellState::NoAccess);
+                .zip(&is_compared)
+                .filter(|(cell, is_compared)| **is_compared && cell.state != CellState::NoAccess);
             let variants: Vec<_> = served.map(|(cell, _)| cell.variant).collect();
             let differs = variants.windows(2).any(|pair| pair[0] != pair[1]);
             let exists =
@@ -134,6 +142,11 @@ impl Overview {
         }
         Ok(Matrix { columns, page: walk.into_page(rows) })
     }
+}
+
+/// Whether the environment or one of its bases has a layer now.
+fn has_configs(state: &State, id: &EnvironmentId) -> bool {
+    state.layer_keys(&state.chain(id), Bound::Unbounded).next().is_some()
 }
 
 async fn cells(

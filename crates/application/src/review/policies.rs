@@ -6,7 +6,7 @@ use crate::identity::Emails;
 use crate::ports::Freshness;
 use crate::replica::{LocalReplica, require_environment};
 use crate::request::{AtRevision, RequestContext, yield_now};
-use crate::write::{Attempts, WriteOutcome, Writer};
+use crate::write::{Attempts, WriteOutcome, Writer, unreachable_exceptions};
 use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
     Command, EnvironmentId, Permission, Policy, PolicyCommand, PolicyRules, ProjectName, Receipt, Rejection,
@@ -46,6 +46,11 @@ impl Policies {
     /// The period of a weekly freeze that is in force now, or else the next one.
     pub fn next_weekly_freeze(&self, policy: &Policy) -> Option<domain::Freeze> {
         policy.rules.next_weekly_freeze(self.replica.now())
+    }
+
+    /// The warnings about exceptions that an earlier one keeps from applying.
+    pub fn order_warnings(policy: &Policy) -> Vec<String> {
+        unreachable_exceptions(&policy.id, &policy.rules).into_iter().map(|warning| warning.message).collect()
     }
 
     /// The numbers, from 1, of the exceptions that match no config. Empty unless the caller may read all configs there.

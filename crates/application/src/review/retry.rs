@@ -3,19 +3,20 @@
 use super::ChangeRequests;
 use super::apply::{stale, stored_command};
 use crate::checks::CheckedChange;
-use crate::commit::ChangeResult;
+use crate::commit::{ChangeResult, ScheduledView};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext};
 use crate::write::{Attempts, ChangeSummary, Preparation, WriteOutcome, summary};
 use domain::{
-    ChangeRequest, ChangeRequestId, Command, ConfigId, ConfigWrite, Ending, Operation, Precondition,
-    Rejection, RequestTerms, ReviewRefusal, State, Timestamp, Version,
+    ChangeRequest, ChangeRequestId, ChangeTarget, Command, ConfigId, ConfigWrite, Ending, Operation,
+    Precondition, Rejection, RequestTerms, ReviewRefusal, State, Timestamp, Version,
 };
+use std::collections::BTreeSet;
 
 impl ChangeRequests {
     /// Makes a new request of the caller, with the content, the plan and the waivers of one that was not applied, or was
-    /// undone. The new request does not start by itself.
+    /// undone. It keeps the times that are still ahead. Without a time, the new request does not start by itself.
     pub async fn retry(
         &self,
         ctx: &RequestContext,
@@ -23,11 +24,10 @@ impl ChangeRequests {
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let old = self.get(ctx, id, Freshness::LINEARIZABLE).await?.item.request;
         let terms = RequestTerms {
-            plan: old.plan.map(|plan| *plan),
-            waive: old.waive,
+            window: old.window.ahead_of(self.replica.now()),
+            replaces: None,
             retries: Some(id.number),
-            direction: old.direction.unwrap_or_default(),
-            ..RequestTerms::default()
+            ..old.terms()
         };
         let mut ctx = RequestContext { route: ChangeRoute::Propose(Box::new(terms)), ..ctx.clone() };
         ctx.origin.message.get_or_insert(old.message);
@@ -66,6 +66,7 @@ impl ChangeRequests {
         if old.ending_at(now) == Some(Ending::Applied) {
             expect_present(&view.state, &mut command);
         }
+        let view = ScheduledView::of(ctx, view, &command.layers(), now).await?.view;
         Box::pin(self.check_again(ctx, view, id, command)).await.map(Preparation::Ready)
     }
 }
@@ -87,10 +88,20 @@ pub(super) fn require_retryable(
         }
         Ending::Applied => is_as_before(view, old)?,
         Ending::Aborted | Ending::Rejected | Ending::Withdrawn | Ending::Expired => {
-            old.awaited().next().is_none() && view.state.stale_cause(old).is_none()
+            has_same_steps(&view.state, old, now) && view.state.stale_cause(old).is_none()
         }
     };
     if is_current { Ok(()) } else { Err(stale(&old.id)) }
+}
+
+/// Whether a retry would follow exactly the steps that the documents of the request were made from.
+fn has_same_steps(state: &State, old: &ChangeRequest, now: Timestamp) -> bool {
+    let Some(start) = old.window.ahead_of(now).not_before else { return old.awaited().next().is_none() };
+    let near = state.layers_near(old.targets.iter().filter_map(ChangeTarget::layer));
+    let earlier =
+        state.steps_on(&near, None).into_iter().filter(|step| step.window.not_before <= Some(start));
+    let numbers: BTreeSet<u64> = earlier.flat_map(|step| step.awaited().chain([step.id.number])).collect();
+    numbers.into_iter().eq(old.awaited())
 }
 
 /// Whether each layer of an applied request is again what it was at the submission.

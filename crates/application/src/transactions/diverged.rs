@@ -39,6 +39,7 @@ impl Transactions {
     /// The configs that the rollback changes, sorted by key: their existence or document differs from its revision.
     ///
     /// - Fails if the revision does not exist yet, or if a selected config changed after the expected revision.
+    /// - Fails if there are any, and the environment is younger than the revision.
     /// - At most `max` configs, and no more than fit into a transaction; see [`Portion`](crate::Portion).
     /// - Does not compare bindings: a rollback uses the current schemas.
     pub async fn diverged(
@@ -83,8 +84,24 @@ impl Transactions {
             }
             diverged.push(DivergedConfig { id, current, wanted });
         }
+        if !diverged.is_empty() {
+            require_created(&view, request)?;
+        }
         Ok(AtRevision::new(diverged, &view))
     }
+}
+
+/// Fails if the environment did not exist at the revision. The rollback would take that for an empty environment.
+fn require_created(view: &View, request: &RestoreEnvironment) -> Result<(), Error> {
+    let created = view.state.environment(&request.id).map(|found| found.revision).unwrap_or_default();
+    if created <= request.to_revision {
+        return Ok(());
+    }
+    let message = format!(
+        "is before revision {created}, which created the environment {}; the rollback would only delete its configs",
+        request.id.name
+    );
+    Err(Error::Invalid { field: "to_revision", message })
 }
 
 /// Fails if a selected config changed after the revision, even one that the rollback would leave as it is.

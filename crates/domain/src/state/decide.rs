@@ -39,6 +39,7 @@ pub(super) fn decide_as(
     if preview.is_none() {
         state.require_unlocked(&events)?;
         let mut ended = state.schedule_alerts(&proposal.command, &events);
+        ended.extend(state.corrected_alerts(&events));
         if state.has_rollouts() || !state.guarding.is_empty() {
             ended.extend(state.overtaken_guards(&events));
             ended.extend(state.ended_pauses(&events));

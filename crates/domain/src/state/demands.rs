@@ -1,7 +1,7 @@
 //! What each policy, with its exceptions, demands of one change.
 
 use crate::entities::rollout::minimum::PlanPlace;
-use crate::limits::COHORT_FORMAT_VERSION;
+use crate::limits::{COHORT_FORMAT_VERSION, PREVIEW_FORMAT_VERSION};
 use crate::{
     Approval, ChangeRequest, ChangeSubject, ChangeTarget, ConfigId, EnvironmentId, Event, Impact, Policy,
     PolicyDemand, PolicyException, RolloutPlan, State, Timestamp,
@@ -91,7 +91,11 @@ impl State {
             required,
             given: u32::try_from(given).unwrap_or(u32::MAX),
             approvers: rules.approvers.clone(),
-            freeze: rules.freeze_at(at),
+            freeze: if self.header.active_version >= PREVIEW_FORMAT_VERSION {
+                rules.unbroken_freeze_at(at)
+            } else {
+                rules.freeze_at(at)
+            },
             lacks_plan: is_of_documents && !minima.is_empty() && (case.plan.is_none() || shortfall.is_some()),
             shortfall,
             has_cohort_rules: case.has_cohort_rules,

@@ -26,6 +26,25 @@ pub struct ChangeArgs {
     pub seals: bool,
 }
 
+impl ChangeArgs {
+    /// The options that a command keeps if it is suggested in place of this one.
+    pub fn kept_options(&self) -> Vec<&str> {
+        let review = &self.review;
+        let mut words = Vec::new();
+        if let Some(reason) = &review.emergency {
+            words.extend(["--emergency", reason]);
+        }
+        words.extend(review.proposes().then_some("--propose"));
+        if let Some(time) = &review.at {
+            words.extend(["--at", time.timestamp()]);
+        }
+        if let Some(message) = &self.message {
+            words.extend(["--message", message]);
+        }
+        words
+    }
+}
+
 /// The options of a change that no policy concerns.
 #[derive(Args, Clone, Debug)]
 pub struct DirectChangeArgs {

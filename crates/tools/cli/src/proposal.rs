@@ -7,6 +7,7 @@ use crate::lock_check::lock_text;
 use crate::output::{
     LiveStatus, RolloutView, comment_text, guard_state, is_in_progress, note, parse_time, request_status,
 };
+use crate::prompt::{confirm, is_terminal};
 use crate::readers::ChangedConfigs;
 use crate::staging::warn_of_gaps;
 use guardian_client::api::{ChangeRequestBody, Code};
@@ -35,6 +36,9 @@ pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, revie
     let id = request.id;
     let link = target.console_url(&request.console_path)?;
     let project = target.client()?.project(&request.project);
+    if is_terminal() && (review.wait || (request.ready && !review.only_proposes())) {
+        confirm_early_start(&project, &request).await?;
+    }
     let mut wait = RequestWait::new(invocation, project, request, review.rollout.wait_timeout);
     wait.applies = true;
     wait.is_repeatable = true;
@@ -71,6 +75,21 @@ pub async fn announce(invocation: &Invocation, request: ChangeRequestBody, revie
         warn_of_gaps(&invocation.hints, &wait.project, request).await;
     }
     wait.run().await
+}
+
+/// Asks before this command applies a request that replaces one whose time is still ahead.
+async fn confirm_early_start(project: &ProjectClient, request: &ChangeRequestBody) -> Result {
+    let Some(replaced) = request.replaces.filter(|_| request.not_before.is_none()) else { return Ok(()) };
+    let start = brief_request(project, replaced).await?.not_before;
+    let Some(start) = start.filter(|start| parse_time(start) > Some(OffsetDateTime::now_utc())) else {
+        return Ok(());
+    };
+
+    let id = request.id;
+    confirm(&format!("Apply change request {id} without waiting for {start}?"), false).map_err(|_| {
+        Failure::new(exit::FAILED, format!("change request {id} stays open, and has no time"))
+            .advise(format!("to schedule it, repeat the command with --replaces {id} --at {start}"))
+    })
 }
 
 /// Reads a request with its progress, without its diffs and comments.

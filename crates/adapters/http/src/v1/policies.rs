@@ -86,6 +86,7 @@ async fn get_policy(
     let id = path.id();
     let found = api.app.policies.get(&ctx, &id, freshness).await?;
     let mut body = [with_warnings(&api, &ctx, &found.item).await];
+    body[0].warnings.extend(application::Policies::order_warnings(&found.item));
     add_names(&api, &ctx, Some(&id.project), freshness, &mut body).await;
     let reply = Reply::json(StatusCode::OK, &body[0])?.etag(found.item.revision);
     Ok(reply.seen(found.revision, freshness, found.stale_for_ms).done())

@@ -76,7 +76,8 @@ async fn responses_quote_only_values_that_the_caller_may_read() {
     let plain_dry = format!("{plain}?dry_run=true");
     let bound_dry = format!("{bound}?dry_run=true");
     let rollback = format!("{plain}/rollback");
-    let restore = "/environments/default/rollback".to_owned();
+    let created = server.get(&format!("{PROJECT}/environments/default")).await.json();
+    let to_creation = json!({ "to_revision": created["revision"] }).to_string();
     let tries: Vec<Try<'_>> = vec![
         ("PUT", &plain_dry, any, content),
         ("PUT", &plain, old, content),
@@ -87,7 +88,7 @@ async fn responses_quote_only_values_that_the_caller_may_read() {
         ("DELETE", &plain_dry, any, ""),
         ("DELETE", &plain, old, ""),
         ("POST", &rollback, any, r#"{"to_version":1}"#),
-        ("POST", &restore, None, r#"{"to_revision":1}"#),
+        ("POST", "/environments/default/rollback", None, &to_creation),
         ("POST", "/transactions?dry_run=true", None, &fits),
         ("POST", "/transactions", None, &conflicts),
         ("POST", "/transactions", None, &breaks),

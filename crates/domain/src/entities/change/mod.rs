@@ -2,6 +2,7 @@
 //! archive. Emergency changes are here too, as the only other way through the gate.
 
 mod commands;
+mod corrected;
 mod events;
 mod intent;
 mod missed;
@@ -115,6 +116,17 @@ pub struct ChangeWindow {
     pub not_after: Option<Timestamp>,
 }
 
+impl ChangeWindow {
+    /// The window without the times that have passed.
+    #[must_use]
+    pub fn ahead_of(self, now: Timestamp) -> Self {
+        Self {
+            not_before: self.not_before.filter(|start| now < *start),
+            not_after: self.not_after.filter(|end| now < *end),
+        }
+    }
+}
+
 /// The approval of one user, with the rights that the user had.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct Approval {
@@ -175,6 +187,19 @@ impl ChangeRequest {
     /// Whether it is an undo or a rollback. Requests from before format version 5 do not say so.
     pub fn is_way_back(&self) -> bool {
         self.direction == Some(ChangeDirection::Back)
+    }
+
+    /// The terms with which it was stored.
+    pub fn terms(&self) -> RequestTerms {
+        RequestTerms {
+            window: self.window,
+            schedule_revision: None,
+            replaces: self.replaces,
+            plan: self.plan.as_deref().cloned(),
+            waive: self.waive.clone(),
+            retries: self.retries,
+            direction: self.direction.unwrap_or_default(),
+        }
     }
 
     pub fn expires_at(&self) -> Timestamp {

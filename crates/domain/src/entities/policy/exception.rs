@@ -62,7 +62,7 @@ impl PolicyException {
         self.keys.iter().any(is_match) || self.prefixes.iter().any(has_prefix)
     }
 
-    fn names_keys(&self) -> bool {
+    pub(super) fn names_keys(&self) -> bool {
         !self.keys.is_empty() || !self.prefixes.is_empty()
     }
 

@@ -3,15 +3,20 @@
 
 mod exception;
 mod rules;
+mod shadow;
 mod weekly;
 
 pub use exception::PolicyException;
+pub use shadow::ShadowedException;
 pub use weekly::{WeekTime, WeeklyFreeze, ZoneOffset};
 
 use crate::entities::rollout::minimum::PlanPlace;
 use crate::{Actor, EnvironmentId, EnvironmentName, Reason, Revision, RolloutPlan, Timestamp, UserId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+
+/// Maximum number of adjoining freezes that count as one. Weekly freezes may leave no free moment at all.
+const ADJOINING_FREEZES_MAX: usize = 128;
 
 /// The policy of a protected environment.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -97,6 +102,13 @@ impl PolicyRules {
     pub fn freeze_at(&self, at: Timestamp) -> Option<Freeze> {
         let weekly = self.next_weekly_freeze(at).filter(|one| one.from <= at);
         weekly.into_iter().chain(self.dated_freeze_at(at).cloned()).max_by_key(|one| one.until)
+    }
+
+    /// As [`Self::freeze_at`], but it lasts until the first moment that no freeze covers.
+    pub fn unbroken_freeze_at(&self, at: Timestamp) -> Option<Freeze> {
+        let first = self.freeze_at(at)?;
+        let ends = std::iter::successors(Some(first.until), |end| Some(self.freeze_at(*end)?.until));
+        Some(Freeze { until: ends.take(ADJOINING_FREEZES_MAX).last()?, ..first })
     }
 
     /// The period of a weekly freeze that is in force and ends last, or else the next one.

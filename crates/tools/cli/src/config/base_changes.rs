@@ -78,11 +78,17 @@ pub async fn since(
 
 /// Prints the newest change that a base made after a version of the own layer, or at any time if there is no such
 /// version.
-pub async fn mention(invocation: &Invocation, environment: &EnvironmentClient, key: &str, version: u64) {
+pub async fn mention(
+    invocation: &Invocation,
+    environment: &EnvironmentClient,
+    key: &str,
+    version: u64,
+    kept: &[&str],
+) {
     let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
     let revision = call.json::<HistoryVersion>().await.map_or(0, |version| version.item.revision);
     match since(environment, key, &EarlierState::Revision(revision), 1).await {
-        Ok(changes) => explain(invocation, environment, key, &changes).await,
+        Ok(changes) => explain(invocation, environment, key, &changes, kept).await,
         Err(failure) => note(&unchecked(&failure)),
     }
 }
@@ -92,12 +98,14 @@ pub fn unchecked(failure: &Failure) -> String {
     format!("warning: cannot check whether a base changed: {}", failure.message())
 }
 
-/// Prints changes of bases, given newest first, with the commands that show and undo them.
+/// Prints changes of bases, given newest first, with the commands that show and undo them. The latter get the
+/// options in `kept`.
 pub async fn explain(
     invocation: &Invocation,
     environment: &EnvironmentClient,
     key: &str,
     changes: &[HistoryItem],
+    kept: &[&str],
 ) {
     let mut changes = changes;
     // The base that the environment was created with is no change.
@@ -134,7 +142,7 @@ pub async fn explain(
         for base in bases {
             let own: Vec<&HistoryItem> = changes.iter().filter(|change| origin(change) == base).collect();
             lines.extend(
-                undo(invocation, key, &own).await.unwrap_or_else(|failure| vec![unchecked(&failure)]),
+                undo(invocation, key, &own, kept).await.unwrap_or_else(|failure| vec![unchecked(&failure)]),
             );
         }
     }
@@ -157,7 +165,12 @@ pub fn caution(base: &str, is_readable: bool) -> String {
 }
 
 /// The lines that tell how to undo changes of one base, given newest first.
-async fn undo(invocation: &Invocation, key: &str, changes: &[&HistoryItem]) -> Result<Vec<String>> {
+async fn undo(
+    invocation: &Invocation,
+    key: &str,
+    changes: &[&HistoryItem],
+    kept: &[&str],
+) -> Result<Vec<String>> {
     let (Some(&newest), Some(&oldest)) = (changes.first(), changes.last()) else { return Ok(Vec::new()) };
     let name = origin(oldest);
     let base = invocation.client()?.environment(invocation.target.project_name()?, name);
@@ -184,7 +197,7 @@ async fn undo(invocation: &Invocation, key: &str, changes: &[&HistoryItem]) -> R
     };
     let before = before.map(|version| version.to_string());
     let current = now.version.to_string();
-    let words = match &before {
+    let mut words = match &before {
         None => vec!["delete", key, "--if-version", &current],
         Some(version) if now.kind == "delete" => vec!["undelete", key, "--version", version],
         Some(version) if now.mode == Some(LayerModeBody::Hide) => {
@@ -192,5 +205,6 @@ async fn undo(invocation: &Invocation, key: &str, changes: &[&HistoryItem]) -> R
         }
         Some(version) => vec!["rollback", key, version],
     };
+    words.extend(kept);
     Ok(vec![format!("To undo it:  {}", invocation.suggestion(&words, name)), caution(name, is_readable)])
 }

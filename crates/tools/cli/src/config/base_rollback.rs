@@ -27,15 +27,16 @@ enum BaseCause {
 }
 
 /// The remark about the documents that differ from `state` because of a base; `None` if there are none. `planned` has
-/// the effects of a rollback that is not made yet.
+/// the effects of a rollback that is not made yet. Suggested rollbacks get the options in `kept`.
 pub async fn remark(
     invocation: &Invocation,
     environment: &EnvironmentClient,
     state: &EarlierState,
     prefix: Option<&str>,
     planned: &[EffectBody],
+    kept: &[&str],
 ) -> Option<String> {
-    match lines(invocation, environment, state, prefix, planned).await {
+    match lines(invocation, environment, state, prefix, planned, kept).await {
         Ok(lines) => (!lines.is_empty()).then(|| lines.join("\n")),
         Err(failure) => Some(unchecked(&failure)),
     }
@@ -47,6 +48,7 @@ async fn lines(
     state: &EarlierState,
     prefix: Option<&str>,
     planned: &[EffectBody],
+    kept: &[&str],
 ) -> Result<Vec<String>> {
     let state = &state.or_creation(environment).await;
     if !has_base(first_config(environment)).await? && !has_base(state.read(first_config(environment))).await?
@@ -85,6 +87,7 @@ async fn lines(
                 let to = state.argument();
                 let mut words = vec!["rollback", "--all", "--to", &to];
                 words.extend(prefix.into_iter().flat_map(|prefix| ["--prefix", prefix]));
+                words.extend(kept);
                 let command = invocation.suggestion(&words, base);
                 let list = first_config(&invocation.client()?.environment(environment.project(), base));
                 let is_refused = list.send().await.is_err_and(|error| error.problem().is_some());

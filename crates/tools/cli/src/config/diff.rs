@@ -98,7 +98,7 @@ async fn versions(
             } else {
                 Err(error.into())
             };
-            mention(invocation, environment, key, 1).await;
+            mention(invocation, environment, key, 1, &[]).await;
             return inherited;
         }
         diff => diff?,
@@ -112,7 +112,7 @@ async fn versions(
         _ => out.value(&diff, key, String::new)?,
     }
     if to_version.is_none() {
-        mention(invocation, environment, key, diff.from_version.max(1)).await;
+        mention(invocation, environment, key, diff.from_version.max(1), &[]).await;
     }
     Ok(!diff.patch.is_empty())
 }

@@ -48,6 +48,9 @@ impl EnvironmentRollbackRun<'_> {
         let to_revision = self.state.revision(self.environment).await?;
         let plan = self.plan(to_revision).await?;
         let results = &plan.answer.body.results;
+        if !results.is_empty() {
+            self.state.require_created(self.environment).await?;
+        }
         let is_last_step = self.change.dry_run || results.is_empty();
         let mut remarked = None;
         if is_last_step || !yes {
@@ -159,6 +162,14 @@ impl EnvironmentRollbackRun<'_> {
     }
 
     async fn remark(&self, planned: &[EffectBody]) -> Option<String> {
-        remark(self.invocation, self.environment, self.state, self.options.prefix.as_deref(), planned).await
+        remark(
+            self.invocation,
+            self.environment,
+            self.state,
+            self.options.prefix.as_deref(),
+            planned,
+            &self.change.kept_options(),
+        )
+        .await
     }
 }

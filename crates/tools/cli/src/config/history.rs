@@ -54,9 +54,9 @@ pub async fn run(invocation: &Invocation, args: HistoryArgs) -> Result {
     invocation.out.list(&versions, &table(effective, versions.iter().any(|one| one.review.is_some())))?;
     let versions: Vec<HistoryItem> = versions.into_iter().map(|one| one.item).collect();
     if !effective && let Some(oldest) = versions.last() {
-        mention(invocation, &environment, &key, oldest.version).await;
+        mention(invocation, &environment, &key, oldest.version, &[]).await;
     } else if let Some(last) = versions.first().filter(|last| is_from_base(&environment, last)) {
-        explain(invocation, &environment, &key, std::slice::from_ref(last)).await;
+        explain(invocation, &environment, &key, std::slice::from_ref(last), &[]).await;
     }
     Ok(())
 }
@@ -104,7 +104,7 @@ async fn one_version(
     let call = environment.call(Method::GET, &["configs", key, "history", &version.to_string()]);
     let found = call.send().await;
     if found.as_ref().is_err_and(|error| error.code() == Some(Code::VersionNotFound)) {
-        mention(invocation, environment, key, version).await;
+        mention(invocation, environment, key, version, &[]).await;
     }
     let answer = found?;
     let found = answer.json::<HistoryVersion>()?;

@@ -5,7 +5,7 @@ use crate::secret::sealed_content;
 use futures_util::StreamExt as _;
 use guardian_client::api::{Code, ConfigItem, Document, EnvironmentBody, HistoryItem};
 use guardian_client::{Call, EnvironmentClient, Method, PAGE_SIZE_MAX};
-use guardian_toolkit::failure::Result;
+use guardian_toolkit::failure::{Failure, Result};
 use guardian_toolkit::given_time::GivenTime;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -54,6 +54,22 @@ impl EarlierState {
             Some(made) if !self.has_reached(made.revision, &made.created_at) => Self::Revision(made.revision),
             _ => self.clone(),
         }
+    }
+
+    /// Fails if the environment did not exist yet at this time. The server checks a revision.
+    pub async fn require_created(&self, environment: &EnvironmentClient) -> Result {
+        if matches!(self, Self::Revision(_)) {
+            return Ok(());
+        }
+        let EnvironmentBody { revision, created_at, .. } = environment.call(Method::GET, &[]).json().await?;
+        if self.has_reached(revision, &created_at) {
+            return Ok(());
+        }
+        let message = format!(
+            "{} was created at {created_at}, so a rollback to {self} would only delete its configs; nothing was rolled back",
+            environment.name()
+        );
+        Err(Failure::usage(message).advise(format!("give a later time; to delete them, use --to {revision}")))
     }
 
     fn has_reached(&self, revision: u64, timestamp: &str) -> bool {

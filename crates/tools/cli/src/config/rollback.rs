@@ -73,7 +73,7 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
     let done = match (args.version, &args.to) {
         (Some(version), _) => rollback.version(version).await,
         (None, Some(EarlierState::Revision(number))) => {
-            let command = invocation.suggestion(&["rollback", key, &number.to_string()], environment.name());
+            let command = rollback.instead(&["rollback", key, &number.to_string()]);
             let failure = Failure::usage(format!("--to {number} may be a version or a revision"));
             Err(failure.advise(format!("give a time, or the version without --to: {command}")))
         }
@@ -152,7 +152,8 @@ impl ConfigRollback<'_> {
     async fn version(&self, version: u64) -> Result {
         let done = self.write(version, self.args.if_version).await;
         if done.as_ref().err().is_none_or(|failure| failure.code == Some(Code::VersionNotFound)) {
-            mention(self.invocation, self.environment, self.key, version).await;
+            mention(self.invocation, self.environment, self.key, version, &self.args.change.kept_options())
+                .await;
         }
         done
     }
@@ -182,7 +183,7 @@ impl ConfigRollback<'_> {
                 ),
             )),
         };
-        explain(invocation, environment, key, &changes).await;
+        explain(invocation, environment, key, &changes, &args.change.kept_options()).await;
         done
     }
 
@@ -192,32 +193,31 @@ impl ConfigRollback<'_> {
         let name = environment.name();
         let refused =
             |status, reason: String| Failure::new(status, format!("{reason}; nothing was rolled back"));
-        let command = |words: &[&str]| invocation.suggestion(words, name);
         let own = LastLayerChange::read(environment, key).await?;
         let previous =
             own.as_ref().and_then(|own| own.previous.as_ref()).filter(|item| item.kind != "delete");
         let changed = own.as_ref().map_or(0, |own| own.change.revision);
         if let Some(last) = last_of_values(environment, key, changed).await? {
-            explain(invocation, environment, key, &[last]).await;
+            explain(invocation, environment, key, &[last], &args.change.kept_options()).await;
             let failure = refused(exit::CONFLICT, format!("the last change of {key} was not made in {name}"));
             return Err(match previous {
                 Some(previous) => failure.advise(format!(
                     "to roll back the layer of {name} instead: {}",
-                    command(&["rollback", key, &previous.version.to_string()])
+                    self.instead(&["rollback", key, &previous.version.to_string()])
                 )),
                 None => failure,
             });
         }
         let no_previous = || {
             refused(exit::NOT_FOUND, format!("{name} has no previous document of {key}"))
-                .advise(format!("see its versions: {}", command(&["history", key])))
+                .advise(format!("see its versions: {}", invocation.suggestion(&["history", key], name)))
         };
         let LastLayerChange { newest, change, .. } = own.as_ref().ok_or_else(no_previous)?;
         let is_deleted = newest.kind == "delete";
         let version = if is_deleted { 0 } else { newest.version };
         if is_deleted && !self.is_inherited(None).await {
             return Err(refused(exit::CONFLICT, format!("{key} is deleted"))
-                .advise(format!("to restore it: {}", command(&["undelete", key]))));
+                .advise(format!("to restore it: {}", self.instead(&["undelete", key]))));
         }
         if args.if_version.is_some_and(|expected| expected != version) {
             return Err(refused(exit::CONFLICT, format!("{key} has version {version}")));
@@ -252,6 +252,12 @@ impl ConfigRollback<'_> {
         let done =
             |_: &NoBody| Confirmation::new(key, format!("{} inherits {key} again.", environment.name()));
         invocation.change_config(key, call, &self.change(), done).await
+    }
+
+    /// A change to suggest in place of this one.
+    fn instead(&self, words: &[&str]) -> String {
+        let words = [words, &self.args.change.kept_options()].concat();
+        self.invocation.suggestion(&words, self.environment.name())
     }
 
     fn change(&self) -> ChangeArgs {

@@ -13,7 +13,7 @@ use crate::output::{ListTable, actor_name, ago, counted, inert, note, parse_time
 use crate::staging::MinPlanArgs;
 use clap::{Args, Subcommand};
 use guardian_client::api::{
-    Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody, RolloutPlanBody,
+    Code, FreezeBody, NoBody, PolicyBody, PolicyPut, RoleMemberBody, RolloutPlanBody, WarningBody,
 };
 use guardian_client::{Call, CallPrecondition, Method};
 use guardian_toolkit::exit;
@@ -151,6 +151,17 @@ impl ProtectedArg {
         approvals: Option<u32>,
         edit: impl FnOnce(&mut PolicyPut) -> Result,
     ) -> Result {
+        self.draft(invocation, change, approvals, edit).await?.submit(invocation, change).await
+    }
+
+    /// The first half of [`Self::rewrite`]: it prints the warnings, and changes nothing.
+    pub(super) async fn draft(
+        &self,
+        invocation: &Invocation,
+        change: &ChangeArgs,
+        approvals: Option<u32>,
+        edit: impl FnOnce(&mut PolicyPut) -> Result,
+    ) -> Result<PolicyDraft> {
         let mut body = PolicyPut::new(approvals.unwrap_or_default());
         let mut version = 0;
         match self.call(invocation, Method::GET)?.json::<PolicyBody>().await {
@@ -172,15 +183,33 @@ impl ProtectedArg {
         edit(&mut body)?;
         let call = self.call(invocation, Method::PUT)?.precondition(CallPrecondition::Version(version));
         let call = call.body(&body);
-        // A change request has no warnings, so they come from a dry run.
-        if (body.approvals > 0 || body.exceptions.as_ref().is_some_and(|exceptions| !exceptions.is_empty()))
-            && let Ok(tried) =
-                change.review.attach(call.another()).query("dry_run", true).json::<PolicyBody>().await
-        {
-            print_warnings(&tried);
+
+        // The change itself gets any refusal.
+        let mut warnings = Vec::new();
+        if let Ok(tried) = change.review.attach(call.another()).query("dry_run", true).send().await {
+            print_warnings(&tried.json()?);
+            warnings = tried.impact()?.map(|impact| impact.warning_details).unwrap_or_default();
         }
+        Ok(PolicyDraft { call, warnings })
+    }
+}
+
+/// A changed policy that is not sent yet.
+pub(super) struct PolicyDraft {
+    call: Call,
+    /// Those of its dry run.
+    warnings: Vec<WarningBody>,
+}
+
+impl PolicyDraft {
+    /// Whether it got a warning with this code.
+    pub(super) fn has_warning(&self, code: &str) -> bool {
+        self.warnings.iter().any(|warning| warning.code == code)
+    }
+
+    pub(super) async fn submit(self, invocation: &Invocation, change: &ChangeArgs) -> Result {
         let done = |policy: &PolicyBody| Confirmation::new(&policy.environment, describe(policy));
-        invocation.change(call, change, done).await.map_err(|failure| match failure.code {
+        invocation.change(self.call, change, done).await.map_err(|failure| match failure.code {
             Some(Code::VersionConflict) => {
                 failure.advise("the policy was changed concurrently; repeat the command")
             }

@@ -4,7 +4,7 @@ use super::policy::{ProtectedArg, approvals_text, plan_lines};
 use crate::change::ChangeArgs;
 use crate::complete;
 use crate::invocation::Invocation;
-use crate::output::inert;
+use crate::output::{inert, note};
 use crate::staging::MinPlanArgs;
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
@@ -65,6 +65,9 @@ pub struct SetExceptionArgs {
     /// Number of users who must approve a change. Default for a new exception: that of the policy
     #[arg(long, value_name = "N")]
     approvals: Option<u32>,
+    /// Put the exception before all others, so that it counts wherever it matches
+    #[arg(long)]
+    first: bool,
     #[command(flatten)]
     plan: MinPlanArgs,
 }
@@ -102,9 +105,20 @@ pub async fn run(invocation: &Invocation, command: &ExceptionVerb) -> Result {
         });
         let exception = &mut exceptions[at];
         exception.approvals = args.approvals.or(exception.approvals);
-        args.plan.edit(&mut exception.min_plan)
+        args.plan.edit(&mut exception.min_plan)?;
+        if args.first {
+            exceptions[..=at].rotate_right(1);
+        }
+        Ok(())
     };
-    protected.rewrite(invocation, change, None, edit).await
+
+    let draft = protected.draft(invocation, change, None, edit).await?;
+    let is_unreachable = draft.has_warning("unreachable_exception");
+    draft.submit(invocation, change).await?;
+    if is_unreachable {
+        note("note: to put an exception before the others, set it again with --first");
+    }
+    Ok(())
 }
 
 /// What an exception matches, as the options that name it, sorted.

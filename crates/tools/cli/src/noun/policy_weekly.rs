@@ -4,6 +4,7 @@ use super::policy::ProtectedArg;
 use crate::change::ChangeArgs;
 use crate::invocation::Invocation;
 use crate::output::inert;
+use crate::prompt::{confirm, is_terminal};
 use clap::Subcommand;
 use guardian_client::api::{Code, PolicyBody, PolicyPut, WeeklyFreezeBody};
 use guardian_toolkit::exit;
@@ -31,6 +32,9 @@ pub enum WeeklyFreezeVerb {
         /// Shown to those whose changes are refused
         #[arg(long, value_name = "TEXT")]
         reason: String,
+        /// Do not ask before a freeze that covers most of the week
+        #[arg(short, long)]
+        yes: bool,
         #[command(flatten)]
         change: ChangeArgs,
     },
@@ -49,7 +53,7 @@ pub enum WeeklyFreezeVerb {
 
 pub(super) async fn run(invocation: &Invocation, command: &WeeklyFreezeVerb) -> Result {
     match command {
-        WeeklyFreezeVerb::Add { protected, from, until, time_zone, reason, change } => {
+        WeeklyFreezeVerb::Add { protected, from, until, time_zone, reason, yes, change } => {
             let edit = |policy: &mut PolicyPut| {
                 let new = WeeklyFreezeBody::new(from, until, time_zone, reason);
                 let all = policy.weekly_freezes.get_or_insert_default();
@@ -58,7 +62,11 @@ pub(super) async fn run(invocation: &Invocation, command: &WeeklyFreezeVerb) -> 
                 }
                 Ok(())
             };
-            protected.rewrite(invocation, change, Some(0), edit).await
+            let draft = protected.draft(invocation, change, Some(0), edit).await?;
+            if draft.has_warning("long_freeze") && is_terminal() && !change.dry_run {
+                confirm("Add this weekly freeze?", *yes)?;
+            }
+            draft.submit(invocation, change).await
         }
         WeeklyFreezeVerb::Remove { protected, number, change } => {
             let name = protected.name(invocation)?;

@@ -3,10 +3,10 @@
 use super::*;
 use domain::Timestamp;
 
-const HOUR_MS: i64 = 3_600_000;
+pub(super) const HOUR_MS: i64 = 3_600_000;
 const SHARED: &str = "/environments/prod/configs/shared";
 
-fn hour(hours: i64) -> String {
+pub(super) fn hour(hours: i64) -> String {
     Timestamp(EPOCH_MS + hours * HOUR_MS).to_string()
 }
 
@@ -23,7 +23,7 @@ fn assert_stops(answer: &Answer, number: u64) {
 }
 
 impl RolloutSite {
-    async fn schedule(&self, operation: Value, hours: i64) -> Answer {
+    pub(super) async fn schedule(&self, operation: Value, hours: i64) -> Answer {
         self.send("POST", "/changes", json!({ "operations": [operation], "not_before": hour(hours) })).await
     }
 

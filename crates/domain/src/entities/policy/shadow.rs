@@ -1,0 +1,48 @@
+//! Finds what an exception names in vain, because an earlier exception always matches first.
+
+use super::{PolicyException, PolicyRules};
+
+/// An exception that never applies to something that it names.
+#[derive(Clone, Debug, Eq, PartialEq)]
+pub struct ShadowedException {
+    /// Its number, from 1.
+    pub number: usize,
+    /// The number of the exception that applies instead.
+    pub earlier: usize,
+    /// The first such thing, such as `the prefix ui.pay.`.
+    pub scope: String,
+}
+
+impl PolicyRules {
+    /// Empty if the exceptions are not valid, since their size is then unbounded.
+    pub fn shadowed_exceptions(&self) -> Vec<ShadowedException> {
+        if self.exception_fault().is_some() {
+            return Vec::new();
+        }
+        let all = self.exceptions();
+        let shadowed = |(index, later): (usize, &PolicyException)| {
+            all[..index].iter().zip(1..).find_map(|(one, earlier)| {
+                Some(ShadowedException { number: index + 1, earlier, scope: one.shadow_on(later)? })
+            })
+        };
+        all.iter().enumerate().filter_map(shadowed).collect()
+    }
+}
+
+impl PolicyException {
+    /// The first key, prefix or schema of `later` whose configs this exception all matches.
+    fn shadow_on(&self, later: &Self) -> Option<String> {
+        if self.schema.is_some() && self.schema != later.schema {
+            return None;
+        }
+        if !self.names_keys() {
+            return self.schema.as_ref().map(|schema| format!("the schema {schema}"));
+        }
+
+        let covers = |text: &str| self.prefixes.iter().any(|prefix| text.starts_with(prefix));
+        if let Some(key) = later.keys.iter().find(|key| self.keys.contains(*key) || covers(key.as_str())) {
+            return Some(format!("the key {key}"));
+        }
+        later.prefixes.iter().find(|prefix| covers(prefix)).map(|prefix| format!("the prefix {prefix}"))
+    }
+}
