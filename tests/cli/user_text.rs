@@ -46,7 +46,7 @@ async fn a_refusal_names_the_slip() {
     for (line, expected) in [
         ("api-key rotate admin", "add --platform"),
         ("api-key create a --permission nope", "`nope`"),
-        ("access who --permission nope", "`nope`"),
+        ("access who nope", "`nope`"),
     ] {
         let log = shell.run_line(line).err;
         assert!(log.contains(expected), "{line}: {log}");
