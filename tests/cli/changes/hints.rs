@@ -66,11 +66,15 @@ async fn a_request_that_a_freeze_defeats_gets_a_warning() {
     let shell = &team.author;
     shell.run_line("policy freeze --from 20d --until 22d --reason audit").ok();
     shell.run_line("policy freeze --until 10d --reason sale").ok();
-    assert_eq!(notes(shell, "set web 2 --propose --not-after 11d"), "");
+    let is_only_held = |line: &str| {
+        let printed = notes(shell, line);
+        assert!(printed.starts_with("warning: prod is frozen") && printed.lines().count() == 1, "{printed}");
+    };
+    is_only_held("set web 2 --propose --not-after 11d");
     let printed = notes(shell, "set web 2 --propose");
     assert!(printed.contains("before the freeze ends") && printed.contains("--replaces 2"), "{printed}");
 
-    assert_eq!(notes(shell, "policy unfreeze --covering 21d --propose --not-after 11d"), "");
+    is_only_held("policy unfreeze --covering 21d --propose --not-after 11d");
     let printed = notes(shell, "policy unfreeze --propose --not-after 11d");
     assert!(printed.contains("holds the request") && printed.contains("--emergency REASON"), "{printed}");
 }
