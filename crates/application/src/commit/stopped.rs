@@ -1,7 +1,7 @@
 //! Finds the scheduled requests that a command stops, so that its caller can be warned.
 
 use super::warning::{ChangeWarning, WarningCode};
-use crate::request::RequestContext;
+use crate::request::{ChangeRoute, RequestContext};
 use domain::{
     Actor, ChangeRequest, ChangeRequestId, ChangeTarget, Command, ContractCommand, Ending, State, Timestamp,
 };
@@ -29,9 +29,11 @@ impl WatchedSchedule {
         if scheduled.is_empty() || (command.writes_documents() && !shares_key(command, &scheduled)) {
             return Self(Vec::new());
         }
+        // The preview of a proposal has the bare change, which does not name the request that it replaces.
+        let replaced = if let ChangeRoute::Propose(terms) = &ctx.route { terms.replaces } else { None };
         let is_watched = |one: &&ChangeRequest| {
             !one.is_rolling()
-                && command.ended_request() != Some(one.id.number)
+                && command.ended_request().or(replaced) != Some(one.id.number)
                 && !state.is_stale(one)
                 && !is_overtaken(state, one)
         };

@@ -68,6 +68,7 @@ async fn a_replacement_names_the_terms_that_it_drops() {
 
     let bare = json!({ "operations": [put("prod/own", 3)], "replaces": 2 });
     let said = warnings(&site.send("POST", "/changes", bare).await.is(201));
+    assert_eq!(said.lines().count(), 1, "{said}");
     for part in [hour(5).as_str(), hour(9).as_str(), "the rollout plan of change request 2"] {
         assert!(said.contains(part), "{said}");
     }
