@@ -5,6 +5,9 @@ import { Link } from 'wouter';
 import type { ConfigPlace, Schemas } from '../api/request';
 import { Passage } from '../changes/Passage';
 import { readLayer } from '../config/source';
+import { InWords } from '../review/InWords';
+import { meaningOf, type Meaning } from '../review/meaning';
+import { isBuiltIn } from '../schemas/builtIn';
 import { configHref, useQueryString } from '../shell/links';
 import { Badge, Button, EnvironmentBadge, When } from '../ui/controls';
 import { Diff } from '../ui/Diff';
@@ -14,9 +17,10 @@ import { difference } from './difference';
 import './activity.css';
 
 /** The differences that a revision made to the document which an environment gets. */
-async function differences(place: ConfigPlace, revision: number): Promise<string> {
+async function differences(place: ConfigPlace, revision: number): Promise<{ lines: string; meaning?: Meaning }> {
   const [before, after] = await Promise.all([revision - 1, revision].map((at) => readLayer(place, { revision: at })));
-  return difference(before?.text, after?.text);
+  const meaning = isBuiltIn((after ?? before)?.meta.schema) ? meaningOf(before?.text, after?.text) : undefined;
+  return { lines: difference(before?.text, after?.text), meaning };
 }
 
 function Differences({ place, revision }: { place: ConfigPlace; revision: number }): ReactElement {
@@ -27,8 +31,14 @@ function Differences({ place, revision }: { place: ConfigPlace; revision: number
   });
   return (
     <Loaded query={text}>
-      {(lines) =>
-        lines ? <Diff text={lines} /> : <p className="muted">The document of {place.environment} stayed the same.</p>
+      {({ lines, meaning }) =>
+        lines ? (
+          <InWords meaning={meaning}>
+            <Diff text={lines} />
+          </InWords>
+        ) : (
+          <p className="muted">The document of {place.environment} stayed the same.</p>
+        )
       }
     </Loaded>
   );

@@ -4,6 +4,7 @@ import { useRead, useReviewRefusals } from '../api/queries';
 import { request, type ConfigPlace } from '../api/request';
 import { CHANGE, isTakenBack } from '../changes/change';
 import { Retry, Sequel } from '../changes/Sequel';
+import StepOffer from '../flags/offers';
 import { configHref } from '../shell/links';
 import { Button } from '../ui/controls';
 
@@ -30,6 +31,7 @@ export default function RequestSteps({ project, id, fallback }: Props): ReactNod
   const isUnapplied = isTakenBack(change) || ['expired', 'withdrawn'].includes(change.state);
   return (
     <>
+      <StepOffer change={change} />
       {environment && isUnapplied ? (
         <EditAgain place={{ project, environment, key: first.name }} from={id} />
       ) : (

@@ -30,6 +30,10 @@ export function Attention({ project, trouble }: { project: string; trouble: Trou
     ...toFinish.map((one) => <RequestRow key={`own ${one.id}`} change={one} isOwn />),
     ...alerts.open
       .filter((alert) => !alert.harm && !rejections.some(({ environment }) => environment === rejectingIn(alert)))
+      // The row of an own stale request says the same.
+      .filter(
+        ({ kind, change_request }) => kind !== 'schedule_missed' || !toFinish.some(({ id }) => id === change_request),
+      )
       .map((alert) => <AlertRow key={`alert ${alert.id}`} project={project} alert={alert} />),
   ];
   return (

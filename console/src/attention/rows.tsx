@@ -1,5 +1,5 @@
 // The rows of a list of troubles. Each links to its cause, and has its next step.
-import { Fragment, useState, type ReactElement, type ReactNode } from 'react';
+import { Fragment, Suspense, lazy, useState, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { messageOf } from '../alerts/kinds';
 import { Acknowledge, AlertSteps, AlertTitle, type AlertProps } from '../alerts/parts';
@@ -17,6 +17,8 @@ import { openLazily } from './openLazily';
 import { SuspectChanges } from './SuspectChanges';
 import type { Gap } from './useTrouble';
 import './attention.css';
+
+const StepOffer = lazy(() => import('../flags/offers'));
 
 interface RowProps {
   icon: IconName;
@@ -193,6 +195,11 @@ export function RequestRow({ change, isOwn }: { change: ChangeRequest; isOwn?: b
         </>
       }
     >
+      {change.stale && (
+        <Suspense>
+          <StepOffer change={change} />
+        </Suspense>
+      )}
       <Button to={changeHref(change.project, change.id)}>{step}</Button>
     </Row>
   );

@@ -6,9 +6,12 @@ import { useRead } from '../api/queries';
 import { request } from '../api/request';
 import { useActor } from '../api/session';
 import type { Reply } from '../api/transport';
+import StepOffer from '../flags/offers';
+import { RESUMABLE, resumableKeys } from '../flags/stopped';
 import { Bindings, Diffs, Gaps, foldedCount } from '../review/Effects';
 import { environmentsOf, gapsOf, isEffective, requestGaps } from '../review/gaps';
 import { Readers } from '../review/readers';
+import { Warnings } from '../review/Warnings';
 import { Rollout } from '../rollout/Rollout';
 import { SecretWarnings } from '../secrets/notices';
 import { changeHref, configHref, href } from '../shell/links';
@@ -100,7 +103,7 @@ function Stale({ change }: { change: ChangeRequest }): ReactElement {
         Guardian never merges silently.{' '}
         <Link href={href(`/projects/${project}/activity`, { prefix })}>See what changed</Link>.{' '}
         {revision
-          ? 'Choose Edit to propose it again on the present document.'
+          ? 'You can propose it again on the present document.'
           : `${actorName(change.created_by, change.names)} can propose it again.`}
       </p>
     </Notice>
@@ -123,6 +126,7 @@ function Differences({ change, gaps, onWhole }: DifferencesProps): ReactElement 
   return (
     <Section title="Differences" summary={summary}>
       <Gaps gaps={gaps} />
+      <Warnings of={impact} except={['inherited_change']} remedy={resumableKeys(effects).length > 0 && RESUMABLE} />
       {!change.rollout && <Readers readers={impact.readers} />}
       {isLive && <SecretWarnings effects={effects} />}
       <Bindings effects={effects} />
@@ -184,6 +188,7 @@ function Request({ change }: { change: ChangeRequest }): ReactElement {
         }
       >
         <CopyAs call={request('get', CHANGE, { path: { project, change: id } })} />
+        <StepOffer change={change} />
         {revision && <Button to={revision}>Edit</Button>}
         {change.state === 'open'
           ? isOwn && <Ending change={change} />

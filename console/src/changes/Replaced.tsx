@@ -20,8 +20,8 @@ export function Replaced({ project, id }: { project: string; id: number }): Reac
               <Link href={changeHref(project, id)}>
                 #{id} {titleOf(body)}
               </Link>
-              . It starts from the present document, so repeat what you still want of these differences. Comments carry
-              over; approvals do not.
+              . It starts from the present document, so repeat what you still want of these differences. Its time, its
+              rollout plan, its reason and its comments carry over; approvals do not.
             </p>
           </Notice>
           <Gaps gaps={gapsOf(body.effects ?? [])} />

@@ -4,8 +4,9 @@ import { useLocation } from 'wouter';
 import { request, withQuery } from '../api/request';
 import { send } from '../api/session';
 import { review } from '../review/Review';
+import { keptTerms } from '../review/terms';
 import { changeHref } from '../shell/links';
-import { Button, Field } from '../ui/controls';
+import { At, Button, Field } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { CHANGE, pathOf, subject, type ChangeRequest } from './change';
 
@@ -30,22 +31,32 @@ function undo(change: ChangeRequest): void {
 
 export function Retry({ change }: { change: ChangeRequest }): ReactElement {
   const [, navigate] = useLocation();
-  const retry = (): void =>
+  const retry = (): void => {
+    const { not_before } = keptTerms(change, Date.now());
     ask({
       title: `Retry #${change.id}?`,
       submit: 'Retry',
       done: `The change of #${change.id} is proposed again.`,
       content: (
-        <p>
-          This proposes the same change as a new request, and does not start it. Approvals can carry over only after an
-          automatic abort.
-        </p>
+        <>
+          <p>
+            This proposes the same change as a new request{!not_before && ', and does not start it'}. Approvals can
+            carry over only after an automatic abort.
+          </p>
+          {change.not_before && (
+            <p>
+              It was scheduled for <At time={change.not_before} />
+              {not_before ? ', and keeps that time.' : ', which has passed. The new request is applied by hand.'}
+            </p>
+          )}
+        </>
       ),
       action: async () => {
         const { body } = await send(request('post', `${CHANGE}/retry`, { path: pathOf(change) }));
         navigate(changeHref(body.project, body.id));
       },
     });
+  };
   const refusal = 'A retry needs the right to propose this change, and nothing that it builds on may have changed.';
   return (
     <Button icon="restart" refusal={!change.actions?.includes('retry') && refusal} onClick={retry}>

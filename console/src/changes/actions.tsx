@@ -4,6 +4,7 @@ import { useState, type ReactElement } from 'react';
 import { reload } from '../api/queries';
 import { request, withQuery } from '../api/request';
 import { send, useActor } from '../api/session';
+import { offerStoppedSteps } from '../flags/offers';
 import { Button, Checkbox, EnvironmentBadges, Field } from '../ui/controls';
 import { announce, ask } from '../ui/dialogs';
 import { sentence } from '../ui/format';
@@ -52,6 +53,7 @@ function apply(change: ChangeRequest): void {
       </>
     ),
     action: () => send(request('post', `${CHANGE}/apply`, { path: pathOf(change) })),
+    onDone: () => offerStoppedSteps(change),
   });
 }
 

@@ -5,12 +5,12 @@ import { request, type Schemas } from '../api/request';
 import { useQueryString } from '../shell/links';
 import { Badge, Button, Checkbox, EnvironmentBadge, Field, Select } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
-import { Diff } from '../ui/Diff';
 import { counted, isProduction } from '../ui/format';
 import { PageHead, PagedList } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
 import { promote } from './promote';
+import { Difference } from './words';
 import './compare.css';
 
 /** Staging and production if there are such, or else the last two environments. */
@@ -100,7 +100,7 @@ function Differences({
                 {item.text_truncated && (
                   <Notice tone="warn">Only the start of the differences is shown. More values may differ.</Notice>
                 )}
-                <Diff text={item.text} isSplit />
+                <Difference project={project} from={from} to={to} item={item} />
               </section>
             ))}
         </>

@@ -10,6 +10,7 @@ import { ask } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { Notice } from '../ui/states';
 import { outcomeOf, type Outcome, type Promotion } from './outcome';
+import { ConflictSide } from './words';
 
 function call(project: string, body: Promotion): ApiRequest {
   return request('post', '/projects/{project}/promotions', { path: { project }, body });
@@ -101,6 +102,12 @@ function reviewPromotion(project: string, body: Promotion, onDone: () => void): 
   });
 }
 
+/** What taking the value of the source does to a kill. */
+function killNote({ from, to }: Promotion, { killed_in = [] }: Schemas['PromotionConflict']): string {
+  if (killed_in.includes(from) === killed_in.includes(to)) return '';
+  return killed_in.includes(to) ? `, which ends the kill in ${to}` : `, which kills the flag in ${to}`;
+}
+
 export async function promote(project: string, body: Promotion, onDone: () => void): Promise<void> {
   // The review shows every other refusal.
   const refusal = await dryRun(call(project, body)).then(
@@ -111,10 +118,14 @@ export async function promote(project: string, body: Promotion, onDone: () => vo
   const conflicts = problem?.body.conflicts;
   if (!problem || !conflicts) return reviewPromotion(project, body, onDone);
   const total = problem.body.total ?? conflicts.length;
-  const side = ({ pointer }: Schemas['PromotionConflict'], at: number, name: 'from' | 'to'): ReactElement => {
+  const side = ({ key, pointer }: Schemas['PromotionConflict'], at: number, name: 'from' | 'to'): ReactElement => {
     const value = problem.raw('conflicts', at, name);
-    if (value !== undefined) return <code>{masked(value)}</code>;
-    return <em>{pointer ? 'no value, or one too long to show here' : 'the whole config, as it is there'}</em>;
+    const absence = pointer ? 'no value, or one too long to show here' : 'the whole config, as it is there';
+    return (
+      <ConflictSide place={{ project, environment: body[name], key }} pointer={pointer}>
+        {value === undefined ? <em>{absence}</em> : <code>{masked(value)}</code>}
+      </ConflictSide>
+    );
   };
   ask({
     title: `The environments disagree on ${counted(total, 'value')}`,
@@ -130,11 +141,16 @@ export async function promote(project: string, body: Promotion, onDone: () => vo
             </legend>
             <label className="choice">
               <input type="radio" name={String(at)} value="from" required />
-              Take from {body.from}: {side(conflict, at, 'from')}
+              <span>
+                Take from {body.from}
+                {killNote(body, conflict)}: {side(conflict, at, 'from')}
+              </span>
             </label>
             <label className="choice">
               <input type="radio" name={String(at)} value="to" />
-              Keep in {body.to}: {side(conflict, at, 'to')}
+              <span>
+                Keep in {body.to}: {side(conflict, at, 'to')}
+              </span>
             </label>
           </fieldset>
         ))}

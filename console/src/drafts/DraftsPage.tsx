@@ -106,6 +106,7 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
   const configs = counted(chosen.length, 'config');
   const startReview = (): void => {
     if (!call) return;
+    const origins = parts.flatMap(({ draft }) => draft.from ?? []);
     const losses = rows.filter((row) => row.loss && !left.includes(row.id));
     review({
       title: `Change ${configs} as one change`,
@@ -114,7 +115,7 @@ export default function DraftsPage({ project }: { project: string }): ReactEleme
       call: () => call,
       message: message.draft ?? chosen.find((row) => row.message)?.message,
       onMessage: message.setDraft,
-      plan: parts.map(({ draft }) => draft.from?.plan).find(Boolean),
+      from: origins.find(({ plan }) => plan) ?? origins[0],
       note: (
         <>
           {losses.map((row) => (

@@ -126,7 +126,7 @@ export function Editor({ place, source, base, schemas, refusal, isProposal, repl
       call: put,
       message: message.draft,
       note: <Unbinding place={place} draft={draft} />,
-      plan: draft.from?.plan,
+      from: draft.from,
       onMessage: message.setDraft,
       commands: writeCommands(place, source, secrecy),
       isProposal,

@@ -79,6 +79,7 @@ export function FromRequest({ from, place, source, base, draft, onStart }: Props
     <Notice>
       <p>This draft starts from the document that {title} proposed. Correct it, and then review it.</p>
       {body.plan && <p>The review starts with the stages of its rollout.</p>}
+      {body.not_before && <p>The review keeps its time, unless that has passed.</p>}
       {!proposed.isCompared && <p>The config may have changed since then. Look for that in the review.</p>}
       {base !== undefined && (
         <p>

@@ -5,9 +5,8 @@ import { reload } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import { ApiError } from '../api/transport';
 import { Diffs, Gaps } from '../review/Effects';
-import { environmentsOf, gapsOf } from '../review/gaps';
-import { Stopped } from '../review/Stopped';
-import { At, Button, Checkbox, EnvironmentBadges, Field, Select } from '../ui/controls';
+import { gapsOf } from '../review/gaps';
+import { At, Button, Checkbox, Field, Select } from '../ui/controls';
 import { Dialog, announce, closeDialog, conclude } from '../ui/dialogs';
 import { counted } from '../ui/format';
 import { Failure, Notice } from '../ui/states';
@@ -15,9 +14,9 @@ import { CODE_OPTION, variantOptions } from './Builder';
 import { USER } from './conditions';
 import { definitionOf, isOn } from './definition';
 import { offVariantOf } from './kill';
-import { StagedSteps } from './rollouts';
 import { CODE, idOf, nameOf } from './rules';
 import { planSchedule, submitStep, type PlannedSchedule } from './scheduling';
+import { StepNotices } from './StepNotices';
 import { scheduleFault, type Schedule, type Step } from './steps';
 import { outlineOf, stateOf, stepTitleOf } from './words';
 
@@ -134,8 +133,6 @@ function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationP
       void reload();
     },
   });
-  const impact = steps[0]?.result.impact;
-  const warnings = new Set(steps.flatMap(({ result }) => result.impact?.warnings ?? []));
   const isUnknown = saving.error instanceof ApiError && saving.error.isTransient;
   const outcome = (at: number): string => {
     if (ids[at]) return `Scheduled as #${ids[at]}.`;
@@ -149,18 +146,7 @@ function Confirmation({ place, plan, message, onMessage, onBack }: ConfirmationP
         if (saving.isIdle) saving.mutate();
       }}
     >
-      <div className="row">
-        The steps reach{' '}
-        <EnvironmentBadges names={environmentsOf(steps.flatMap(({ result }) => result.effects ?? []))} />
-      </div>
-      <StagedSteps impact={impact} />
-      {!!impact?.approvals_needed && (
-        <Notice tone="warn">
-          Each step is a change request that needs {counted(impact.approvals_needed, 'approval')}. Until it has that, it
-          waits, and so do the later steps.
-        </Notice>
-      )}
-      <Stopped warnings={[...warnings]} isScheduled />
+      <StepNotices steps={steps} />
       <ol className="stack" aria-label="Steps">
         {steps.map(({ time, after, result }, at) => (
           <li key={time}>

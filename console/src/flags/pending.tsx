@@ -12,6 +12,8 @@ import { ask } from '../ui/dialogs';
 import { Section } from '../ui/layout';
 import { Failure, Notice } from '../ui/states';
 import { chainOf } from './heirs';
+import { ScheduleAgain } from './offers';
+import { stoppedSteps } from './stopped';
 import { outlineOf } from './words';
 
 interface Pending {
@@ -127,6 +129,7 @@ export function ComingChanges({ place, actions }: { place: ConfigPlace; actions:
   const changes = pending.of(place.environment, place.key);
   const live = changes.filter(({ stale }) => !stale);
   const stopped = changes.filter(({ stale }) => stale);
+  const renewable = stoppedSteps(changes, [place.key]);
   const list = (some: ChangeRequest[]): ReactNode =>
     some.length > 0 && (
       <ol className="stack">
@@ -143,13 +146,22 @@ export function ComingChanges({ place, actions }: { place: ConfigPlace; actions:
         changes.some(({ state }) => state === 'rolling')
           ? 'A rollout locks the flag until it ends or is aborted.'
           : live.length > 0
-            ? 'Any other change to the flag stops these, also a kill.'
+            ? 'Any other change to the flag or its segments stops these, also a kill. You can then schedule them again.'
             : pending.query.data && 'No change is scheduled or proposed.'
       }
     >
       <PendingGaps pending={pending} />
       {list(live)}
-      {stopped.length > 0 && <h3>Steps that will not run</h3>}
+      {stopped.length > 0 && (
+        <div className="row">
+          <h3>Steps that will not run</h3>
+          {renewable.length > 0 && (
+            <span className="push">
+              <ScheduleAgain stopped={renewable} />
+            </span>
+          )}
+        </div>
+      )}
       {list(stopped)}
     </Section>
   );

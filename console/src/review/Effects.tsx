@@ -13,6 +13,8 @@ import { bindingChanges, bindingSentences } from './bindings';
 import type { DryRun } from './dryRun';
 import { changedFields } from './fields';
 import { environmentsOf, gapsOf, grouped, isUnreadable, named, type Group } from './gaps';
+import { InWords } from './InWords';
+import { meaningOfEffect } from './meaning';
 import './review.css';
 
 /** More effects than this start closed. */
@@ -30,8 +32,8 @@ export function foldedCount(effects: Schemas['Effect'][]): number {
 }
 
 function foldedIn(groups: Group[]): number {
-  return groups.filter(({ effect }, at) => !isUnreadable(effect) && (at >= OPEN_MAX || isLong(effect.text ?? '')))
-    .length;
+  const isCut = ({ effect, meaning }: Group): boolean => !meaning?.isComplete && isLong(effect.text ?? '');
+  return groups.filter((group, at) => !isUnreadable(group.effect) && (at >= OPEN_MAX || isCut(group))).length;
 }
 
 /** Says what a review cannot show. */
@@ -95,7 +97,10 @@ function groupsOf(effects: Schemas['Effect'][], purpose?: string): Group[] {
       return 'No value changes, but its schema or the way it inherits does.';
     return `No value changes. ${purpose ?? 'The server does not say whether its schema or the way it inherits does.'}`;
   };
-  return grouped(effects, remark);
+  return grouped(effects, (effect) => {
+    const meaning = meaningOfEffect(effect);
+    return { meaning, remark: meaning?.isComplete ? '' : remark(effect) };
+  });
 }
 
 export function Diffs({ effects, purpose, onWhole }: DiffsProps): ReactElement {
@@ -117,7 +122,7 @@ export function Diffs({ effects, purpose, onWhole }: DiffsProps): ReactElement {
           </div>
         </Notice>
       )}
-      {groups.map(({ effect, name, environments, gap, remark }, at) => (
+      {groups.map(({ effect, name, environments, gap, remark, meaning }, at) => (
         <details key={at} className="panel effect" open={isWhole || at < OPEN_MAX}>
           <summary>
             {isUnreadable(effect) ? (
@@ -140,7 +145,11 @@ export function Diffs({ effects, purpose, onWhole }: DiffsProps): ReactElement {
           </summary>
           {gap && <p>{gap}</p>}
           {remark && (effect.text || !gap) && <p className="muted">{remark}</p>}
-          {effect.text && !isUnreadable(effect) && <Diff text={effect.text} isWhole={isWhole} onWhole={unfold} />}
+          {effect.text && !isUnreadable(effect) && (
+            <InWords meaning={meaning}>
+              <Diff text={effect.text} isWhole={isWhole} onWhole={unfold} />
+            </InWords>
+          )}
         </details>
       ))}
     </>
@@ -165,6 +174,8 @@ export function Effects({
     [result, diff],
   );
   if (isNothing(result)) return <Notice>Nothing would change.</Notice>;
+  // The review shows the warnings of the impact itself.
+  const own = warnings.filter((warning) => typeof warning !== 'string' || !impact?.warnings?.includes(warning));
   const listed = environmentsOf(effects);
   const gaps = gapsOf(shown);
   // The policies of all these environments apply, also where no value changes.
@@ -189,7 +200,7 @@ export function Effects({
         {isCertain && <p>No value changes in {reached.filter((name) => !changed.includes(name)).join(', ')}.</p>}
       </Notice>
       <Bindings effects={effects} unbound={unbound} />
-      {warnings.map((warning, at) => (
+      {own.map((warning, at) => (
         <Notice key={at} tone="warn">
           {typeof warning === 'string' ? (
             sentence(warning)

@@ -8,6 +8,7 @@ import { request, withQuery, type ApiRequest, type Schemas } from '../api/reques
 import { send, useActor } from '../api/session';
 import { ApiError, hasCode, pause, type Reply } from '../api/transport';
 import { CHANGE, pathOf } from '../changes/change';
+import { offerStoppedSteps } from '../flags/offers';
 import type { Plan } from '../rollout/plan';
 import { LeftOut } from '../secrets/notices';
 import { changeHref } from '../shell/links';
@@ -19,10 +20,12 @@ import { Failure, Loading, Notice } from '../ui/states';
 import { FIRST_CHOICE, type Choice } from './choice';
 import { dryRun, type Bypass, type DryRun } from './dryRun';
 import { Effects, isNothing } from './Effects';
+import { OriginTerms, useOrigin } from './origin';
 import { Bypasses, Planning, Readers } from './readers';
-import { Stopped } from './Stopped';
+import { firstChoice } from './terms';
 import { Unread } from './Unread';
 import { Demands, WayFields, useWay } from './ways';
+import { WayWarnings } from './WayWarnings';
 
 export interface Change {
   title: string;
@@ -30,7 +33,7 @@ export interface Change {
   /** The confirmation. */
   done: string;
   /** The request. The change itself gets the revision of the dry run, if it has no precondition of its own. */
-  call: (revision?: number) => ApiRequest;
+  call: (revision?: number, result?: DryRun) => ApiRequest;
   message?: string;
   /** Gets the message while it is typed, so that the caller can keep it and give it as `message` again. */
   onMessage?: (text: string) => void;
@@ -45,10 +48,10 @@ export interface Change {
   commands?: (call: ApiRequest, result?: DryRun) => ReactNode;
   /** Whether it is known that the caller may only propose. */
   isProposal?: boolean;
-  /** The change request that this change replaces. */
+  /** The change request that this change replaces. The review starts with its time, plan, waivers and reason. */
   replaces?: number;
-  /** The review starts with these stages on. */
-  plan?: Plan;
+  /** The ended request that this change tries again. The review starts with its terms too. */
+  from?: { id: number; plan?: Plan };
   /** Runs after the change is made or proposed. */
   onDone?: () => void;
   /** Takes over if a precondition fails. */
@@ -109,12 +112,15 @@ function useEntered(
 }
 
 function Review({ opener, ...change }: Change & { opener?: number }): ReactElement {
-  const { title, submit, done, call, note, replaces, plan, onDone, onConflict } = change;
+  const { title, submit, done, call, note, replaces, from, onDone, onConflict } = change;
   const [key] = useState(randomKey);
   const [, navigate] = useLocation();
-  const [{ message = change.message ?? '', choice: chosen = FIRST_CHOICE }, enter] = useEntered(change, opener);
+  const origin = useOrigin(replaces ?? from?.id);
+  const kept = { plan: from?.plan, ...(origin.change && origin.kept) };
+  const [entered, enter] = useEntered(change, opener);
+  const { message = change.message ?? origin.change?.message ?? '', choice: chosen = firstChoice(kept) } = entered;
   const [hasAllWays, setAllWays] = useState(chosen !== FIRST_CHOICE);
-  const [bypass, setBypass] = useState<Bypass>({ waive: [] });
+  const [bypass = { waive: kept.waive ?? [] }, setBypass] = useState<Bypass>();
   const handOver = (error: unknown): never => {
     if (onConflict && hasCode(error, 'version_conflict')) {
       closeDialog();
@@ -130,13 +136,14 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       const query = isEmergency ? { emergency: 'Dry run' } : { waive: waive.join(',') };
       return dryRun(withQuery(call(), query), !isEmergency && (change.isProposal || waive.length > 0)).catch(handOver);
     },
+    enabled: !origin.isLoading,
     staleTime: Infinity,
     gcTime: 0,
   });
-  const way = useWay(trial.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces, plan });
+  const way = useWay(trial.data, { chosen, onChoice: (choice) => enter({ choice }), bypass, replaces, kept });
   const described = trial.data && change.describe?.(trial.data.result);
   const isPlain = way.isPlain && !hasAllWays;
-  const exact = withQuery(call(trial.data?.revision), { message: message.trim(), ...way.query });
+  const exact = withQuery(call(trial.data?.revision, trial.data?.result), { message: message.trim(), ...way.query });
   const saving = useMutation({
     mutationFn: async () => {
       const { status, body } = await commit(exact, key).catch(handOver);
@@ -152,6 +159,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       onDone?.();
       // The request's page takes the place of a page that `onDone` has opened.
       if (proposed) navigate(changeHref(proposed.project, proposed.id), { replace: location.href !== here });
+      else if (trial.data) offerStoppedSteps(trial.data.result);
     },
     // A policy, a freeze, a contract or a rollout has begun since the dry run.
     onError: (error) =>
@@ -165,7 +173,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
   const isLocked = saving.isPending || isUnknown;
   const refusal = trial.error
     ? 'The server refuses this change.'
-    : !trial.data || way.isLoading
+    : !trial.data
       ? 'The server is checking the change.'
       : isNothing(trial.data.result) && 'There is nothing to change.';
   return (
@@ -179,6 +187,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
       >
         {note}
         {described?.note}
+        <OriginTerms origin={origin} way={way.choice.name} bypass={bypass} onBypass={setBypass} isLocked={isLocked} />
         <LeftOut secrets={trial.data?.result.secrets_left_out} />
         {trial.error ? (
           <>
@@ -196,7 +205,7 @@ function Review({ opener, ...change }: Change & { opener?: number }): ReactEleme
           <Effects result={trial.data.result} diff={change.diff} purpose={change.purpose}>
             <Unread impact={trial.data.result.impact} way={way} />
             <Demands verdict={trial.data} bypass={bypass} />
-            <Stopped warnings={trial.data.result.impact?.warnings} isScheduled={way.choice.name === 'schedule'} />
+            <WayWarnings way={way} call={call(undefined, trial.data.result)} result={trial.data.result} />
             <Readers readers={trial.data.result.impact?.readers} />
           </Effects>
         ) : (

@@ -2,6 +2,7 @@
 import type { Schemas } from '../api/request';
 import { newlySealed } from '../secrets/secrecy';
 import { counted, valueName } from '../ui/format';
+import type { Meaning } from './meaning';
 
 type Effect = Schemas['Effect'];
 
@@ -13,6 +14,7 @@ export interface Group {
   /** Why its differences are missing, or not whole. */
   gap?: string;
   remark?: string;
+  meaning?: Meaning;
 }
 
 /** The one effect that stands for all inherited documents which the caller may not read. */
@@ -35,19 +37,18 @@ function gapOf(effect: Effect): string | undefined {
     : 'The server gives no differences. Any value may change.';
 }
 
-/** Effects share a group only if they get the same remark. */
-export function grouped(effects: Effect[], remarkOf?: (effect: Effect) => string): Group[] {
+/** Effects share a group only if they get the same remark and the same sentences. */
+export function grouped(effects: Effect[], describe?: (effect: Effect) => Pick<Group, 'remark' | 'meaning'>): Group[] {
   const groups = new Map<string, Group>();
   for (const effect of effects.filter(({ action }) => action !== 'unchanged')) {
     const [, first = effect.name, ...rest] = effect.name.split('/');
     const isConfig = effect.kind === 'config';
     const name = isConfig ? rest.join('/') : first;
     const gap = gapOf(effect);
-    const remark = remarkOf?.(effect);
-    const id = [effect.kind, effect.action, name, gap, remark, effect.text?.replace(/^--- .*\n\+\+\+ .*\n/, '')].join(
-      '\n',
-    );
-    const group = groups.get(id) ?? { effect, name, environments: [], gap, remark };
+    const description = describe?.(effect);
+    const lines = effect.text?.replace(/^--- .*\n\+\+\+ .*\n/, '');
+    const id = [effect.kind, effect.action, name, gap, JSON.stringify(description), lines].join('\n');
+    const group = groups.get(id) ?? { effect, name, environments: [], gap, ...description };
     if (isConfig) group.environments.push(first);
     groups.set(id, group);
   }

@@ -1,4 +1,12 @@
-// The scheduled requests that a change stops, from the warnings of its dry run.
+// The warnings of a dry run, and the scheduled requests that they say the change stops.
+import type { Schemas } from '../api/request';
+
+export type Warned = Pick<Schemas['Impact'], 'warnings' | 'warning_details'>;
+
+/** A node of an earlier release gives only the messages. */
+export function warningsOf({ warnings = [], warning_details }: Warned = {}): NonNullable<Warned['warning_details']> {
+  return warning_details ?? warnings.map((message) => ({ code: '', message }));
+}
 
 export interface Stop {
   id: number;

@@ -1,16 +1,15 @@
 // The ways in which a reviewed change can be made: now, as a change request, or in an emergency.
 import type { ReactElement, ReactNode } from 'react';
-import { useRead, useRefusals } from '../api/queries';
-import { request } from '../api/request';
-import { CHANGE } from '../changes/change';
+import { useRefusals } from '../api/queries';
 import { FIRST_PLAN, type Plan } from '../rollout/plan';
 import { otherReaders } from '../rollout/Untested';
 import { useProjectName } from '../shell/links';
 import { At, Field } from '../ui/controls';
-import { counted, localTime, utcTime } from '../ui/format';
+import { counted, localTime } from '../ui/format';
 import { Notice } from '../ui/states';
 import { heldWay, offeredWays, type Choice, type WayName } from './choice';
 import { mustPropose, type Bypass, type Verdict } from './dryRun';
+import { exactTime, type Terms } from './terms';
 
 const WAYS = {
   now: { label: 'Now', submit: undefined },
@@ -26,6 +25,7 @@ export interface Way {
   choose: (next: Partial<Choice>) => void;
   /** The parameters that the change gets. */
   query: object;
+  replaces?: number;
   /** Whether the change can have a plan. */
   isPlannable: boolean;
   plan?: Plan;
@@ -41,8 +41,6 @@ export interface Way {
   skipped: string[];
   /** Whether the change only creates what nobody reads, and the user has chosen nothing. */
   isPlain: boolean;
-  /** Whether the plan of the replaced request is still being read. */
-  isLoading: boolean;
 }
 
 interface Entries {
@@ -50,7 +48,8 @@ interface Entries {
   onChoice: (next: Choice) => void;
   bypass: Bypass;
   replaces?: number;
-  plan?: Plan;
+  /** The terms of the request from which the change is derived. */
+  kept: Terms;
 }
 
 function isUnreadCreation({ result: { effects = [], impact } }: Verdict): boolean {
@@ -59,21 +58,16 @@ function isUnreadCreation({ result: { effects = [], impact } }: Verdict): boolea
 }
 
 export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
-  const { chosen, onChoice, bypass, replaces } = entries;
+  const { chosen, onChoice, bypass, replaces, kept } = entries;
   const impact = verdict?.result.impact;
   // The first thing that changes decides what is offered. The server checks the others.
   const first = verdict?.result.effects?.find(({ kind }) => kind !== 'schema');
   const [, environment, ...key] = first?.name.split('/') ?? [];
   const project = useProjectName();
-  const replaced = useRead(
-    project && replaces ? request('get', CHANGE, { path: { project, change: replaces } }) : undefined,
-  );
   const refusals = useRefusals({ project, environment, key: key.join('/') });
   const isGated = verdict !== undefined && mustPropose(verdict);
   const demands = impact?.policies.filter(({ min_plan }) => min_plan) ?? [];
-  // An edit of a request starts with its plan.
-  const kept = entries.plan ?? replaced.data?.body.plan;
-  const wantsStages = !!impact?.readers && ((chosen.isStaged ?? !!kept) || demands.length > 0);
+  const wantsStages = !!impact?.readers && ((chosen.isStaged ?? !!kept.plan) || demands.length > 0);
   const situation = {
     needsRequest: isGated || !!replaces,
     mayPropose: !!impact && !refusals('change:request:propose'),
@@ -83,18 +77,22 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
   };
   const offered: WayName[] = bypass.isEmergency ? ['emergency'] : offeredWays(situation, chosen.name);
   const choice = { ...chosen, name: bypass.isEmergency ? ('emergency' as const) : heldWay(offered, chosen.name) };
-  const isPlannable =
-    !!impact?.readers && !replaced.isLoading && offered.includes('propose') && choice.name !== 'emergency';
+  const isPlannable = !!impact?.readers && offered.includes('propose') && choice.name !== 'emergency';
   const isStaged = isPlannable && wantsStages;
   // Without a plan of its own, a request gets that of the policy.
-  const own = isStaged ? (choice.plan ?? kept ?? (demands.length > 0 ? undefined : FIRST_PLAN)) : undefined;
+  const own = isStaged ? (choice.plan ?? kept.plan ?? (demands.length > 0 ? undefined : FIRST_PLAN)) : undefined;
   const plan = isStaged ? (own ?? demands[0]?.min_plan ?? undefined) : undefined;
   const terms = { plan: own && JSON.stringify(own), waive: bypass.waive.join(',') };
+  const times = {
+    not_before: exactTime(choice.from, kept.not_before),
+    not_after: exactTime(choice.until, kept.not_after),
+  };
+  const proposal = { propose: true, replaces, ...terms, not_after: kept.not_after };
   const query = {
     now: {},
-    start: { propose: true, replaces, ...terms },
-    propose: { propose: true, replaces, ...terms },
-    schedule: { propose: true, replaces, ...terms, not_before: utcTime(choice.from), not_after: utcTime(choice.until) },
+    start: proposal,
+    propose: proposal,
+    schedule: { ...proposal, ...times },
     emergency: { emergency: choice.reason.trim() },
   }[choice.name];
   return {
@@ -102,6 +100,7 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     choice,
     choose: (next) => onChoice({ ...choice, ...next }),
     query,
+    replaces,
     isPlannable,
     plan,
     demanding: demands.map(({ environment }) => environment),
@@ -110,7 +109,6 @@ export function useWay(verdict: Verdict | undefined, entries: Entries): Way {
     isStagedByChoice: isStaged && demands.length === 0,
     skipped: [...(wantsStages ? ['the stages'] : []), ...(chosen.from ? ['the time that you chose'] : [])],
     isPlain: !!verdict && choice.name === 'now' && isUnreadCreation(verdict),
-    isLoading: replaced.isLoading,
   };
 }
 

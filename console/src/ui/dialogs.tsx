@@ -198,14 +198,16 @@ interface Question extends Omit<FormProps, 'action' | 'beside' | 'children'> {
   action: (values: FormValues) => Promise<unknown>;
   /** The confirmation. Without it, the action opens the next dialog itself. */
   done?: string;
+  /** Runs after the confirmation. */
+  onDone?: () => void;
 }
 
 /** Opens a form in a dialog. After its action, the page is read again. */
-export function ask({ title, content, action, done, ...form }: Question): void {
+export function ask({ title, content, action, done, onDone, ...form }: Question): void {
   const run = async (values: FormValues): Promise<void> => {
     await action(values);
     if (done === undefined) void reload();
-    else await conclude(done);
+    else await conclude(done).then(onDone);
   };
   showDialog(
     <Dialog title={title}>

@@ -1,0 +1,71 @@
+// The server's warnings about a change, with one notice for all scheduled requests that it stops.
+import type { ReactElement, ReactNode } from 'react';
+import { Link } from 'wouter';
+import { messageOf } from '../alerts/kinds';
+import { changeHref, useProjectName } from '../shell/links';
+import { At } from '../ui/controls';
+import { visible } from '../ui/Diff';
+import { counted } from '../ui/format';
+import { Notice, ServerSentence } from '../ui/states';
+import { stopsOf, warningsOf, type Stop, type Warned } from './stops';
+import './review.css';
+
+interface StoppedProps {
+  stops: Stop[];
+  total: number;
+  /** What the user can do about it. */
+  remedy?: ReactNode;
+}
+
+function Stopped({ stops, total, remedy }: StoppedProps): ReactElement {
+  const project = useProjectName();
+  return (
+    <Notice tone="warn">
+      <strong>This stops {counted(total, 'scheduled step')}</strong>
+      <ul className="remedies">
+        {stops.map(({ id, time, isConditional }) => (
+          <li key={id}>
+            {project ? <Link href={changeHref(project, id)}>Request #{id}</Link> : `Request #${id}`}
+            {time && (
+              <>
+                , planned for <At time={time} />
+              </>
+            )}
+            {isConditional && ', unless the rollout is aborted'}
+          </li>
+        ))}
+        {total > stops.length && <li>and {total - stops.length} more</li>}
+      </ul>
+      {remedy && <p>{remedy}</p>}
+    </Notice>
+  );
+}
+
+interface Props extends Pick<StoppedProps, 'remedy'> {
+  of?: Warned;
+  /** The codes of what the page shows in another way. */
+  except?: string[];
+}
+
+/** Warnings with the same code share a notice. */
+export function Warnings({ of, except = [], remedy }: Props): ReactElement {
+  const all = warningsOf(of).filter(({ code }) => !except.includes(code));
+  const codes = new Map(all.map(({ message, code }) => [message, code]));
+  const { stops, total, others } = stopsOf([...codes.keys()]);
+  return (
+    <>
+      {total > 0 && <Stopped stops={stops} total={total} remedy={remedy} />}
+      {[...new Set(others.map((message) => codes.get(message)))].map((code) => (
+        <Notice key={code} tone={code === 'inherited_change' ? undefined : 'warn'}>
+          {others
+            .filter((message) => codes.get(message) === code)
+            .map((message) => (
+              <p key={message}>
+                <ServerSentence text={messageOf({ message: visible(message) })} />
+              </p>
+            ))}
+        </Notice>
+      ))}
+    </>
+  );
+}

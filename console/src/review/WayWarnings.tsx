@@ -1,0 +1,44 @@
+// The warnings of a review. Those of a request depend on its terms, such as a time within a freeze, so it gets its own
+// dry run.
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { withQuery, type ApiRequest } from '../api/request';
+import { messageOf } from '../alerts/kinds';
+import { RESUMABLE, resumableKeys } from '../flags/stopped';
+import { sentence } from '../ui/format';
+import { Notice } from '../ui/states';
+import { useDebounced } from '../ui/useDebounced';
+import { dryRun, type DryRun } from './dryRun';
+import { Warnings } from './Warnings';
+import type { Way } from './ways';
+
+export function WayWarnings({ way, call, result }: { way: Way; call: ApiRequest; result: DryRun }): ReactElement {
+  const isRequest = 'propose' in way.query;
+  const isScheduled = way.choice.name === 'schedule';
+  const terms = JSON.stringify({ ...way.query, propose: undefined });
+  const settled = useDebounced(terms, 400);
+  const trial = useQuery({
+    queryKey: ['dry run', 'warnings', call, settled],
+    queryFn: () => dryRun(withQuery(call, JSON.parse(settled)), true),
+    enabled: isRequest && settled === terms,
+    placeholderData: keepPreviousData,
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+  // The first dry run takes a replaced request for one that is stopped.
+  const first = way.replaces && isRequest && !trial.error ? undefined : result;
+  const impact = ((isRequest && trial.data?.result) || first)?.impact;
+  // The differences show each environment, the form shows the terms, and `Demands` a freeze that is in force.
+  const except = ['inherited_change', 'terms_dropped', ...(isScheduled ? [] : ['frozen'])];
+  const remedy = isScheduled
+    ? 'To keep them, choose a time after the last one.'
+    : resumableKeys(result.effects).length > 0 && RESUMABLE;
+  return (
+    <>
+      <Warnings of={impact} except={except} remedy={remedy} />
+      {isScheduled && trial.error && (
+        <Notice tone="warn">The check of this schedule failed. {sentence(messageOf(trial.error))}</Notice>
+      )}
+    </>
+  );
+}
