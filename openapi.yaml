@@ -13,7 +13,7 @@ info:
     Responses with `Guardian-Revision` have `Guardian-Cluster-Id`. Reads with a revision have
     `Guardian-Consistency`; stale reads add `Guardian-Stale-For-Ms`, and reads with candidates add
     `Guardian-Change-Requests`. Changes may have
-    `Guardian-Dry-Run`, `Guardian-Warning` and `Idempotent-Replayed`.
+    `Guardian-Dry-Run`, `Guardian-Warning`, `Guardian-Warning-Codes` and `Idempotent-Replayed`.
 
     The response `default` stands for every refusal. It lists the codes of the operation by status.
     `/problems/<code>` explains a code. General codes are listed only here:
@@ -1707,7 +1707,7 @@ paths:
         '201': {$ref: '#/components/responses/ChangeRequestResultCreated'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `change_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `plan_too_loose`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}:
     get:
       tags: [changes]
@@ -1791,7 +1791,7 @@ paths:
         '200': {$ref: '#/components/responses/ChangeRequestResultResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `change_closed`, `change_stale`, `change_not_due`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `unknown_schema`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/approvals:
     post:
       tags: [changes]
@@ -1881,6 +1881,7 @@ paths:
       description: |-
         Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
         carry over only after an automatic abort, within the window of the first request. Needs format version 4.
+        `not_before` and `not_after` are kept if they are still ahead.
       operationId: retry_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -1894,7 +1895,7 @@ paths:
           description: The new request, which has not started
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `schema_in_use`, `environment_not_empty`, `environment_is_base`, `project_not_empty`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/undo:
     post:
       tags: [changes]
@@ -1922,7 +1923,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`, `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `rollout_state`, `change_stale`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`, `invalid_body`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/changes/{change}/withdraw:
     post:
       tags: [changes]
@@ -1985,6 +1986,35 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 400 `future_revision`; 404 `environment_not_found`; 410 `history_pruned`
+  /api/v1/projects/{project}/copies:
+    post:
+      tags: [configs]
+      summary: Copy or move a config
+      description: |-
+        Writes the config's layers in all environments under a new key, with their bindings, as one transaction. With
+        `move`, it also deletes the old key. The history stays with the old key. Requires the permission to read both keys
+        in every environment, and to change each layer. Secret values are sealed again, which requires `config:secret:read`.
+      operationId: copy_config
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/DryRunQuery'
+      - $ref: '#/components/parameters/MessageQuery'
+      - $ref: '#/components/parameters/IdempotencyKeyHeader'
+      - $ref: '#/components/parameters/ProposeQuery'
+      - $ref: '#/components/parameters/NotBeforeQuery'
+      - $ref: '#/components/parameters/NotAfterQuery'
+      - $ref: '#/components/parameters/ReplacesQuery'
+      - $ref: '#/components/parameters/ScheduleRevisionQuery'
+      - $ref: '#/components/parameters/PlanQuery'
+      - $ref: '#/components/parameters/WaiveQuery'
+      - $ref: '#/components/parameters/EmergencyQuery'
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Copy'}}}, required: true}
+      responses:
+        '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '202': {$ref: '#/components/responses/ChangeRequestResponse'}
+        default:
+          $ref: '#/components/responses/Refusal'
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/enrolled-instances:
     get:
       tags: [api-keys]
@@ -2197,11 +2227,11 @@ paths:
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Bindings'}}}, required: true}
       responses:
-        '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs:
     get:
       tags: [configs]
@@ -2325,7 +2355,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     delete:
       tags: [configs]
       summary: Delete a config
@@ -2353,7 +2383,7 @@ paths:
         '204': {$ref: '#/components/responses/NoContentWithRevision', description: Deleted}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `plan_too_loose`, `invalid_body`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
     patch:
       tags: [configs]
       summary: Patch a config
@@ -2398,7 +2428,7 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `patch_failed`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/configs/{key}/blame:
     get:
       tags: [configs]
@@ -2651,7 +2681,27 @@ paths:
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `config_not_found`, `version_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `unknown_schema`, `plan_too_loose`; 428 `precondition_required`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+  /api/v1/projects/{project}/environments/{environment}/configs/{key}/used-by:
+    get:
+      tags: [configs]
+      summary: Read which flags use a segment
+      description: |-
+        The layers of flags that have a copy of the segment, also in the environments that inherit it. A config that is no
+        segment has none.
+      operationId: get_segment_uses
+      parameters:
+      - $ref: '#/components/parameters/ProjectPath'
+      - $ref: '#/components/parameters/EnvironmentPath'
+      - $ref: '#/components/parameters/KeyPath'
+      - $ref: '#/components/parameters/ConsistencyQuery'
+      - $ref: '#/components/parameters/MinRevisionQuery'
+      responses:
+        '200':
+          description: The flags
+          headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
+          content: {application/json: {schema: {$ref: '#/components/schemas/SegmentUses'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '404 `config_not_found`; 409 `contended`'}
   /api/v1/projects/{project}/environments/{environment}/contracts:
     get:
       tags: [fleet]
@@ -2920,11 +2970,11 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/EnvironmentRollback'}}}
         required: true
       responses:
-        '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 400 `future_revision`; 403 `secret_not_inherited`, `quota_exceeded`; 404 `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/environments/{environment}/watch:
     get:
       tags: [configs]
@@ -3276,7 +3326,7 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/PlanCheckResult'}}}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `environment_exists`; 412 `version_conflict`; 413 `document_too_large`, `schema_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `base_cycle`, `config_repeated`, `invalid_schema`, `schema_breaks_documents`, `unknown_base`, `unknown_schema`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/policies:
     get:
       tags: [changes]
@@ -3321,11 +3371,11 @@ paths:
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Promotion'}}}, required: true}
       responses:
-        '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `promotion_conflicts`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 410 `history_pruned`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `too_many_changes`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/purge:
     post:
       tags: [projects]
@@ -3753,11 +3803,11 @@ paths:
       - $ref: '#/components/parameters/EmergencyQuery'
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}, required: true}
       responses:
-        '200': {$ref: '#/components/responses/TransactionResultResponse'}
+        '200': {$ref: '#/components/responses/TransactionResultResponse', description: The result of each operation}
         '202': {$ref: '#/components/responses/ChangeRequestResponse'}
         default:
           $ref: '#/components/responses/Refusal'
-          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
+          description: 403 `secret_not_inherited`, `quota_exceeded`; 404 `environment_not_found`, `config_not_found`, `change_not_found`; 409 `contended`, `inherited`, `segment_in_use`, `secrets_not_configured`, `secret_lost`, `approval_required`, `frozen`, `rollout_in_progress`, `schedule_conflict`; 412 `version_conflict`; 413 `document_too_large`; 422 `base_required`, `change_breaks_documents`, `contract_violated`, `layer_mode_required`, `segment_unusable`, `merge_needs_object`, `schema_check_too_expensive`, `validation_failed`, `invalid_secret`, `config_repeated`, `unknown_schema`, `plan_too_loose`; 429 `schema_checks_busy`; 503 `secret_key_unavailable`
   /api/v1/projects/{project}/trust-rules:
     get:
       tags: [api-keys]
@@ -5731,6 +5781,38 @@ components:
         environment: {type: string}
         key: {type: string, description: The config key.}
         result: {type: string, description: '`satisfied`, or `suspended` if the change breaks it and may do so.'}
+    Copy:
+      type: object
+      description: A copy or a move of a config, in all environments of its project.
+      required: [from, to]
+      properties:
+        allow_new_buckets:
+          type: boolean
+          description: '`true`: move a flag although its percentages then select other users. A dry run only warns of that.'
+        expected_revision:
+          type: [integer, 'null']
+          format: int64
+          description: The `Guardian-Revision` of a dry run. The request fails if the config has changed since then.
+          maximum: 9223372036854775807
+          minimum: 0
+        from:
+          type: string
+          description: The key of the config.
+          maxLength: 255
+          pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+        message:
+          type: [string, 'null']
+          description: 'The reason for the change, at most 1000 bytes. Default: a text that names both keys.'
+          maxLength: 1000
+          pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+        move: {type: boolean, description: '`true`: also delete the old key.'}
+        to:
+          type: string
+          description: The new key. No environment may have it.
+          maxLength: 255
+          pattern: ^[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9._:@+~-]*[A-Za-z0-9])?)*$
+      additionalProperties: false
+      example: {from: db, message: a clearer name, move: true, to: database}
     CreatedApiKey:
       allOf:
       - $ref: '#/components/schemas/ApiKey'
@@ -6439,12 +6521,11 @@ components:
           items: {$ref: '#/components/schemas/PolicyDemand'}
           description: The policies of these environments.
         readers: {$ref: '#/components/schemas/Readers', description: 'For a change to documents: who reads them.'}
-        warnings:
+        warning_details:
           type: array
-          items: {type: string}
-          description: |-
-            In a dry run: the texts of the header `Guardian-Warning`, which name the scheduled requests that the change stops,
-            and a rollout of the same content that Guardian has stopped.
+          items: {$ref: '#/components/schemas/Warning'}
+          description: 'What the author may not have meant: in a dry run, in a new request, and when one open request is read.'
+        warnings: {type: array, items: {type: string}, description: 'The messages of `warning_details`.'}
     ImportCounts:
       type: object
       description: The counts of one kind of item.
@@ -6481,6 +6562,10 @@ components:
         schemas:
           $ref: '#/components/schemas/ImportCounts'
           description: Versions of schemas; `deleted` counts whole schemas.
+        warning_details:
+          type: array
+          items: {$ref: '#/components/schemas/Warning'}
+          description: The warnings about its changes.
       example:
         configs: {created: 2, deleted: 0, unchanged: 39, updated: 1}
         environments: {created: 0, deleted: 0, unchanged: 1, updated: 0}
@@ -7263,7 +7348,9 @@ components:
           description: One cell for each of the `environments`.
         differs:
           type: boolean
-          description: Whether the readable environments that are not abstract get different documents, or only some get one.
+          description: |-
+            Whether the readable environments that are not abstract get different documents, or only some get one.
+            An environment without any config does not count.
         key: {type: string, description: The config key.}
     MeasurePoint:
       type: object
@@ -8272,6 +8359,10 @@ components:
           format: int64
           description: The most operations that a transaction may have with the active format version.
           minimum: 0
+        warning_details:
+          type: array
+          items: {$ref: '#/components/schemas/Warning'}
+          description: The warnings about its changes to documents.
       example: {revision: 1042, schemas: [{}], transaction_operations_max: 2000}
     PlanCheckResult: {allOf: [{$ref: '#/components/schemas/PlanCheck'}, {$ref: '#/components/schemas/DryRun'}]}
     PlanStep:
@@ -8346,7 +8437,7 @@ components:
         warnings:
           type: array
           items: {type: string}
-          description: The exceptions that match no config, and a lack of approvers. Absent in lists.
+          description: The exceptions that match no config or never apply, and a lack of approvers. Absent in lists.
         weekly_freezes:
           type: array
           items: {$ref: '#/components/schemas/WeeklyFreeze'}
@@ -8375,7 +8466,9 @@ components:
           items: {type: string}
           description: The ids of the only users whose approvals count; absent if every user with the permission counts.
         environment: {type: string, description: The protected environment.}
-        freeze: {$ref: '#/components/schemas/Freeze', description: The freeze that is in force.}
+        freeze:
+          $ref: '#/components/schemas/Freeze'
+          description: The freeze that is in force, or for a scheduled request the one at its time. Its end includes adjoining freezes.
         min_plan:
           $ref: '#/components/schemas/RolloutPlan'
           description: Changes to documents need a rollout whose plan is at least as careful as this one.
@@ -8789,6 +8882,10 @@ components:
       properties:
         from: {description: 'The value in `from`; absent if missing or too long.'}
         key: {type: string, description: The config key.}
+        killed_in:
+          type: array
+          items: {type: string}
+          description: 'For a flag''s targeting or a whole flag: those of the two environments whose value has the kill switch.'
         pointer:
           type: string
           description: The position in the content, as a JSON Pointer; empty for the whole config.
@@ -9659,6 +9756,24 @@ components:
           description: |-
             `open`; `pending` until the node has tried to unwrap it; `memory_only` if the node uses it, but could not unwrap
             it after a restart; or `unavailable`.
+    SegmentUse:
+      type: object
+      description: A flag that has a copy of a segment.
+      required: [environment, key]
+      properties:
+        environment: {type: string, description: The environment whose layer has the copy.}
+        key: {type: string, description: The key of the flag.}
+    SegmentUses:
+      type: object
+      description: The flags that a change of a segment rewrites.
+      required: [items, hidden]
+      properties:
+        hidden: {type: integer, format: int64, description: The number of other flags., minimum: 0}
+        items:
+          type: array
+          items: {$ref: '#/components/schemas/SegmentUse'}
+          description: The flags that the caller may read, sorted by environment and key.
+      example: {hidden: 0, items: [{environment: prod, key: new-cart}]}
     Session:
       type: object
       description: A session of a user.
@@ -10284,6 +10399,17 @@ components:
           minimum: 0
         pointer: {type: string, description: 'The place in the document, as a JSON Pointer.'}
         schema_pointer: {type: string, description: 'The violated rule in the schema, as a JSON Pointer.'}
+    Warning:
+      type: object
+      description: What the author of a change may not have meant. It never refuses the change.
+      required: [code, message]
+      properties:
+        code:
+          type: string
+          description: The stable code, such as `kill_ended` or `emptied`. Later releases may add codes.
+        environment: {type: string, description: The environment that it is about.}
+        key: {type: string, description: The key of the config that it is about.}
+        message: {type: string, description: One line for people. Its wording may change.}
     WatchBookmark:
       type: object
       description: |-
@@ -10671,7 +10797,7 @@ components:
       description: The session, or the challenge for the second factor
       content: {application/json: {schema: {$ref: '#/components/schemas/SignInResult'}}}
     TransactionResultResponse:
-      description: The result of each operation
+      description: The written and the deleted layers
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
       content: {application/json: {schema: {$ref: '#/components/schemas/TransactionResult'}}}
     UpdatedUserResponse:
@@ -11170,6 +11296,9 @@ components:
     Guardian-Warning:
       schema: {type: string}
       description: A warning, such as of a scheduled request that the change stops. May be repeated
+    Guardian-Warning-Codes:
+      schema: {type: string}
+      description: The codes of these warnings in their order, separated by commas
     Idempotent-Replayed:
       schema: {type: string}
       description: '`true`: the response of an earlier request with this idempotency key'

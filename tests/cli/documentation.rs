@@ -181,6 +181,11 @@ async fn the_page_about_the_agent_is_correct() {
 }
 
 #[tokio::test]
+async fn the_page_about_segments_is_correct() {
+    check("docs/segments.md", cluster().await, reader);
+}
+
+#[tokio::test]
 async fn the_page_about_flags_is_correct() {
     check("docs/flags.md", cluster().await, reader);
 }

@@ -129,6 +129,8 @@ codes! {
     InvalidBody = 422 "invalid_body" "Invalid member in the body" "A member of the body is missing, has the wrong type or breaks a rule. `field` names it.",
     InvalidSchema = 422 "invalid_schema" "Invalid schema" "The schema is not a valid JSON Schema, exceeds a limit, or refers to something that does not exist. `errors` lists the violations.",
     LayerModeRequired = 422 "layer_mode_required" "Mode required" "The config is inherited or merged. Set `mode` to `replace` or `merge`, so that the inheritance does not end by accident.",
+    SegmentUnusable = 422 "segment_unusable" "Segment cannot be used" "A flag cannot get a copy of a segment: the segment does not exist in its environment, the segment or the rule is secret, or the flag would become too large.",
+    SegmentInUse = 409 "segment_in_use" "Segment is in use" "A flag uses the segment, so it cannot be deleted, moved or unbound. An environment that inherits the rule of such a flag cannot override the segment. `guardian segment used-by` lists the flags.",
     MergeNeedsObject = 422 "merge_needs_object" "Only objects can be merged" "A merge patch must be an object and apply to an object. `environment` and `key` name the layer that breaks this rule. Write that layer with the mode `replace` instead.",
     NestingTooDeep = 422 "nesting_too_deep" "Nested too deep" "A document or schema may have at most `limit` levels of nesting.",
     PatchFailed = 422 "patch_failed" "Patch cannot be applied" "An operation of the patch failed, such as a `test` or a missing path. `operation` and `pointer` say where. Nothing was changed.",

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 const PROBE: &str = "/api/v1/projects/probe/environments%2Fprobe%2Frollback";
 /// The segments that follow the key in the routes below a config.
-const BELOW_CONFIG: [&str; 6] = ["blame", "content", "contracts", "diff", "history", "rollback"];
+const BELOW_CONFIG: [&str; 7] = ["blame", "content", "contracts", "diff", "history", "rollback", "used-by"];
 /// Time for which a passed probe is not repeated.
 const PASSED_FOR: Duration = Duration::from_mins(1);
 

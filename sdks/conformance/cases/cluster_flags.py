@@ -57,6 +57,21 @@ def a_flag_is_created_changed_and_deleted(t: Trial) -> None:
 
 
 @case(needs="flags")
+def a_flag_follows_its_segment(t: Trial) -> None:
+    project = t.project()
+    write_flags(project, {"beta": {"users": []}}, "guardian.segment")
+    write_flags(project, {"cart": flag(targeting={"if": [{"if": ["segment:beta", False, False]}, "on", "off"]})})
+    app = t.open(project)
+    outside = Answer(False, "off", "TARGETING_MATCH")
+    equal("an empty segment", evaluate(app, "cart"), outside)
+    write_flags(project, {"beta": {"users": ["bob", "ann"]}}, "guardian.segment")
+    eventually("a listed user", lambda: evaluate(app, "cart"), MATCH)
+    equal("no targeting key", ask_provider(app, [Question("cart", "boolean", {})]), [outside])
+    write_flags(project, {"beta": {"condition": {"!": {"var": "staff"}}}}, "guardian.segment")
+    eventually("a condition", lambda: evaluate(app, "cart"), outside)
+
+
+@case(needs="flags")
 def only_its_schema_makes_a_config_a_flag(t: Trial) -> None:
     project, types = t.project(), {"cart": "object", "size": "integer"}
     project.put("cart", FOR_STAFF)

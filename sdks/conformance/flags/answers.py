@@ -39,9 +39,9 @@ def flag(on: object = True, off: object = False, **members: object) -> dict[str,
     return {"state": "ENABLED", "variants": {"on": on, "off": off}, "defaultVariant": "off", **members}
 
 
-def write_flags(project: Project, flags: Mapping[str, object]) -> None:
+def write_flags(project: Project, flags: Mapping[str, object], schema: str = "guardian.flag") -> None:
     operations = [{"op": "put", "environment": "default", "key": key, "expected_version": "any",
-                   "content": definition, "schema": {"name": "guardian.flag"}} for key, definition in flags.items()]
+                   "content": definition, "schema": {"name": schema}} for key, definition in flags.items()]
     project.cluster.call("POST", f"{project.path}/transactions", {"operations": operations})
 
 

@@ -107,7 +107,7 @@ impl JsonSchemaEngine {
         }
         self.misses.fetch_add(1, Ordering::Relaxed);
         let first = if version == BUILT_IN_VERSION {
-            ClosureSchema::first(flag::schema(), SchemaOrigin::Submitted, &[])
+            ClosureSchema::first(flag::schema(id), SchemaOrigin::Submitted, &[])
         } else {
             let found = archive.schema_revision(id, version)?;
             let found = found.ok_or_else(|| SchemaFault::Missing(id.name.to_string(), version.0))?;
@@ -176,14 +176,13 @@ impl SchemaEngine for JsonSchemaEngine {
         let validator = self.cached(id, version, archive).await?;
         if version == BUILT_IN_VERSION {
             let pool = self.pool.clone();
-            let project = id.project.clone();
-            return Ok(Arc::new(FlagValidator { shape: validator, pool, project }));
+            return Ok(Arc::new(FlagValidator { shape: validator, pool, id: id.clone() }));
         }
         Ok(validator)
     }
 
-    fn flag_schema(&self) -> Option<Content> {
-        Some(flag::schema())
+    fn built_in_schema(&self, id: &SchemaId) -> Option<Content> {
+        Some(flag::schema(id))
     }
 }
 

@@ -1,32 +1,30 @@
-//! The built-in schema of feature flags: a JSON Schema for the shape, and then the checks of the targeting rule, which
+//! The built-in schemas of flags and segments: a JSON Schema for the shape, and then the checks of the rule, which
 //! no JSON Schema can express.
 
 use crate::pool::Pool;
 use application::ports::{CheckFault, Validator, Violation};
 use async_trait::async_trait;
-use domain::{Content, ProjectName};
-use flag_rules::{Flag, FlagFault, misread_constants};
+use domain::{Content, SEGMENT_SCHEMA, SchemaId};
+use flag_rules::{Flag, FlagFault, misread_constants, segment_faults};
 use std::collections::BTreeSet;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 /// The keyword of a violation that the JSON Schema does not describe.
 const KEYWORD: &str = "flag";
 
-static SCHEMA: LazyLock<Content> = LazyLock::new(|| {
-    let text = exact_json::compact(flag_rules::SCHEMA, exact_json::NESTING_MAX);
+/// The JSON Schema of a flag or of a segment.
+pub(crate) fn schema(id: &SchemaId) -> Content {
+    let text =
+        if id.name.as_str() == SEGMENT_SCHEMA { flag_rules::SEGMENT_SHAPE } else { flag_rules::SCHEMA };
+    let text = exact_json::compact(text, exact_json::NESTING_MAX);
     Content::from_compact(&text.expect("the built-in schema is JSON")).expect("the built-in schema is small")
-});
-
-/// The JSON Schema of a flag.
-pub(crate) fn schema() -> Content {
-    SCHEMA.clone()
 }
 
-/// Checks that a document is a flag that can be evaluated.
+/// Checks that a document is a flag, or a segment, that can be evaluated.
 pub(crate) struct FlagValidator {
     pub(crate) shape: Arc<dyn Validator>,
     pub(crate) pool: Arc<Pool>,
-    pub(crate) project: ProjectName,
+    pub(crate) id: SchemaId,
 }
 
 #[async_trait]
@@ -50,8 +48,15 @@ impl FlagValidator {
         if !violations.is_empty() {
             return Ok(violations);
         }
-        self.pool.run(&self.project, move |_| rule_violations(&document, stored.as_ref())).await
+        if self.id.name.as_str() == SEGMENT_SCHEMA {
+            return self.pool.run(&self.id.project, move |_| segment_violations(&document)).await;
+        }
+        self.pool.run(&self.id.project, move |_| rule_violations(&document, stored.as_ref())).await
     }
+}
+
+fn segment_violations(document: &Content) -> Vec<Violation> {
+    violations(segment_faults(document.as_str()), "segment")
 }
 
 fn rule_violations(document: &Content, stored: Option<&Content>) -> Vec<Violation> {

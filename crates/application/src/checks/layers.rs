@@ -5,7 +5,8 @@
 
 use super::compare::{ChangeViews, Comparison};
 use super::schema::DocumentChecks;
-use crate::commit::{LayerEffects, TrialArchive, apply_to_copy, with_digests};
+use super::segments::concerns_segments;
+use crate::commit::{CommitFuture, LayerEffects, TrialArchive, apply_to_copy, with_digests};
 use crate::error::{BrokenDocuments, DocumentFailure, Error, StepFailure};
 use crate::ports::{Archive, View};
 use crate::request::RequestContext;
@@ -37,7 +38,8 @@ impl CheckedChange {
 }
 
 impl DocumentChecks {
-    /// Checks the effects of a command on the documents of layered environments. Does nothing for other commands.
+    /// Checks the effects of a command on the documents of layered environments, and refreshes the copies of segments in
+    /// flags. Does nothing for other commands.
     /// `since` is the revision at which the same change passed an earlier check.
     pub(crate) async fn check_layers(
         &self,
@@ -46,13 +48,31 @@ impl DocumentChecks {
         command: Command,
         since: Option<Revision>,
     ) -> Result<CheckedChange, Error> {
-        if !concerns_layers(&view.state, &command) || self.is_answered(ctx, view) {
+        if concerns_segments(&view.state, &command) && !self.is_answered(ctx, view) {
+            let check: CommitFuture<'_, CheckedChange> =
+                Box::pin(self.check_segments(ctx, view, command, since));
+            return check.await;
+        }
+        self.check_effects(ctx, view, command, since).await
+    }
+
+    /// Checks a command as it is.
+    pub(super) async fn check_effects(
+        &self,
+        ctx: &RequestContext,
+        view: &View,
+        command: Command,
+        since: Option<Revision>,
+    ) -> Result<CheckedChange, Error> {
+        let has_effects = concerns_layers(&view.state, &command) || concerns_segments(&view.state, &command);
+        if !has_effects || self.is_answered(ctx, view) {
             // By this revision, `decide` knows which earlier steps the change was made from.
             let command = if ctx.route.schedule().is_some() && command.writes_documents() {
                 Command::Layered {
                     checked: view.state.revision(),
                     command: Box::new(command),
                     overwrites: None,
+                    segments: None,
                 }
             } else {
                 command
@@ -60,8 +80,12 @@ impl DocumentChecks {
             return Ok(CheckedChange::without_effects(command));
         }
         let command = with_digests(ctx, command).await?;
-        let mut command =
-            Command::Layered { checked: view.state.revision(), command: Box::new(command), overwrites: None };
+        let mut command = Command::Layered {
+            checked: view.state.revision(),
+            command: Box::new(command),
+            overwrites: None,
+            segments: None,
+        };
         let alone = RequestContext { idempotency: None, ..ctx.clone() };
         let active = view.state.header().active_version;
         let proposal = Arc::new(self.replica.env.proposal_in(active, &alone, command.clone()));

@@ -9,9 +9,11 @@ mod effective_archive;
 mod layers;
 mod metric_query;
 mod schema;
+mod segments;
 
 pub(crate) use contracts::{ContractChecks, absence_violation, contract_schema, may_reach_contracts};
 pub(crate) use effective_archive::EffectiveArchive;
 pub(crate) use layers::CheckedChange;
 pub(crate) use metric_query::check_variables;
 pub(crate) use schema::{DocumentChecks, keeps_same, resulting_binding};
+pub(crate) use segments::{concerns_segments, segment_users};

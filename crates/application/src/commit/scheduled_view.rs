@@ -25,7 +25,7 @@ impl ScheduledView {
         now: Timestamp,
     ) -> Result<Self, Error> {
         let state = view.state.clone();
-        let near = || state.layers_near(layers.iter().copied());
+        let near = || state.layers_near(layers.iter().copied().chain(state.segment_inputs(layers)));
         let mut steps = Vec::new();
         if let ChangeRoute::Review(id) = &ctx.route {
             steps = state.steps_on(&near(), None);

@@ -116,6 +116,8 @@ impl Configs {
         let DeleteConfig { id, expected, message } = &request;
         let version = |receipt| match receipt {
             Receipt::ConfigDeleted(version) => Ok(version),
+            // Flags follow the segment that the deleted layer has overridden.
+            Receipt::Versions(versions) if !versions.is_empty() => Ok(versions[0]),
             _ => Err(Error::unexpected_receipt()),
         };
         // A retry must not be taken for the step after itself.

@@ -21,7 +21,7 @@ impl Configs {
         self.replica
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::DocumentRead, Resource::Config(id))
             .await?;
-        self.read_back(ctx, expected, earlier).await
+        self.read_back(ctx, id, expected, earlier).await
     }
 
     /// The answer to a put that made no version. If it is the retry of one that changed nothing, the answer has a
@@ -35,7 +35,7 @@ impl Configs {
         if matches!((&earlier.item, &earlier.mode), (Receipt::ConfigUnchanged(_), CommitMode::Replayed)) {
             return self.answer_replay(ctx, &request.id, request.expected, earlier).await;
         }
-        self.read_back(ctx, request.expected, earlier).await
+        self.read_back(ctx, &request.id, request.expected, earlier).await
     }
 
     /// Rebuilds the result of a replayed write from the version that the write created. Fails if that version was
@@ -44,20 +44,21 @@ impl Configs {
     async fn read_back(
         &self,
         ctx: &RequestContext,
+        id: &ConfigId,
         expected: Precondition,
         earlier: ChangeResult<Receipt>,
     ) -> Result<ChangeResult<WrittenConfig>, Error> {
         let revision = earlier.revision;
         let freshness = Freshness { min_revision: Some(revision), ..Freshness::STALE };
         let view = self.replica.view(freshness).await?;
-        let (config, unchanged) = match &earlier.item {
-            Receipt::Config(config) => (config, false),
-            Receipt::ConfigUnchanged(config) => (config, true),
+        let (version, unchanged) = match &earlier.item {
+            Receipt::Config(config) => (config.version, false),
+            Receipt::ConfigUnchanged(config) => (config.version, true),
+            // A segment is written in one transaction with its flags.
+            Receipt::Versions(versions) if !versions.is_empty() => (versions[0], false),
             _ => return Err(Error::unexpected_receipt()),
         };
-        let id = &config.id;
-        let version = config.version;
-        let oldest = view.state.oldest_retained(&config.id);
+        let oldest = view.state.oldest_retained(id);
         // Versions of an earlier project or environment of the same name do not count.
         let found = view.archive.config_revision(id, version)?;
         let found = found.filter(|found| history::visible(&view, found));

@@ -2,7 +2,7 @@
 //! the state). If the checked state has changed by the time of the commit, they are repeated.
 
 use super::{Configs, PutConfig, WrittenConfig};
-use crate::checks::{CheckedChange, keeps_same, resulting_binding};
+use crate::checks::{CheckedChange, concerns_segments, keeps_same, resulting_binding};
 use crate::commit::{ChangeResult, CommitMode, LayerEffects, ScheduledView};
 use crate::error::Error;
 use crate::layers::{Merger, ResolvedConfig, is_based, present};
@@ -123,16 +123,18 @@ impl Configs {
             write.checked = self.writer.checks.check_document(ctx, view, &write).await?;
             write.checked.clone()
         };
-        let content = write.content.clone();
         let kind = write.kind.clone();
         let command = Command::PutConfig { write, message: request.message.clone() };
         let is_new =
             if is_layered { !view.state.stack(id).exists() } else { view.state.config(id).is_none() };
-        let CheckedChange { command, after, effects } = if is_layered || ctx.route.schedule().is_some() {
+        let has_effects =
+            is_layered || ctx.route.schedule().is_some() || concerns_segments(&view.state, &command);
+        let CheckedChange { mut command, after, effects } = if has_effects {
             Box::pin(self.writer.checks.check_layers(ctx, view, command, None)).await?
         } else {
             CheckedChange::without_effects(command)
         };
+        let content = command.writes_mut().first().map_or_else(Content::empty, |own| own.content.clone());
         let effective = match after {
             Some(after) => Box::pin(self.effective(ctx, view, &after, id)).await?,
             None => None,
@@ -177,8 +179,13 @@ impl Configs {
             return self.answer_stored(ctx, request, changed).await;
         }
         let revision = changed.revision;
-        let Receipt::Config(config) = &changed.item else {
-            return Err(Error::unexpected_receipt());
+        let config = match (&changed.item, &changed.after) {
+            (Receipt::Config(config), _) => config,
+            // A segment is written in one transaction with its flags.
+            (_, Some(after)) if ctx.dry_run => {
+                after.config(&request.id).ok_or_else(Error::unexpected_receipt)?
+            }
+            _ => return self.answer_stored(ctx, request, changed.with_layers(put.effects)).await,
         };
         let created = match request.expected {
             _ if put.effective.is_some() => put.is_new,

@@ -205,9 +205,7 @@ impl ProjectReading<'_> {
 
     /// Whether the config exists and is bound to the built-in schema.
     fn is_flag(&self, id: &ConfigId) -> bool {
-        let stack = self.view.state.stack(id);
-        let binding = stack.binding().filter(|_| stack.exists());
-        binding.is_some_and(|binding| self.view.state.is_built_in(&id.schema_id(&binding.schema)))
+        self.view.state.has_built_in(id, domain::FLAG_SCHEMA)
     }
 
     fn require(&self, permission: Permission, id: &ConfigId) -> Result<(), Error> {

@@ -5,6 +5,7 @@ mod documents;
 mod failures;
 mod from;
 mod secrets;
+mod segments;
 
 pub use address::AddressRefusal;
 pub use documents::DocumentFault;
@@ -13,6 +14,7 @@ pub use failures::{
     PromotionConflicts, StepFailure,
 };
 pub use secrets::SecretError;
+pub use segments::SegmentRefusal;
 
 use crate::ports::identity::{EmailFault, IdentityLimit, UniqueField};
 use crate::ports::{MemberRefusal, Overload, Violation};
@@ -111,6 +113,8 @@ pub enum Error {
     Document(#[from] DocumentFault),
     #[error(transparent)]
     Secret(#[from] SecretError),
+    #[error(transparent)]
+    Segment(#[from] SegmentRefusal),
     /// The replicated state rejected the command.
     #[error("{0}")]
     Rejected(Rejection),
@@ -371,8 +375,11 @@ impl Error {
 
     /// The error for a schema that does not exist.
     pub(crate) fn no_schema(id: &SchemaId) -> Self {
-        let other =
-            if id.name.as_str() == domain::FLAG_SCHEMA { ", other than the built-in one," } else { "" };
+        let other = if [domain::FLAG_SCHEMA, domain::SEGMENT_SCHEMA].contains(&id.name.as_str()) {
+            ", other than the built-in one,"
+        } else {
+            ""
+        };
         Self::not_found(ResourceKind::Schema, format!("{} of project {}{other}", id.name, id.project))
     }
 

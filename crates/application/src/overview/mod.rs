@@ -12,6 +12,7 @@ mod key_walk;
 mod matrix;
 mod reach;
 mod search;
+mod used_by;
 
 pub use access::{
     AccessGrant, AccessQuestion, AccessReport, AccessReports, AccessSource, PrincipalId, WithheldSource,
@@ -24,6 +25,7 @@ pub use follower::{ChangedKeys, ProjectChanges, ProjectFollower, ProjectTopic};
 pub use matrix::{CellDifference, CellState, Matrix, MatrixCell, MatrixColumn, MatrixRow};
 pub use reach::ProjectPart;
 pub use search::{FoundConfig, FoundValue};
+pub use used_by::SegmentUses;
 
 use crate::error::Error;
 use crate::replica::LocalReplica;

@@ -178,8 +178,8 @@ pub trait SchemaEngine: Send + Sync {
         self.compile(id, schema, view).await
     }
 
-    /// The body of the built-in schema of feature flags; `None` if the engine has none.
-    fn flag_schema(&self) -> Option<Content> {
+    /// The body of a built-in schema; `None` if the engine has none.
+    fn built_in_schema(&self, _id: &SchemaId) -> Option<Content> {
         None
     }
 

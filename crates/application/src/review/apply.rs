@@ -201,6 +201,7 @@ pub(crate) fn is_about_change(error: &Error) -> bool {
         }
         Error::ValidationFailed { .. }
         | Error::StepsInvalid(_)
+        | Error::Segment(_)
         | Error::Secret(SecretError::Lost(_))
         | Error::ContractViolated(_)
         | Error::CheckTooExpensive { .. }

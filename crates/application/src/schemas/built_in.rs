@@ -11,7 +11,7 @@ impl Schemas {
     /// The built-in schema, if the id means it. It counts as created with the project.
     pub(super) fn built_in(&self, view: &View, id: &SchemaId) -> Option<SchemaDetail> {
         let project = view.state.project(&id.project).filter(|_| view.state.is_built_in(id))?;
-        let body = self.engine.flag_schema()?;
+        let body = self.engine.built_in_schema(id)?;
         let dialect = Dialect::Draft202012;
         let at = project.created_at;
         let revision = Revision::default();

@@ -378,7 +378,7 @@ async fn a_patch_does_not_undo_a_concurrent_change_to_the_layer() {
         inherits_secrets: false,
     };
     let command = Box::new(Command::DefineEnvironment(alone));
-    let alone = Command::Layered { checked: Revision(u64::MAX), command, overwrites: None };
+    let alone = Command::Layered { checked: Revision(u64::MAX), command, overwrites: None, segments: None };
     let removal = world.test.ports.env.proposal(&world.test.admin, alone);
     assert_eq!(world.patch_overtaken("eu", Some(removal)).await.as_deref(), Some(r#"{"x":2,"y":1}"#));
 }

@@ -128,8 +128,12 @@ impl World {
 
     /// A command through another node, checked on the current state.
     pub fn rival_checked(&self, command: Command) -> Proposal<Command> {
-        let command =
-            Command::Layered { checked: Revision(u64::MAX), command: Box::new(command), overwrites: None };
+        let command = Command::Layered {
+            checked: Revision(u64::MAX),
+            command: Box::new(command),
+            overwrites: None,
+            segments: None,
+        };
         let request_id = RequestId::parse("rival").expect("an id");
         self.test.ports.env.proposal(&RequestContext { request_id, ..self.test.admin.clone() }, command)
     }

@@ -106,6 +106,9 @@ entity_enum! {
             /// For a put: the form of its layer, if the check used nothing else of it. Writes that keep it outdate nothing.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             overwrites: Option<LayerForm>,
+            /// For a change to flags or segments: the state from which the copies of segments were made.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            segments: Option<Box<crate::SegmentStamp>>,
         },
         /// Blocks or unblocks config changes by other requests in a project. A change that involves bases must validate the
         /// affected documents, and must start over if another request writes one of them meanwhile. If that keeps

@@ -3,6 +3,7 @@
 
 use crate::coercion::parse_number;
 use crate::fault::{FlagFault, quoted};
+use crate::segment::{SEGMENT_MARK, copied_segment};
 use crate::value::RuleValue;
 use crate::version::{begins_with_year, is_version};
 use crate::walk::{WrittenOperation, each_operation, items, string, variable};
@@ -32,6 +33,17 @@ fn misread(operation: &WrittenOperation<'_>) -> Option<String> {
         let is_known = matches!(path.strip_prefix("$flagd.")?, "timestamp" | "flagKey");
         return (!is_known)
             .then(|| format!("{} never has a value; $flagd has timestamp and flagKey", quoted(&path)));
+    }
+    if matches!(name, "if" | "and" | "or" | "!" | "!!") {
+        if name == "if" && copied_segment(operands).is_some() {
+            return None;
+        }
+        // In an `if`, every second operand is a result.
+        let conditions = operands.chunks_exact(if name == "if" { 2 } else { 1 });
+        let mark =
+            conditions.filter_map(|one| string(&one[0])).find(|text| text.starts_with(SEGMENT_MARK))?;
+        let mark = quoted(&mark);
+        return Some(format!("{mark} alone is true for everyone; write {{\"if\": [{mark}, false, false]}}"));
     }
     let is_strict = matches!(name, "===" | "!==" | "in");
     let is_equality = is_strict || matches!(name, "==" | "!=");

@@ -12,7 +12,7 @@ use exact_json::{JsonMember, JsonNode};
 
 const MEMBERS: [&str; 6] = ["state", "variants", "defaultVariant", "targeting", "description", "metadata"];
 /// Maximum length of the targeting rule as compact JSON, in bytes.
-const RULE_BYTES_MAX: usize = 128 * 1024;
+pub(crate) const RULE_BYTES_MAX: usize = 128 * 1024;
 /// The memory of a variant besides its texts, in bytes.
 const VARIANT_OVERHEAD_BYTES: usize = 96;
 /// How much more memory a compiled rule takes than the size of its source.

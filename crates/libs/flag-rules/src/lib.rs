@@ -31,7 +31,10 @@ pub use context::FlagContext;
 pub use doubts::doubts;
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
-pub use segment::{SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, segment_condition, segment_copies, segment_copies_bytes, segment_faults, with_segment_copies};
+pub use segment::{
+    SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, segment_condition, segment_copies,
+    segment_copies_bytes, segment_faults, with_segment_copies,
+};
 
 /// The JSON Schema of a flag, draft 2020-12. [`Flag::parse`] checks all that it says, and more.
 pub const SCHEMA: &str = include_str!("schema.json");

@@ -1,4 +1,4 @@
-//! The built-in schema of feature flags. It is in no list of schemas, has only the version 0, and cannot be changed.
+//! The built-in schemas of flags and segments. Each is in no list of schemas, has only the version 0, and cannot be changed.
 
 use guardian_client::api::{BindingBody, BindingField, Code, ConfigMeta, SchemaVersionBody};
 use guardian_client::{Error, FLAG_SCHEMA, Method, ProjectClient};
@@ -7,15 +7,30 @@ use guardian_toolkit::failure::{Failure, Result};
 
 /// The version of the built-in schema. The versions of a project's schemas begin at 1.
 pub const BUILT_IN_VERSION: u64 = 0;
+pub const SEGMENT_SCHEMA: &str = "guardian.segment";
 
 /// Whether a config is a feature flag. The name of its schema does not tell: a project may have a schema of that name.
 pub fn is_flag(config: &ConfigMeta) -> bool {
-    config.schema.as_ref().is_some_and(|schema| schema.version == BUILT_IN_VERSION)
+    config
+        .schema
+        .as_ref()
+        .is_some_and(|schema| schema.version == BUILT_IN_VERSION && schema.name == FLAG_SCHEMA)
+}
+
+pub fn is_segment(config: &ConfigMeta) -> bool {
+    config
+        .schema
+        .as_ref()
+        .is_some_and(|schema| schema.version == BUILT_IN_VERSION && schema.name == SEGMENT_SCHEMA)
 }
 
 /// The version of the schema that has the name of the built-in one in a project. `None` on a cluster without flags.
 pub async fn version(project: &ProjectClient) -> std::result::Result<Option<u64>, Error> {
-    match project.call(Method::GET, &["schemas", FLAG_SCHEMA]).json::<SchemaVersionBody>().await {
+    version_of(project, FLAG_SCHEMA).await
+}
+
+async fn version_of(project: &ProjectClient, name: &str) -> std::result::Result<Option<u64>, Error> {
+    match project.call(Method::GET, &["schemas", name]).json::<SchemaVersionBody>().await {
         Err(error) if error.code() == Some(Code::SchemaNotFound) => Ok(None),
         schema => Ok(Some(schema?.item.version)),
     }
@@ -36,7 +51,9 @@ pub async fn flag_binding(project: &ProjectClient) -> Result<BindingField> {
 
 /// Fails if the name means the built-in schema. A schema that is registered under this name would hide it.
 pub async fn require_other(project: &ProjectClient, name: &str) -> Result {
-    if name == FLAG_SCHEMA && version(project).await? == Some(BUILT_IN_VERSION) {
+    if [FLAG_SCHEMA, SEGMENT_SCHEMA].contains(&name)
+        && version_of(project, name).await? == Some(BUILT_IN_VERSION)
+    {
         return Err(Failure::usage(format!(
             "the schema {name} is built in, and cannot be changed or deleted"
         )));

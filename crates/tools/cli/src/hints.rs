@@ -6,7 +6,8 @@ use std::sync::OnceLock;
 const PROGRAM: &str = "guardian ";
 /// The commands in advice that work on an environment, on a project, and on a cluster.
 const OF_ENVIRONMENT: &[&str] = &[
-    "blame", "contract", "delete", "diff", "flag", "get", "instance", "list", "rollback", "set", "undelete",
+    "blame", "contract", "delete", "diff", "flag", "get", "instance", "list", "rollback", "segment", "set",
+    "undelete",
 ];
 const OF_PROJECT: &[&str] = &["alert", "api-key", "change", "env", "policy", "rollout", "schema", "webhook"];
 const OF_CLUSTER: &[&str] = &["account", "cluster", "plan", "project", "session", "user", "whoami"];

@@ -95,6 +95,8 @@ pub(crate) const LAYERS: &[Code] = &[
     Code::DocumentTooLarge,
     Code::Inherited,
     Code::LayerModeRequired,
+    Code::SegmentInUse,
+    Code::SegmentUnusable,
     Code::MergeNeedsObject,
     Code::SchemaCheckTooExpensive,
     Code::SchemaChecksBusy,

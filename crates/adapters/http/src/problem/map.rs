@@ -6,11 +6,20 @@ use crate::convert::violation::{failure_bodies, step_violation_bodies, violation
 use crate::deprecated::CONFLICT_NULLS;
 use crate::times::rfc3339;
 use application::ports::{MemberFault, MemberRefusal};
-use application::{DocumentFault, Error, PATCH_OPERATIONS_MAX, ResourceKind};
+use application::{DocumentFault, Error, PATCH_OPERATIONS_MAX, ResourceKind, SegmentRefusal};
 use domain::limits::{DOCUMENT_BYTES_MAX, MEMBERS_MAX, NESTING_MAX};
 use domain::{ConfigId, EnvironmentName, NameError, Rejection, SchemaName, TextError};
 use guardian_api::ViolationBody;
 use serde_json::{Value, json};
+
+fn segment_code(refusal: &SegmentRefusal) -> Code {
+    match refusal {
+        SegmentRefusal::Unusable(_) => Code::SegmentUnusable,
+        SegmentRefusal::InUse(_) => Code::SegmentInUse,
+        SegmentRefusal::Forbidden(_) => Code::Forbidden,
+        SegmentRefusal::Outdated(_) => Code::ChangeStale,
+    }
+}
 
 impl From<Error> for Problem {
     fn from(error: Error) -> Self {
@@ -91,6 +100,7 @@ impl From<Error> for Problem {
             Error::LayerModeRequired(id) => {
                 Self::new(Code::LayerModeRequired, detail).with("key", id.key.as_str())
             }
+            Error::Segment(refusal) => Self::new(segment_code(&refusal), detail),
             Error::EnvironmentInherits(_) => Self::new(Code::Inherited, detail),
             Error::BaseDeleted { base, .. } => {
                 Self::new(Code::HistoryPruned, detail).with("environment", base.as_str())

@@ -18,7 +18,9 @@ use application::overview::{ActivityFilter, Matrix, ProjectPart};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::ConfigKey;
-use guardian_api::{ActionItem, ActivityItem, BlameBody, List, MatrixBody, SearchItem};
+use guardian_api::{
+    ActionItem, ActivityItem, BlameBody, List, MatrixBody, SearchItem, SegmentUseBody, SegmentUsesBody,
+};
 use http::{StatusCode, Uri};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -29,6 +31,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(search_configs))
         .routes(routes!(list_activity))
         .routes(routes!(blame_config))
+        .routes(routes!(get_segment_uses))
         .routes(routes!(list_actions))
 }
 
@@ -36,6 +39,7 @@ refusals! {
     WalkRefusals: COMMON, READ, LIST, IN_ENVIRONMENT, &[Code::HistoryPruned];
     ActivityRefusals: COMMON, READ, LIST, IN_ENVIRONMENT;
     BlameRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ConfigNotFound, Code::HistoryPruned];
+    SegmentUseRefusals: COMMON, READ, IN_ENVIRONMENT, &[Code::ConfigNotFound, Code::Contended];
     ActionRefusals: COMMON, READ;
 }
 
@@ -158,6 +162,30 @@ async fn blame_config(
         .compressible()
         .seen(blame.revision, freshness, blame.stale_for_ms)
         .done())
+}
+
+/// Read which flags use a segment
+///
+/// The layers of flags that have a copy of the segment, also in the environments that inherit it. A config that is no
+/// segment has none.
+#[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/configs/{key}/used-by", tag = "configs",
+    params(ConfigPath, ReadQuery),
+    responses((status = 200, description = "The flags", body = SegmentUsesBody), SegmentUseRefusals))]
+async fn get_segment_uses(
+    State(api): State<Api>,
+    Caller(ctx): Caller,
+    path: ConfigPath,
+    Query(read): Query<ReadQuery>,
+) -> Result<Response, Problem> {
+    let freshness = read.freshness();
+    let uses = api.app.overview.used_by(&ctx, &path.id(), freshness).await?;
+    let items = uses
+        .item
+        .flags
+        .iter()
+        .map(|flag| SegmentUseBody { environment: flag.environment.to_string(), key: flag.key.to_string() });
+    let body = SegmentUsesBody { items: items.collect(), hidden: uses.item.hidden as u64 };
+    Ok(Reply::json(StatusCode::OK, &body)?.seen(uses.revision, freshness, uses.stale_for_ms).done())
 }
 
 /// List the allowed actions

@@ -24,9 +24,10 @@ impl<'a> EntityCommand<'a> for ConfigCommands<'a> {
                 steady(&deletion.id.project, precondition_version(deletion.expected))
             }
             Self::Transact { operations, .. } => transaction_properties(operations),
-            Self::Layered { command, overwrites, .. } => {
+            Self::Layered { command, overwrites, segments, .. } => {
                 let inner = command.properties();
                 let own = if overwrites.is_some() { 3 } else { 2 };
+                let own = if segments.is_some() { crate::limits::PREVIEW_FORMAT_VERSION } else { own };
                 CommandProperties { format_version: inner.format_version.max(own), ..inner }
             }
             Self::HoldLayers { project, .. } => steady(project, 2),
@@ -39,7 +40,10 @@ impl<'a> EntityCommand<'a> for ConfigCommands<'a> {
             Self::PutConfig { write, message } => decision.put_config(write, message),
             Self::DeleteConfig(deletion) => decision.delete_config(deletion),
             Self::Transact { operations, message } => decision.transact(operations, message),
-            Self::Layered { checked, command, overwrites } => {
+            Self::Layered { checked, command, overwrites, segments } => {
+                if let Some(stamp) = segments {
+                    decision.state.require_segment_stamp(stamp)?;
+                }
                 let overwrites =
                     overwrites.as_ref().filter(|_| matches!(**command, Command::PutConfig { .. }));
                 Decision { checked: Some(*checked), overwrites, ..*decision }.events(command)

@@ -5,6 +5,7 @@ mod events;
 pub(crate) mod inherited_bindings;
 mod layers;
 mod secrets;
+pub mod segments;
 mod series;
 mod share;
 mod table;

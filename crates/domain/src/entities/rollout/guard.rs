@@ -82,8 +82,14 @@ impl Decision<'_> {
         request.require_guarded()?;
         let operations = command.properties().operations;
         let targets = || request.targets.iter().filter(|target| target.is_guarded);
+        // A flag may have begun to use a segment of the request since then.
+        let follows_segment = |operation: &Operation| {
+            self.state.has_segments(&undo.id.project)
+                && self.state.has_built_in(operation.id(), crate::FLAG_SCHEMA)
+                && matches!(operation, Operation::Put(write) if write.sealing.unsealed.is_empty())
+        };
         if operations.is_empty()
-            || operations.len() != targets().count()
+            || !operations.get(targets().count()..).is_some_and(|rest| rest.iter().all(follows_segment))
             || !operations.iter().zip(targets()).all(|(operation, target)| restores(operation, target))
         {
             return Err(ReviewRefusal::DigestMismatch(undo.id.number).into());

@@ -22,10 +22,7 @@ impl State {
         !self.rolling.is_empty()
     }
 
-    pub(crate) fn rollouts_of(
-        &self,
-        project: &ProjectName,
-    ) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
+    pub fn rollouts_of(&self, project: &ProjectName) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
         self.rolling.range(ChangeRequestId::all(project)).filter_map(|id| self.change(id))
     }
 

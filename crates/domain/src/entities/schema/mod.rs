@@ -4,7 +4,7 @@ mod built_in;
 mod commands;
 mod events;
 
-pub use built_in::{BUILT_IN_VERSION, FLAG_SCHEMA};
+pub use built_in::{BUILT_IN_VERSION, FLAG_SCHEMA, SEGMENT_SCHEMA};
 
 use crate::limits::SCHEMA_HOLD_MS;
 use crate::{Actor, Content, NumberGaps, Revision, SchemaId, SchemaName, SchemaVersion, Timestamp};

@@ -24,7 +24,7 @@ pub(super) fn defined(name: &str, expected: u64, base: Option<&str>) -> Command 
 }
 
 pub(super) fn layered(checked: Revision, command: Command) -> Command {
-    Command::Layered { checked, command: Box::new(command), overwrites: None }
+    Command::Layered { checked, command: Box::new(command), overwrites: None, segments: None }
 }
 
 /// A put of a layer as the use case proposes it, checked on the current state.

@@ -72,8 +72,12 @@ fn admin_role(version: u32) -> UserRights {
 fn a_key_with_a_new_permission_needs_its_format_version_even_in_a_wrapper() {
     assert_eq!(create("k", all(2)).properties().format_version, 1);
     assert_eq!(create("k", all(3)).properties().format_version, 3);
-    let wrapped =
-        |command| Command::Layered { checked: Revision(1), command: Box::new(command), overwrites: None };
+    let wrapped = |command| Command::Layered {
+        checked: Revision(1),
+        command: Box::new(command),
+        overwrites: None,
+        segments: None,
+    };
     assert_eq!(wrapped(create("k", all(2))).properties().format_version, 2);
     assert_eq!(wrapped(create("k", all(3))).properties().format_version, 3);
 }

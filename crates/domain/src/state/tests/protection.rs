@@ -68,7 +68,7 @@ proptest! {
                 (2..=4, Some(request)) => Command::Change(ChangeCommand::Approve { id, digest: request.digest }),
                 (5 | 6, Some(_)) => {
                     let inner = Box::new(if way == 5 { known[at].command.unlayered().clone() } else { plain.unlayered().clone() });
-                    let command = Box::new(Command::Layered { checked: state.revision(), command: inner, overwrites: None });
+                    let command = Box::new(Command::Layered { checked: state.revision(), command: inner, overwrites: None, segments: None });
                     Command::Change(ChangeCommand::Apply { id, command })
                 }
                 _ => {

@@ -2,6 +2,7 @@
 
 use super::kill::KillSwitch;
 use super::object::{TextObject, loose_value, quoted};
+use super::segments::SegmentBranches;
 use super::split::{VariantSplit, require_variant};
 use super::summary::{DEFAULT, DISABLED, ENABLED, STATE, TARGETING, TargetingForm, VARIANTS};
 use clap::Args;
@@ -44,6 +45,12 @@ struct RuleArgs {
     /// Allow --split to replace a rule that is more than percentages
     #[arg(long, requires = "split")]
     replace_rule: bool,
+    /// Serve a variant, by default `on`, to a segment, before the percentages or the rule apply. May be repeated
+    #[arg(long = "segment", value_name = "NAME[=VARIANT]")]
+    segments: Vec<String>,
+    /// Stop serving a variant to a segment. May be repeated
+    #[arg(long = "remove-segment", value_name = "NAME")]
+    removed_segments: Vec<String>,
     /// The targeting rule: JSON, @FILE, or - for standard input
     #[arg(long, value_name = "RULE", conflicts_with = "split")]
     targeting: Option<String>,
@@ -61,6 +68,8 @@ pub struct FlagEdit {
     removed: Vec<String>,
     default: Option<String>,
     rule: RuleEdit,
+    segments: Vec<String>,
+    removed_segments: Vec<String>,
     kill: KillEdit,
 }
 
@@ -110,6 +119,8 @@ impl FlagEditArgs {
             }
             added.set(name, value.map_err(|failure| failure.during(format_args!("--variant {name}")))?);
         }
+        let segments = rule.segments;
+        let removed_segments = rule.removed_segments;
         let rule = match (rule.split, rule.targeting) {
             (Some(split), _) => RuleEdit::Split { split, replaces_rule: rule.replace_rule },
             (None, Some(text)) => RuleEdit::Replace(TextObject::argument("--targeting", &text)?),
@@ -128,6 +139,8 @@ impl FlagEditArgs {
             removed,
             default,
             rule,
+            segments,
+            removed_segments,
             kill: KillEdit::Keep,
         })
     }
@@ -164,7 +177,11 @@ impl FlagEdit {
 
     /// Whether the edit sets or removes the rule.
     pub fn names_rule(&self) -> bool {
-        self.definition.is_some() || !matches!(self.rule, RuleEdit::Keep)
+        self.definition.is_some() || !matches!(self.rule, RuleEdit::Keep) || self.names_segments()
+    }
+
+    fn names_segments(&self) -> bool {
+        !self.segments.is_empty() || !self.removed_segments.is_empty()
     }
 
     /// Edits the present definition, or that of a new flag. `inherits_rule` says that the environment has no rule of its own.
@@ -184,6 +201,9 @@ impl FlagEdit {
             RuleEdit::Remove => flag.definition.remove(TARGETING),
             RuleEdit::Replace(rule) => flag.set(TARGETING, &rule.text()),
             RuleEdit::Split { split, replaces_rule } => self.split(&mut flag, split, *replaces_rule)?,
+        }
+        if self.names_segments() {
+            self.change_segments(&mut flag)?;
         }
         let earlier = killed.as_ref().map(|kill| kill.variant.as_str());
         match (&self.kill, &killed) {
@@ -229,9 +249,43 @@ impl FlagEdit {
         Ok(())
     }
 
+    fn change_segments(&self, flag: &mut EditedFlag) -> Result {
+        let has_rule = !matches!(TargetingForm::of(&flag.definition), TargetingForm::Absent);
+        let mut branches = SegmentBranches::take(&mut flag.definition);
+        for name in &self.removed_segments {
+            if !branches.remove(name) {
+                return Err(Failure::usage(format!(
+                    "--remove-segment: the rule does not begin with segment `{name}`"
+                ))
+                .advise("see the rule with `guardian get KEY`, and change it with --targeting"));
+            }
+        }
+
+        let variants = flag.definition.object(VARIANTS);
+        let off = variants.members().find(|(_, value)| *value == "false").map(|(name, _)| name);
+        for term in &self.segments {
+            let (name, variant) = term.split_once('=').unwrap_or((term, "on"));
+            require_variant("--segment", variant, &variants)?;
+            branches.set(name, variant);
+            // Otherwise everyone would get what was meant for the segment.
+            if let Some(off) = off
+                && !has_rule
+                && self.default.is_none()
+                && variants.get(variant) == Some("true")
+            {
+                flag.set(DEFAULT, &quoted(off));
+            }
+        }
+        if let Some(rule) = branches.rule(&flag.definition) {
+            flag.set(TARGETING, &rule);
+        }
+        Ok(())
+    }
+
     fn split(&self, flag: &mut EditedFlag, split: &VariantSplit, replaces_rule: bool) -> Result {
         let variants = flag.definition.object(VARIANTS);
         let mut split = split.completed(&variants, flag.definition.string(DEFAULT).as_deref())?;
+        let branches = SegmentBranches::take(&mut flag.definition);
         match TargetingForm::of(&flag.definition) {
             TargetingForm::Split(earlier) => split.keep_users(&earlier),
             TargetingForm::Custom if !replaces_rule => {
@@ -241,6 +295,9 @@ impl FlagEdit {
             TargetingForm::Custom | TargetingForm::Absent => {}
         }
         flag.set(TARGETING, &split.rule());
+        if let Some(rule) = branches.rule(&flag.definition) {
+            flag.set(TARGETING, &rule);
+        }
         // Without a targeting key, a user gets the default variant. That must not be `true` while others get `false`.
         let members: Vec<_> = variants.members().collect();
         if let [(yes, "true"), (no, "false")] | [(no, "false"), (yes, "true")] = members[..]

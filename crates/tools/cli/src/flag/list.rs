@@ -7,7 +7,7 @@ use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::Args;
 use futures_util::TryStreamExt as _;
-use guardian_client::api::{ConfigBody, ConfigItem};
+use guardian_client::api::{ConfigBody, ConfigItem, ConfigMeta};
 use guardian_client::{EnvironmentClient, Method, PAGE_SIZE_MAX};
 use guardian_toolkit::failure::Result;
 
@@ -25,7 +25,8 @@ pub struct ListArgs {
 
 /// Runs the command.
 pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
-    let flags = read(&invocation.environment()?, args.prefix.as_deref().unwrap_or_default()).await?;
+    let flags =
+        read_bound(&invocation.environment()?, args.prefix.as_deref().unwrap_or_default(), is_flag).await?;
     let table = ListTable::new("flags", "KEY", |flag: &ConfigBody| flag.meta.key.clone())
         .column("STATE", |flag| FlagOutline::of(&flag.content).state.to_owned())
         .column("DEFAULT", |flag| FlagOutline::of(&flag.content).default)
@@ -38,12 +39,16 @@ pub async fn run(invocation: &Invocation, args: ListArgs) -> Result {
     invocation.out.list(&flags, &table)
 }
 
-/// The flags, sorted by key. The list of a schema's configs would not do: it omits the bases that the caller may not
+/// The flags or the segments, sorted by key. The list of a schema's configs would not do: it omits the bases that the caller may not
 /// read, and with them the flags that the environment inherits.
-async fn read(environment: &EnvironmentClient, prefix: &str) -> Result<Vec<ConfigBody>> {
+pub async fn read_bound(
+    environment: &EnvironmentClient,
+    prefix: &str,
+    is_wanted: fn(&ConfigMeta) -> bool,
+) -> Result<Vec<ConfigBody>> {
     let keys = environment
         .list(prefix)
-        .try_filter_map(async |item: ConfigItem| Ok(is_flag(&item.meta).then_some(item.meta.key)));
+        .try_filter_map(async |item: ConfigItem| Ok(is_wanted(&item.meta).then_some(item.meta.key)));
     let keys: Vec<String> = keys.try_collect().await?;
     let mut flags = Vec::new();
     let mut rest = &keys[..];
@@ -53,7 +58,7 @@ async fn read(environment: &EnvironmentClient, prefix: &str) -> Result<Vec<Confi
         let call =
             batch.iter().fold(call.query("page_size", PAGE_SIZE_MAX), |call, key| call.query("key", key));
         for ConfigItem { meta, content, .. } in call.pages().all().await? {
-            let content = content.filter(|_| is_flag(&meta));
+            let content = content.filter(|_| is_wanted(&meta));
             flags.extend(content.map(|content| ConfigBody { meta, content, unchanged: None }));
         }
         rest = later;

@@ -2,6 +2,7 @@
 
 use super::kill::KillSwitch;
 use super::object::TextObject;
+use super::segments::SegmentBranches;
 use super::split::VariantSplit;
 use crate::output::inert;
 use crate::secret::mask::is_ciphertext;
@@ -66,13 +67,19 @@ impl FlagOutline {
             _ => name.to_owned(),
         };
         let default = described(&name);
-        let (targeting, serves) = match TargetingForm::of(&flag) {
+        let branches = SegmentBranches::take(&mut flag);
+        let (mut targeting, mut serves) = match TargetingForm::of(&flag) {
             TargetingForm::Absent => (String::new(), default),
             TargetingForm::Split(split) => {
                 (split.to_string(), format!("{split}; without a targeting key, {default}"))
             }
             TargetingForm::Custom => ("rule".to_owned(), format!("what its rule chooses, or else {default}")),
         };
+        if !branches.is_empty() {
+            targeting =
+                if targeting.is_empty() { branches.to_string() } else { format!("{branches}; {targeting}") };
+            serves = format!("{branches}; to others, {serves}");
+        }
         Self {
             state,
             default: inert(&name),

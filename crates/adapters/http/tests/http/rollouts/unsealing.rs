@@ -112,8 +112,12 @@ async fn plaintext_in_a_request_of_format_3_needs_the_permission() {
         write.sealing.deferred = None;
         write.sealing.stamp = state.seal_stamp(write);
     }
-    let command =
-        Command::Layered { checked: state.revision(), command: Box::new(command), overwrites: None };
+    let command = Command::Layered {
+        checked: state.revision(),
+        command: Box::new(command),
+        overwrites: None,
+        segments: None,
+    };
     let first = state.change(&id(1)).expect("a request");
     let submission = json!({ "command": command, "message": "", "window": first.window, "plan": first.plan });
     site.commit(Command::Change(ChangeCommand::Submit(

@@ -6,7 +6,12 @@ use domain::{DeletionRequest, EnvironmentDefinition, Revision};
 
 /// Wraps a command as if it had been checked against the layers of other environments.
 fn layered(command: Command) -> Command {
-    Command::Layered { checked: Revision(u64::MAX), command: Box::new(command), overwrites: None }
+    Command::Layered {
+        checked: Revision(u64::MAX),
+        command: Box::new(command),
+        overwrites: None,
+        segments: None,
+    }
 }
 
 /// A command that hides the config in the environment `up`, which inherits from the config's own environment.

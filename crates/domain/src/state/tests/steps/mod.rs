@@ -289,7 +289,7 @@ impl CommandRecipe {
             return command;
         }
         let checked = if self.aimed { state.revision() } else { Revision(u64::from(self.detail)) };
-        Command::Layered { checked, command: Box::new(command), overwrites: None }
+        Command::Layered { checked, command: Box::new(command), overwrites: None, segments: None }
     }
 
     fn config(&self) -> crate::ConfigId {
