@@ -200,6 +200,8 @@ impl Writer {
             return Ok(None);
         }
         let mut unchanged = ChangeResult::of(&self.replica, ctx, applied.outcome).await?;
+        // A kill that is proposed again still misses the same environments.
+        add_warnings(&mut unchanged.warnings, self.write_warnings(ctx, command).await?);
         unchanged.warnings.extend(
             ctx.route
                 .schedule()

@@ -70,7 +70,7 @@ async fn the_documents_of_a_large_command_are_hashed_in_one_turn() {
     };
     let both = Transact { steps: vec![step("a"), step("b")], message: Message::default() };
     app.transactions.transact(&ctx, both).await.expect("written");
-    assert_eq!(threads.take(), [2]);
+    assert_eq!(threads.take(), [2, 2], "the digests, the warnings");
 
     let dry_run = RequestContext { dry_run: true, ..ctx };
     for key in ["a", "b"] {
@@ -83,7 +83,7 @@ async fn the_documents_of_a_large_command_are_hashed_in_one_turn() {
             .item;
         assert!(same.unchanged);
         assert_eq!(same.document.item.digest, content(&large(key)).digest());
-        assert_eq!(threads.take(), [1]);
+        assert_eq!(threads.take(), [1, 1], "the digest, the warnings");
     }
 }
 
@@ -96,7 +96,7 @@ async fn a_small_patch_of_a_large_document_takes_turns() {
     let patch = Patch::operations(&format!("[{operations}]")).expect("a patch");
     let request = PatchConfig { id: config("a"), patch, expected: at(1), message: Message::default() };
     world.test.application.configs.patch(&ctx, request).await.expect("patched");
-    assert_eq!(threads.take(), [1, 1, 1], "16 operations, 4 operations, the digest");
+    assert_eq!(threads.take(), [1, 1, 1, 1], "16 operations, 4 operations, the digest, the warnings");
 }
 
 /// `prod` merges a small layer into a large document. Returns the revision before that layer.
@@ -171,7 +171,7 @@ async fn small_changes_merge_large_layers_in_turns() {
     let put = put_request("a", r#"{"n":2}"#, BindingChange::Keep, Precondition::Any);
     let put = PutConfig { id: of("prod", "a"), mode: Some(LayerMode::Merge), ..put };
     app.configs.put(&ctx, put).await.expect("accepted");
-    assert_eq!(threads.take(), [1, 1], "the check, the response");
+    assert_eq!(threads.take(), [1, 1, 3], "the check, the response, the warnings in three environments");
 
     world.environment("plain", None, false).await.expect("created");
     let promotion = Promote {
@@ -188,7 +188,7 @@ async fn small_changes_merge_large_layers_in_turns() {
         message: Message::default(),
     };
     app.transactions.promote(&ctx, promotion).await.expect("accepted");
-    assert_eq!(threads.take(), [1, 1], "the merge, the digest");
+    assert_eq!(threads.take(), [1, 1, 1], "the merge, the digest, the warnings");
 }
 
 #[tokio::test]

@@ -64,10 +64,11 @@ pub(super) async fn reply(
     status: StatusCode,
     mut changed: ChangeResult<ChangeSummary>,
 ) -> Result<Reply, Problem> {
-    // The body has the impact already, also in a dry run. Only the readers are new.
+    // The body has the impact already, also in a dry run. Only the readers and the warnings are new.
     if let Some(impact) = changed.impact.take() {
         changed.item.impact.readers = impact.readers;
     }
+    changed.item.warnings.clone_from(&changed.warnings);
     let mut body = [change_body(&changed.item)];
     add_names(api, ctx, Some(&changed.item.request.id.project), Freshness::LINEARIZABLE, &mut body).await;
     Reply::changed(status, &body[0], &changed)

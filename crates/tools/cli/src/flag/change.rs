@@ -72,6 +72,11 @@ pub async fn kill(invocation: &Invocation, KillArgs { variant, flag }: KillArgs)
 
 /// Changes an existing flag.
 pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, edit: FlagEdit) -> Result {
+    let is_made = !args.change.dry_run && !args.change.review.proposes();
+    if is_made {
+        // The look at the result has the command to paste, and also follows a repeated kill, which may send nothing.
+        warnings::omit("kill_missed");
+    }
     if edit.ends_kill() {
         warnings::omit("kill_ended");
     }
@@ -83,7 +88,7 @@ pub async fn switch(invocation: &Invocation, args: &ChangedFlagArgs, edit: FlagE
         _ => failure,
     });
     suggest(&change.environment, &args.key, done).await?;
-    if args.change.dry_run || args.change.review.proposes() {
+    if !is_made {
         return Ok(());
     }
     Box::pin(obstacles::warn(invocation, &args.key, change.edit.verb())).await

@@ -1,5 +1,5 @@
 //! Warns of what works against `flag on`, `off` or `kill`: other layers and scheduled requests. What the caller may not
-//! read is left out. The server names the environments that a kill misses.
+//! read is left out.
 
 use super::heirs;
 use super::summary::FlagOutline;
@@ -20,6 +20,7 @@ pub async fn warn(invocation: &Invocation, key: &str, verb: &str) -> Result {
         let effect = match (verb, state(&project, name, key).await) {
             ("on", Some("killed")) if own == "on" => "still killed",
             ("off", Some("on" | "killed")) => "not off",
+            ("kill", Some(state)) if state != "killed" => "not killed",
             _ => continue,
         };
         let command = invocation.suggestion(&["flag", verb, key], name);

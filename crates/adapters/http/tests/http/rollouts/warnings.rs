@@ -110,9 +110,10 @@ impl RolloutSite {
         let (path, body) = match way {
             WriteWay::Put => (CONFIG, json!({ "content": case.after })),
             WriteWay::Transaction => ("/transactions", transaction),
-            WriteWay::Promotion => {
-                ("/promotions", json!({ "from": "source", "to": "default", "keys": ["a"] }))
-            }
+            WriteWay::Promotion => (
+                "/promotions",
+                json!({ "from": "source", "to": "default", "keys": ["a"], "strategy": "copy" }),
+            ),
             WriteWay::Rollback => ("/environments/default/configs/a/rollback", json!({ "to_version": 1 })),
             WriteWay::EnvironmentRollback => {
                 ("/environments/default/rollback", json!({ "to_revision": revision }))
