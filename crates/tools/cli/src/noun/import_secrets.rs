@@ -7,6 +7,7 @@ use crate::secret::suspect;
 use guardian_client::api::{ExportLineBody, LayerModeBody};
 use guardian_client::{Method, ProjectClient};
 use guardian_toolkit::failure::Result;
+use guardian_toolkit::warnings;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -49,7 +50,7 @@ impl ImportedSecrets {
         for operations in by_environment.flat_map(|all| all.chunks(TRIED_MAX)) {
             let call =
                 project.call(Method::POST, &["transactions"]).body(&json!({ "operations": operations }));
-            if let Ok(tried) = review.attach(call).query("dry_run", true).send().await
+            if let Ok(tried) = warnings::silently(review.attach(call).query("dry_run", true).send()).await
                 && let Ok(Some(impact)) = tried.impact()
                 && let Some(warning) = impact.readers.as_ref().and_then(unpermitted_line)
             {
