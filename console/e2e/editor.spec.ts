@@ -234,7 +234,7 @@ test('several drafts are one change, which survives a conflict and starts again 
   await expect(field(page, 'port')).toHaveValue('8080');
   await link(page, 'Continue to drafts').click();
   await button(page, 'Review and propose 2 configs').click();
-  await expect(field(page, 'Message')).toHaveValue('');
+  await expect(field(page, 'Message')).toHaveValue('Move both');
   await page.getByLabel('As an emergency change').check();
   await field(page, 'Reason for the emergency').fill('Test');
   await confirm(page, 'Make emergency change', 'Another host');
