@@ -1,28 +1,8 @@
 // Feature flags: built rules against the server's evaluation, the kill switch, scheduled steps and the list.
-import type { Locator, Page } from '@playwright/test';
-import type { Cluster } from './kit/cluster';
+import { evaluate, fillCondition, group } from './kit/flags';
 import { button, confirm, expect, expectAccessible, field, link, openAs, test } from './kit/test';
 
 const MARKUP = '<img id=x src=x onerror=alert(1)>';
-const group = (scope: Page | Locator, name: string): Locator => scope.getByRole('group', { name, exact: true });
-
-/** The variants that the server chooses for contexts in prod. */
-function evaluate(demo: Cluster, project: string, key: string, contexts: object[]): Promise<string[]> {
-  const headers = { Authorization: `Bearer ${demo.dev.api_key}`, 'Content-Type': 'application/json' };
-  const url = `${demo.url}/compat/ofrep/${project}/prod/ofrep/v1/evaluate/flags/${encodeURIComponent(key)}`;
-  const variantOf = async (context: object): Promise<string> => {
-    const body = JSON.stringify({ context });
-    const answer = await (await fetch(`${url}?consistency=linearizable`, { method: 'POST', headers, body })).json();
-    return answer.variant ?? JSON.stringify(answer);
-  };
-  return Promise.all(contexts.map(variantOf));
-}
-
-async function fillCondition(scope: Locator, attribute: string, comparison: string, value: string): Promise<void> {
-  await field(scope, 'Attribute').fill(attribute);
-  await field(scope, 'Comparison').selectOption({ label: comparison });
-  await scope.locator('textarea').fill(value);
-}
 
 test(
   'built rules do what they say, beside a hand-written one, and a kill in the base ends them',
@@ -66,6 +46,7 @@ test(
     await fillCondition(group(rule(2), 'Condition 2'), 'app', 'is at least version', '1.10');
     await button(rule(2), 'Add a condition').click();
     await fillCondition(group(rule(2), 'Condition 3'), 'shop', 'is not', '42');
+    await field(group(rule(2), 'Condition 3'), 'Type').selectOption('text');
     await button(page, 'Add a list of users').click();
     await field(rule(3), 'Values').fill('007, 18446744073709551617\n\nben');
     await button(page, 'Split into lines').click();

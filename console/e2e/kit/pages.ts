@@ -17,6 +17,7 @@ export const PAGES: Record<string, [path: string, text: string]> = {
   settings: [`${SHOP}/settings`, 'Delete the project'],
   flags: [`${SHOP}/flags`, '25% on'],
   flag: [`${SHOP}/flags?env=prod&key=search.typo-tolerance`, 'Variants and targeting'],
+  segments: [`${SHOP}/segments`, 'has no segments yet'],
   compare: [`${SHOP}/compare`, 'orders.staging.internal'],
   activity: [`${SHOP}/activity?prefix=payments.`, 'Never retry a charge'],
   changes: [`${SHOP}/changes`, 'No change request is open'],

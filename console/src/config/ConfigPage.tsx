@@ -7,13 +7,14 @@ import { OpenRequests } from '../changes/OpenRequests';
 import { masked } from '../json/secret';
 import { pretty } from '../json/text';
 import { review } from '../review/Review';
-import { isBuiltIn, schemaLabel } from '../schemas/builtIn';
-import { configHref, editorHref, flagHref, href, useQueryString } from '../shell/links';
+import { isFlag, isSegment, schemaLabel } from '../schemas/builtIn';
+import { configHref, editorHref, flagHref, href, segmentHref, useQueryString } from '../shell/links';
 import { Button, Copyable, EnvironmentBadge, When } from '../ui/controls';
 import { CopyAs } from '../ui/CopyAs';
 import { Facts, PageHead, Tabs } from '../ui/layout';
 import { Empty, Loaded } from '../ui/states';
 import { Contracts } from './Contracts';
+import { CopyAndMove } from './copy';
 import { History } from './History';
 import { Readers, Rejections } from './instances';
 import { useSource, type ConfigSource } from './source';
@@ -36,7 +37,9 @@ function Actions({ place, source }: { place: ConfigPlace; source: ConfigSource }
   return (
     <>
       <CopyAs call={request('get', CONFIG, { path: place })} command={['get', key, '-p', project, '-e', environment]} />
-      {isBuiltIn(effective?.meta.schema) && <Button to={flagHref(place)}>Open the flag</Button>}
+      {isFlag(effective?.meta.schema) && <Button to={flagHref(place)}>Open the flag</Button>}
+      {isSegment(effective?.meta.schema) && <Button to={segmentHref(place)}>Open the segment</Button>}
+      {effective && <CopyAndMove place={place} />}
       {own && (
         <Button
           tone="danger"

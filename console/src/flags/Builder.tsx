@@ -1,11 +1,11 @@
 // Who gets which variant: ordered rules, and then the fallback. JsonLogic that the fields cannot show is only displayed.
 import { useRef, type ReactElement, type ReactNode } from 'react';
-import { pretty } from '../json/text';
+import type { ConfigPlace } from '../api/request';
 import { Button, Field, Select } from '../ui/controls';
 import { Notice } from '../ui/states';
-import { ConditionFields } from './ConditionFields';
-import { USER, type Condition } from './conditions';
-import { mayBeUndecided, resultsOf, type Definition } from './definition';
+import { Conditions, Written } from './ConditionFields';
+import { BLANK, USER, type Condition } from './conditions';
+import { mayBeUndecided, offVariantIn, onlyVariantOf, resultsOf, withRule, type Definition } from './definition';
 import {
   CODE,
   SPLIT,
@@ -19,42 +19,32 @@ import {
 } from './rules';
 import { IN_CODE } from './words';
 
-const BLANK: Condition = { attribute: '', operator: '===', type: 'text', value: '' };
 const USERS: Condition = { ...BLANK, attribute: USER, operator: 'in' };
+const SEGMENT: Condition = { ...BLANK, operator: 'in segment' };
 
 type Option = [value: string, text: string];
 
 export const CODE_OPTION: Option = [CODE, IN_CODE];
 export const variantOptions = (variants: Variant[]): Option[] => variants.map(({ id, name }) => [id, name]);
 
-function Written({ label, text }: { label: string; text: string }): ReactElement {
-  return (
-    <div className="written">
-      <small>This is hand-written, and stays as it is. To change it, choose Open in the editor.</small>
-      <pre role="group" aria-label={label} tabIndex={0}>
-        {pretty(text)}
-      </pre>
-    </div>
-  );
-}
-
 interface ResultProps {
   label: string;
   result: Result;
   variants: Variant[];
   /** The options other than variants and percentages. */
-  others: Option[];
+  others?: Option[];
   onChange: (next: Result) => void;
 }
 
-function ResultFields({ label, result, variants, others, onChange }: ResultProps): ReactElement {
+function ResultFields({ label, result, variants, others = [], onChange }: ResultProps): ReactElement {
   if (result.written) return <Written label="Hand-written result" text={result.written} />;
+  const unchosen: Option[] = result.choice ? [] : [['', 'Choose…']];
   const fault = isSplit(result) && resultFault(result, variants);
   return (
     <div className="filters result">
       <Select
         label={label}
-        options={[...variantOptions(variants), [SPLIT, 'percentages of the users'], ...others]}
+        options={[...variantOptions(variants), [SPLIT, 'percentages of the users'], ...others, ...unchosen]}
         value={result.choice}
         onChange={(event) => onChange({ ...result, choice: event.target.value })}
       />
@@ -76,6 +66,7 @@ function ResultFields({ label, result, variants, others, onChange }: ResultProps
 }
 
 interface RuleProps {
+  flag: ConfigPlace;
   rule: Rule;
   name: string;
   variants: Variant[];
@@ -84,14 +75,8 @@ interface RuleProps {
   children: ReactNode;
 }
 
-function RuleFields({ rule, name, variants, onChange, children }: RuleProps): ReactElement {
+function RuleFields({ flag, rule, name, variants, onChange, children }: RuleProps): ReactElement {
   const { conditions, written, result } = rule;
-  const adding = useRef<HTMLButtonElement>(null);
-  const set = (next: Condition[]): void => onChange({ ...rule, conditions: next });
-  const remove = (at: number): void => {
-    set(conditions.toSpliced(at, 1));
-    adding.current?.focus();
-  };
   return (
     <div className="panel flag-rule" role="group" aria-label={name}>
       <div className="row">
@@ -99,28 +84,15 @@ function RuleFields({ rule, name, variants, onChange, children }: RuleProps): Re
         {conditions.length > 1 && <small>All conditions must hold.</small>}
         <div className="row push">{children}</div>
       </div>
-      {written && <Written label="Hand-written condition" text={written} />}
-      {conditions.map((condition, at) => (
-        <ConditionFields
-          key={at}
-          label={`Condition ${at + 1}`}
-          condition={condition}
-          onChange={(next) => set(conditions.with(at, next))}
-          onRemove={conditions.length > 1 ? () => remove(at) : undefined}
-        />
-      ))}
-      {!written && (
-        <div>
-          <Button ref={adding} tone="quiet" icon="plus" onClick={() => set([...conditions, BLANK])}>
-            Add a condition
-          </Button>
-        </div>
+      {written ? (
+        <Written label="Hand-written condition" text={written} />
+      ) : (
+        <Conditions flag={flag} conditions={conditions} onChange={(next) => onChange({ ...rule, conditions: next })} />
       )}
       <ResultFields
         label="These users get"
         result={result}
         variants={variants}
-        others={result.choice ? [] : [['', 'Choose…']]}
         onChange={(next) => onChange({ ...rule, result: next })}
       />
     </div>
@@ -159,13 +131,32 @@ function Undecided({ form, onChange }: FieldsProps): ReactElement {
   );
 }
 
-export function Builder({ form, onChange }: FieldsProps): ReactElement {
+function EqualResults({ form, onChange }: FieldsProps): ReactNode {
+  const only = onlyVariantOf(form);
+  const off = offVariantIn(form);
+  if (!only) return null;
+  return (
+    <Notice tone="warn">
+      <div className="row">
+        Everyone gets {only.name}, whether a rule matches or not.
+        {off && off !== only && (
+          <Button onClick={() => onChange({ fallback: { choice: off.id } })}>Give everyone else {off.name}</Button>
+        )}
+      </div>
+    </Notice>
+  );
+}
+
+interface BuilderProps extends FieldsProps {
+  flag: ConfigPlace;
+  /** Whether the saved flag is on. */
+  isLive: boolean;
+}
+
+export function Builder({ flag, isLive, form, onChange }: BuilderProps): ReactElement {
   const { variants, rules, fallback } = form;
   const adding = useRef<HTMLButtonElement>(null);
-  const add = (condition: Condition): void => {
-    const id = Math.max(-1, ...rules.map((rule) => rule.id)) + 1;
-    onChange({ rules: [...rules, { id, conditions: [condition], result: { choice: '' } }] });
-  };
+  const add = (condition: Condition): void => onChange(withRule(form, condition, isLive));
   const mover = (rule: Rule, at: number, to: number, word: string): ReactElement => (
     <Button
       tone="quiet"
@@ -182,6 +173,7 @@ export function Builder({ form, onChange }: FieldsProps): ReactElement {
       {rules.map((rule, at) => (
         <RuleFields
           key={rule.id}
+          flag={flag}
           name={`Rule ${at + 1}`}
           rule={rule}
           variants={variants}
@@ -208,6 +200,9 @@ export function Builder({ form, onChange }: FieldsProps): ReactElement {
         <Button icon="user" onClick={() => add(USERS)}>
           Add a list of users
         </Button>
+        <Button icon="user" onClick={() => add(SEGMENT)}>
+          Add a segment
+        </Button>
       </div>
       <div className="panel flag-rule" role="group" aria-label="Fallback">
         <div className="row">
@@ -233,6 +228,7 @@ export function Builder({ form, onChange }: FieldsProps): ReactElement {
           others={[CODE_OPTION]}
           onChange={(next) => onChange({ fallback: next })}
         />
+        <EqualResults form={form} onChange={onChange} />
         {mayBeUndecided(form) && <Undecided form={form} onChange={onChange} />}
       </div>
     </>

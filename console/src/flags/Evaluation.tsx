@@ -41,8 +41,14 @@ function Result({ reply, document }: { reply: Reply<Answer>; document: string })
   );
 }
 
+interface Props {
+  place: ConfigPlace;
+  flag: Layer;
+  hasDraft: boolean;
+}
+
 /** The result is read again when the flag changes. */
-export function Evaluation({ place, flag }: { place: ConfigPlace; flag: Layer }): ReactElement {
+export function Evaluation({ place, flag, hasDraft }: Props): ReactElement {
   const [typed, setTyped] = useState('{ "targetingKey": "user-1" }');
   const [asked, setAsked] = useState<{ context: string; count: number }>();
   const call: ApiRequest<Answer> = {
@@ -81,6 +87,7 @@ export function Evaluation({ place, flag }: { place: ConfigPlace; flag: Layer })
             Evaluate for this context
           </Button>
         </footer>
+        {isAsked && hasDraft && <Notice tone="warn">This answer does not include your unsaved changes.</Notice>}
         {isAsked &&
           (answer.error ? (
             <Failure error={answer.error} />

@@ -4,19 +4,19 @@ import { useRef, type ReactElement } from 'react';
 import { reload } from '../api/queries';
 import type { ConfigPlace } from '../api/request';
 import type { ConfigSource } from '../config/source';
-import { useDraft } from '../editor/draft';
-import { Button } from '../ui/controls';
-import { counted } from '../ui/format';
+import { Badge, Button } from '../ui/controls';
 import { Section } from '../ui/layout';
-import { Failure, Notice } from '../ui/states';
+import { Failure } from '../ui/states';
 import { Builder, type FieldsProps } from './Builder';
-import { Outcome, reviewEdits } from './changes';
-import { definitionOf, editsOf, faultOf, isOn, isUsed, keepingKill, merged, writtenParts } from './definition';
-import type { Definition } from './definition';
+import { Outcome, WrittenLoss, reviewEdits } from './changes';
+import { definitionOf, faultOf, isOn, isUsed, keepingKill, type Definition } from './definition';
+import type { FlagDraft } from './draft';
 import { killOf } from './kill';
 import { edited } from './layer';
+import { merged } from './merge';
+import { MergeOffer } from './parts';
 import { CODE, idOf, type Variant } from './rules';
-import { stateOf } from './words';
+import { flagInWords, stateOf } from './words';
 
 function Variants({ form, onChange, killed }: FieldsProps & { killed?: string }): ReactElement {
   const { variants, undecided } = form;
@@ -87,54 +87,42 @@ function Variants({ form, onChange, killed }: FieldsProps & { killed?: string })
 interface Props {
   place: ConfigPlace;
   source: ConfigSource;
-  /** The effective document. */
-  document: string;
+  draft: FlagDraft;
   refusal?: string;
 }
 
-export function FlagForm({ place, source, document, refusal }: Props): ReactElement {
-  const { project, environment, key } = place;
-  const { draft, setDraft } = useDraft<{ origin: string; form: Definition }>(
-    `${project} flag rules ${environment}/${key}`,
-  );
+export function FlagForm({ place, source, draft, refusal }: Props): ReactElement {
+  const { environment, key } = place;
+  const { document, origin, form, isStale, isUnsaved, isTouched } = draft;
   const saved = definitionOf(document);
-  const { origin, form } = draft ?? { origin: document, form: saved };
   const fault = faultOf(form);
-  const isStale = origin !== document && JSON.stringify(definitionOf(origin)) !== JSON.stringify(saved);
   const merge = isStale && !fault ? merged(origin, form, document) : undefined;
-  const lost = isStale ? 0 : writtenParts(saved).length - writtenParts(form).length;
-  const loss = lost > 0 && (
-    <Notice tone="warn">
-      This change removes {counted(lost, 'hand-written part')} of the rules from {environment}.
-    </Notice>
-  );
+  const loss = <WrittenLoss environment={environment} draft={draft} />;
   const opening = useMutation({
     mutationFn: () =>
       reviewEdits(place, source, keepingKill(document, form), {
         title: `Change ${key} in ${environment}`,
         submit: `Save to ${environment}`,
         done: `${key} is saved in ${environment}.`,
-        note: loss && (
+        note: (
           <>
             {loss}
             <Outcome after={edited(document, keepingKill(document, form))} />
           </>
         ),
         onConflict: () => void reload(),
-        onDone: () => setDraft(undefined),
+        onDone: draft.discard,
       }),
   });
   const change = (next: Partial<Definition>): void => {
     opening.reset();
-    setDraft({ origin, form: { ...form, ...next } });
+    draft.set({ ...form, ...next });
   };
-  const blocker =
-    refusal ??
-    fault ??
-    (isStale ? 'Merge the other change first.' : editsOf(document, form).length === 0 && 'Change something first.');
+  const blocker = refusal ?? draft.obstacle ?? (!isUnsaved && 'Change something first.');
   return (
     <Section
       title="Variants and targeting"
+      actions={isUnsaved && <Badge tone="warn">unsaved changes</Badge>}
       summary={!isOn(document) && `The flag is ${stateOf(document).toLowerCase()}. This applies once you turn it on.`}
     >
       <form
@@ -146,28 +134,24 @@ export function FlagForm({ place, source, document, refusal }: Props): ReactElem
       >
         <fieldset className="stack" disabled={!!refusal}>
           <Variants form={form} onChange={change} killed={idOf(saved.variants, killOf(document)?.variant)} />
-          <Builder form={form} onChange={change} />
+          <Builder flag={place} isLive={isOn(document)} form={form} onChange={change} />
         </fieldset>
         {loss}
         {isStale && (
-          <Notice tone="warn">
-            <div className="row">
-              This flag was changed while you were editing.{' '}
-              {merge?.replacesRules
-                ? 'You both changed the rules. Yours would replace theirs; to see theirs, discard your draft.'
-                : 'Where you both changed a value, a merge keeps yours.'}
-              <Button refusal={fault} onClick={() => merge && setDraft({ origin: document, form: merge.form })}>
-                {merge?.replacesRules ? 'Replace their rules with mine' : 'Merge into my draft'}
-              </Button>
-            </div>
-          </Notice>
+          <MergeOffer
+            noun="flag"
+            theirs={flagInWords(document)}
+            hasConflict={merge?.hasConflict}
+            refusal={fault}
+            onMerge={() => merge && draft.set(merge.form, document)}
+          />
         )}
         {opening.error && <Failure error={opening.error} />}
         <footer className="row">
           <span className="muted" role="status">
             {fault}
           </span>
-          {draft && <Button onClick={() => setDraft(undefined)}>Discard draft</Button>}
+          {isTouched && <Button onClick={draft.discard}>Discard draft</Button>}
           <Button type="submit" tone="primary" refusal={blocker} aria-busy={opening.isPending}>
             Review
           </Button>

@@ -1,54 +1,34 @@
 // The feature flags of all environments, and one flag with its rules, its coming changes and an evaluation.
 import { useState, type ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
-import {
-  useEnvironmentList,
-  useEnvironments,
-  useRead,
-  useRefusals,
-  useReviewRefusals,
-  useWriteRefusal,
-} from '../api/queries';
-import { request, type ConfigPlace, type Schemas } from '../api/request';
-import { hasCode } from '../api/transport';
+import { useEnvironmentList, useEnvironments, useRefusals, useReviewRefusals, useWriteRefusal } from '../api/queries';
+import type { ConfigPlace } from '../api/request';
 import { useSource, type Layer } from '../config/source';
-import { FLAG_SCHEMA, isBuiltIn } from '../schemas/builtIn';
+import { FLAG_SCHEMA, isFlag } from '../schemas/builtIn';
 import { configHref, editorHref, flagHref, href, useQueryString } from '../shell/links';
-import { Badge, Button, EnvironmentBadge, Field, Select, When } from '../ui/controls';
+import { Button, EnvironmentBadge, Field, Select, When } from '../ui/controls';
 import { showDialog, tell } from '../ui/dialogs';
 import { isProduction } from '../ui/format';
 import { Facts, PageHead, Section } from '../ui/layout';
 import { Empty, Loaded, Notice } from '../ui/states';
 import { useDebounced } from '../ui/useDebounced';
-import { Switch, SwitchButton } from './changes';
 import { Connect } from './Connect';
 import { askForFlag } from './create';
-import { definitionOf, isOn } from './definition';
+import { definitionOf } from './definition';
+import { useFlagDraft } from './draft';
 import { Evaluation } from './Evaluation';
 import { FlagForm } from './FlagForm';
 import { FlagTable } from './FlagTable';
-import { useFlags } from './listing';
+import { useBoundConfigs } from './listing';
+import { Elsewhere, Origin, useObstacle } from './parts';
 import { ComingChanges } from './pending';
 import { ScheduleDialog } from './ScheduleDialog';
+import { Switch, SwitchButton } from './switches';
 import { servingOf, stateOf } from './words';
 import '../config/config.css';
 import './flags.css';
 
 type Place = Omit<ConfigPlace, 'key'>;
-
-function Origin({ meta: { inherited, layers = [] } }: { meta: Schemas['ConfigMeta'] }): ReactElement {
-  if (inherited) return <Badge>inherited{layers[0] && ` from ${layers[0].environment}`}</Badge>;
-  return <Badge tone="accent">own{layers[1] && `, over ${layers[1].environment}`}</Badge>;
-}
-
-/** Why the project can have no flags. */
-function useObstacle(project: string): string | undefined {
-  const path = { project, schema: FLAG_SCHEMA.name };
-  const { data, error } = useRead(request('get', '/projects/{project}/schemas/{schema}', { path }));
-  if (hasCode(error, 'schema_not_found')) return 'Flags need format version 3, which this cluster has not activated.';
-  if (!data || isBuiltIn(data.body)) return undefined;
-  return `This project has its own schema ${FLAG_SCHEMA.name}, which hides the built-in schema of flags.`;
-}
 
 function List({ place, names }: { place: Place; names: string[] }): ReactElement {
   const { project } = place;
@@ -56,7 +36,8 @@ function List({ place, names }: { place: Place; names: string[] }): ReactElement
   const { get, set } = useQueryString();
   const [typed, setTyped] = useState(get('prefix'));
   const prefix = useDebounced(get('prefix'), 150);
-  const obstacle = useObstacle(project);
+  const obstacle = useObstacle(project, FLAG_SCHEMA.name, 3);
+  const environments = useEnvironments(project);
   const refusal = useWriteRefusal(project);
   const only = get('env');
   const connect = <Connect key={only} place={place} names={names} />;
@@ -83,7 +64,9 @@ function List({ place, names }: { place: Place; names: string[] }): ReactElement
           tone="primary"
           icon="plus"
           refusal={obstacle ?? refusal}
-          onClick={() => askForFlag(place, names, (created) => navigate(flagHref(created)))}
+          onClick={() =>
+            askForFlag({ project, environments, only }, place.environment, (created) => navigate(flagHref(created)))
+          }
         >
           New flag
         </Button>
@@ -114,10 +97,17 @@ function List({ place, names }: { place: Place; names: string[] }): ReactElement
   );
 }
 
-function ScheduleButton({ place, flag: { meta, text } }: { place: ConfigPlace; flag: Layer }): ReactElement {
+interface ScheduleProps {
+  place: ConfigPlace;
+  flag: Layer;
+  hasDraft: boolean;
+}
+
+function ScheduleButton({ place, flag: { meta, text }, hasDraft }: ScheduleProps): ReactElement {
   const { variants, fallback } = definitionOf(text);
   const refusal =
     useRefusals(place)('change:request:propose') ??
+    (hasDraft ? 'Steps build on the saved flag. Save or discard your changes first.' : undefined) ??
     (meta.secrets?.length
       ? 'This flag has secrets. Schedule its changes in the editor.'
       : fallback.written
@@ -133,8 +123,8 @@ function ScheduleButton({ place, flag: { meta, text } }: { place: ConfigPlace; f
 /** Links to Compare, from each environment that has its own layer of a flag that is missing here. */
 function Promotions({ place, names }: { place: ConfigPlace; names: string[] }): ReactElement {
   const { project, environment: to, key } = place;
-  const columns = useFlags(project, names, key, 1).data?.columns ?? [];
-  const sources = columns.filter(({ flags }) => flags.has(key) && !flags.get(key)?.meta.inherited);
+  const columns = useBoundConfigs(FLAG_SCHEMA, { project, names, prefix: key, count: 1 }).data?.columns ?? [];
+  const sources = columns.filter(({ configs }) => configs.has(key) && !configs.get(key)?.meta.inherited);
   return (
     <>
       {sources.map(({ environment: from }) => (
@@ -149,23 +139,15 @@ function Promotions({ place, names }: { place: ConfigPlace; names: string[] }): 
 }
 
 function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactElement {
-  const { project, environment, key } = place;
+  const { environment, key } = place;
   const source = useSource(place);
   const refusal = useReviewRefusals(place)('config:document:write');
-  const flag = isBuiltIn(source.data?.effective?.meta.schema) ? source.data?.effective : undefined;
-  const links = (
-    <span className="row">
-      <Link href={`/projects/${project}/flags`}>All flags</Link>
-      {names.length > 1 && '· Other environments:'}
-      {names
-        .filter((name) => name !== environment)
-        .map((name) => (
-          <Link key={name} href={flagHref({ ...place, environment: name })}>
-            {name}
-          </Link>
-        ))}
-    </span>
-  );
+  const flag = isFlag(source.data?.effective?.meta.schema) ? source.data?.effective : undefined;
+  const draft = useFlagDraft(place, flag?.text ?? '{}');
+  // A flag with secrets has no form.
+  const hasDraft = draft.isUnsaved && !flag?.meta.secrets?.length;
+  const switching = { place, refusal, draft: hasDraft ? draft : undefined };
+  const links = <Elsewhere all="All flags" others={names.filter((name) => name !== environment)} />;
   return (
     <>
       <PageHead title={key} isCode beside={<EnvironmentBadge name={environment} />} summary={links}>
@@ -173,7 +155,7 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
         <Button refusal={refusal} to={editorHref(place)}>
           Open in the editor
         </Button>
-        {flag && <SwitchButton place={place} on={isOn(flag.text)} refusal={refusal} />}
+        {flag && <SwitchButton {...switching} shown={flag.text} />}
       </PageHead>
       <Loaded query={source}>
         {(data) => {
@@ -189,7 +171,7 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
           const facts = {
             State: (
               <span className="row">
-                <Switch place={place} on={isOn(text)} refusal={refusal} />
+                <Switch {...switching} shown={text} />
                 {stateOf(text)}
               </span>
             ),
@@ -204,11 +186,14 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
                 {meta.secrets?.length ? (
                   <Empty title="This flag has secrets">Choose Open in the editor, which keeps them unseen.</Empty>
                 ) : (
-                  <FlagForm place={place} source={data} document={text} refusal={refusal} />
+                  <FlagForm place={place} source={data} draft={draft} refusal={refusal} />
                 )}
                 <div className="stack">
-                  <ComingChanges place={place} actions={<ScheduleButton place={place} flag={flag} />} />
-                  <Evaluation place={place} flag={flag} />
+                  <ComingChanges
+                    place={place}
+                    actions={<ScheduleButton place={place} flag={flag} hasDraft={hasDraft} />}
+                  />
+                  <Evaluation place={place} flag={flag} hasDraft={hasDraft} />
                 </div>
               </div>
             </>

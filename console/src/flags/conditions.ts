@@ -1,12 +1,14 @@
 // The conditions of the rule builder, and their JsonLogic. A condition is read only if writing it gives the same text.
 import type { Node } from 'jsonc-parser';
+import { detected } from '../editor/entry';
 import { NUMBER, compact, members, nodeAt, parse, textOf } from '../json/text';
+import { referenceAt, referenceText } from './references';
 
 export const USER = 'targetingKey';
 
 interface OperatorForm {
   label: string;
-  takes: 'value' | 'list' | 'text' | 'number' | 'version';
+  takes: 'value' | 'list' | 'text' | 'number' | 'version' | 'segment';
 }
 
 export const OPERATORS = {
@@ -27,20 +29,29 @@ export const OPERATORS = {
   'version <=': { label: 'is at most version', takes: 'version' },
   'version >': { label: 'is a version after', takes: 'version' },
   'version >=': { label: 'is at least version', takes: 'version' },
+  'in segment': { label: 'is in the segment', takes: 'segment' },
+  'not in segment': { label: 'is not in the segment', takes: 'segment' },
 } satisfies Record<string, OperatorForm>;
 
 export type Operator = keyof typeof OPERATORS;
 
+export type ValueType = 'text' | 'number' | 'boolean';
+
 export interface Condition {
+  /** Does not count for a segment. */
   attribute: string;
   operator: Operator;
-  /** Counts only if the operator takes a value or a list. */
-  type: 'text' | 'number' | 'boolean';
-  /** As it was typed. A list has one value on each line. */
+  /** Counts only if the operator takes a value or a list. With `auto`, the value decides. */
+  type: ValueType | 'auto';
+  /** As it was typed. A list has one value on each line. For a segment, it is the name. */
   value: string;
   /** A saved comparison of numbers in which an empty text or a boolean may match. It keeps its text until it is edited. */
   isLenient?: boolean;
+  /** The saved copy of the segment, as JSON text. */
+  copy?: string;
 }
+
+export const BLANK: Condition = { attribute: '', operator: '===', type: 'auto', value: '' };
 
 const WHOLE = String.raw`(0|[1-9]\d*)`;
 const VERSION = new RegExp(String.raw`^[vV]?${WHOLE}(\.${WHOLE}(\.${WHOLE}(-[\dA-Za-z.-]+)?(\+[\dA-Za-z.-]+)?)?)?$`);
@@ -48,17 +59,35 @@ const VERSION = new RegExp(String.raw`^[vV]?${WHOLE}(\.${WHOLE}(\.${WHOLE}(-[\dA
 /** Whether the condition holds for a context that lacks the attribute. */
 export const holdsWithout = ({ operator }: Condition): boolean => ['!==', '!=', 'not in'].includes(operator);
 
-export function typeOf({ operator, type }: Condition): Condition['type'] {
-  const { takes } = OPERATORS[operator];
-  return takes === 'value' || takes === 'list' ? type : takes === 'number' ? 'number' : 'text';
+const isInexact = (number: string): boolean => Math.abs(Number(number)) > Number.MAX_SAFE_INTEGER;
+
+/** The type that the values have without a choice, as in the form of a config. */
+export function detectedType(condition: Condition): ValueType {
+  const values = valuesOf(condition);
+  if (condition.attribute === USER || values.length === 0) return 'text';
+  if (values.every((value) => detected(value) === 'number' && !isInexact(value))) return 'number';
+  return OPERATORS[condition.operator].takes === 'value' && detected(condition.value) === 'boolean'
+    ? 'boolean'
+    : 'text';
+}
+
+export function typeOf(condition: Condition): ValueType {
+  const { takes } = OPERATORS[condition.operator];
+  if (takes !== 'value' && takes !== 'list') return takes === 'number' ? 'number' : 'text';
+  return condition.type === 'auto' ? detectedType(condition) : condition.type;
+}
+
+export function linesOf(text: string): string[] {
+  const lines = text.split('\n').map((line) => line.trim());
+  return lines.filter(Boolean);
 }
 
 export function valuesOf({ operator, value }: Condition): string[] {
-  const values = OPERATORS[operator].takes === 'list' ? value.split('\n').map((line) => line.trim()) : [value];
-  return values.filter(Boolean);
+  return OPERATORS[operator].takes === 'list' ? linesOf(value) : [value].filter(Boolean);
 }
 
-export function attributeFault({ attribute }: Condition): string | undefined {
+export function attributeFault({ attribute, operator }: Condition): string | undefined {
+  if (OPERATORS[operator].takes === 'segment') return undefined;
   if (!attribute) return 'Name an attribute, such as email.';
   return attribute === attribute.trim() ? undefined : 'The attribute starts or ends with a space.';
 }
@@ -67,7 +96,7 @@ export function valueFault(condition: Condition): string | undefined {
   const { takes } = OPERATORS[condition.operator];
   const type = typeOf(condition);
   const values = valuesOf(condition);
-  if (values.length === 0) return 'Enter a value.';
+  if (values.length === 0) return takes === 'segment' ? 'Choose a segment.' : 'Enter a value.';
   if (values.some((value) => /[\r\n]/.test(value)))
     return 'The value has several lines. For a list, choose “is one of”.';
   if (takes === 'version') return VERSION.test(condition.value) ? undefined : 'Write a version such as 1.10.0.';
@@ -79,9 +108,12 @@ export function valueFault(condition: Condition): string | undefined {
   }
   const wrong = values.find((value) => !NUMBER.test(value));
   if (wrong) return `“${wrong}” is no number.`;
-  const large = takes !== 'number' && values.find((value) => Math.abs(Number(value)) > Number.MAX_SAFE_INTEGER);
+  const large = takes !== 'number' && values.find(isInexact);
   return large ? `${large} is too large to compare exactly. Use text, here and in the application.` : undefined;
 }
+
+export const conditionsFault = (conditions: Condition[]): string | undefined =>
+  conditions.map((one) => attributeFault(one) ?? valueFault(one)).find(Boolean);
 
 /** JsonLogic compares null, false and a blank text as 0, and true as 1. */
 function numberText({ attribute, operator, value, isLenient }: Condition): string {
@@ -101,7 +133,12 @@ function conditionText(condition: Condition): string {
   const { operator, attribute } = condition;
   const { takes } = OPERATORS[operator];
   if (takes === 'number') return numberText(condition);
-  const values = valuesOf(condition).map((one) => (typeOf(condition) === 'text' ? JSON.stringify(one) : one));
+  if (takes === 'segment') {
+    const reference = referenceText(condition.value, condition.copy);
+    return operator === 'in segment' ? reference : `{"!":${reference}}`;
+  }
+  const isText = typeOf(condition) === 'text';
+  const values = valuesOf(condition).map((one) => (isText ? JSON.stringify(one) : one));
   const subject = JSON.stringify({ var: attribute });
   if (takes === 'version') return `{"sem_ver":[${subject},"${operator.replace('version ', '')}",${values.join()}]}`;
   if (takes !== 'list') return `{"${operator}":[${subject},${values.join()}]}`;
@@ -117,6 +154,11 @@ export function conditionsText(conditions: Condition[]): string {
 
 function guess(text: string, node: Node): Condition | undefined {
   const negated = nodeAt(node, ['!']);
+  const reference = referenceAt(negated ?? node);
+  if (reference) {
+    const copy = compact(textOf(text, reference.copy));
+    return { ...BLANK, operator: negated ? 'not in segment' : 'in segment', value: reference.name, copy };
+  }
   const [operation] = members(text, negated ?? node);
   const [subject, second, third] = operation?.value.children ?? [];
   const name = negated ? 'not in' : operation?.name === 'sem_ver' ? `version ${second?.value}` : operation?.name;

@@ -1,10 +1,9 @@
 // A new flag. It starts off, so creating it changes nothing for applications.
-import { CONFIG, CREATE_ONLY, request, type ConfigPlace } from '../api/request';
-import { checkUnused } from '../config/source';
-import { review } from '../review/Review';
+import type { ConfigPlace } from '../api/request';
 import { FLAG_SCHEMA } from '../schemas/builtIn';
 import { Field, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
+import { CreateIn, reviewCreation, type Destinations } from './destinations';
 
 /** The variants that a new flag starts with, by the type of its values. The first one is the default. */
 const TYPES: Record<string, object> = {
@@ -14,11 +13,8 @@ const TYPES: Record<string, object> = {
   Object: { a: {}, b: {} },
 };
 
-export function askForFlag(
-  { project, environment }: Omit<ConfigPlace, 'key'>,
-  environments: string[],
-  onDone: (place: ConfigPlace) => void,
-): void {
+/** A flag for all environments is opened in `shown`: in a base, its switch would act on all of them. */
+export function askForFlag(to: Destinations, shown: string, onDone: (place: ConfigPlace) => void): void {
   ask({
     title: 'New flag',
     submit: 'Review',
@@ -31,24 +27,25 @@ export function askForFlag(
           hint="Applications ask for the flag by this key, such as new-checkout."
         />
         <Select label="Values" name="type" options={Object.keys(TYPES)} />
-        <Select label="Create in" name="environment" defaultValue={environment} options={environments} />
-        <p className="muted">The flag starts off. A flag in a base reaches every environment above it.</p>
+        <CreateIn {...to} />
+        <p className="muted">
+          The flag starts off. Each environment can then have its own rules, and be turned on by itself.
+        </p>
       </>
     ),
-    action: async ({ text }) => {
-      const place = { project, environment: text('environment'), key: text('key').trim() };
-      await checkUnused(place);
+    action: ({ text }) => {
+      const only = text('environment');
       const variants = TYPES[text('type')] ?? {};
-      const content = { state: 'DISABLED', variants, defaultVariant: Object.keys(variants)[0] };
-      const body = { content, schema: { name: FLAG_SCHEMA.name } };
-      review({
-        title: `Create ${place.key} in ${place.environment}`,
-        submit: 'Create flag',
-        done: `${place.key} is created in ${place.environment}.`,
-        message: `Create the flag ${place.key}`,
-        call: () => request('put', CONFIG, { path: place, headers: CREATE_ONLY, body }),
-        onDone: () => onDone(place),
-      });
+      return reviewCreation(
+        { ...to, only },
+        {
+          noun: 'flag',
+          schema: FLAG_SCHEMA,
+          key: text('key').trim(),
+          document: JSON.stringify({ state: 'DISABLED', variants, defaultVariant: Object.keys(variants)[0] }),
+          onDone: (place) => onDone({ ...place, environment: only || shown }),
+        },
+      );
     },
   });
 }

@@ -2,9 +2,20 @@ import { expect, test } from 'vitest';
 import type { ConfigSource, Layer } from '../config/source';
 import { overlay } from '../json/merge';
 import { textAt } from '../json/text';
-import { definitionOf, editsOf, faultOf, isOn, keepingKill, merged, type Definition } from './definition';
+import { BLANK } from './conditions';
+import {
+  definitionOf,
+  editsOf,
+  faultOf,
+  isOn,
+  keepingKill,
+  onlyVariantOf,
+  withRule,
+  type Definition,
+} from './definition';
 import { consequenceOf } from './heirs';
 import { edited, editedLayer, switched } from './layer';
+import { referenceText, withoutCopies } from './references';
 import { SPLIT } from './rules';
 import { scheduleFault, stepEdits, type Schedule } from './steps';
 import { outlineOf, rulesInWords, stepTitleOf } from './words';
@@ -42,6 +53,7 @@ test.each([
   ['{"fractional":[["on",0.5],["off",99.5]]}', WRITTEN],
   ['{"fractional":[{"var":"email"},["on",50],["off",50]]}', WRITTEN],
   ['{"fractional":[["on",100]],"if":[]}', WRITTEN],
+  [referenceText('beta', TEST), WRITTEN],
   [RULE, 'On: 1 rule, then off.'],
   [`{"if":[${TEST},"off",null]}`, 'On: 1 rule, then off.'],
   [`{"if":[${TEST},"off","on"]}`, 'On: 1 rule, then on.'],
@@ -134,11 +146,28 @@ test('the form of a killed flag edits the kept rule', () => {
   expect(saved(document, { ...definitionOf(document), rules: [] })).toBe(flag(killed()));
 });
 
-test('a merge keeps their rules and my fallback, and says if it cannot', () => {
-  const mine = withPercentages(flag(), '20', '80');
-  const { form, replacesRules } = merged(flag(), mine, flag(RULE));
-  expect([saved(flag(RULE), form), replacesRules]).toEqual([flag(`{"if":[${TEST},"on",${split(20)}]}`), false]);
-  expect(merged(flag(), mine, flag(split(5))).replacesRules).toBe(true);
+test.each([
+  [NEW, false, '1 rule, then off', undefined],
+  [NEW, true, '1 rule, then on', 'on'],
+  [flag(split(10)), false, '1 rule, then 10% on', undefined],
+  [flag(RULE, undefined, 'on'), false, '2 rules, then on', 'on'],
+  [flag(undefined, '{"a":1,"b":2}', 'a'), false, '1 rule, then a', 'a'],
+])('a new rule in %s (live: %s) gives "%s"', (document, isLive, words, only) => {
+  const added = withRule(definitionOf(document), { ...BLANK, attribute: 'a', value: 'b' }, isLive);
+  const form = { ...added, rules: added.rules.map((rule) => ({ ...rule, result: { choice: '0' } })) };
+  expect(outlineOf(saved(document, form))).toContain(words);
+  expect(onlyVariantOf(form)?.name).toBe(only);
+});
+
+test('segments are said by name, and their copies are kept or left out as a whole', () => {
+  const pairs = (copy?: string): string =>
+    `{"and":[${referenceText('a/b', copy)},{"!":${referenceText('c', copy)}}]},"on"`;
+  const document = flag(`{"if":[${pairs(TEST)}]}`);
+  expect(rulesInWords(document)).toEqual([
+    'If the user is in the segment a/b and the user is not in the segment c, users get on.',
+  ]);
+  expect(saved(document, withPercentages(document, '5', '95'))).toBe(flag(`{"if":[${pairs(TEST)},${split(5)}]}`));
+  expect(withoutCopies(document)).toBe(flag(`{"if":[${pairs()}]}`));
 });
 
 function heir(base: string, layer: string, revision = 1): ConfigSource {

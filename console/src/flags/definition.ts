@@ -1,8 +1,8 @@
 // The document of a flag as its form shows it, and the edits that a changed form makes.
 import { compact, members, nodeAt, parse, textAt, textOf } from '../json/text';
-import { attributeFault, valueFault } from './conditions';
+import { conditionsFault, type Condition } from './conditions';
 import { killOf, killRule, offVariantOf } from './kill';
-import { edited, type Edit } from './layer';
+import type { Edit } from './layer';
 import {
   CODE,
   branchesOf,
@@ -67,6 +67,32 @@ export function isUsed(form: Definition, id: string): boolean {
   return resultsOf(form).some(serves) || (mayBeUndecided(form) && form.undecided === id);
 }
 
+/** The variant named `off`, or else one that is `false`. */
+export const offVariantIn = ({ variants }: Definition): Variant | undefined =>
+  variants.find(({ name }) => name === 'off') ?? variants.find(({ value }) => value.trim() === 'false');
+
+/**
+ * The form with a further rule. The first rule turns everyone else off, unless the flag is on: its users must not lose a
+ * feature without anybody's choice.
+ */
+export function withRule(form: Definition, condition: Condition, isLive: boolean): Definition {
+  const { rules, variants, fallback } = form;
+  const id = Math.max(-1, ...rules.map((rule) => rule.id)) + 1;
+  const off = offVariantIn(form);
+  const turnsOff = off && !isLive && rules.length === 0 && nameOf(variants, fallback.choice) !== undefined;
+  return {
+    ...form,
+    rules: [...rules, { id, conditions: [condition], result: { choice: '' } }],
+    fallback: turnsOff ? { choice: off.id } : fallback,
+  };
+}
+
+/** The variant that everyone gets although there are rules. */
+export function onlyVariantOf(form: Definition): Variant | undefined {
+  const isOnly = ({ id }: Variant): boolean => resultsOf(form).every(({ choice }) => choice === id);
+  return form.rules.length > 0 ? form.variants.find(isOnly) : undefined;
+}
+
 /** The tests and results that the builder cannot show. */
 export function writtenParts(form: Definition): string[] {
   return [...form.rules, ...resultsOf(form)].flatMap(({ written }) => written ?? []);
@@ -81,8 +107,7 @@ export function faultOf(form: Definition): string | undefined {
     if (parse(value).fault) return `The value of ${name} is not JSON. A text needs double quotes.`;
   }
   for (const [at, { conditions, result }] of rules.entries()) {
-    const fault =
-      conditions.map((one) => attributeFault(one) ?? valueFault(one)).find(Boolean) ?? resultFault(result, variants);
+    const fault = conditionsFault(conditions) ?? resultFault(result, variants);
     if (fault) return `Rule ${at + 1}: ${fault}`;
   }
   if (mayBeUndecided(form) && fallback.choice === CODE && undecided !== CODE) {
@@ -131,23 +156,4 @@ export function keepingKill(document: string, form: Definition): Edit[] {
   if (!own && variant === kill.variant) return edits;
   const rule = killRule(own ? { variant, kept: own[1] } : { ...kill, variant });
   return [...edits.filter((edit) => edit !== own), [['targeting'], rule]];
-}
-
-/** A form that began with `origin`, carried over to the document `theirs`. The rules count as one value. */
-export function merged(origin: string, form: Definition, theirs: string): { form: Definition; replacesRules: boolean } {
-  const edits = editsOf(origin, form).filter(([path, text]) => textAt(origin, path) !== text);
-  const old = branchesOf(targetingOf(origin));
-  const own = branchesOf(targetingOf(edited(origin, edits)));
-  const other = branchesOf(targetingOf(theirs));
-  const isMine = (part: 'pairs' | 'last'): boolean => String(own[part]) !== String(old[part]);
-  const isLost = (part: 'pairs' | 'last'): boolean =>
-    isMine(part) && ![String(old[part]), String(own[part])].includes(String(other[part]));
-  const rule = branchesText({
-    pairs: (isMine('pairs') ? own : other).pairs,
-    last: (isMine('last') ? own : other).last,
-  });
-  return {
-    form: definitionOf(edited(theirs, [...edits, [['targeting'], rule]])),
-    replacesRules: isLost('pairs') || isLost('last'),
-  };
 }

@@ -1,6 +1,14 @@
 import { expect, test } from 'vitest';
 import { overlay } from '../json/merge';
-import { OPERATORS, conditionsOf, conditionsText, valueFault, type Condition, type Operator } from './conditions';
+import {
+  BLANK,
+  OPERATORS,
+  conditionsOf,
+  conditionsText,
+  valueFault,
+  type Condition,
+  type Operator,
+} from './conditions';
 import { definitionOf, editsOf, faultOf, targetingOf } from './definition';
 import { edited, editedLayer } from './layer';
 import { SPLIT, branchesOf, type Result, type Rule } from './rules';
@@ -47,6 +55,24 @@ test.each([
   [condition('version <', 'text', '2026.01.5'), 'a version such as'],
 ])('%j has the fault: %s', (one, fault) => expect(valueFault(one)).toContain(fault));
 
+test.each([
+  ['===', 'true', 'a', 'true'],
+  ['!==', '-1.5', 'a', '-1.5'],
+  ['===', 'True', 'a', '"True"'],
+  ['===', 'null', 'a', '"null"'],
+  ['===', '007', 'a', '"007"'],
+  ['===', '12e3', 'a', '"12e3"'],
+  ['===', '9007199254740993', 'a', '"9007199254740993"'],
+  ['in', '1\n2', 'a', '[1,2]'],
+  ['in', '1\nb', 'a', '["1","b"]'],
+  ['in', '1\n2', 'targetingKey', '["1","2"]'],
+  ['starts_with', '1', 'a', '"1"'],
+] as const)('without a chosen type, %s %j of %s compares with %s', (operator, value, attribute, operand) => {
+  const one = { ...BLANK, operator, value, attribute };
+  expect(valueFault(one)).toBeUndefined();
+  expect(conditionsText([one])).toBe(`{"${operator}":[{"var":"${attribute}"},${operand}]}`);
+});
+
 /** Tests that look like conditions, but mean something else or would lose their text. */
 const WRITTEN_TESTS = [
   '{"<":[{"var":"age"},18]}',
@@ -64,6 +90,7 @@ const WRITTEN_TESTS = [
   '{"or":[{"var":"a"},{"var":"b"}]}',
   '{"and":[{"===":[{"var":"a"},1]},{"var":"b"}]}',
   '{"sem_ver":[{"var":"a"},"^","1.0"]}',
+  '{"if":["segment:beta",false,true]}',
   'true',
 ];
 const WRITTEN_RESULTS = ['null', '{"var":"v"}', '{"fractional":[{"var":"c"},["on",1.0],["off",3]]}', '"\\u006fn"'];
@@ -89,6 +116,7 @@ const VALUES = {
 function randomCondition(pick: Pick): Condition {
   const operator = pick(Object.keys(OPERATORS) as Operator[]);
   const { takes } = OPERATORS[operator];
+  if (takes === 'segment') return { ...BLANK, operator, value: pick(['beta', 'a/b']), copy: pick(WRITTEN_TESTS) };
   const types = {
     value: ['text', 'number', 'boolean'],
     list: ['text', 'number'],

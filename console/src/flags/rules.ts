@@ -3,6 +3,7 @@
 import { compact, nodeAt, parse, textOf } from '../json/text';
 import { keepingUsers, type Bucket } from './buckets';
 import { conditionsOf, conditionsText, type Condition } from './conditions';
+import { referenceAt } from './references';
 
 export interface Variant {
   /** Digits. */
@@ -45,7 +46,7 @@ export function branchesOf(targeting: string | undefined): Branches {
   if (targeting === undefined) return { pairs: [] };
   const { tree } = parse(targeting);
   const operands = tree?.children?.length === 1 ? nodeAt(tree, ['if']) : undefined;
-  if (operands?.type !== 'array') return { pairs: [], last: targeting };
+  if (operands?.type !== 'array' || referenceAt(tree)) return { pairs: [], last: targeting };
   const pairs = (operands.children ?? []).map((node) => textOf(targeting, node));
   const last = pairs.length % 2 === 1 ? pairs.pop() : undefined;
   return { pairs, last: last === 'null' ? undefined : last };

@@ -1,6 +1,7 @@
-// What a flag does, in plain words.
+// What a flag does and who is in a segment, in plain words.
 import { sealedValues } from '../json/secret';
 import { textAt } from '../json/text';
+import { segmentOf, usersOf } from '../segments/segment';
 import { counted } from '../ui/format';
 import { OPERATORS, USER, typeOf, valuesOf, type Condition } from './conditions';
 import { definitionOf, isEnabled, isOn, resultsOf, type Definition } from './definition';
@@ -10,7 +11,7 @@ import { isSplit, nameOf, percentOf, type Result, type Variant } from './rules';
 export const OFF_MEANS = 'Applications use the default value in their code.';
 export const IN_CODE = 'the default in the code';
 /** The values of a list that a sentence names. */
-const VALUES_MAX = 10;
+export const VALUES_MAX = 10;
 
 const hasSecrets = (document: string): boolean => sealedValues(document).size > 0;
 
@@ -21,7 +22,7 @@ export function stateOf(document: string): string {
 
 const choiceText = (variants: Variant[], id: string): string => nameOf(variants, id) ?? IN_CODE;
 
-function resultWords(result: Result, variants: Variant[]): string {
+export function resultWords(result: Result, variants: Variant[]): string {
   if (result.written) return 'what a hand-written rule chooses';
   if (!isSplit(result)) return choiceText(variants, result.choice);
   const shares = variants.filter(({ id }) => percentOf(result, id) !== '0');
@@ -34,21 +35,53 @@ function targetingText({ variants, rules, fallback }: Definition): string {
   return isSplit(fallback) ? rest : `Everyone gets ${rest}`;
 }
 
-function conditionWords(condition: Condition): string {
-  const values = valuesOf(condition).map((value) => (typeOf(condition) === 'text' ? `“${value}”` : value));
-  const more = values.length > VALUES_MAX ? ` (and ${values.length - VALUES_MAX} more)` : '';
+export const quoted = (value: string): string => `“${value}”`;
+
+function listWords(values: string[], max = VALUES_MAX): string {
+  const more = values.length > max ? ` (and ${values.length - max} more)` : '';
+  return values.slice(0, max).join(', ') + more;
+}
+
+export function conditionWords(condition: Condition, max = VALUES_MAX): string {
+  const { label, takes } = OPERATORS[condition.operator];
+  if (takes === 'segment') return `the user ${label} ${condition.value}`;
+  const values = typeOf(condition) === 'text' ? valuesOf(condition).map(quoted) : valuesOf(condition);
   const lenience = condition.isLenient ? ' (an empty text and false count as 0, and true as 1)' : '';
-  return `${condition.attribute} ${OPERATORS[condition.operator].label} ${values.slice(0, VALUES_MAX).join(', ')}${more}${lenience}`;
+  return `${condition.attribute} ${label} ${listWords(values, max)}${lenience}`;
+}
+
+const testWords = ({ conditions, written }: { conditions: Condition[]; written?: string }): string =>
+  written ? 'a hand-written condition holds' : conditions.map((one) => conditionWords(one)).join(' and ');
+
+/** Who is in a segment. */
+export function segmentInWords(document: string): string {
+  const segment = segmentOf(document);
+  if (segment.kind === 'condition') return `Users for whom ${testWords(segment)}.`;
+  const users = usersOf(document) ?? [];
+  if (users.length === 0) return 'Nobody: the list is empty.';
+  return `Users whose ${segment.attribute} is one of ${listWords(users.map(quoted))}.`;
+}
+
+/** A sentence for what a list gains, and one for what it loses. */
+function listChangeInWords(before: string[], after: string[]): string[] {
+  const say = (verb: string, values: string[], others: Set<string>): string[] => {
+    const own = values.filter((value) => !others.has(value));
+    return own.length > 0 ? [`${verb} ${listWords(own.map(quoted))}.`] : [];
+  };
+  return [...say('Adds', after, new Set(before)), ...say('Removes', before, new Set(after))];
+}
+
+/** Who joins and who leaves a segment. Empty unless both documents have a list. */
+export function membersChangeInWords(before: string, after: string): string[] {
+  const [old, next] = [usersOf(before), usersOf(after)];
+  return old && next ? listChangeInWords(old, next) : [];
 }
 
 /** A sentence for each rule, also of a flag that is killed or off. */
 export function rulesInWords(document: string): string[] {
   if (hasSecrets(document)) return [];
   const { rules, variants } = definitionOf(document);
-  return rules.map(({ conditions, written, result }) => {
-    const test = written ? 'a hand-written condition holds' : conditions.map(conditionWords).join(' and ');
-    return `If ${test}, users get ${resultWords(result, variants)}.`;
-  });
+  return rules.map((rule) => `If ${testWords(rule)}, users get ${resultWords(rule.result, variants)}.`);
 }
 
 /** What users get, such as "2 rules, then 10% on, 90% off". */
@@ -57,6 +90,11 @@ export function servingOf(document: string): string {
   if (hasSecrets(document)) return 'Has secrets';
   const kill = killOf(document);
   return kill ? `Everyone gets ${kill.variant}` : targetingText(definitionOf(document));
+}
+
+/** The whole flag: its outline, and its numbered rules. */
+export function flagInWords(document: string): string[] {
+  return [outlineOf(document), ...rulesInWords(document).map((words, at) => `Rule ${at + 1}: ${words}`)];
 }
 
 /** What a step sets, for the title of its request. */

@@ -4,7 +4,7 @@ import { CONFIG, RawJson, request, type ApiRequest, type ConfigPlace, type Schem
 import { send } from '../api/session';
 import { hasCode } from '../api/transport';
 import { readBase, readSource, type ConfigSource, type Layer } from '../config/source';
-import { isBuiltIn } from '../schemas/builtIn';
+import { isFlag } from '../schemas/builtIn';
 import { chainOf, consequenceOf, type BaseChange } from './heirs';
 import { edited, editedLayer, type Edit } from './layer';
 
@@ -16,7 +16,7 @@ export interface Write {
 }
 
 export function flagOf({ key, environment }: ConfigPlace, { effective }: ConfigSource): Layer {
-  if (!effective || !isBuiltIn(effective.meta.schema)) throw new Error(`${key} is no longer a flag in ${environment}.`);
+  if (!effective || !isFlag(effective.meta.schema)) throw new Error(`${key} is no longer a flag in ${environment}.`);
   return effective;
 }
 

@@ -13,7 +13,7 @@ import { ask } from '../ui/dialogs';
 import { author } from '../ui/format';
 import { PageHead, PagedList, PagedTable, Tabs } from '../ui/layout';
 import { Empty, Failures, Loaded, Notice } from '../ui/states';
-import { BUILT_IN_REFUSAL, FLAG_SCHEMA, isBuiltIn } from './builtIn';
+import { BUILT_IN_REFUSAL, BUILT_IN_SCHEMAS, FLAG_SCHEMA, SEGMENT_SCHEMA, isBuiltIn } from './builtIn';
 import { DeleteSchema } from './DeleteSchema';
 import { Unbind } from './Unbind';
 import '../config/config.css';
@@ -145,7 +145,8 @@ function Schema({ path }: Props): ReactElement {
   const refusals = useReviewRefusals({ project });
   const environments = useEnvironments(project);
   const isFixed = isBuiltIn(
-    useRead(schema === FLAG_SCHEMA.name ? request('get', SCHEMA, { path }) : undefined).data?.body,
+    useRead(BUILT_IN_SCHEMAS.some(({ name }) => name === schema) ? request('get', SCHEMA, { path }) : undefined).data
+      ?.body,
   );
   return (
     <>
@@ -213,7 +214,8 @@ function List({ project }: { project: string }): ReactElement {
         }}
       />
       <p className="muted">
-        Feature flags have the built-in schema <Link href={link({ name: FLAG_SCHEMA.name })}>{FLAG_SCHEMA.name}</Link>.
+        Feature flags have the built-in schema <Link href={link({ name: FLAG_SCHEMA.name })}>{FLAG_SCHEMA.name}</Link>,
+        and segments have <Link href={link({ name: SEGMENT_SCHEMA.name })}>{SEGMENT_SCHEMA.name}</Link>.
       </p>
     </>
   );

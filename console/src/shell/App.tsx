@@ -26,6 +26,7 @@ const ChangePage = lazy(() => import('../changes/ChangePage'));
 const InboxPage = lazy(() => import('../changes/InboxPage'));
 const FleetPage = lazy(() => import('../fleet/FleetPage'));
 const FlagsPage = lazy(() => import('../flags/FlagsPage'));
+const SegmentsPage = lazy(() => import('../segments/SegmentsPage'));
 const PoliciesPage = lazy(() => import('../policies/PoliciesPage'));
 const AlertsPage = lazy(() => import('../alerts/AlertsPage'));
 const WebhooksPage = lazy(() => import('../webhooks/WebhooksPage'));
@@ -67,6 +68,9 @@ function ProjectPages({ project }: { project: string }): ReactElement {
       </Route>
       <Route path={`${root}/flags`}>
         <FlagsPage key={project} project={project} />
+      </Route>
+      <Route path={`${root}/segments`}>
+        <SegmentsPage key={project} project={project} />
       </Route>
       <Route path={`${root}/compare`}>
         <ComparePage project={project} />

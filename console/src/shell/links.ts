@@ -25,6 +25,10 @@ export function flagHref(place: ConfigPlace): string {
   return configHref(place, {}, 'flags');
 }
 
+export function segmentHref(place: ConfigPlace): string {
+  return configHref(place, {}, 'segments');
+}
+
 export function changeHref(project: string, id: number): string {
   return `/projects/${project}/changes/${id}`;
 }

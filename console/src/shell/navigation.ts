@@ -22,6 +22,7 @@ export function projectGroups(project: string): Record<string, Destination[]> {
     Configure: [
       { name: 'Configs', icon: 'matrix', path: root, also: configPages },
       { name: 'Flags', icon: 'flag', path: `${root}/flags` },
+      { name: 'Segments', icon: 'user', path: `${root}/segments` },
       { name: 'Schemas', icon: 'schema', path: `${root}/schemas`, also: [`${root}/schemas/edit`] },
     ],
     Release: [

@@ -1,0 +1,139 @@
+// Flags or segments by environments. Each cell also has the changes that are still to come.
+import { useState, type ReactElement, type ReactNode } from 'react';
+import { Link } from 'wouter';
+import type { ConfigPlace, Schemas } from '../api/request';
+import { StateBadge, titleOf, type ChangeRequest } from '../changes/change';
+import type { Layer } from '../config/source';
+import { changeHref } from '../shell/links';
+import { At, Button, EnvironmentBadge } from '../ui/controls';
+import { isProduction } from '../ui/format';
+import { Failure, Loaded, Notice } from '../ui/states';
+import { useBoundConfigs, type BoundColumn } from './listing';
+import { PendingGaps, usePending } from './pending';
+
+const PAGE_SIZE = 50;
+
+export interface TableKind {
+  title: 'Flag' | 'Segment';
+  schema: Schemas['SchemaRef'];
+  hrefOf: (place: ConfigPlace) => string;
+  /** Whether a key links to an environment that has its own layer, rather than to one that inherits. */
+  opensOwner?: boolean;
+  Cell: (props: { place: ConfigPlace; config: Layer }) => ReactNode;
+}
+
+function Coming({ changes }: { changes: ChangeRequest[] }): ReactNode {
+  const live = changes.filter(({ stale }) => !stale);
+  const next = live[0] ?? changes[0];
+  if (!next) return null;
+  return (
+    <div className="coming">
+      <StateBadge change={next} />
+      <Link className="clipped" href={changeHref(next.project, next.id)} title={titleOf(next)}>
+        #{next.id} {titleOf(next)}
+      </Link>
+      <small>
+        {next.not_before && <At time={next.not_before} />}
+        {live.length > 1 && ` and ${live.length - 1} more`}
+      </small>
+    </div>
+  );
+}
+
+function absence({ error, scope }: BoundColumn, key: string, noun: string): string {
+  if (error) return 'Could not be read';
+  return scope.some((prefix) => key.startsWith(prefix)) ? `No such ${noun}` : 'No access';
+}
+
+export interface TableProps {
+  project: string;
+  names: string[];
+  prefix: string;
+  empty: ReactNode;
+}
+
+export function BoundTable({ kind, project, names, prefix, empty }: TableProps & { kind: TableKind }): ReactElement {
+  const { title, schema, hrefOf, opensOwner, Cell } = kind;
+  const noun = title.toLowerCase();
+  const [count, setCount] = useState(PAGE_SIZE);
+  const list = useBoundConfigs(schema, { project, names, prefix, count });
+  const pending = usePending(project);
+  const row = (key: string, columns: BoundColumn[]): ReactElement => {
+    const all = columns.filter(({ configs }) => configs.has(key));
+    const owners = all.filter(({ configs }) => !configs.get(key)?.meta.inherited);
+    const having = (opensOwner && owners.length > 0 ? owners : all).map(({ environment }) => environment);
+    return (
+      <tr key={key}>
+        <th scope="row">
+          <Link href={hrefOf({ project, key, environment: having.find(isProduction) ?? having.at(-1) ?? '' })}>
+            <code>{key}</code>
+          </Link>
+        </th>
+        {columns.map((column) => {
+          const { environment } = column;
+          const config = column.configs.get(key);
+          return (
+            <td key={environment}>
+              <span className="on-phone">
+                <EnvironmentBadge name={environment} />
+              </span>
+              <div className="flag-cell">
+                {config ? (
+                  <Cell place={{ project, environment, key }} config={config} />
+                ) : (
+                  <span className="muted">{absence(column, key, noun)}</span>
+                )}
+                <Coming changes={pending.of(environment, key)} />
+              </div>
+            </td>
+          );
+        })}
+      </tr>
+    );
+  };
+  return (
+    <Loaded query={list}>
+      {({ keys, columns, hasMore }) => {
+        const error = columns.find((column) => column.error)?.error;
+        const closed = columns.filter((one) => one.scope.length === 0 && !one.error).map((one) => one.environment);
+        return (
+          <>
+            {error && <Failure error={error} retry={list.refetch} />}
+            {closed.length > 0 && (
+              <Notice>
+                You may not read the {noun}s of {closed.join(', ')}.
+              </Notice>
+            )}
+            <PendingGaps pending={pending} />
+            {keys.length === 0 ? (
+              columns.some(({ scope }) => scope.length > 0) && !error && empty
+            ) : (
+              <div className="panel scrolls flag-table" role="region" aria-label={`Table: ${title}s`} tabIndex={0}>
+                <table aria-label={`${title}s`}>
+                  <thead>
+                    <tr>
+                      <th scope="col">{title}</th>
+                      {columns.map(({ environment }) => (
+                        <th key={environment} scope="col">
+                          <EnvironmentBadge name={environment} />
+                        </th>
+                      ))}
+                    </tr>
+                  </thead>
+                  <tbody>{keys.map((key) => row(key, columns))}</tbody>
+                </table>
+              </div>
+            )}
+            {hasMore && (
+              <div>
+                <Button aria-busy={list.isPlaceholderData} onClick={() => setCount(count + PAGE_SIZE)}>
+                  Show more
+                </Button>
+              </div>
+            )}
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
