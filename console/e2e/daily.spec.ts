@@ -38,10 +38,13 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   const content = (key: string) => demo.text('GET', `${config('prod', key)}/content?reveal=true`);
   await openAs(page, demo, ADMIN, `${root}/import?env=prod`);
   await drop(page, {
-    '.env': '\ufeffAPI_TOKEN=hunter2\r\nHOME=$HOME\r\nDIR="C:\\new"\r\n',
+    '.env': '\ufeffAPI_TOKEN=hunter2\r\nDB_PASSWORD=for-tests\r\nHOME=$HOME\r\nDIR="C:\\new"\r\n',
     'db.yaml': 'pool: 500',
     'twice.json': '{"a":1,\n"a":2}',
+    'my app.toml': 'a = 1',
   });
+  await expect(card('my app.toml')).toContainText("guardian set my-app '@my app.toml' -p imported -e prod --dry-run");
+  await button(page, 'Remove my app.toml').click();
   await expect(card('twice.json')).toContainText('Line 2: The key "a" is also on line 1');
   await expect(button(page, 'Review')).toBeDisabled();
   await button(page, 'Remove twice.json').click();
@@ -51,7 +54,8 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   await field(card('.env'), 'Key').fill('my app');
   await expect(card('.env')).toContainText('A key has up to 255 letters');
   await field(card('.env'), 'Key').fill('app');
-  await field(page, 'Make /API_TOKEN secret').check();
+  await expect(field(page, 'Make /API_TOKEN secret')).toBeChecked();
+  await field(page, 'Make /DB_PASSWORD secret').uncheck();
   await button(page, 'Review').click();
   await expect(card('db.yaml').getByRole('alert')).toContainText('/pool');
   await button(page, 'Remove db.yaml').click();
@@ -61,6 +65,7 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   await button(page, 'Review').click();
   await expect(page.getByRole('dialog')).toContainText('18446744073709551617');
   await expect(page.getByRole('dialog')).not.toContainText('hunter2');
+  await expect(page.getByRole('dialog').getByRole('status').filter({ hasText: '/DB_PASSWORD' })).toHaveCount(1);
   await confirm(page, 'Import into prod');
   const imported = await content('db');
   expect(imported).toBe('{"pool":1.10,"tls":true,"id":18446744073709551617,"password":"stored-one"}');
@@ -92,7 +97,8 @@ test('files are imported as one change, and an export restores them', { tag: '@f
   expect(await content('db')).toBe(imported);
 
   await demo.api('PUT', `${root}/environments/prod/policy`, { approvals: 1 });
-  await drop(page, { 'all.ndjson': exported.replace('1.10', '2') });
+  await drop(page, { 'all.ndjson': exported.replace('1.10', '2,"token":"in-the-clear"') });
+  await expect(page.getByRole('status').filter({ hasText: '/token' })).toHaveCount(1);
   await expect(page.getByText('a change needs 1 approval')).toBeVisible();
   await button(page, 'Propose').click();
   await expect(page).toHaveURL(/changes\/1$/);

@@ -105,9 +105,13 @@ test('the form of a policy adds, keeps and removes weekly freezes', async ({ pag
   await button(page, 'Add a weekly freeze').click();
   const added = field(page, 'Weekly freeze 2');
   await field(added, 'From').fill(second.from);
-  await field(added, 'Until').fill(second.until);
+  await field(added, 'Until').fill(`${day} 00:00`);
   await field(added, 'Time zone').selectOption(second.time_zone);
   await field(added, 'Reason').fill(second.reason);
+  await button(page, 'Review').click();
+  await expect(field(added, 'Freeze for 167 hours every week')).toBeFocused();
+  await field(added, 'Until').fill(second.until);
+  await expect(added).toContainText('It lasts 1 hour.');
   await button(page, 'Review').click();
   await expect(page.locator('.diff :is(.removed, .added)')).toHaveText([/^\+ weekly freeze: .*Berlin: Stocktaking/]);
   await confirm(page, 'Save the policy', 'Count the stock');

@@ -73,6 +73,12 @@ test('an exception frees a key from its policy, and a review names an untested k
   await button(page, 'Add an exception').click();
   await button(page, 'Review').click();
   await expect(page.getByRole('alert')).toContainText('Give each exception keys, prefixes or a schema.');
+  await field(group(page, 'Exception 2'), 'Keys').fill('old.limits');
+  await expect(group(page, 'Exception 2')).toContainText('This exception never applies');
+  await button(page, 'Put it first').click();
+  await expect(field(group(page, 'Exception 1'), 'Keys')).toHaveValue('old.limits');
+  await expect(page.getByText('This exception never applies')).toBeHidden();
+  await button(page, 'Move up exception 2').click();
   await field(group(page, 'Exception 2'), 'Keys').fill('limits');
   await button(page, 'Move up exception 2').click();
   await expectFitsDarkPhone(page);
@@ -91,6 +97,8 @@ test('an exception frees a key from its policy, and a review names an untested k
   await expect(field(page, 'Now')).toBeChecked();
   await page.getByRole('checkbox', { name: 'Roll out in stages' }).check();
   await field(page, 'Untested keys').selectOption('refuse');
+  await expect(field(page, 'Untested keys')).toHaveAccessibleDescription(/no instance reads it.*aborts/);
+  await expect(field(page, 'Guard afterwards')).toHaveAccessibleDescription(/undoes it/);
   await expect(group(page, 'Untested')).toContainText('No instance tests limits in prod. The plan refuses');
 });
 

@@ -83,6 +83,8 @@ test('a new project leads to an application that reports', async ({ page, demo }
     app.kill();
     await exit;
   }
+  // Only a normal exit reports the shutdown.
+  expect(app.exitCode).toBe(0);
 });
 
 test('a project with only its default has a next step, and a secret outlasts Back', async ({ page, demo }) => {

@@ -1,15 +1,17 @@
 // The rows of the matrix. Only those on the screen are in the page.
 import { useVirtualizer } from '@tanstack/react-virtual';
-import { memo, useEffect, useRef, type CSSProperties, type ReactElement } from 'react';
+import { memo, useEffect, useLayoutEffect, useRef, type CSSProperties, type ReactElement } from 'react';
 import type { Schemas } from '../api/request';
 import type { ChangeRequest } from '../changes/change';
 import type { FleetCounts } from '../fleet/useFleets';
 import { EnvironmentBadge } from '../ui/controls';
 import { Icon, type IconName } from '../ui/Icon';
 import { Cell } from './Cell';
-import { chainOf, fieldsOf } from './cells';
+import { chainOf, fieldsOf, mainColumn } from './cells';
 
 const ROW_PX = 44;
+/** Such a screen has room for only one or two environments. */
+const NARROW = '(max-width: 760px)';
 
 interface Props {
   project: string;
@@ -101,8 +103,16 @@ export function MatrixTable({ rows, isWhole, onShown, ...props }: TableProps): R
   // In steps, so that the page is not rendered again for every row.
   const last = Math.ceil((shown.at(-1)?.index ?? 0) / 20) * 20;
   useEffect(() => onShown(last), [last, onShown]);
+  const main = mainColumn(columns);
+  useLayoutEffect(() => {
+    const box = scroller.current;
+    const [keys, ...heads] = box?.querySelectorAll<HTMLElement>('[role=columnheader]') ?? [];
+    const head = heads[main];
+    if (box && keys && head && matchMedia(NARROW).matches) box.scrollLeft = head.offsetLeft - keys.offsetWidth;
+  }, [main]);
   return (
     <>
+      {columns.length > 1 && <small className="sideways">Scroll sideways for all {columns.length} environments.</small>}
       <div ref={scroller} className="matrix panel" style={{ '--columns': columns.length } as CSSProperties}>
         <div role="table" aria-label="Keys by environments" aria-rowcount={isWhole ? rows.length + 1 : -1}>
           <div role="row" aria-rowindex={1} className="head">

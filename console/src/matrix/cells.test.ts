@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Schemas } from '../api/request';
-import { fieldsOf } from './cells';
+import { fieldsOf, mainColumn } from './cells';
 
 type Cell = Schemas['MatrixCell'];
 
@@ -44,6 +44,11 @@ test('a cut preview gives no wrong value, and calls no field absent', () => {
 test('a layer over an unknown base is not taken for the whole document', () => {
   const layer = { state: 'own', preview: '{"a":1}', variant: 0 };
   expect(shown({ state: 'no_access' }, layer, differs(['/n', '1']))).toEqual(['', 'a=1', 'n=1']);
+});
+
+test('a phone starts at production, and not at a base', () => {
+  const main = (...names: string[]) => mainColumn(names.map((name) => ({ name, abstract: name.endsWith('base') })));
+  expect([main('prod-base', 'dev', 'prod-eu', 'prod-us'), main('base', 'a', 'b'), main('base')]).toEqual([2, 1, 0]);
 });
 
 test('secrets are masked, also if they are cut', () => {

@@ -3,6 +3,7 @@ import { parseTree, type Node } from 'jsonc-parser';
 import type { Schemas } from '../api/request';
 import { masked } from '../json/secret';
 import { members, nodeAt, parse, stepsOf, textOf } from '../json/text';
+import { isProduction } from '../ui/format';
 
 type Cell = Schemas['MatrixCell'];
 type Column = Schemas['MatrixColumn'];
@@ -70,6 +71,13 @@ export function fieldsOf(cells: Cell[], columns: Column[]): CellFields[] {
       state === 'inherited' && cells.some((one) => one.state !== state && one.variant === cell.variant);
     return { fields: fields.length > 0 || isRepeated ? fields : firstFields(preview), differences: 0 };
   });
+}
+
+/** The index of the column that a phone shows first: production, or else the first that applications can read. */
+export function mainColumn(columns: Column[]): number {
+  const served = columns.filter(({ abstract }) => !abstract);
+  const main = served.find(({ name }) => isProduction(name)) ?? served[0];
+  return main ? columns.indexOf(main) : 0;
 }
 
 /** An environment and its bases, as far as they are known. */

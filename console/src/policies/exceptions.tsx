@@ -1,10 +1,12 @@
 // The exceptions of a policy: their form, and their rules in words.
-import { useState, type ReactElement } from 'react';
+import { useState, type ReactElement, type ReactNode } from 'react';
 import type { Schemas } from '../api/request';
 import { FIRST_PLAN, cohortText, planLines } from '../rollout/plan';
 import { PlanFields } from '../rollout/PlanFields';
 import { Button, Checkbox, Field } from '../ui/controls';
 import { counted, listed } from '../ui/format';
+import { Notice } from '../ui/states';
+import { shadowOf, type Shadow } from './reach';
 
 export type Exception = Schemas['PolicyException'];
 
@@ -30,9 +32,9 @@ export function exceptionLines(exceptions: Exception[]): string[] {
 }
 
 /** An input changes only its own member. */
-function RuleFields({ first }: { first: Exception }): ReactElement {
-  const [value, setValue] = useState(first);
-  const change = (next: Exception): void => setValue({ ...value, ...next });
+function RuleFields({ value, onChange }: { value: Exception; onChange: (next: Exception) => void }): ReactElement {
+  const [first] = useState(value);
+  const change = (next: Exception): void => onChange({ ...value, ...next });
   return (
     <>
       <input type="hidden" name="exceptions" value={JSON.stringify(value)} />
@@ -71,25 +73,39 @@ function RuleFields({ first }: { first: Exception }): ReactElement {
   );
 }
 
+function Unreachable({ shadow, onMove }: { shadow?: Shadow; onMove: (to: number) => void }): ReactNode {
+  if (!shadow) return null;
+  const { by, names } = shadow;
+  return (
+    <Notice tone="warn">
+      <div className="row">
+        This exception never applies{names && ` to ${names.join(', ')}`}, because an earlier one matches first.
+        <Button onClick={() => onMove(by)}>{by === 0 ? 'Put it first' : `Put it before exception ${by + 1}`}</Button>
+      </div>
+    </Notice>
+  );
+}
+
 /** Gives its form one value `exceptions` for each exception, as JSON. */
 export function ExceptionFields({ exceptions }: { exceptions: Exception[] }): ReactElement {
-  const [rows, setRows] = useState(exceptions.map((first, id) => ({ id, first })));
-  const add = (): void => setRows([...rows, { id: Math.max(0, ...rows.map(({ id }) => id)) + 1, first: {} }]);
+  const [rows, setRows] = useState(exceptions.map((value, id) => ({ id, value })));
+  const add = (): void => setRows([...rows, { id: Math.max(0, ...rows.map(({ id }) => id)) + 1, value: {} }]);
+  const move = (from: number, to: number): void =>
+    setRows(rows.toSpliced(from, 1).toSpliced(to, 0, ...rows.slice(from, from + 1)));
+  const values = rows.map(({ value }) => value);
   return (
     <fieldset className="rules">
       <legend>Exceptions</legend>
       {rows.map((row, at) => (
         <div key={row.id} className="panel" role="group" aria-label={`Exception ${at + 1}`}>
-          <RuleFields first={row.first} />
+          <RuleFields value={row.value} onChange={(value) => setRows(rows.with(at, { ...row, value }))} />
+          <Unreachable shadow={shadowOf(row.value, values.slice(0, at))} onMove={(to) => move(at, to)} />
           <div className="row">
             <Button aria-label={`Remove exception ${at + 1}`} onClick={() => setRows(rows.toSpliced(at, 1))}>
               Remove
             </Button>
             {at > 0 && (
-              <Button
-                aria-label={`Move up exception ${at + 1}`}
-                onClick={() => setRows(rows.toSpliced(at, 1).toSpliced(at - 1, 0, row))}
-              >
+              <Button aria-label={`Move up exception ${at + 1}`} onClick={() => move(at, at - 1)}>
                 Move up
               </Button>
             )}

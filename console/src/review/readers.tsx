@@ -25,8 +25,7 @@ export function Readers({ readers }: { readers?: Schemas['Readers'] | null }): R
     <div className="row" role="group" aria-label="Readers">
       <Icon name="fleet" />
       <span>
-        Read by <strong>{counted(instances, 'live instance')}</strong>
-        {others && `, and ${others}`}.
+        Read by <strong>{counted(instances, 'live instance')}</strong>.
       </span>
       {contracts.map(({ consumer, environment, key, result }, at) => (
         <span key={at} title={`${key} in ${environment}`}>
@@ -36,6 +35,7 @@ export function Readers({ readers }: { readers?: Schemas['Readers'] | null }): R
           </Badge>
         </span>
       ))}
+      {others && <small>The environment also has {others}. Guardian does not know which keys they read.</small>}
       {denied.length > 0 && (
         <Notice tone="warn">
           These instances lack the right to read secrets (<code>config:secret:read</code>), and will not get the config:{' '}

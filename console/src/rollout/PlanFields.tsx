@@ -23,6 +23,11 @@ import './plan.css';
 
 const STAGES_MAX = 10;
 const CHECKS_MAX = 5;
+const UNTESTED_HINTS = {
+  wait: 'If no changed key has a reader, the rollout waits for one, and aborts if none comes.',
+  allow: 'Such keys pass after the bake times and metric checks.',
+  refuse: 'One such key aborts the rollout.',
+};
 
 interface Props<T> {
   value: T;
@@ -31,10 +36,11 @@ interface Props<T> {
 
 const numberOf = (text: string): number | undefined => (text === '' ? undefined : Number(text));
 
-function Duration({ label, value, onChange }: Props<number> & { label: string }): ReactElement {
+function Duration({ label, hint, value, onChange }: Props<number> & { label: string; hint?: string }): ReactElement {
   return (
     <Field
       label={label}
+      hint={hint}
       required
       pattern={DURATION}
       title="Such as 30s, 5m or 1h 30m"
@@ -123,10 +129,10 @@ function CheckFields({ value, onChange }: Props<MetricCheck>): ReactElement {
 /** The rules that hold for all stages, and after them. */
 function CareFields({ value, onChange }: Props<Plan>): ReactElement {
   return (
-    <div className="filters">
+    <div className="filters explained">
       <Field
         label="Percent at a time"
-        title="The share of a service that may be taking the change"
+        hint="The share of a service that may be switching to the change at the same moment."
         type="number"
         required
         min={1}
@@ -136,13 +142,15 @@ function CareFields({ value, onChange }: Props<Plan>): ReactElement {
       />
       <Duration
         label="Guard afterwards"
+        hint="How long Guardian keeps watching once everyone has the change. A failure in that time undoes it. 0s means no guard."
         value={value.guard_seconds ?? 0}
         onChange={(guard_seconds) => onChange({ ...value, guard_seconds })}
       />
       <Select
         label="Untested keys"
+        hint={`A key is untested if no instance reads it. ${UNTESTED_HINTS[value.untested ?? 'wait']}`}
         options={[
-          ['', 'Wait if all are'],
+          ['', 'Wait for a reader'],
           ['allow', 'Allow'],
           ['refuse', 'Refuse'],
         ]}
@@ -206,7 +214,10 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
         <Button icon="plus" refusal={stages.length >= STAGES_MAX && 'A plan has at most 10 stages.'} onClick={addStage}>
           Add a stage
         </Button>
-        <small>A stage ends once its instances have run the change for its bake time. Everyone comes last.</small>
+        <small>
+          A stage ends once its instances have run the change for its bake time. A manual one also waits for you.
+          Everyone comes last.
+        </small>
       </div>
       <CareFields value={plan} onChange={onChange} />
       <details onInvalidCapture={({ currentTarget }) => (currentTarget.open = true)}>
@@ -215,9 +226,10 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
           {!!plan.ignore?.length && `, ignoring ${plan.ignore.join(', ')}`}
         </summary>
         <div className="plan">
-          <div className="filters">
+          <div className="filters explained">
             <Field
               label="Failed instances"
+              hint="The rollout aborts when this many have failed."
               type="number"
               required
               min={1}
@@ -227,11 +239,13 @@ export function PlanFields({ value: plan, onChange, cohorts }: Props<Plan> & { c
             />
             <Duration
               label="Longest wait of a stage"
+              hint="It aborts after this time without progress."
               value={plan.timeout_seconds ?? TIMEOUT_SECONDS}
               onChange={(timeout_seconds) => onChange({ ...plan, timeout_seconds })}
             />
             <Field
               label="Fewest events of a stage"
+              hint="A stage waits until its instances have counted this many, such as requests."
               type="number"
               required
               min={0}

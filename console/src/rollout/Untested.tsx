@@ -13,7 +13,10 @@ const OUTCOMES = {
   wait: 'If that is true of all its keys, the rollout waits for an instance, and aborts after its longest wait.',
 };
 
-/** The readers that take no part in rollouts, in words; empty if there are none. */
+/**
+ * The readers that take no part in rollouts, in words; empty if there are none. The server knows which environments
+ * they read, but not which keys.
+ */
 export function otherReaders(readers?: Schemas['Readers'] | null): string {
   const { silent_watchers = 0, dialects = [] } = readers ?? {};
   return new Intl.ListFormat('en').format([
@@ -47,7 +50,11 @@ export function Untested({ plan, readers, rollout }: Props): ReactNode {
             {keys.slice(NAMED_MAX).join(', ')}
           </details>
         )}
-        {others && <p>After the last stage, the change reaches {others} all at once.</p>}
+        {others && (
+          <p>
+            The stages leave out {others}. Any that read these keys get the change after the last stage, all at once.
+          </p>
+        )}
       </Notice>
     </div>
   );

@@ -27,6 +27,11 @@ test('the SDKs have the versions of their READMEs', () => {
   expect(readme('go')).toContain(SNIPPETS.Go(target).parts.Install?.replace('$GUARDIAN/sdks/go', '$SDK'));
 });
 
+// The Java SDK and the agent handle the signal themselves.
+test.each(['Go', 'Python', 'Node', 'Rust'] as const)('the program in %s handles SIGTERM', (tool) => {
+  expect(Object.values(SNIPPETS[tool](target).parts).join()).toMatch(/SIGTERM|SignalKind::terminate/);
+});
+
 test('a key is offered only the tools that it can use', () => {
   expect(toolsFor(FOR_SERVICES)).not.toContain('Pipeline');
   expect(toolsFor(FOR_PIPELINES)[0]).toBe('Pipeline');

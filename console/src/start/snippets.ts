@@ -89,9 +89,13 @@ func main() {
 }
 
 function python({ key, service }: Target): Snippet {
-  const code = `import time
+  const code = `import signal
+import sys
+import time
 from guardian_config import open_guardian
 
+# A normal exit reports the shutdown, so the instance does not count as lost.
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 guardian = open_guardian(service=${quoted(service)}, keys=[${quoted(key)}])
 # With a dataclass or a pydantic model, a change that does not fit is rejected.
 config = guardian.bind(${quoted(key)}, lambda document: document)
@@ -168,9 +172,11 @@ spring.config.import=guardian:${project}/${environment}/${key}`,
 
 function rust({ key, service }: Target): Snippet {
   const code = `use guardian_client::Guardian;
+use tokio::signal::unix::{SignalKind, signal};
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
+    let mut terminate = signal(SignalKind::terminate())?;
     let guardian = Guardian::builder().service(${quoted(service)}).key(${quoted(key)}).open().await?;
     // With a struct in place of Value, a change that does not fit is rejected.
     let config = guardian.bind::<serde_json::Value>(${quoted(key)}).await?;
@@ -179,13 +185,19 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         Ok::<(), String>(())
     });
     println!("{}", config.get());
-    tokio::signal::ctrl_c().await?;
+    tokio::select! {
+        _ = terminate.recv() => {}
+        result = tokio::signal::ctrl_c() => result?,
+    }
     guardian.close().await;
     Ok(())
 }`;
   const install = `cargo add guardian-client --path "$GUARDIAN/crates/client"
 cargo add serde_json tokio --features tokio/full`;
-  return { note: UNPUBLISHED, parts: { Install: install, 'src/main.rs': code, Run: 'cargo run' } };
+  return {
+    note: `The signals are those of Unix. ${UNPUBLISHED}`,
+    parts: { Install: install, 'src/main.rs': code, Run: 'cargo run' },
+  };
 }
 
 function agent({ server, project, environment, key, service }: Target): Snippet {

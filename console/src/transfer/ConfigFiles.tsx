@@ -15,6 +15,7 @@ import { FileCard, type ChosenFile, type FileState } from './FileCard';
 import { readFile } from './files/read';
 import { keyFault } from './keys';
 import { plan } from './plan';
+import { followSuspects, inspect } from './suspects';
 
 interface Props {
   project: string;
@@ -36,6 +37,14 @@ function refusalOf(error: unknown, operation: number): ApiError | undefined {
     'Remove this file, correct it, and choose it again.',
     new Reply(JSON.stringify({ ...body, errors }), headers, status),
   );
+}
+
+const suspectsOf = ({ key, reading }: ChosenFile): string[] => inspect(key, reading.json ?? '').suspects;
+
+function changed(before: ChosenFile, next: Partial<ChosenFile>): ChosenFile {
+  const after = { ...before, ...next };
+  if (after.key === before.key && after.reading === before.reading) return after;
+  return { ...after, sealed: followSuspects(after.sealed, suspectsOf(before), suspectsOf(after)) };
 }
 
 function useFileStates({ project, environment, files }: Props): FileState[] {
@@ -102,7 +111,7 @@ export function ConfigFiles(props: Props): ReactElement {
       ? 'Choose an environment first.'
       : operations.length < files.length && 'Checking the keys…';
   const change = (id: number, next: Partial<ChosenFile>): void =>
-    setFiles((all) => all.map((one) => (one.id === id ? { ...one, ...next } : one)));
+    setFiles((all) => all.map((one) => (one.id === id ? changed(one, next) : one)));
   const replacing = states.filter(({ source }) => source?.effective).length;
   return (
     <>
@@ -113,6 +122,7 @@ export function ConfigFiles(props: Props): ReactElement {
             {...state}
             chosen={chosen}
             error={error ?? refusalOf(refused, at)}
+            project={project}
             environment={environment}
             onChange={(next) => change(chosen.id, next)}
             onKeep={(next) => {

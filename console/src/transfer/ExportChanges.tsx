@@ -1,6 +1,6 @@
 // What the import of an export would change. Its dry run has no differences, so the page compares the documents itself.
 import { useQuery } from '@tanstack/react-query';
-import { useMemo, useState, type ReactElement, type ReactNode } from 'react';
+import { useState, type ReactElement, type ReactNode } from 'react';
 import { difference } from '../activity/difference';
 import { CONFIG, request, type ConfigPlace, type Schemas } from '../api/request';
 import { hasCode } from '../api/transport';
@@ -9,15 +9,12 @@ import { concealed, isSealed, sealedValues } from '../json/secret';
 import { stepsOf, textAt } from '../json/text';
 import { Badge, EnvironmentBadge, EnvironmentBadges } from '../ui/controls';
 import { Diff } from '../ui/Diff';
-import { valueName } from '../ui/format';
 import { Facts } from '../ui/layout';
 import { Loaded, Notice } from '../ui/states';
 import type { ExportFile } from './files/read';
-import { inspect, isWithin } from './suspects';
 
 /** The server lists no more effects than this. */
 const EFFECTS_MAX = 1000;
-const SUSPECTS_SHOWN = 20;
 const ACTIONS: Record<string, string> = { create: 'new', update: 'replaces', delete: 'deletes' };
 
 const contentOf = (line: string): string => textAt(line, ['config', 'content']) ?? 'null';
@@ -109,36 +106,15 @@ export function ExportChanges({
   effects: Schemas['Effect'][];
   file: ExportFile;
 }): ReactElement {
-  const suspects = useMemo(
-    () =>
-      effects.map(withinProject).flatMap((name) => {
-        const config = file.configs.get(name);
-        const found = config ? inspect(name, contentOf(config.line)).suspects : [];
-        return found
-          .filter((pointer) => !isWithin(pointer, config?.secrets ?? []))
-          .map((pointer) => `${name} ${valueName(pointer)}`);
-      }),
-    [effects, file],
-  );
   return (
     <>
-      {suspects.length > 0 && (
-        <Notice tone="warn">
-          These values look like passwords, and the file does not mark them as secret:{' '}
-          <code>{suspects.slice(0, SUSPECTS_SHOWN).join(', ')}</code>
-          {suspects.length > SUSPECTS_SHOWN && ` and ${suspects.length - SUSPECTS_SHOWN} more`}.{' '}
-          <code>guardian import --seal</code> would make them secret.
-        </Notice>
-      )}
       <ul className="panel imported" aria-label="Changes">
         {effects.map((effect, at) => (
           <Item key={`${at} ${effect.name}`} project={project} effect={effect} file={file} />
         ))}
       </ul>
       {effects.length >= EFFECTS_MAX && (
-        <Notice tone="warn">
-          Only the first 1,000 changes are listed and searched for passwords. The counts have all.
-        </Notice>
+        <Notice tone="warn">Only the first 1,000 changes are listed. The counts have all.</Notice>
       )}
     </>
   );

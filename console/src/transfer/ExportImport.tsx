@@ -8,6 +8,7 @@ import { request, withQuery, type ApiRequest, type Schemas } from '../api/reques
 import { open } from '../api/session';
 import { ApiError, read } from '../api/transport';
 import { dryRun, mustPropose } from '../review/dryRun';
+import { Warnings } from '../review/Warnings';
 import { Demands } from '../review/ways';
 import { changeHref } from '../shell/links';
 import { Button, Checkbox, Field, Select } from '../ui/controls';
@@ -153,11 +154,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
                 : 'This is what the import would do. It is made in steps: if one is refused, the earlier ones stay. Configs of environments with bases meet their schemas only then.'}
           </Notice>
           <Counts report={report} reached={verdict?.result.impact?.environments ?? []} />
-          {verdict?.result.impact?.warnings?.map((warning) => (
-            <Notice key={warning} tone="warn">
-              {sentence(warning)}
-            </Notice>
-          ))}
+          <Warnings of={report.warning_details ? report : verdict?.result.impact} />
           {effects.length > 0 && <ExportChanges project={project} effects={effects} file={file} />}
         </>
       )}
@@ -168,7 +165,7 @@ export function ExportImport({ project, name, file, onClose }: Props): ReactElem
           {importing.error !== OVERTAKEN && (
             <Notice tone="warn">
               {importing.variables
-                ? 'Look at the change requests before you try again: each proposal opens a new one.'
+                ? 'The proposal may have been made. Look at the change requests before you try again.'
                 : 'A part of the file may have been imported. Importing it again changes only the rest.'}
             </Notice>
           )}

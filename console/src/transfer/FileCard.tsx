@@ -1,8 +1,8 @@
 // One chosen file: its key, what it does to its config and to secrets, or why it cannot be imported.
 import { useMemo, useState, type ReactElement, type ReactNode } from 'react';
 import type { ConfigSource } from '../config/source';
-import { Badge, Button, Checkbox, Field, Select } from '../ui/controls';
-import { valueName } from '../ui/format';
+import { Badge, Button, Checkbox, Copyable, Field, Select } from '../ui/controls';
+import { shell, valueName } from '../ui/format';
 import { Failure, Notice } from '../ui/states';
 import type { Keeps } from './files/flat';
 import type { Reading } from './files/read';
@@ -26,6 +26,7 @@ export interface FileState {
 }
 
 interface Props extends FileState {
+  project: string;
   environment: string;
   onChange: (next: Partial<Choices>) => void;
   onKeep: (next: Keeps) => void;
@@ -110,6 +111,7 @@ function NewSecrets({ chosen: { key, reading, sealed }, plan, onChange }: Props)
     />
   );
   const likely = suspects.filter(isPlain);
+  const added = sealed.filter(isPlain);
   const rest = fields.filter((pointer) => isPlain(pointer) && !likely.includes(pointer));
   return (
     <>
@@ -120,10 +122,7 @@ function NewSecrets({ chosen: { key, reading, sealed }, plan, onChange }: Props)
       )}
       {likely.length > 0 && (
         <Notice tone={likely.every((pointer) => sealed.includes(pointer)) ? undefined : 'warn'}>
-          <p>
-            These values look like passwords. Unless you make them secret, every viewer can read them, also in the
-            history.
-          </p>
+          <p>These values look like passwords. Every viewer can read one that is not secret, also in the history.</p>
           {likely.map(box)}
         </Notice>
       )}
@@ -133,13 +132,20 @@ function NewSecrets({ chosen: { key, reading, sealed }, plan, onChange }: Props)
           <div className="choices">{isOpen && rest.map(box)}</div>
         </details>
       )}
-      {sealed.length > 0 && (
+      {added.length > 0 && (
         <p className="muted">
-          New secrets: <Pointers all={sealed} />. Applications then need the permission to read secrets (
+          New secrets: <Pointers all={added} />. Applications then need the permission to read secrets (
           <code>config:secret:read</code>) for this config.
         </p>
       )}
     </>
+  );
+}
+
+function TomlCommand({ project, environment, chosen: { key, file } }: Props): ReactElement {
+  const place = ['-p', project, '-e', environment || 'ENVIRONMENT'];
+  return (
+    <Copyable label="Command" text={shell(['guardian', 'set', key || 'KEY', `@${file.name}`, ...place, '--dry-run'])} />
   );
 }
 
@@ -156,7 +162,7 @@ function effectOf({ own, effective }: ConfigSource, { base, operation }: Plan, e
 
 export function FileCard(props: Props): ReactElement {
   const { chosen, keyFault, error, source, plan, environment, onChange, onKeep, onRemove } = props;
-  const { json, exported, hasVariables } = chosen.reading;
+  const { json, exported, hasVariables, isToml } = chosen.reading;
   const fault = exported
     ? 'An export of Guardian is imported on its own. Remove it, or the other files.'
     : chosen.reading.fault;
@@ -171,6 +177,7 @@ export function FileCard(props: Props): ReactElement {
         </span>
       </div>
       {fault && <Failure error={new Error(fault)} />}
+      {isToml && <TomlCommand {...props} />}
       {hasVariables && (
         <div>
           <Button onClick={() => onKeep({ variables: true })}>Keep variables as text</Button>

@@ -12,13 +12,16 @@ import { ExportImport } from './ExportImport';
 import type { ChosenFile } from './FileCard';
 import { readFile } from './files/read';
 import { keyOf } from './keys';
+import { inspect } from './suspects';
 import './transfer.css';
 
 let lastId = 0;
 
 async function choose(file: File): Promise<ChosenFile> {
   const reading = await readFile(file);
-  return { id: (lastId += 1), file, reading, key: keyOf(file.name), merges: false, keepsSecrets: true, sealed: [] };
+  const key = keyOf(file.name);
+  const sealed = inspect(key, reading.json ?? '').suspects;
+  return { id: (lastId += 1), file, reading, key, merges: false, keepsSecrets: true, sealed };
 }
 
 /** Takes files that are dropped anywhere on the page: the browser would otherwise leave it, and show the file. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { compact } from '../json/text';
 import { plan } from './plan';
-import { inspect } from './suspects';
+import { followSuspects, inspect } from './suspects';
 
 const SEALED = '"guardian:secret:v1:AAAA"';
 const stored = { text: `{"db":{"pin":${SEALED}}}`, meta: { version: 3 } };
@@ -34,6 +34,12 @@ test.each([
   },
 );
 
+test('a new suspect is sealed, and the choices of the user stay', () => {
+  const before = ['/ticked', '/unticked', '/gone'];
+  const after = ['/ticked', '/unticked', '/new'];
+  expect(followSuspects(['/ticked', '/gone', '/own'], before, after)).toEqual(['/ticked', '/own', '/new']);
+});
+
 test('passwords are told from their neighbours', () => {
   const json = JSON.stringify({
     DB_PASS: 'hunter2',
@@ -44,6 +50,15 @@ test('passwords are told from their neighbours', () => {
     require_password: true,
     bypass: 'cache',
     private_key: '/etc/tls/key.pem',
+    STRIPE_KEY: 'sk_live_abc',
+    sort_key: 'name',
+    forgot_password: 'Forgot your password?',
+    proxy_pass: 'http://app:8080',
+    existingSecret: 'db',
+    credentials: 'same-origin',
   });
-  expect(inspect('app', json)).toMatchObject({ suspects: ['/DB_PASS', '/url', '/env'], encrypted: ['/token'] });
+  expect(inspect('app', json)).toMatchObject({
+    suspects: ['/DB_PASS', '/url', '/env', '/STRIPE_KEY'],
+    encrypted: ['/token'],
+  });
 });

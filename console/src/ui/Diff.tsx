@@ -1,7 +1,8 @@
 // A unified diff, in one column or side by side.
-import { Fragment, useState, useSyncExternalStore, type ReactElement } from 'react';
+import { Fragment, useMemo, useState, useSyncExternalStore, type ReactElement } from 'react';
 import { Button } from './controls';
 import { counted } from './format';
+import { shorten, type Piece } from './longLines';
 import { Notice } from './states';
 
 /** Longer diffs are cut until the user asks for the rest. */
@@ -23,25 +24,50 @@ export const visible = (line?: string): string | undefined =>
     (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-function Line({ line }: { line?: string }): ReactElement {
-  const kind = line === undefined ? 'absent' : kindOf(line);
-  return <div className={kind}>{kind === 'gap' ? '⋯' : visible(line)}</div>;
+function LinePiece({ kind, text }: Piece): ReactElement {
+  if (kind === 'skipped') return <span className="skipped">{counted(text.length, 'unchanged character')}</span>;
+  return kind === 'changed' ? <mark>{visible(text)}</mark> : <>{visible(text)}</>;
 }
 
-/** Each removed line beside the added line that took its place. */
-function pairs(lines: string[]): [string?, string?][] {
-  const rows: [string?, string?][] = [];
+function Line({ line, pieces }: { line?: string; pieces?: Piece[] }): ReactElement {
+  const kind = line === undefined ? 'absent' : kindOf(line);
+  if (!pieces) return <div className={kind}>{kind === 'gap' ? '⋯' : visible(line)}</div>;
+  return (
+    <div className={kind}>
+      {line?.charAt(0)}
+      {pieces.map((piece, at) => (
+        <LinePiece key={at} {...piece} />
+      ))}
+    </div>
+  );
+}
+
+/** The index of each removed line, beside that of the added line that took its place. */
+function pairs(lines: string[]): [number?, number?][] {
+  const rows: [number?, number?][] = [];
   let open = 0;
-  for (const line of lines) {
+  for (const [at, line] of lines.entries()) {
     const waiting = rows[open];
-    if (kindOf(line) === 'removed') rows.push([line, undefined]);
-    else if (kindOf(line) !== 'added') open = rows.push([line, line]);
+    if (kindOf(line) === 'removed') rows.push([at, undefined]);
+    else if (kindOf(line) !== 'added') open = rows.push([at, at]);
     else if (waiting) {
-      waiting[1] = line;
+      waiting[1] = at;
       open += 1;
-    } else open = rows.push([undefined, line]);
+    } else open = rows.push([undefined, at]);
   }
   return rows;
+}
+
+/** The pieces of the lines from which something is left out, by index. */
+function shortLines(lines: string[]): Map<number, Piece[]> {
+  const short = new Map<number, Piece[]>();
+  const unsigned = (at: number): string => lines[at]?.slice(1) ?? '';
+  for (const [left, right] of pairs(lines)) {
+    if (left === undefined || right === undefined) continue;
+    const sides = shorten(unsigned(left), unsigned(right));
+    if (sides?.[0].some(({ kind }) => kind === 'skipped')) short.set(left, sides[0]).set(right, sides[1]);
+  }
+  return short;
 }
 
 const linesOf = (text: string): string[] =>
@@ -62,8 +88,12 @@ interface Props {
 
 export function Diff({ text, isSplit, isWhole, onWhole }: Props): ReactElement {
   const [isAsked, setAsked] = useState(false);
-  const all = linesOf(text);
-  const lines = isWhole || isAsked ? all : all.slice(0, LINES_SHOWN);
+  const [isShortened, setShortened] = useState(true);
+  const all = useMemo(() => linesOf(text), [text]);
+  const lines = useMemo(() => (isWhole || isAsked ? all : all.slice(0, LINES_SHOWN)), [all, isWhole, isAsked]);
+  const short = useMemo(() => shortLines(lines), [lines]);
+  const lineAt = (at?: number): ReactElement =>
+    at === undefined ? <Line /> : <Line line={lines[at]} pieces={isShortened ? short.get(at) : undefined} />;
   const hasColumns = useSyncExternalStore(onResize, () => WIDE.matches) && isSplit;
   return (
     <>
@@ -71,12 +101,17 @@ export function Diff({ text, isSplit, isWhole, onWhole }: Props): ReactElement {
         {hasColumns
           ? pairs(lines).map(([left, right], at) => (
               <Fragment key={at}>
-                <Line line={left} />
-                <Line line={right} />
+                {lineAt(left)}
+                {lineAt(right)}
               </Fragment>
             ))
-          : lines.map((line, at) => <Line key={at} line={line} />)}
+          : lines.map((_, at) => <Fragment key={at}>{lineAt(at)}</Fragment>)}
       </div>
+      {short.size > 0 && (
+        <Button tone="quiet" onClick={() => setShortened(!isShortened)}>
+          {isShortened ? 'Show whole lines' : 'Shorten long lines'}
+        </Button>
+      )}
       {lines.length < all.length && (
         <Notice tone="warn">
           <div className="row">

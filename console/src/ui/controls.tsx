@@ -92,21 +92,23 @@ interface SelectProps extends ComponentProps<'select'> {
   label: string;
   /** Values, or pairs of value and text. */
   options: (string | [string, string])[];
+  hint?: ReactNode;
 }
 
-export function Select({ label, options, ...select }: SelectProps): ReactElement {
+export function Select({ label, options, hint, ...select }: SelectProps): ReactElement {
   const id = useId();
   const pairs = options.map((option) => (typeof option === 'string' ? [option, option] : option));
   return (
     <div className="field">
       <label htmlFor={id}>{label}</label>
-      <select id={id} {...select}>
+      <select id={id} aria-describedby={hint ? `${id}-hint` : undefined} {...select}>
         {pairs.map(([value, text]) => (
           <option key={value} value={value}>
             {text}
           </option>
         ))}
       </select>
+      {hint && <small id={`${id}-hint`}>{hint}</small>}
     </div>
   );
 }

@@ -12,6 +12,8 @@ const EXPORT_BYTES_MAX = 256 * MIB;
 /** The server's limit of a whole transaction. */
 const CONFIG_BYTES_MAX = 8 * MIB;
 const EXPORT_START = /^\s*\{\s*"export"\s*:\s*\{[^\n]*"format"[^\n]*\n\s*\{\s*"(environment|schema|config|end)"/;
+const TOML_FAULT =
+  'The console does not read TOML. This command shows what the file would change. Run it again without --dry-run to save it.';
 
 export interface ExportFile {
   text: string;
@@ -26,6 +28,8 @@ export interface Reading extends Partial<Flat> {
   fault?: string;
   /** Whether the fault is a `$NAME` in a `.env` file. */
   hasVariables?: boolean;
+  /** Whether the fault is that only the command line reads the file. */
+  isToml?: boolean;
 }
 
 function readExport(text: string): ExportFile {
@@ -64,7 +68,7 @@ async function convert(file: File, keeps: Keeps): Promise<Reading> {
   const text = decode(new Uint8Array(bytes), syntax === 'properties');
   if (['ndjson', 'jsonl'].includes(syntax) || EXPORT_START.test(text.slice(0, 4096)))
     return { exported: readExport(text) };
-  if (syntax === 'toml') throw new FileFault('The console does not read TOML. The command guardian import does.');
+  if (syntax === 'toml') return { fault: TOML_FAULT, isToml: true };
   if (!syntax)
     throw new FileFault('The console reads files whose names end in .json, .yaml, .yml, .env, .properties or .ndjson.');
   if (file.size > CONFIG_BYTES_MAX) throw new FileFault('The file is too large: a config has at most 1 MiB.');
