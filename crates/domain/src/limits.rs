@@ -165,6 +165,8 @@ pub const STOP_CODE_FORMAT_VERSION: u32 = 5;
 pub const MEASURE_FORMAT_VERSION: u32 = 5;
 /// The format version from which every credential can be replaced for good.
 pub const CREDENTIAL_FORMAT_VERSION: u32 = 5;
+/// The format version that has segments, and from which adjoining freezes count as one.
+pub const PREVIEW_FORMAT_VERSION: u32 = 5;
 /// How long the key of `guardian recover-access` is valid, in milliseconds.
 pub const RECOVERY_API_KEY_LIFETIME_MS: i64 = 60 * 60 * 1000;
 /// Maximum number of approvals that a policy demands.
