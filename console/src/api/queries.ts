@@ -100,16 +100,22 @@ export async function* pagesOf<T extends Page>(call: ApiRequest<T>): AsyncGenera
   } while (token);
 }
 
-/** A whole list. */
-export function useAll<T extends Page>(call: ApiRequest<T> | undefined, pollMs?: number): UseQueryResult<T['items']> {
+/** The query for a whole list. */
+export function allOf<T extends Page>(
+  call: ApiRequest<T> | undefined,
+): { queryKey: unknown[]; queryFn: () => Promise<T['items']> } {
   const queryFn = async (): Promise<T['items']> => {
     const items = [];
     for await (const page of pagesOf(call as ApiRequest<T>)) items.push(...page.body.items);
     return items;
   };
+  return { queryKey: [call?.url, 'all'], queryFn };
+}
+
+/** A whole list. */
+export function useAll<T extends Page>(call: ApiRequest<T> | undefined, pollMs?: number): UseQueryResult<T['items']> {
   return useQuery({
-    queryKey: [call?.url, 'all'],
-    queryFn,
+    ...allOf(call),
     enabled: call !== undefined,
     refetchInterval: polling(pollMs),
   });

@@ -33,7 +33,7 @@ function Coming({ changes }: { changes: ChangeRequest[] }): ReactNode {
         #{next.id} {titleOf(next)}
       </Link>
       <small>
-        {next.not_before && <At time={next.not_before} />}
+        {next.stale ? 'The schedule has stopped.' : next.not_before && <At time={next.not_before} />}
         {live.length > 1 && ` and ${live.length - 1} more`}
       </small>
     </div>

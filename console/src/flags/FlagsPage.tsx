@@ -24,7 +24,7 @@ import { Elsewhere, Origin, useObstacle } from './parts';
 import { ComingChanges } from './pending';
 import { ScheduleDialog } from './ScheduleDialog';
 import { Switch, SwitchButton } from './switches';
-import { servingOf, stateOf } from './words';
+import { servingInFull, stateOf } from './words';
 import '../config/config.css';
 import './flags.css';
 
@@ -175,7 +175,7 @@ function Flag({ place, names }: { place: ConfigPlace; names: string[] }): ReactE
                 {stateOf(text)}
               </span>
             ),
-            'What users get': servingOf(text),
+            'What users get': servingInFull(text),
             Layer: <Origin meta={meta} />,
             Changed: <When at={meta.updated_at} />,
           };

@@ -16,6 +16,7 @@ import { counted, sentence } from '../ui/format';
 import { Failure, Loaded, Notice } from '../ui/states';
 import { endRenewed, planRenewals, submitRenewal, type Renewal } from './rescheduling';
 import { StepNotices } from './StepNotices';
+import { isBestLeftToAuthor } from './stopped';
 
 function Item({
   renewal: { old, place, step, obstacle },
@@ -70,6 +71,9 @@ function Confirmation({ renewals }: { renewals: Renewal[] }): ReactElement {
       void reload();
     },
   });
+  const shouldLeave =
+    saving.isIdle &&
+    renewals.some(({ old, step }) => isBestLeftToAuthor(old, actor, step?.result.impact?.approvals_needed));
   const isUnknown = saving.error instanceof ApiError && saving.error.isTransient;
   const failed = renewals.find(({ old, step }) => step && !ids[old.id]);
   const outcome = (renewal: Renewal): string | undefined => {
@@ -88,10 +92,16 @@ function Confirmation({ renewals }: { renewals: Renewal[] }): ReactElement {
           {counted(renewals.length - steps.length, 'step')} cannot be scheduled again. The list says why.
         </Notice>
       )}
+      {shouldLeave && (
+        <Notice tone="warn">
+          It is best to leave these steps to their author, who finds them in the Inbox. They need approval, and there
+          may be nobody else who can approve yours.
+        </Notice>
+      )}
       {renewals.some(({ old, step }) => step && old.created_by !== actor) && (
         <Notice>
-          You become the author of these steps, so you cannot approve them. If you may reject the old ones, this rejects
-          them. Otherwise they stay until their author withdraws them.
+          If you schedule these steps again, you become their author, so you cannot approve them. If you may reject the
+          old ones, this rejects them. Otherwise they stay until their author withdraws them.
         </Notice>
       )}
       <StepNotices steps={steps} />
@@ -105,10 +115,21 @@ function Confirmation({ renewals }: { renewals: Renewal[] }): ReactElement {
         {saving.error && (
           <Notice tone="warn">See Coming changes on the page of the flag, which offers the rest again.</Notice>
         )}
-        <Button onClick={closeDialog}>{saving.error || steps.length === 0 ? 'Done' : 'Not now'}</Button>
+        {!shouldLeave && (
+          <Button onClick={closeDialog}>{saving.error || steps.length === 0 ? 'Done' : 'Not now'}</Button>
+        )}
         {!saving.error && steps.length > 0 && (
-          <Button tone="primary" aria-busy={saving.isPending} onClick={() => saving.isIdle && saving.mutate()}>
+          <Button
+            tone={shouldLeave ? undefined : 'primary'}
+            aria-busy={saving.isPending}
+            onClick={() => saving.isIdle && saving.mutate()}
+          >
             Schedule {count} again
+          </Button>
+        )}
+        {shouldLeave && (
+          <Button tone="primary" onClick={closeDialog}>
+            Leave it to the author
           </Button>
         )}
       </footer>

@@ -1,5 +1,6 @@
 // Where a new flag or segment is created: in one environment, or so that all of them have it.
-import type { ReactElement } from 'react';
+import { useQuery } from '@tanstack/react-query';
+import { useState, type ReactElement } from 'react';
 import { CONFIG, CREATE_ONLY, RawJson, request, type ConfigPlace, type Schemas } from '../api/request';
 import { send } from '../api/session';
 import { checkUnused } from '../config/source';
@@ -7,6 +8,7 @@ import { review } from '../review/Review';
 import { DEFAULT } from '../start/layout';
 import { Select } from '../ui/controls';
 import { CONFIGS } from './listing';
+import { reachInWords } from './words';
 
 export interface Destinations {
   project: string;
@@ -15,10 +17,20 @@ export interface Destinations {
   only: string;
 }
 
-export function CreateIn({ environments, only }: Destinations): ReactElement {
-  const names = environments.map(({ name }) => name);
+export function CreateIn(to: Destinations): ReactElement {
+  const [only, setOnly] = useState(to.only);
+  const names = to.environments.map(({ name }) => name);
+  const { data: roots } = useQuery({ queryKey: ['roots', to.project, names], queryFn: () => readRoots(to), gcTime: 0 });
+  const hint = roots && !only ? reachInWords(to.environments, roots) : undefined;
   return (
-    <Select label="Create in" name="environment" defaultValue={only} options={[['', 'All environments'], ...names]} />
+    <Select
+      label="Create in"
+      name="environment"
+      value={only}
+      hint={hint}
+      onChange={(event) => setOnly(event.target.value)}
+      options={[['', 'All environments'], ...names]}
+    />
   );
 }
 

@@ -34,7 +34,7 @@ export const TELLING_MEMBERS = ['variants', 'targeting', 'users', 'condition'];
 const SEGMENT_MEMBERS = ['users', 'condition', 'attribute', 'description'];
 const STATES = new Map([
   ['"ENABLED"', 'The flag is on.'],
-  ['"DISABLED"', `The flag is off. ${OFF_MEANS}`],
+  ['"DISABLED"', `The flag is off. ${OFF_MEANS} The rest applies once it is on.`],
 ]);
 
 export function subjectOf(document: string): Subject | undefined {

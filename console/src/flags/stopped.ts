@@ -10,16 +10,26 @@ export const RESUMABLE =
 
 const slotOf = ({ not_before, targets }: Request): string => JSON.stringify([not_before, targets]);
 
+const isRenewed = (step: Request, open: Request[]): boolean =>
+  open.some((one) => one.id > step.id && !one.follows?.includes(step.id) && slotOf(one) === slotOf(step));
+
 /** The stale steps for these keys, in the order of their times. A step whose time a later request has taken is left out. */
 export function stoppedSteps(open: Request[], keys: string[]): Request[] {
   return open
     .filter(({ stale, not_before }) => stale && not_before)
     .filter(({ targets }) => targets.some(({ kind, name }) => kind === 'config' && keys.includes(name)))
-    .filter(
-      (step) =>
-        !open.some((one) => one.id > step.id && !one.follows?.includes(step.id) && slotOf(one) === slotOf(step)),
-    )
+    .filter((step) => !isRenewed(step, open))
     .toSorted((a, b) => Date.parse(a.not_before ?? '') - Date.parse(b.not_before ?? '') || a.id - b.id);
+}
+
+/** An author's stale scheduled requests, without those that somebody has scheduled again. */
+export function ownStopped(open: Request[], actor: string): Request[] {
+  return open.filter((one) => one.created_by === actor && one.stale && one.not_before && !isRenewed(one, open));
+}
+
+/** Whoever schedules the step of another author again can no longer approve it. */
+export function isBestLeftToAuthor(old: Request, actor: string, approvalsNeeded = 0): boolean {
+  return old.created_by !== actor && approvalsNeeded > 0;
 }
 
 /** The keys of the flags that a change edits. Whoever kills a flag or turns it off wants its steps to stop. */

@@ -92,6 +92,23 @@ export function servingOf(document: string): string {
   return kill ? `Everyone gets ${kill.variant}` : targetingText(definitionOf(document));
 }
 
+/** What users get, with the contexts that percentages cannot place. */
+export function servingInFull(document: string): string {
+  const serving = servingOf(document);
+  if (!isOn(document) || hasSecrets(document)) return serving;
+  const form = definitionOf(document);
+  if (!resultsOf(form).some(isSplit)) return serving;
+  return `${serving}. Where percentages decide, contexts without a ${USER} get ${choiceText(form.variants, form.undecided)}.`;
+}
+
+/** Which environments get a new flag or segment that is written to these roots. */
+export function reachInWords(environments: { name: string; base?: string | null }[], roots: string[]): string {
+  const names = environments.map(({ name }) => name);
+  const skipped = environments.find(({ name, base }) => !roots.includes(name) && !names.includes(base ?? ''))?.name;
+  const reach = `It will be in ${names.filter((name) => name !== skipped).join(', ')}.`;
+  return skipped ? `${reach} The environment ${skipped} is empty, and is left out.` : reach;
+}
+
 /** The whole flag: its outline, and its numbered rules. */
 export function flagInWords(document: string): string[] {
   return [outlineOf(document), ...rulesInWords(document).map((words, at) => `Rule ${at + 1}: ${words}`)];

@@ -33,7 +33,8 @@ export function foldedCount(effects: Schemas['Effect'][]): number {
 
 function foldedIn(groups: Group[]): number {
   const isCut = ({ effect, meaning }: Group): boolean => !meaning?.isComplete && isLong(effect.text ?? '');
-  return groups.filter((group, at) => !isUnreadable(group.effect) && (at >= OPEN_MAX || isCut(group))).length;
+  return groups.filter((group, at) => !group.isAside && !isUnreadable(group.effect) && (at >= OPEN_MAX || isCut(group)))
+    .length;
 }
 
 /** Says what a review cannot show. */
@@ -122,8 +123,8 @@ export function Diffs({ effects, purpose, onWhole }: DiffsProps): ReactElement {
           </div>
         </Notice>
       )}
-      {groups.map(({ effect, name, environments, gap, remark, meaning }, at) => (
-        <details key={at} className="panel effect" open={isWhole || at < OPEN_MAX}>
+      {groups.map(({ effect, name, environments, gap, remark, meaning, isAside }, at) => (
+        <details key={at} className="panel effect" open={isWhole || (at < OPEN_MAX && !isAside)}>
           <summary>
             {isUnreadable(effect) ? (
               'Other documents'

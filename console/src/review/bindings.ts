@@ -1,6 +1,6 @@
 // What a change does to the schemas of configs, and to the way they inherit, in words.
 import type { Schemas } from '../api/request';
-import { named } from './gaps';
+import { isBindings, named } from './gaps';
 
 interface Form {
   /** `null` for a layer that does not exist yet. */
@@ -38,7 +38,7 @@ export function bindingChanges(
   effects: Schemas['Effect'][],
   unbound: { environment: string; key: string }[] = [],
 ): Map<string, string[]> {
-  const forms = effects.find(({ kind, name }) => kind === 'project' && name.endsWith(' (bindings and modes)'));
+  const forms = effects.find(isBindings);
   const written = Object.entries((forms?.after as Forms) ?? {}).map(
     ([place, form]) => [place, form ? changesOf((forms?.before as Forms)?.[place], form) : []] as const,
   );

@@ -13,6 +13,8 @@ export interface Group {
   environments: string[];
   /** Why its differences are missing, or not whole. */
   gap?: string;
+  /** Whether it has only the bindings and modes of new configs. It comes last, and starts closed. */
+  isAside?: boolean;
   remark?: string;
   meaning?: Meaning;
 }
@@ -20,7 +22,21 @@ export interface Group {
 /** The one effect that stands for all inherited documents which the caller may not read. */
 export const isUnreadable = ({ kind, name }: Effect): boolean => kind === 'environment' && name.endsWith('/*');
 
-function gapOf(effect: Effect): string | undefined {
+export const isBindings = ({ kind, name }: Effect): boolean =>
+  kind === 'project' && name.endsWith(' (bindings and modes)');
+
+function bindsOnlyNewConfigs(effect: Effect, all: Effect[]): boolean {
+  if (!isBindings(effect) || !effect.after) return false;
+  const created = new Set(
+    all
+      .filter(({ kind, action }) => kind === 'config' && action === 'create')
+      .map(({ name }) => name.replace(/^[^/]*\//, '')),
+  );
+  return Object.keys(effect.after).every((place) => created.has(place));
+}
+
+/** What is new has no earlier settings that could be missing. */
+function gapOf(effect: Effect, isNew: boolean): string | undefined {
   const { kind, text, patch, from_version } = effect;
   if (isUnreadable(effect)) {
     const count = /\d+$/.exec(text ?? '')?.[0];
@@ -28,7 +44,8 @@ function gapOf(effect: Effect): string | undefined {
   }
   if (effect.too_large) return 'The change is too large to compare. Any value may change.';
   if (effect.truncated) return 'Only the start of the differences is shown. More values may change.';
-  if (text?.startsWith('--- not recorded')) return 'The earlier settings are not available, so every line looks new.';
+  if (!isNew && text?.startsWith('--- not recorded'))
+    return 'The earlier settings are not available, so every line looks new.';
   if (text || (text === '' && !patch?.length) || (kind !== 'config' && kind !== 'schema')) return undefined;
   // A layer that hides a config has no document.
   if (from_version !== undefined && effect.before === undefined && effect.after === undefined) return undefined;
@@ -44,15 +61,16 @@ export function grouped(effects: Effect[], describe?: (effect: Effect) => Pick<G
     const [, first = effect.name, ...rest] = effect.name.split('/');
     const isConfig = effect.kind === 'config';
     const name = isConfig ? rest.join('/') : first;
-    const gap = gapOf(effect);
+    const isAside = bindsOnlyNewConfigs(effect, effects);
+    const gap = gapOf(effect, isAside);
     const description = describe?.(effect);
     const lines = effect.text?.replace(/^--- .*\n\+\+\+ .*\n/, '');
     const id = [effect.kind, effect.action, name, gap, JSON.stringify(description), lines].join('\n');
-    const group = groups.get(id) ?? { effect, name, environments: [], gap, ...description };
+    const group = groups.get(id) ?? { effect, name, environments: [], gap, isAside, ...description };
     if (isConfig) group.environments.push(first);
     groups.set(id, group);
   }
-  return [...groups.values()];
+  return [...groups.values()].toSorted((a, b) => Number(a.isAside) - Number(b.isAside));
 }
 
 /** The environments in which a config changes. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { conditionsText } from '../flags/conditions';
-import { grouped } from './gaps';
+import { gapsOf, grouped } from './gaps';
 import { meaningOf, meaningOfEffect } from './meaning';
 
 const BASE = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off' };
@@ -40,6 +40,24 @@ test('kills, segments, defaults and unknown members are named', () => {
   expect(changes(half, { ...half, defaultVariant: 'on' })).toContain('added: Contexts without a targetingKey get on.');
   expect(changes(BASE, { ...BASE, metadata: { a: 1 } })).toEqual(['added: Its metadata is {"a":1}.']);
   expect(changes(undefined, { condition: listed('a') })).toEqual(['added: It matches if targetingKey is one of “a”.']);
+});
+
+test('a new flag says that its rules wait', () => {
+  expect(changes(undefined, { ...BASE, state: 'DISABLED' })?.[0]).toContain('The rest applies once it is on.');
+});
+
+test('the bindings of new configs come last, and lack no earlier settings', () => {
+  const forms = {
+    kind: 'project',
+    action: 'update',
+    name: 'p (bindings and modes)',
+    text: '--- not recorded',
+    after: { 'dev/f': {} },
+  };
+  const config = { kind: 'config', action: 'create', name: 'p/dev/f', text: '+' };
+  expect(grouped([forms, config]).map(({ isAside }) => isAside)).toEqual([false, true]);
+  expect(gapsOf([forms, config])).toEqual([]);
+  expect(gapsOf([forms, { ...config, action: 'update' }])).toHaveLength(1);
 });
 
 test('a layer has sentences without its variants', () => {
