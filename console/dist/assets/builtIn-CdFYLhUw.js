@@ -1,1 +1,0 @@
-var e={name:`guardian.flag`,version:0},t=`A built-in schema cannot be changed.`;function n(t){return t?.version===e.version}function r(e){return n(e)?`${e.name} (built in)`:`${e.name} v${e.version}`}function i(t){return t.some(({name:t})=>t===e.name)?t:[...t,e]}export{i as a,r as i,e as n,n as r,t};

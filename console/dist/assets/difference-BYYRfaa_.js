@@ -1,3 +1,0 @@
-import{t}from"./libesm-DerVqy-V.js";import{o}from"./index-oqgEG_3A.js";import{l as n}from"./text-Cj6eqcqS.js";var r=2e3;function i(i,a){let[e=``,s=``]=[i,a].map(t=>t?n(t)+`
-`:``),c=t(``,``,...o(e,s),``,``,{context:3,timeout:r});if(!c)throw Error(`The documents differ too much to be compared here. Use guardian diff.`);return c.hunks.flatMap(({oldStart:t,lines:o})=>t>1?[`@@`,...o]:o).join(`
-`)}export{i as t};
