@@ -336,9 +336,11 @@ async fn an_aborted_import_can_be_repeated() {
     let before = keys(&project).await.len() as u64;
     assert!((1..40).contains(&before), "{before}");
     // The aborted import keeps the project's slot until it has committed the lines that it received.
-    let repeated =
-        async || Some(send(&project, "", file.clone()).await).filter(|answer| answer.status != 503);
-    let report = testkit::until("the slot is free", IMPORTED_WITHIN, repeated).await.is(200).json();
+    // An empty file asks for it, because the refusal of a large one may close the connection while it is being sent.
+    let empty = [header(&project), end(0, 0, 0)].join("\n");
+    let asked = async || Some(send(&project, "", empty.clone()).await).filter(|answer| answer.status != 503);
+    testkit::until("the slot is free", IMPORTED_WITHIN, asked).await.is(200);
+    let report = send(&project, "", file).await.is(200).json();
     let [created, updated, unchanged, _] = counts(&report, "configs");
     assert_eq!((created + unchanged, updated), (40, 0));
     assert!(unchanged >= before, "{report}");

@@ -113,8 +113,8 @@ pub use secrets::{
 };
 pub use services::{Application, OptionalPorts, TransferredLeadership};
 pub use transactions::{
-    BindConfigs, CopyConfig, DivergedConfig, Portion, Promote, PromotionStrategy, RestoreEnvironment, Step, StepKind,
-    StepResult, Transact, TransactionResult, Transactions,
+    BindConfigs, CopyConfig, DivergedConfig, Portion, Promote, PromotionStrategy, RestoreEnvironment, Step,
+    StepKind, StepResult, Transact, TransactionResult, Transactions,
 };
 pub use transfer::{
     ConfigRecord, Counts, EnvironmentRecord, Export, ExportHeader, ExportLine, ExportRecord,

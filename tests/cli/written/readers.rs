@@ -12,6 +12,18 @@ use testkit::{print, skip_without, workspace};
 /// The exit status of `readers.py` if its reader is not installed.
 const MISSING: i32 = 3;
 
+/// How a message shows a user's text: on one line, and without characters that control a terminal.
+fn in_message(text: &str) -> String {
+    let shown = |character: char| match character {
+        '\n' | '\t' => " ".to_owned(),
+        '\0'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {
+            character.escape_unicode().to_string()
+        }
+        _ => character.to_string(),
+    };
+    text.chars().map(shown).collect::<String>().replace("##[", r"##\u{5b}")
+}
+
 /// A project with the documents as the configs `0`, `1` and so on. The folder `documents` has them too.
 struct Samples {
     shell: Shell,
@@ -52,7 +64,7 @@ impl Samples {
             if !self.shell.path(&path).exists() {
                 let revision = log.split_once(&format!("  {path}: rejected: ")).map_or("", |(_, rest)| rest);
                 let reason = revision.split_once(": ").map_or("", |(_, reason)| reason);
-                let names = |pointer: &String| reason.starts_with(&format!("{pointer} "));
+                let names = |pointer: &String| reason.starts_with(&format!("{} ", in_message(pointer)));
                 let pointers = pointers(&serde_json::from_str(json).expect("JSON"));
                 assert!(pointers.iter().any(names), "{path} is missing without a position: {json}\n{log}");
                 refused += 1;

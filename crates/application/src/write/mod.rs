@@ -19,8 +19,8 @@ mod warnings;
 mod writer;
 
 pub(crate) use attempts::{Attempts, Preparation};
-pub(crate) use new_keys::{buckets_depend_on_key, is_flag_layer};
 pub(crate) use intent::unreachable_exceptions;
+pub(crate) use new_keys::{buckets_depend_on_key, is_flag_layer};
 pub use outcome::WriteOutcome;
 pub use summary::ChangeSummary;
 pub(crate) use summary::{summary, visible_impact};

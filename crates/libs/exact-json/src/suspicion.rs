@@ -151,6 +151,11 @@ fn is_jwt(value: &str) -> bool {
 
 /// Whether the value has `://user:password@`, or a parameter such as `;Password=…`.
 fn has_credentials(value: &str) -> bool {
+    // Every write is examined, and these searches are much faster than splitting a long text.
+    if !value.contains('@') && !value.contains('=') {
+        return false;
+    }
+
     let in_urls = value.split("://").skip(1).filter_map(|rest| {
         let user = rest.split(['/', '?', ' ', '\n']).next()?.rsplit_once('@')?.0;
         // `${USER:app}` has a colon of its own.

@@ -152,8 +152,8 @@ pub(crate) fn complete(document: &mut Document) {
                     let text =
                         "A warning, such as of a scheduled request that the change stops. May be repeated";
                     add("Guardian-Warning", text, Type::String);
-let text = "The codes of these warnings in their order, separated by commas";
-add("Guardian-Warning-Codes", text, Type::String);
+                    let text = "The codes of these warnings in their order, separated by commas";
+                    add("Guardian-Warning-Codes", text, Type::String);
                 }
                 if success && reads {
                     add("Guardian-Consistency", "`linearizable` or `stale`", Type::String);
