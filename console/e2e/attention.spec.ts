@@ -83,7 +83,8 @@ test('under a policy, a bad request is undone in an emergency, and alerts lead o
   await instances.start(demo, root, 2);
   const apply = ({ id }: { id: number }) => demo.api('POST', `${root}/changes/${id}/apply`);
   const plan = (stage: object) => `&propose=true&plan=${encodeURIComponent(JSON.stringify({ stages: [stage] }))}`;
-  await apply(await write('prod', { items: 200 }, 'Too many', plan({ percent: 50, bake_seconds: 600 })));
+  // The next request changes another layer, so it does not count as the correction of this one.
+  await apply(await write('default', { items: 200, seconds: 5 }, 'Too many', plan({ percent: 50, bake_seconds: 600 })));
   await expect.poll(async () => (await demo.api('GET', `${root}/changes/1`)).state).toBe('aborted');
   await apply(await write('prod', { items: 500 }, 'Far too many', '&propose=true'));
   await expect.poll(async () => (await demo.api('GET', `${root}/alerts`)).items.length).toBe(2);
@@ -92,7 +93,7 @@ test('under a policy, a bad request is undone in an emergency, and alerts lead o
 
   await openAs(page, demo, ADMIN, `${root}/alerts`);
   const rejecting = page.getByRole('row', { name: 'Instances reject a config' });
-  await expect(link(page, 'Edit and try again')).toHaveAttribute('href', /edit\?env=prod&key=limits&from=1$/);
+  await expect(link(page, 'Edit and try again')).toHaveAttribute('href', /edit\?env=default&key=limits&from=1$/);
   await page.setViewportSize({ width: 390, height: 844 });
   await expect(button(rejecting, /^Acknowledge/)).toBeInViewport({ ratio: 1 });
   await button(rejecting, /^Acknowledge/).click();
