@@ -47,6 +47,7 @@ type Client struct {
 	updated       chan struct{} // closed and replaced by update
 	bindings      []binding     // only grows
 	callbacks     []*callback   // only grows
+	streamIsOpen  bool          // a node has accepted the ordinary stream
 	connectionErr error
 	nodeErrors    map[string]error // the last failure of each server
 	staleAt       time.Time        // from when an outage makes flags stale; zero while a node with a leader is heard
@@ -62,7 +63,8 @@ type Client struct {
 // If no node sends current configs within the [Timeout], the client asks all nodes for their last stable configs, for
 // up to two seconds. It starts from the newest of these and its cache, and goes on connecting. Without either, the
 // error is [ErrUnavailable]. A final refusal, such as that of a wrong API key, is a [*ServerError]. ctx bounds the
-// whole start, and only that: the client runs until [Client.Close].
+// whole start, and only that: the client runs until [Client.Close]. A node that has accepted the client by the timeout
+// gets two more seconds before the others are asked.
 //
 // If GUARDIAN_OFFLINE_FILE names an export, the client reads that file once, and uses no server and no cache.
 func Open(ctx context.Context, options ...Option) (*Client, error) {

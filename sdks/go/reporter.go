@@ -32,6 +32,7 @@ type reportQueue struct {
 	abandon          context.CancelFunc
 	acceptsVersion2  bool // by the latest stream or response
 	failedBinds      map[string]failedBind
+	delay            reportDelay
 }
 
 // moveTo follows the stream. A report to the node that it has left may hang, and is given up.
@@ -40,6 +41,7 @@ func (q *reportQueue) moveTo(node int) {
 		q.abandon()
 	}
 	q.node = node
+	q.delay.hasNewStream = true
 	q.wanted++
 }
 
@@ -92,7 +94,7 @@ func (r *reporter) run() {
 }
 
 // owesReport reports whether a closed client knows something by which a rollout is judged: a crash, a rejection, or the
-// last work of a short-lived process.
+// last work of a short-lived process. It also owes a report that was waiting.
 func (r *reporter) owesReport() bool {
 	var counters report
 	r.readCounters(&counters)
@@ -100,6 +102,9 @@ func (r *reporter) owesReport() bool {
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.reports.delay.withholds(r.ledger.revision) {
+		return true
+	}
 	hasNews := r.reports.wanted > r.reports.answered
 	return r.reports.enabled && (r.closingPanic != nil || hasRejected && hasNews || counters.events() > r.events)
 }
@@ -125,6 +130,7 @@ func (r *reporter) send(ctx context.Context) (time.Duration, error) {
 		body, r.sent = r.reportLocked(), r.reports.wanted
 		r.node, r.reports.abandon = r.reports.node+r.failures, cancel
 		inVersion2 = r.reports.acceptsVersion2
+		r.reports.delay.beginReport()
 	})
 	r.readCounters(body)
 	r.retireKey(ctx)
@@ -136,6 +142,7 @@ func (r *reporter) send(ctx context.Context) (time.Duration, error) {
 	}
 	if err == nil {
 		r.events = body.events()
+		r.update(func() { r.reports.delay.accepted = body })
 	}
 	return interval, err
 }
@@ -153,13 +160,23 @@ func (r *reporter) put(ctx context.Context, body *report, inVersion2 bool) (time
 	return headerDuration(response, "Guardian-Report-After-Ms", time.Millisecond), nil
 }
 
-// awaitNews waits until there is news, or else for the interval and for a health check that begins after it.
+// awaitNews waits until news is due, or else for the interval and for a health check that begins after it.
 func (r *reporter) awaitNews(interval time.Duration) {
 	if interval >= reportInterval {
 		interval = reportInterval - rand.N(reportInterval/5)
 	}
-	hasNews := func() bool { return r.reports.wanted > r.sent }
-	if r.awaitFor(max(interval, minReportInterval), hasNews) || r.ctx.Err() != nil {
+	seen := r.sent
+	hasNews := func() bool { return r.reports.wanted > seen }
+	sendAt, isRoutine := time.Now().Add(max(interval, minReportInterval)), true
+	for time.Now().Before(sendAt) && r.awaitFor(time.Until(sendAt), hasNews) {
+		r.update(func() {
+			seen = r.reports.wanted
+			if at := time.Now().Add(r.reports.delay.allowedFor(r.reportLocked())); at.Before(sendAt) {
+				sendAt, isRoutine = at, false
+			}
+		})
+	}
+	if !isRoutine || r.ctx.Err() != nil {
 		return
 	}
 	r.update(func() {

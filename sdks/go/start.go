@@ -11,6 +11,9 @@ import (
 	"time"
 )
 
+// streamGrace is how long a stream that a node has accepted may outlast the timeout of the start.
+var streamGrace = patient(2 * time.Second)
+
 func (c *Client) start(ctx context.Context) (err error) {
 	c.settings.offlineFile = os.Getenv(offlineVariable)
 	if c.settings.offlineFile != "" {
@@ -45,7 +48,7 @@ func (c *Client) startOnline(ctx context.Context) error {
 
 	deadline := time.Now().Add(c.settings.timeout)
 	var answers []staleAnswer
-	if !c.awaitStream(ctx, timeBeforeStaleRead(ctx, c.settings.timeout)) {
+	if !c.awaitStreamWithGrace(ctx) {
 		answers = c.readStale(ctx)
 		if newestAnswer(answers) == nil {
 			c.awaitStream(ctx, time.Until(deadline)) // Time is left if the deadline of ctx has shortened the first wait.
@@ -65,6 +68,19 @@ func timeBeforeStaleRead(ctx context.Context, timeout time.Duration) time.Durati
 	}
 	left := time.Until(deadline)
 	return min(timeout, left-min(left/4, staleReadTimeout))
+}
+
+// awaitStreamWithGrace waits beyond the timeout while a stream is open. Its node is busy, and stale reads would add load.
+func (c *Client) awaitStreamWithGrace(ctx context.Context) bool {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timeout := time.AfterFunc(c.settings.timeout, func() {
+		c.await(ctx, func() bool { return !c.streamIsOpen })
+		cancel(context.DeadlineExceeded)
+	})
+	defer timeout.Stop()
+	limit := max(c.settings.timeout, c.settings.timeout+streamGrace) // The sum may overflow.
+	return c.awaitStream(ctx, timeBeforeStaleRead(ctx, limit))
 }
 
 // awaitStream reports whether the stream has brought a state or a final refusal in time.

@@ -112,7 +112,8 @@ type eventData struct {
 	eventItems
 	Revision               *uint64
 	Full, More, Leaderless bool
-	HeartbeatMS            uint32 `json:"heartbeat_ms"`
+	HeartbeatMS            uint32          `json:"heartbeat_ms"`
+	ReportWithinMS         json.RawMessage `json:"report_within_ms"` // an invalid value must not fail the state
 	Candidates             []struct {
 		ID uint64
 		eventItems

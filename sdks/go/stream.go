@@ -76,7 +76,9 @@ func (s *stream) connect(ctx context.Context) error {
 	s.update(func() {
 		s.reports.acceptsVersion2 = announcesVersion2(response)
 		s.reports.moveTo(s.node)
+		s.streamIsOpen = true
 	})
+	defer s.update(func() { s.streamIsOpen = false })
 	events := newEventReader(response.Body, watchdog)
 	events.expectHeartbeat(headerDuration(response, "Guardian-Heartbeat-Ms", time.Millisecond))
 	return s.read(events)
@@ -120,7 +122,7 @@ func (s *stream) read(events *eventReader) error {
 		switch {
 		case e.name == "state":
 			if err = parts.addPart(data); err == nil && !data.More {
-				err = s.takeState(&parts, *data.Revision, e.id)
+				err = s.takeState(&parts, data, e.id)
 				parts = draft{}
 			}
 		case s.lastID != "" && parts.delta == nil:
@@ -136,7 +138,7 @@ func (s *stream) read(events *eventReader) error {
 	}
 }
 
-func (s *stream) takeState(parts *draft, revision uint64, id string) error {
+func (s *stream) takeState(parts *draft, lastPart *eventData, id string) error {
 	if !parts.full && s.lastID == "" {
 		return errMalformed
 	}
@@ -145,11 +147,12 @@ func (s *stream) takeState(parts *draft, revision uint64, id string) error {
 		return errNoRootKey
 	}
 	s.passedOver = 0
-	next := parts.finish(cmp.Or(s.newestState(), &state{}), revision)
+	next := parts.finish(cmp.Or(s.newestState(), &state{}), *lastPart.Revision)
 	s.advance(id)
 	s.update(func() {
 		s.connectionErr = nil
 		s.noteLeaderLocked(true)
+		s.reports.delay.noteState(next, lastPart)
 		s.submitLocked(next)
 	})
 	return nil

@@ -28,6 +28,8 @@ class Script(Source):
         self.report_after_ms = 60000
         # With 1, the nodes announce no version, and refuse the members of version 2.
         self.report_version = 2
+        # Further members of each state.
+        self.state_members: dict[str, object] = {}
         # How the nodes answer. `next_streams` go before `on_stream`, each once.
         self.next_streams: deque[Action] = deque()
         self.on_stream: Action = self.follow
@@ -112,7 +114,8 @@ class Script(Source):
                 self.write(request, heartbeat(revision))
             else:
                 changes = {key: new.get(key) for key in old | new if old.get(key) != new.get(key)}
-                self.write(request, state(revision, changes, candidates, full=last_id not in self._history))
+                is_full = last_id not in self._history
+                self.write(request, state(revision, changes, candidates, full=is_full, **self.state_members))
             last_id, sent = event_id(revision), candidates
             with self._changed:
                 self._changed.wait_for(has_work, 10)

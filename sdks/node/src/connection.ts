@@ -10,10 +10,12 @@ import type { Selection, Settings } from './settings.js';
 import { StaleRound } from './stale.js';
 import { EMPTY_STATE, type State } from './state.js';
 import { StateStream, type StreamListener } from './stream.js';
-import { atMost, DeadlineError, within } from './time.js';
+import { atMost, DeadlineError, patient, within } from './time.js';
 import { Transport } from './transport.js';
 
 const CACHE_READ_MS = 10_000;
+/** How long a stream that a node has accepted may outlast the timeout of the start. */
+const GRACE_MS = patient(2000);
 
 export abstract class Connection {
   source: Source = 'cluster';
@@ -62,7 +64,7 @@ export abstract class Connection {
       await within(this.settings.timeoutMs, () => first);
     } catch (error) {
       if (!(error instanceof DeadlineError)) throw error;
-      await this.#fallBack(first, signal);
+      if (!(await this.#endsWithinGrace(first))) await this.#fallBack(first, signal);
     } finally {
       signal?.removeEventListener('abort', cancel);
     }
@@ -88,6 +90,11 @@ export abstract class Connection {
   protected deliver(state: State): Promise<void> {
     this.source = 'cluster';
     return this.instance.offer(state);
+  }
+
+  /** Waits while a stream is open. Its node is busy, and stale reads would add load. */
+  #endsWithinGrace(ordinaryStart: Promise<void>): Promise<boolean> {
+    return Promise.race([ordinaryStart.then(() => true), atMost(GRACE_MS, this.stream.ended).then(() => false)]);
   }
 
   /** Takes the newer of the nodes' stale configs and the cache, unless the ordinary start ends first. */

@@ -38,7 +38,7 @@ export class LiveConnection extends Connection {
     instance.listener.announce = () => atMost(ANNOUNCE_MS, this.#reporter.report());
     instance.listener.changed = () => {
       this.health?.checkChange();
-      void this.#reporter.report();
+      this.#reporter.reportChange();
     };
     this.#stopWatching = watchProcess({
       drained: () => void this.close(),
@@ -59,6 +59,7 @@ export class LiveConnection extends Connection {
   protected connect(start: StreamListener): void {
     const listener: StreamListener = {
       connected: (node, reportVersion) => this.#reporter.moveTo(node, reportVersion),
+      assembled: (state, reportWithinMs) => this.#reporter.delay.noteState(state, reportWithinMs),
       state: (state) => {
         void this.deliver(state);
         start.state(state);

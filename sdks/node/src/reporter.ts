@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { type Log, messageOf } from './log.js';
 import { asVersion1, eventCount, type Report } from './report.js';
+import { ReportDelay } from './report-delay.js';
 import { SDK, type Settings } from './settings.js';
 import { atMost, backoffMs, patient, SerialTask, within } from './time.js';
 import { readBody, Refusal, reportVersionOf, type Transport } from './transport.js';
@@ -22,13 +23,16 @@ export interface ReportSource {
 }
 
 export class Reporter {
+  readonly delay = new ReportDelay();
   readonly #bootId = randomUUID();
-  readonly #task = new SerialTask(() => this.#send());
+  readonly #task = new SerialTask(() => this.#sendOrWait());
   /** The nodes in the order in which they are tried. It is empty until the stream has a state. */
   #nodes: string[] = [];
   #request: AbortController | undefined;
   #apiKey: string | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #wait: { readonly endsAt: number; readonly timer: NodeJS.Timeout } | undefined;
+  #isUrgent = false;
   #failures = 0;
   /** From the latest stream or reply. */
   #version = 1;
@@ -46,7 +50,13 @@ export class Reporter {
 
   /** Resolves after an attempt to send what is true now. */
   report(): Promise<void> {
+    this.#isUrgent = true;
     return this.#task.request();
+  }
+
+  /** Reports at once, unless `delay` allows a wait. */
+  reportChange(): void {
+    void this.#task.request();
   }
 
   /** Follows the stream, which may have left a node that hangs. */
@@ -66,7 +76,7 @@ export class Reporter {
     // A report that is waiting may have the rejection for which the application exits.
     await atMost(LAST_REPORT_MS, this.#task.done());
     this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#clearTimers();
     if (!this.#request) return;
     this.#request.abort();
     if (crash) return;
@@ -95,14 +105,33 @@ export class Reporter {
   }
 
   #needsLastReport(): boolean {
-    return (this.#crash !== undefined && this.#version >= 2) || eventCount(this.source.report()) > this.#reportedEvents;
+    if (this.#crash !== undefined && this.#version >= 2) return true;
+    const report = this.source.report();
+    return eventCount(report) > this.#reportedEvents || this.delay.withholds(report);
+  }
+
+  async #sendOrWait(): Promise<void> {
+    const waitMs = this.#isUrgent || this.#isClosing ? 0 : this.delay.allowedFor(this.source.report());
+    if (waitMs === 0) return this.#send();
+    const endsAt = performance.now() + waitMs;
+    if (this.#wait && this.#wait.endsAt <= endsAt) return;
+    clearTimeout(this.#wait?.timer);
+    this.#wait = { endsAt, timer: setTimeout(() => void this.report(), waitMs).unref() };
+  }
+
+  #clearTimers(): void {
+    clearTimeout(this.#timer);
+    clearTimeout(this.#wait?.timer);
+    this.#wait = undefined;
   }
 
   async #send(): Promise<void> {
     const nodes = this.#nodes;
     const [node] = nodes;
     if (!node || this.#isClosed) return;
-    clearTimeout(this.#timer);
+    this.#clearTimers();
+    this.#isUrgent = false;
+    this.delay.beginReport();
     const request = (this.#request = new AbortController());
     // Each API key has its own instances, so the one of a replaced key would count as lost.
     if (this.#apiKey && this.#apiKey !== this.transport.apiKey) await this.#sayGoodbye(node, CLOSE_MS);
@@ -138,6 +167,7 @@ export class Reporter {
 
       this.#version = reportVersionOf(response);
       this.#reportedEvents = eventCount(report);
+      this.delay.accepted = report;
       return Number(response.headers['guardian-report-after-ms'] ?? INTERVAL_MS);
     } catch (error) {
       // Behind a load balancer, a report may reach an older node than the stream did.

@@ -1,5 +1,6 @@
 /** Reads complete states from the state stream, and moves between the nodes. It knows nothing of the application. */
 
+import { once } from 'node:events';
 import { EventParser } from './events.js';
 import type { Freshness } from './freshness.js';
 import { debug, type Log, messageOf } from './log.js';
@@ -18,6 +19,8 @@ const STEADY_MS = 2000;
 export interface StreamListener {
   /** A node has sent its first state or heartbeat. */
   connected?(node: string, reportVersion: number): void;
+  /** Precedes `state`, except for a heartbeat. It has the state's unchecked `report_within_ms`. */
+  assembled?(state: State, reportWithinMs: unknown): void;
   /** A state is complete, or a heartbeat has advanced its revision. */
   state(state: State): void;
   /** An attempt has failed. `isFinal` means that trying again will not help. */
@@ -31,6 +34,8 @@ export class StateStream {
   /** The last unmasked failure of each node. A timeout replaces no other failure, because it says less. */
   readonly failures = new Map<string, string>();
   lastId: string | undefined;
+  /** Resolves at the end of the last connection that a node has accepted. */
+  ended: Promise<unknown> = Promise.resolve();
   /** In a random order, so that the clients of a lost node spread over all others. */
   readonly #nodes: string[] = [];
   #index = 0;
@@ -119,6 +124,8 @@ export class StateStream {
     };
     try {
       const response = await this.#open(connection.signal);
+      connection.signal.throwIfAborted();
+      this.ended = once(connection.signal, 'abort');
       expectHeartbeats(Number(response.headers['guardian-heartbeat-ms']) || 15_000);
       const parser = new EventParser();
       let isConnected = false;
@@ -135,6 +142,7 @@ export class StateStream {
           this.#remember(state, id);
           if (!isConnected) listener.connected?.(this.node, reportVersionOf(response));
           isConnected = true;
+          if (name === 'state') listener.assembled?.(state, body.report_within_ms);
           listener.state(state);
           if (body.leaderless !== true) {
             this.freshness.noteLeader();

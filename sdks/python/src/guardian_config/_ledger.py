@@ -83,6 +83,10 @@ class Ledger:
         with self.lock:
             self._failed_binds.pop(key, None)
 
+    def mark_binds_reported(self) -> None:
+        with self.lock:
+            self._reported_binds = set(self._failed_binds)
+
     def forget_failed_binds(self) -> None:
         """Drop those that were reported, because the application has gone on without the keys."""
         with self.lock:
@@ -155,7 +159,6 @@ class Ledger:
                     changes.setdefault(change, {"id": change, "state": "applied", "proven_ms": proven_ms})
             pending = {change for change in (self.pending, *self._running) if change is not None} - changes.keys()
             rejected = self.rejected_keys() | self._failed_binds
-            self._reported_binds = set(self._failed_binds)
             return {
                 "applied_revision": self.revision,
                 "rejected": [{"key": key, "reason": why} for key, why in rejected.items()][:ITEMS_MAX],

@@ -16,7 +16,9 @@ from ._http import NodeError
 from ._patience import patient
 from ._reporter import CLOSE_SECONDS, Reporter
 from ._source import OUTAGE_SECONDS, ClusterSource
+from ._stale import POLL_SECONDS
 from ._state import State
+from ._stream import GRACE_SECONDS
 
 PENDING_SECONDS = patient(1)
 #: A forked child that ends sooner never connects, so its end cannot look like a death.
@@ -47,7 +49,7 @@ class LiveSource(ClusterSource):
         try:
             self._join_fleet()
             self._threads.append(spawn("stream", self._follow))
-            self._wake.wait(self._settings.timeout)
+            self._await_first_state()
             self._take(self._newest or self._fall_back())
             self._watch_health()
             self._threads.append(spawn("changes", self._take_changes))
@@ -100,6 +102,13 @@ class LiveSource(ClusterSource):
     def resume(self) -> None:
         if not self._awaits_worker and not self.engine.is_closed:
             self._threads.append(spawn("stream", lambda: self._resume(CHILD_DELAY_SECONDS)))
+
+    def _await_first_state(self) -> None:
+        """Wait beyond the timeout while a stream is open. Its node is busy, and stale reads would add load."""
+        self._wake.wait(self._settings.timeout)
+        deadline = time.monotonic() + GRACE_SECONDS
+        while self._stream.is_open and not self._wake.is_set() and time.monotonic() < deadline:
+            self._wake.wait(POLL_SECONDS)
 
     def _start_without_threads(self) -> None:
         """Read one state. uWSGI would fork while a thread holds a lock, even that of the interpreter."""
@@ -177,7 +186,7 @@ class LiveSource(ClusterSource):
 
     def _join_fleet(self) -> None:
         if self._reporter is None and not self._stopped.is_set():
-            reporter = Reporter(self._settings, self._credential, self._describe)
+            reporter = Reporter(self._settings, self._credential, self._describe, self.engine.report)
             self._threads.append(reporter.thread)
             self._set_reporter(reporter)
 
@@ -193,7 +202,10 @@ class LiveSource(ClusterSource):
     def _describe(self, is_routine: bool) -> dict[str, Any]:
         if is_routine:
             self.engine.ledger.forget_failed_binds()
-        return self.engine.report() | self.work.report()
+        with self.engine.ledger.lock:
+            self.engine.ledger.mark_binds_reported()
+            report = self.engine.report()
+        return report | self.work.report()
 
     def _announce(self) -> None:
         if reporter := self._reporter:
@@ -207,7 +219,12 @@ class LiveSource(ClusterSource):
         with contextlib.suppress(RuntimeError):  # Without a thread, the next failure of the stream notifies.
             spawn("outage", notify_later)
 
+    def _note_state(self, state: State, within_ms: object) -> None:
+        if reporter := self._reporter:
+            reporter.delay.note_state(state, within_ms)
+
     def _follow(self) -> None:
+        self._stream.on_state = self._note_state
         self._stream.on_loss = self._await_outage
         while not self._stopped.is_set():
             try:

@@ -5,7 +5,6 @@ import os
 import threading
 import time
 from collections.abc import Callable
-from typing import Any
 
 from ._calls import spawn
 from ._credential import Credential
@@ -13,6 +12,7 @@ from ._errors import describe, log
 from ._health import HealthMonitor
 from ._http import Channel, NodeError, Request, backoff, header_number, report_version
 from ._patience import patient
+from ._report_delay import Report, ReportDelay
 from ._settings import SDK, Settings
 from ._signals import EXTRA_SIGNALS, SIGNALS_MAX
 from ._slot import Slot
@@ -27,16 +27,18 @@ LAST_REPORT_SECONDS = CLOSE_SECONDS / 2
 VERSION_2_FIELDS = ("measures", "held_back", "held_back_since", "unused", "needs_restart", "crash")
 INVALID_STATUSES = (400, 413, 422)
 
-Report = dict[str, Any]
-
 
 class Reporter:
-    def __init__(self, settings: Settings, credential: Credential, build: Callable[[bool], Report]) -> None:
-        """`build` is told whether the report is a routine one."""
+    def __init__(
+        self, settings: Settings, credential: Credential, build: Callable[[bool], Report], preview: Callable[[], Report]
+    ) -> None:
+        """`build` is told whether the report is a routine one. `preview` has no counters and no side effect."""
         self.health: HealthMonitor | None = None
+        self.delay = ReportDelay()
         self._settings = settings
         self._credential = credential
         self._build = build
+        self._preview = preview
         self._slot = Slot(settings.labels.get("service", "python"))
         self._path = f"{settings.path}/instances/{self._slot.id}"
         self._boot_id = os.urandom(16).hex()
@@ -63,7 +65,7 @@ class Reporter:
         return f'"{self._slot.id}"{labels}'
 
     def report(self) -> threading.Event:
-        """Ask for a report now. The event is set when a node has responded to it."""
+        """Ask for a report, which waits only if `delay` allows it. The event is set when a node has responded."""
         response = self._next_response
         self._wake.set()
         return response
@@ -72,6 +74,7 @@ class Reporter:
         """Report to the node of a new stream, without waiting for the old one, which may hang."""
         self._version = version
         self._stream_node, self._failures = node, 0
+        self.delay.note_stream()
         if node != self._node and not self._stopped.is_set():
             self._channel.interrupt()
         self._wake.set()
@@ -89,7 +92,7 @@ class Reporter:
     def _run(self) -> None:
         pause = None
         while not self._stopped.is_set():
-            is_routine = not self._wake.wait(pause) and not self._failures
+            is_routine = not self._await_news(pause) and not self._failures
             if is_routine and self.health:
                 self.health.check().wait(CHECK_WAIT_SECONDS)
             self._wake.clear()
@@ -106,6 +109,18 @@ class Reporter:
         self._channel.disconnect()
         self._slot.release()
 
+    def _await_news(self, pause: float | None) -> bool:
+        """Wait until a report is due. Return False if that is because the pause has ended."""
+        if pause is None:
+            return self._wake.wait()
+        send_at = pause_end = time.monotonic() + pause
+        while (left := send_at - time.monotonic()) > 0 and self._wake.wait(left):
+            self._wake.clear()
+            if self._stopped.is_set() or not (seconds := self.delay.allowed_for(self._preview())):
+                return True
+            send_at = min(send_at, time.monotonic() + seconds)
+        return send_at < pause_end
+
     def _can_send(self, body: Report) -> bool:
         return bool(self._stream_node) and body["applied_revision"] is not None
 
@@ -116,7 +131,8 @@ class Reporter:
                 self._report_crash(body | {"crash": self._crash})
             return
         deadline = self._stopped_at + LAST_REPORT_SECONDS
-        if self._can_send(body) and _sum_of_counts(body) > self._reported_counts and time.monotonic() < deadline:
+        has_news = _sum_of_counts(body) > self._reported_counts or self.delay.withholds(body)
+        if self._can_send(body) and has_news and time.monotonic() < deadline:
             self._send(body, deadline)
         if self._api_key is not None:
             self._say_goodbye()
@@ -126,10 +142,11 @@ class Reporter:
         if self._failures:
             self._send(body, time.monotonic() + LAST_REPORT_SECONDS)
 
-    def _send(self, body: Report, deadline: float) -> float:
+    def _send(self, report: Report, deadline: float) -> float:
         """Send a report, and return the time until the next."""
+        self.delay.begin_report()
         settings, stream_node = self._settings, self._stream_node
-        body.update(boot_id=self._boot_id, sdk=SDK, labels=settings.labels)
+        body = dict(report, boot_id=self._boot_id, sdk=SDK, labels=settings.labels)
         body.update(keys=settings.keys, prefixes=settings.prefixes, consumers=settings.consumers)
         self._node = self._node_after(self._failures)
         try:
@@ -140,6 +157,7 @@ class Reporter:
             self._api_key = api_key
             after_ms = self._put(body, deadline)
             self._reported_counts = _sum_of_counts(body)
+            self.delay.accepted = report
             self._refusal = ""
         except Exception as cause:
             error = cause if isinstance(cause, NodeError) else NodeError(describe(cause))

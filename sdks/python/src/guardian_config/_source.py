@@ -14,7 +14,7 @@ from ._http import Channel, NodeError
 from ._settings import Settings, selects
 from ._signals import Signals
 from ._state import State
-from ._stream import NO_STATE, Stream
+from ._stream import GRACE_SECONDS, NO_STATE, Stream
 from ._work import Work, WorkCounters
 
 #: A shorter time without a leader, such as a move to another node, is no outage.
@@ -116,10 +116,11 @@ class ClusterSource(Source):
         deadline = time.monotonic() + self._settings.timeout
         attempts, count = 0, len(self._settings.servers)
         while (now := time.monotonic()) < deadline and (is_start or attempts < count):
-            share = (deadline - now) / max(count - attempts, 1)
+            share_end = now + (deadline - now) / max(count - attempts, 1)
+            read_end = deadline + GRACE_SECONDS if is_start else share_end
             attempts += 1
             try:
-                with contextlib.closing(self._stream.states(now + share)) as states:
+                with contextlib.closing(self._stream.states(share_end, read_end)) as states:
                     next(states)
                 return True
             except NodeError as error:

@@ -19,6 +19,8 @@ from ._state import State, StateDraft, expect, parse_event
 EVENT_LENGTH_MAX = 16 * 1024 * 1024
 #: A node that is behind waits for 5 s before it says so.
 RESPONSE_SECONDS = patient(7)
+#: How long a stream that a node has accepted may outlast the timeout of the start.
+GRACE_SECONDS = patient(2)
 LEADERLESS_STAY_SECONDS = 3
 NO_STATE = "no state arrived in time"
 
@@ -33,6 +35,10 @@ class Stream:
         #: When the reader lost touch with the leader, or None while it hears of one.
         self.lost_at: float | None = None
         self.on_loss: Callable[[], None] = lambda: None
+        #: Gets each complete state with its unchecked `report_within_ms`, before the state is yielded.
+        self.on_state: Callable[[State, object], None] = lambda state, within_ms: None
+        #: Whether a node has accepted the current connection.
+        self.is_open = False
         self.channel = Channel(settings.tls)
         #: The value of `Guardian-Instance`, if the reader is an instance.
         self.instance = ""
@@ -67,15 +73,19 @@ class Stream:
         self.initial = state
         self.received = None
 
-    def states(self, deadline: float = math.inf) -> Generator[State, None, None]:
+    def states(self, head_deadline: float = math.inf, deadline: float = math.inf) -> Generator[State, None, None]:
         """Yield the state after each complete event of one connection. It ends with a `NodeError`."""
         instance = self.instance
         self._credential.reload()
-        with self._credential.send(self.channel, self._request(instance, deadline)) as response:
+        with self._credential.send(self.channel, self._request(instance, head_deadline)) as response:
             _require_event_stream(response)
             self.report_version = report_version(response)
             if instance == self.instance:
-                yield from self._read(response, deadline)
+                self.is_open = True
+                try:
+                    yield from self._read(response, deadline)
+                finally:
+                    self.is_open = False
         raise NodeError("the stream has ended")
 
     def failed(self, error: NodeError) -> float:
@@ -135,6 +145,7 @@ class Stream:
                     continue
                 self._avoid("the node lacks the key of a secret", draft.wants_next_node)
                 self.received, draft = draft.finish(revision, event.get("id", "")), None
+                self.on_state(self.received, data.get("report_within_ms"))
             else:
                 if data.get("leaderless"):
                     self._note_loss()

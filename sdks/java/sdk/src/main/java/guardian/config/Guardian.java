@@ -300,8 +300,9 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
 
     /**
      * Waits for the configs until the timeout, and then for up to 2 seconds for the stale configs
-     * of any node. It takes those or the cache, whichever is newer. With {@code
-     * GUARDIAN_OFFLINE_FILE}, it reads only that file.
+     * of any node. It takes those or the cache, whichever is newer. A node that has accepted the
+     * client by the timeout gets 2 more seconds first. With {@code GUARDIAN_OFFLINE_FILE}, it reads
+     * only that file.
      *
      * @throws GuardianException if a setting is invalid, the credential is refused, or there is
      *     neither a server nor a cache

@@ -32,6 +32,7 @@ final class Ledger {
 
   final Wakeup news = new Wakeup();
   final Wakeup checkDue = new Wakeup();
+  final ReportDelay delay = new ReportDelay();
 
   private final boolean hasCheck;
 
@@ -230,10 +231,19 @@ final class Ledger {
 
   /** Fills in a report. The caller completes the result when a node has taken it. */
   synchronized CompletableFuture<Void> describe(ObjectNode report) {
+    report.setAll(preview());
+    hasUnsentFailedBind = false;
+    CompletableFuture<Void> due = receipt;
+    receipt = new CompletableFuture<>();
+    return due;
+  }
+
+  /** Returns what a report would say now. */
+  synchronized ObjectNode preview() {
+    ObjectNode report = Json.object();
     report.put("applied_revision", revision);
     keyLists.describe(report);
     var reasons = new TreeMap<>(failedBinds);
-    hasUnsentFailedBind = false;
     reasons.putAll(rejectedKeys());
     ArrayNode rejected = report.putArray("rejected");
     for (var item : reasons.entrySet().stream().limit(ITEMS_MAX).toList()) {
@@ -259,9 +269,7 @@ final class Ledger {
     if (failure != null) {
       health.put("reason", failure);
     }
-    CompletableFuture<Void> due = receipt;
-    receipt = new CompletableFuture<>();
-    return due;
+    return report;
   }
 
   private boolean overlapsChange(Check check) {

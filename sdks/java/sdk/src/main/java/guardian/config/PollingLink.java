@@ -29,9 +29,10 @@ final class PollingLink implements Link {
   @Override
   public Optional<String> start() throws InterruptedException {
     Deadline end = Deadline.after(settings.timeout);
+    Deadline graceEnd = Deadline.after(settings.timeout.plus(StateStream.GRACE));
     Duration pause = Duration.ZERO;
     while (!stream.awaitAnswer(end.within(pause)) && !end.hasPassed()) {
-      pause = stream.attempt(end);
+      pause = stream.attempt(end, graceEnd);
     }
     Optional<String> warning = stream.finishStart(cache);
     changes.settle();

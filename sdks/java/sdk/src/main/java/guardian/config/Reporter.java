@@ -56,7 +56,7 @@ final class Reporter {
     Duration pause = INTERVAL;
     Map<Long, String> reported = Map.of();
     while (stopped.getCount() > 0) {
-      boolean isRoutine = !ledger.news.await(pause);
+      boolean isRoutine = !awaitNews(pause);
       ledger.expireFailedBinds(isRoutine);
       if (isRoutine && settings.health != null) {
         monitor.checkAndReport();
@@ -64,6 +64,7 @@ final class Reporter {
       }
       if (ledger.hasRevision() && stopped.getCount() > 0) {
         reported = ledger.rejectedCandidates();
+        ledger.delay.beginReport();
         pause = report(stream.node());
       }
     }
@@ -72,9 +73,11 @@ final class Reporter {
       reportCrash(stream);
       return;
     }
-    // The goodbye must overtake neither a rejection nor the work of a short-lived process.
+    // The goodbye must not overtake a rejection, the last work, or a report that was waiting.
     boolean hasNews =
-        !reported.equals(ledger.rejectedCandidates()) || measures.events() != reportedEvents;
+        !reported.equals(ledger.rejectedCandidates())
+            || measures.events() != reportedEvents
+            || ledger.delay.withholds(ledger.preview());
     if (hasNews && ledger.hasRevision()) {
       report(stream.node());
     }
@@ -89,6 +92,20 @@ final class Reporter {
     lastReportEnd = Deadline.after(reason == null ? LAST_REPORT_TIME : REQUEST_TIME);
     stopped.countDown();
     ledger.news.wake();
+  }
+
+  /** Waits until a report is due. Returns false if that is because the pause has ended. */
+  private boolean awaitNews(Duration pause) throws InterruptedException {
+    Deadline pauseEnd = Deadline.after(pause);
+    Deadline due = pauseEnd;
+    while (!due.hasPassed() && ledger.news.await(Duration.ofNanos(due.nanosLeft()))) {
+      Duration wait = ledger.delay.allowedFor(ledger.preview());
+      if (wait.isZero() || stopped.getCount() == 0) {
+        return true;
+      }
+      due = due.within(wait);
+    }
+    return !due.equals(pauseEnd);
   }
 
   private void reportCrash(StateStream stream) throws InterruptedException {
@@ -121,10 +138,13 @@ final class Reporter {
       body.put("crash", crash);
     }
     long events = measures.describe(body);
-    CompletableFuture<Void> receipt = ledger.describe(body);
+    ObjectNode verdicts = Json.object();
+    CompletableFuture<Void> receipt = ledger.describe(verdicts);
+    body.setAll(verdicts);
     try {
       Duration pause = putCompatibly(body);
       receipt.complete(null);
+      ledger.delay.noteAccepted(verdicts);
       reportedEvents = events;
       isCrashReported = isCrash;
       node = connected;

@@ -21,6 +21,9 @@ final class StateStream {
   /** A node that is behind waits for 5 seconds before it answers. */
   private static final Duration ANSWER_TIME = Patience.of(Duration.ofSeconds(8));
 
+  /** How long a stream that a node has accepted may outlast the timeout of the start. */
+  static final Duration GRACE = Patience.of(Duration.ofSeconds(2));
+
   private static final Duration STAY_TIME = Duration.ofSeconds(4);
   private static final Duration STREAM_TIME_MAX = Duration.ofDays(365);
 
@@ -46,6 +49,9 @@ final class StateStream {
   private volatile String connectedNode;
   private volatile String failure;
   private volatile boolean isRefused;
+
+  /** Completes at the end of the last connection that a node has accepted. */
+  private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
   /** Without the header of an instance, each connection ends at its first state or heartbeat. */
   StateStream(Settings settings, Transport transport, Changes changes, String instanceHeader) {
@@ -75,8 +81,18 @@ final class StateStream {
 
   /** Waits for the first state or a final refusal, and returns whether it has come. */
   boolean awaitAnswer(Deadline end) throws InterruptedException {
+    return await(answered, end);
+  }
+
+  /** Waits on while a stream is open. Its node is busy, and stale reads would add load. */
+  void awaitGrace() throws InterruptedException {
+    await(CompletableFuture.anyOf(answered, ended), Deadline.after(GRACE));
+  }
+
+  private static boolean await(CompletableFuture<?> event, Deadline end)
+      throws InterruptedException {
     try {
-      answered.get(end.nanosLeft(), TimeUnit.NANOSECONDS);
+      event.get(end.nanosLeft(), TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException | ExecutionException e) {
       return false;
@@ -106,13 +122,19 @@ final class StateStream {
 
   /** Reads from one node, and returns the pause before the next attempt. */
   Duration attempt(Deadline end) throws InterruptedException {
+    return attempt(end, end);
+  }
+
+  /** A stream that the node has accepted by {@code end} is read until {@code readEnd}. */
+  Duration attempt(Deadline end, Deadline readEnd) throws InterruptedException {
     String node = order.get(position);
     // A node that hangs must leave time for the others.
     boolean isHurried = tried.add(node) && state == State.EMPTY || instanceHeader == null;
     Duration share = settings.timeout.dividedBy(settings.servers.size());
     Duration patience = isHurried && share.compareTo(ANSWER_TIME) < 0 ? share : ANSWER_TIME;
     try (Response response = transport.send(node, request(node), end.within(patience))) {
-      read(node, response, end);
+      ended = new CompletableFuture<>();
+      read(node, response, readEnd);
       return Duration.ZERO;
     } catch (Problem problem) {
       failures.add(node, problem);
@@ -126,6 +148,8 @@ final class StateStream {
       if (failure == null || !end.hasPassed()) {
         failed(node, Log.describe(e));
       }
+    } finally {
+      ended.complete(null);
     }
     position = (position + 1) % settings.servers.size();
     return backoff.next();
@@ -233,6 +257,7 @@ final class StateStream {
       publish(next, null);
       if (!isEstablished) {
         isEstablished = true;
+        changes.ledger.delay.noteStream();
         changes.ledger.news.wake();
       }
       if (!data.path("leaderless").asBoolean()) {
@@ -262,6 +287,7 @@ final class StateStream {
         throw new IOException("the node lacks the key of a secret value");
       }
       State complete = parts.finish(Status.Source.CLUSTER);
+      changes.ledger.delay.noteState(complete, part.path("report_within_ms"));
       parts = null;
       return complete;
     }

@@ -42,6 +42,7 @@ final class WatchingLink implements Link {
   public Optional<String> start() throws InterruptedException {
     reading.start();
     stream.awaitAnswer(Deadline.after(settings.timeout));
+    stream.awaitGrace();
     Optional<String> warning = stream.finishStart(cache);
     changes.ledger.expectReports(true);
     reporting.start();
