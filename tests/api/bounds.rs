@@ -16,7 +16,7 @@ async fn change(project: &Project, body: &Value) -> Value {
 async fn writes_beyond_the_quotas_are_refused() {
     let project = project().await;
     let shown = change(&project, &json!({ "quotas": { "documents": 2, "bytes": 100, "api_keys": 1 } })).await;
-    assert_eq!((&shown["quotas"]["documents"], &shown["quotas"]["watchers"]), (&json!(2), &json!(5000)));
+    assert_eq!((&shown["quotas"]["documents"], &shown["quotas"]["watchers"]), (&json!(2), &json!(12_500)));
     project.create_config("a", &json!("x".repeat(48))).await;
     let put = |key: &str, text: String| {
         project.client.put(&project.config(key)).if_absent().json(&json!({ "content": text })).send()

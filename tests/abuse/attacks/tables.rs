@@ -13,7 +13,8 @@ use tokio::task::JoinSet;
 const WORKERS: u64 = 16;
 const IMPORTS: usize = 12;
 const EXPORTS: u8 = 24;
-const WATCHES: usize = 3_000;
+/// More than a principal may have by default.
+const WATCHES: usize = 11_500;
 /// The receive buffer of a client that does not read, in bytes.
 const RECEIVES: u32 = 4096;
 
@@ -111,7 +112,7 @@ pub async fn watches(bed: Arc<TestBed>, tally: Arc<Tally>, stop: Stop) -> Vec<St
         bed.hostile.watched("?prefix=nothing."),
         bed.viewer
     );
-    let count = if bed.short { WATCHES / 3 } else { WATCHES };
+    let count = if bed.short { 1_000 } else { WATCHES };
     let held = OpenConnections { count, from: 2, sources: 20, to, opening: opening.as_bytes(), drip: None };
     held.hold(&tally, &stop).await;
     Vec::new()

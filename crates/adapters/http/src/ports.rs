@@ -94,7 +94,7 @@ pub enum MetricsFormat {
 /// Settings of watches.
 #[derive(Clone, Debug)]
 pub struct WatchRules {
-    /// Maximum number of watchers of this node, including waiting reads.
+    /// Maximum number of watchers of this node, including waiting reads; 0 for the default limits.
     pub watchers_max: usize,
     /// Idle time after which a watcher is sent a bookmark.
     pub heartbeat: Duration,
@@ -105,7 +105,25 @@ pub struct WatchRules {
 impl Default for WatchRules {
     fn default() -> Self {
         let stopping = watch::channel(false).1;
-        Self { watchers_max: 10_000, heartbeat: Duration::from_secs(15), stopping }
+        Self { watchers_max: 0, heartbeat: Duration::from_secs(15), stopping }
+    }
+}
+
+/// How many watchers a node and one principal may have.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct WatcherLimits {
+    pub(crate) node: usize,
+    pub(crate) principal: usize,
+}
+
+impl WatcherLimits {
+    /// A principal gets a quarter of a configured limit. By default it gets nine tenths of its project's half: a rolling
+    /// restart can bring all 10,000 instances of one API key to one node, and four times as many would not fit into 2 GiB.
+    pub(crate) fn of(watchers_max: usize) -> Self {
+        match watchers_max {
+            0 => Self { node: 25_000, principal: 11_250 },
+            node => Self { node, principal: node / 4 },
+        }
     }
 }
 
@@ -206,5 +224,17 @@ pub struct HttpPorts {
 impl fmt::Debug for HttpPorts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("HttpPorts").field("request_timeout", &self.request_timeout).finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_key_fits_a_fleet_by_default_and_gets_a_quarter_of_a_configured_limit() {
+        let default = WatcherLimits::of(WatchRules::default().watchers_max);
+        assert!(default.principal > 10_000 && default.principal < default.node / 2, "{default:?}");
+        assert_eq!(WatcherLimits::of(default.node).principal, 6250);
     }
 }

@@ -1,9 +1,9 @@
 //! State shared by watchers: slots, stop signal, and the encoded newest events.
 
 use crate::convert::watch::changed;
-use crate::ports::{HttpObserver, HttpPorts};
+use crate::ports::{HttpObserver, HttpPorts, WatcherLimits};
 use crate::problem::{Code, Problem};
-use crate::v1::EncodedPuts;
+use crate::v1::{EncodedPuts, FirstStates};
 use application::ports::{ChangePosition, ConfigChange};
 use bytes::Bytes;
 use domain::{Actor, ConfigId, ProjectName};
@@ -22,12 +22,13 @@ const TEXTS_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// The watchers of this node.
 pub(crate) struct Watchers {
-    places_max: usize,
+    limits: WatcherLimits,
     pub(crate) heartbeat: Duration,
     stopping: watch::Receiver<bool>,
     observer: Arc<dyn HttpObserver>,
     texts: Mutex<EventCache>,
     pub(crate) puts: Arc<EncodedPuts>,
+    pub(crate) first_states: FirstStates,
     /// The watchers per project.
     projects: Share<ProjectName>,
     /// The watchers per principal in a project.
@@ -61,29 +62,31 @@ pub(crate) struct WatchSlot {
 impl Watchers {
     pub(crate) fn new(ports: &HttpPorts) -> Self {
         let rules = &ports.watch;
-        let limits = ShareRules::new("watchers", rules.watchers_max, rules.watchers_max);
+        let limits = WatcherLimits::of(rules.watchers_max);
+        let share = ShareRules::new("watchers", limits.node, limits.node);
         Self {
-            places_max: rules.watchers_max,
+            limits,
             heartbeat: rules.heartbeat,
             stopping: rules.stopping.clone(),
             observer: ports.observer.clone(),
             texts: Mutex::default(),
             puts: Arc::default(),
-            projects: ports.edge.shares.add(Share::new(limits)),
-            actors: Share::new(ShareRules { node_max: ShareRules::UNLIMITED, ..limits }),
+            first_states: FirstStates::default(),
+            projects: ports.edge.shares.add(Share::new(share)),
+            actors: Share::new(ShareRules { node_max: ShareRules::UNLIMITED, ..share }),
         }
     }
 
     /// The quota of a project that sets none: half of the node's slots.
     pub(crate) fn default_quota(&self) -> u64 {
-        (self.places_max as u64 / 2).max(1)
+        (self.limits.node as u64 / 2).max(1)
     }
 
     /// Takes a watcher slot of a project, or refuses.
     ///
     /// - A project may use `quota` slots, but at most three quarters of the node's slots.
     /// - Without a quota, [`Self::default_quota`] applies.
-    /// - A principal may use a quarter of the node's slots or [`WATCHERS_OF_ONE_MIN`], whichever is more. The project's
+    /// - A principal may use its [limit](WatcherLimits::of) or [`WATCHERS_OF_ONE_MIN`], whichever is more. The project's
     ///   limit still applies.
     pub(crate) fn enter(
         &self,
@@ -91,7 +94,7 @@ impl Watchers {
         project: &ProjectName,
         quota: Option<u64>,
     ) -> Result<WatchSlot, Problem> {
-        let max = self.places_max;
+        let max = self.limits.node;
         let quota = quota.unwrap_or_else(|| self.default_quota());
         let most = usize::try_from(quota).unwrap_or(usize::MAX).min(max - max / 4);
         let used = |what: String, most: usize| {
@@ -108,7 +111,7 @@ impl Watchers {
             used(format!("project {project} has reached its limit of {most} watchers on this node"), most)
         })?;
         // If a project has few slots, one principal may use all of them.
-        let own = most.min((max / 4).max(1)).max(most.min(WATCHERS_OF_ONE_MIN));
+        let own = most.min(self.limits.principal.max(WATCHERS_OF_ONE_MIN));
         let of_actor =
             self.actors.try_take_within(&(project.clone(), actor.clone()), 1, |_| own).map_err(|_| {
                 used(

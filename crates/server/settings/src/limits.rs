@@ -51,6 +51,7 @@ pub struct LimitsSection {
     pub answer_mib: usize,
     /// Maximum number of requests in progress; 0 means 256 for each processor core. One project may run an eighth of
     /// this number at a time. Lower the limit if the node shares its cores. Raise it if disks or the network are slow.
+    /// Reports of instances that wait for their turn do not count.
     #[schemars(range(max = 1_048_576))]
     pub requests_max: usize,
 }

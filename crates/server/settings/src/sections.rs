@@ -83,8 +83,8 @@ pub struct HttpSection {
     pub request_timeout_ms: u64,
     /// Maximum number of clients that watch or wait for a change at the same time. Each needs a connection. A project
     /// may use half of this limit, or up to three quarters if its quotas allow. A principal may use a quarter.
-    #[default = 10_000]
-    #[schemars(range(min = 1, max = 100_000))]
+    /// 0 means 25,000, of which a principal may use 11,250.
+    #[schemars(range(max = 100_000))]
     pub watchers_max: usize,
     /// Idle time after which a watcher is sent a bookmark event as a heartbeat. Keep it below the idle timeout of
     /// proxies.

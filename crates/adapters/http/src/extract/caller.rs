@@ -182,7 +182,7 @@ fn admit(api: &Api, info: &RequestInfo, ctx: &RequestContext) -> Result<(), Prob
 async fn occupy(api: &Api, info: &RequestInfo, uri: &Uri) -> Result<(), Problem> {
     // A report needs no leader, so it must not queue behind requests that wait for one.
     let pool = match info.class {
-        Class::Report => SlotPool::Stale,
+        Class::Report => SlotPool::Reports,
         _ => SlotPool::of_query(uri.query().unwrap_or_default()),
     };
     if info.handling() == Handling::Standard

@@ -6,7 +6,7 @@ use super::grouped_socket::GroupedSocket;
 use super::response_flow::{ChunkedBody, ResponseFlow, StreamExecutor};
 use super::timed_socket::TimedSocket;
 use super::tls::{TlsSource, accept};
-use super::{ConnectionRules, EarlyClose, HEADER_READ_TIMEOUT, RequestSpans};
+use super::{Backlogged, ConnectionRules, EarlyClose, HEADER_READ_TIMEOUT, RequestSpans};
 use crate::{ProbesOnly, ResponseReservation, TlsConnection};
 use axum::Router;
 use axum::extract::ConnectInfo;
@@ -28,7 +28,7 @@ use tracing::Instrument as _;
 
 /// Maximum time for a graceful close of an idle connection.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
-/// Minimum and maximum interval between two checks of a connection.
+/// Minimum and maximum interval between two checks of a connection that is new or near a limit.
 const CHECK_INTERVAL_MIN: Duration = Duration::from_millis(25);
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(5);
 /// Maximum lifetime of a connection that only serves health probes.
@@ -66,7 +66,12 @@ enum Verdict {
 }
 
 impl ConnectionServer {
-    pub(super) async fn connection(self, tcp: TcpStream, entry: ConnectionSlot) {
+    pub(super) async fn connection(
+        self,
+        tcp: TcpStream,
+        entry: ConnectionSlot,
+        backlogged: Option<Backlogged>,
+    ) {
         if let Err(error) = tcp.set_nodelay(true) {
             tracing::debug!(%error, "client connection lost");
             return;
@@ -85,13 +90,15 @@ impl ConnectionServer {
             },
             () = state.evicted.cancelled() => return,
         };
-        let service = service(self.router, state.clone(), tls, early_close, self.log, rules.spans);
+        let service =
+            service(self.router, state.clone(), tls, early_close, backlogged, self.log, rules.spans);
         let socket = TokioIo::new(GroupedSocket::new(TimedSocket::new(stream, rules.write_timeout)));
         let mut connection = pin!(self.builder.serve_connection(socket, service));
         let age_max = spread(rules.age_max, &state);
         let every = check_interval(&rules);
         let mut retired = false;
         loop {
+            let pause = time_to_limit(&state, &rules, age_max).max(every);
             let verdict = tokio::select! {
                 ended = connection.as_mut() => {
                     if let Err(error) = ended {
@@ -101,7 +108,7 @@ impl ConnectionServer {
                 }
                 () = stop.cancelled(), if !retired => Verdict::Retire,
                 () = state.evicted.cancelled() => Verdict::Drop,
-                () = tokio::time::sleep(every) => check(&state, &rules, age_max),
+                () = tokio::time::sleep(pause) => check(&state, &rules, age_max),
             };
             match verdict {
                 Verdict::Drop => return,
@@ -138,6 +145,7 @@ fn service(
     state: Arc<ConnectionState>,
     tls: Option<TlsConnection>,
     early_close: Option<EarlyClose>,
+    backlogged: Option<Backlogged>,
     log: Arc<AccessLog>,
     spans: Option<RequestSpans>,
 ) -> impl hyper::service::Service<
@@ -147,6 +155,9 @@ fn service(
     Future = impl Future<Output = Result<Response<ChunkedBody<axum::body::Body>>, Infallible>> + Send + 'static,
 > {
     hyper::service::service_fn(move |mut request: Request<Incoming>| {
+        if let Some(backlogged) = backlogged.filter(|_| !state.had_request()) {
+            request.extensions_mut().insert(backlogged);
+        }
         let flow = ResponseFlow::new(state.clone(), log.clone());
         request.extensions_mut().insert(flow.access());
         request.extensions_mut().insert(ConnectInfo(state.client()));
@@ -192,6 +203,17 @@ fn check(state: &ConnectionState, rules: &ConnectionRules, age_max: Duration) ->
     }
 }
 
+/// The time in which [`check`] can only keep the connection, whatever its client does. A fleet has two connections for
+/// each instance, and waking them all every few seconds would be wasted work.
+fn time_to_limit(state: &ConnectionState, rules: &ConnectionRules, age_max: Duration) -> Duration {
+    if state.probes_only || !state.had_request() {
+        return Duration::ZERO;
+    }
+    let idle = rules.idle_timeout.saturating_sub(state.idle().unwrap_or_default());
+    let stalled = (rules.write_timeout * STALLED_TIMES).saturating_sub(state.stalled().unwrap_or_default());
+    age_max.saturating_sub(state.age()).min(idle).min(stalled)
+}
+
 /// The check interval: a quarter of the shortest limit, within bounds.
 fn check_interval(rules: &ConnectionRules) -> Duration {
     let shortest = rules.idle_timeout.min(rules.age_max).min(rules.write_timeout);
@@ -200,4 +222,32 @@ fn check_interval(rules: &ConnectionRules) -> Duration {
 
 fn spread(age_max: Duration, state: &ConnectionState) -> Duration {
     age_max.saturating_sub((age_max / AGE_SPREAD) * u32::from(state.client().port() % 16) / 16)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::connection_table::{ConnectionLimits, ConnectionTable};
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_connection_is_checked_when_it_can_first_reach_a_limit() {
+        let rules = super::super::tests::rules();
+        let table = ConnectionTable::new(ConnectionLimits { total: 1, per_address: None, probes: 1 });
+        let slot = table.enter(([10, 0, 0, 1], 4000).into()).expect("a slot");
+        let state = slot.state();
+        let left_after = async |seconds| {
+            tokio::time::advance(Duration::from_secs(seconds)).await;
+            time_to_limit(state, &rules, Duration::from_secs(200)).as_secs()
+        };
+        assert_eq!(left_after(0).await, 0, "it is new");
+        state.request_began();
+        assert_eq!(left_after(10).await, 60, "it may become idle now");
+        state.chunk_handed_over();
+        assert_eq!(left_after(100).await, 20, "its client reads nothing");
+        state.chunk_sent();
+        state.request_ended();
+        assert_eq!(left_after(15).await, 45, "it is idle");
+        state.request_began();
+        assert_eq!(left_after(70).await, 5, "it is old");
+    }
 }

@@ -3,6 +3,7 @@
 
 use super::ConnectionRules;
 use super::connection_table::ConnectionLimits;
+use crate::ports::WatcherLimits;
 use rustix::process::{Resource, getrlimit};
 
 /// Maximum number of connections, not counting watcher connections.
@@ -21,7 +22,7 @@ pub fn descriptor_limit() -> Option<u64> {
 
 /// The connection limits. Logs a warning if the limit of open files reduces them.
 pub(super) fn slots(rules: &ConnectionRules) -> ConnectionLimits {
-    let wanted = CONNECTIONS_MAX + rules.watchers_max;
+    let wanted = CONNECTIONS_MAX + WatcherLimits::of(rules.watchers_max).node;
     let limit = rules.descriptors.map_or(usize::MAX, |limit| usize::try_from(limit).unwrap_or(usize::MAX));
     let total = granted(limit).min(wanted);
     if total < wanted {

@@ -7,7 +7,7 @@ use tokio::net::TcpStream;
 
 /// Request extension: the client had closed its side of the connection before the node accepted it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct EarlyClose;
+pub struct EarlyClose;
 
 impl EarlyClose {
     #[cfg(target_os = "linux")]

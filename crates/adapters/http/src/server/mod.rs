@@ -2,6 +2,7 @@
 //! and requests, and a graceful stop. The router is passed in.
 
 mod access;
+mod arrivals;
 mod connection;
 mod connection_table;
 mod descriptors;
@@ -18,12 +19,14 @@ mod tls_tests;
 mod traced;
 
 pub use access::AccessLog;
+pub use arrivals::Backlogged;
 pub use descriptors::descriptor_limit;
-pub(crate) use early_close::EarlyClose;
+pub use early_close::EarlyClose;
 pub use redirect::redirects;
 pub use tls::TlsSource;
 pub use traced::RequestSpans;
 
+use arrivals::ConnectionArrivals;
 use axum::Router;
 use connection::ConnectionServer;
 use connection_table::ConnectionTable;
@@ -60,15 +63,13 @@ const ERROR_RESETS_MAX: usize = 256;
 const KEEP_ALIVE: Duration = Duration::from_secs(30);
 /// Pause after a failed `accept`, for example if no file descriptor is free.
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
-/// After this many new connections, other tasks run. So a fleet that starts at once waits in the backlog of the operating
-/// system, and not ahead of the requests on open connections.
-const ACCEPTS_PER_TURN: u64 = 16;
 /// Pause while closed connections have not released their descriptors yet.
 const CLOSING_RETRY: Duration = Duration::from_millis(5);
 
 /// Maximum number of connections that the operating system holds until they are accepted. When this backlog is full,
-/// other clients retry only after a second or more. It is therefore large, so that one client cannot fill it easily.
-pub const BACKLOG: u32 = 4096;
+/// other clients retry only after a second or more. It is therefore large, so that a fleet fits into it. Linux
+/// reduces it to `net.core.somaxconn`.
+pub const BACKLOG: u32 = 16_384;
 
 /// Binds the port for clients.
 pub fn listen(addr: SocketAddr) -> io::Result<TcpListener> {
@@ -87,7 +88,7 @@ pub fn bind(addr: SocketAddr) -> io::Result<TcpSocket> {
 /// Settings of connections.
 #[derive(Clone, Copy, Debug)]
 pub struct ConnectionRules {
-    /// Maximum number of watchers, each of which may need a connection.
+    /// Maximum number of watchers, each of which may need a connection; 0 for the default.
     pub watchers_max: usize,
     /// Maximum number of connections per address; `None` for no separate limit.
     pub per_address_max: Option<usize>,
@@ -195,19 +196,18 @@ struct AcceptLoop {
 
 impl AcceptLoop {
     async fn run(self, listener: TcpListener, open_max: usize) {
-        for attempt in 1_u64.. {
-            if attempt.is_multiple_of(ACCEPTS_PER_TURN) {
-                tokio::task::yield_now().await;
-            }
+        let mut arrivals = ConnectionArrivals::new(listener);
+        loop {
             // `>` rather than `>=`, because the accept loop itself is one of the tasks.
             while self.tasks.len() > open_max {
                 tokio::time::sleep(CLOSING_RETRY).await;
             }
-            match listener.accept().await {
+            match arrivals.accept().await {
                 Ok((tcp, client)) => {
                     let Some(entry) = self.table.enter(client) else { continue };
                     // The future is large. Without the box, the spawned task would reserve space for it twice.
-                    let connection = Box::pin(self.serve.clone().connection(tcp, entry));
+                    let connection =
+                        Box::pin(self.serve.clone().connection(tcp, entry, arrivals.backlogged()));
                     let abort = self.abort.clone();
                     self.tasks.spawn(async move { abort.run_until_cancelled(connection).await });
                 }

@@ -16,8 +16,9 @@ use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 use tokio::time::{Instant, Sleep, sleep};
 
-/// Maximum size of a part, in bytes. A client that reads less than one part within the timeout is stalled.
-const CHUNK_BYTES_MAX: usize = 32 * 1024;
+/// Maximum size of a part, in bytes. A client that reads less than one part within the timeout is stalled. One part
+/// does not quite fill the write buffer of HTTP/1.1, so that one write sends two.
+const CHUNK_BYTES_MAX: usize = 31 * 1024;
 
 tokio::task_local! {
     /// The response of the current HTTP/2 stream, once there is one.

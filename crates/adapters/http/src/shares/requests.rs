@@ -7,7 +7,7 @@
 //! Only some of a tenant's requests run at a time. The rest wait in a queue of this tenant, where they delay no other
 //! tenant. Refusals are delayed, so that clients that retry immediately cannot saturate the CPUs.
 //!
-//! Each of three [pools](SlotPool) has its own slots, so requests that wait for an election or a revision cannot block
+//! Each of four [pools](SlotPool) has its own slots, so requests that wait for an election or a revision cannot block
 //! those that never wait.
 
 use super::Tenant;
@@ -27,6 +27,9 @@ const DELAY_MAX: Duration = Duration::from_secs(4);
 const REFUSALS_PER_SECOND: u64 = 200;
 /// Maximum number of delayed refusals on the node. Further refusals are immediate.
 const DELAYED_REFUSALS_MAX: usize = 4096;
+/// The minimum number of slots for reports. All instances of a node may report at the same moment, and a refused report
+/// only comes again. The additional slots are for waiting: no more reports run than requests of another pool.
+const REPORT_SLOTS_MIN: usize = 16_384;
 
 /// A kind of request with its own slots.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -37,6 +40,8 @@ pub(crate) enum SlotPool {
     Stale,
     /// Reads that accept a stale state, but first wait for a leader or a revision.
     StaleAfterWait,
+    /// Reports and goodbyes of instances.
+    Reports,
 }
 
 impl SlotPool {
@@ -72,16 +77,21 @@ pub(crate) struct RequestSlots {
 pub(crate) type RequestSlot = [SharePortion<Tenant>; 2];
 
 impl RequestSlots {
-    /// `max` is the number of slots in each pool; 0 means unlimited.
+    /// `max` is the number of requests that each pool may have in progress; 0 means unlimited.
     pub(crate) fn new(max: usize, list: &ShareList) -> Self {
-        let pool = |name| {
-            let turns = ShareRules::new(name, max.div_ceil(SLOTS_PER_TURN), ShareRules::UNLIMITED);
-            (list.add(Share::new(ShareRules::new(name, max, max))), list.add_queue(Share::new(turns)))
+        let pool = |(name, slots)| {
+            let turns = ShareRules::new(name, max.div_ceil(SLOTS_PER_TURN), max);
+            (list.add(Share::new(ShareRules::new(name, slots, slots))), list.add_queue(Share::new(turns)))
         };
-        let names = ["requests", "stale_requests", "waiting_stale_requests"];
+        let sizes = [
+            ("requests", max),
+            ("stale_requests", max),
+            ("waiting_stale_requests", max),
+            ("reports", max.max(REPORT_SLOTS_MIN)),
+        ];
         let refusals = ShareRules::new("refusals", DELAYED_REFUSALS_MAX, DELAYED_REFUSALS_MAX);
         Self {
-            pools: names.into_iter().filter(|_| max > 0).map(pool).collect(),
+            pools: sizes.into_iter().filter(|_| max > 0).map(pool).collect(),
             delayed_refusals: Share::new(ShareRules { per_second: REFUSALS_PER_SECOND, ..refusals }),
         }
     }
@@ -183,6 +193,27 @@ mod tests {
             (delays[0], delays[1], delays[200], delays[999]),
             (Some(0), Some(5), Some(1000), Some(4000))
         );
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_reports_of_a_whole_fleet_wait_and_take_no_slot_of_its_reads() {
+        let slots = slots(256);
+        let fleet = Tenant::named("a");
+        let waiting: Vec<_> = std::iter::from_fn(|| slots.slot(&fleet, SlotPool::Reports)).collect();
+        assert_eq!(waiting.len(), 13_108);
+        assert!(slots.take(&fleet, SlotPool::Stale).await.is_ok());
+        assert!(slots.take(&Tenant::named("b"), SlotPool::Reports).await.is_ok());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn no_more_reports_run_than_the_limit_allows() {
+        let slots = slots(1);
+        let other = Tenant::named("b");
+        let running = slots.take(&Tenant::named("a"), SlotPool::Reports).await.expect("a turn");
+        let mut queued = Box::pin(slots.take(&other, SlotPool::Reports));
+        assert!(queued.as_mut().now_or_never().is_none());
+        drop(running);
+        assert!(queued.await.is_ok());
     }
 
     #[test]

@@ -46,7 +46,7 @@ mod wait;
 mod watch;
 mod webhooks;
 
-pub(crate) use watch::EncodedPuts;
+pub(crate) use watch::{EncodedPuts, FirstStates};
 
 use crate::state::Api;
 use utoipa_axum::router::OpenApiRouter;

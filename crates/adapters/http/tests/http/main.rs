@@ -24,6 +24,7 @@ mod drop_in;
 mod edge;
 mod exports;
 mod failures;
+mod fleet_start;
 mod hardening;
 mod history;
 mod imports;

@@ -28,7 +28,7 @@ async fn a_project_is_created_changed_and_deleted() {
         created.json(),
         json!({"name": "shop", "display_name": "Shop", "status": "active", "revision": 3,
             "created_at": "2026-01-01T00:00:00.000Z", "updated_at": "2026-01-01T00:00:00.000Z",
-            "quotas": {"documents": 1_000_000, "bytes": 17_179_869_184_u64, "api_keys": 1000, "watchers": 5000,
+            "quotas": {"documents": 1_000_000, "bytes": 17_179_869_184_u64, "api_keys": 1000, "watchers": 12_500,
                 "history_bytes": 17_179_869_184_u64, "history_versions": 1_000_000,
                 "schema_versions": 100_000, "schema_bytes": 268_435_456},
             "retention": {}})

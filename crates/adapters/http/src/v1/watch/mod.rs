@@ -1,8 +1,10 @@
 //! Watches of an environment as Server-Sent Events. Events are written as fast as the client reads.
 
+mod first_states;
 mod state;
 mod state_text;
 
+pub(crate) use first_states::FirstStates;
 pub(crate) use state_text::EncodedPuts;
 
 use crate::convert::watch::changed;
@@ -13,12 +15,13 @@ use crate::extract::{
 use crate::openapi::{COMMON, IN_ENVIRONMENT, READ, REVEAL, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
+use crate::server::{Backlogged, EarlyClose};
 use crate::state::Api;
 use crate::watchers::{WatchSlot, event_text};
 use application::ports::{Consistency, Freshness};
 use application::{ActiveWatch, OpenWatch, WatchPart};
 use axum::body::Body;
-use axum::extract::State;
+use axum::extract::{Extension, State};
 use axum::response::Response;
 use bytes::Bytes;
 use domain::{Actor, ConfigRevision, ProjectName, Revision};
@@ -87,7 +90,14 @@ async fn watch_configs(
     Query(form): Query<RevealQuery>,
     last: Result<LastEventId, Problem>,
     LastStateMark(known): LastStateMark,
+    early_close: Option<Extension<EarlyClose>>,
+    backlogged: Option<Extension<Backlogged>>,
 ) -> Result<Response, Problem> {
+    if early_close.is_some() {
+        // Nobody would read even a refusal. The connection drops this request when it reads the end of its input, or
+        // else the request's timeout does.
+        return std::future::pending().await;
+    }
     let ctx = form.of(ctx);
     let after = match known.filter(|_| query.is_state) {
         Some(known) => Some(known.revision),
@@ -98,7 +108,7 @@ async fn watch_configs(
     let project = environment.project.clone();
     let request = OpenWatch { environment, filter: keys.filter()?, after, consistency };
     if query.is_state {
-        return Box::pin(state::respond(&api, &ctx, request, known)).await;
+        return Box::pin(state::respond(&api, &ctx, request, known, backlogged.is_some())).await;
     }
     let watch = api.app.watches.open(&ctx, request).await?;
     // Take the slot after authorisation: unauthorised callers must not learn anything about the project.

@@ -1,12 +1,13 @@
 //! The state stream as Server-Sent Events: states when they differ, and heartbeats between them.
 
+use super::first_states::FirstStateQueue;
 use super::state_text::{EncodedPuts, EventPieces};
 use super::{BUFFERING, ENVIRONMENT_REVISION, EVENT_STREAM, enter};
 use crate::problem::Problem;
 use crate::reply::Reply;
 use crate::state::Api;
 use crate::watchers::WatchSlot;
-use application::ports::Freshness;
+use application::ports::{Consistency, Freshness};
 use application::{OpenWatch, RequestContext, StateMark, StateWatch};
 use axum::body::Body;
 use axum::response::Response;
@@ -19,6 +20,7 @@ use std::convert::Infallible;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, Sleep, sleep};
 
 /// The interval of heartbeats while an abort or an undo may come, and while the node has no leader.
@@ -33,6 +35,7 @@ pub(super) async fn respond(
     ctx: &RequestContext,
     request: OpenWatch,
     known: Option<StateMark>,
+    is_backlogged: bool,
 ) -> Result<Response, Problem> {
     let project = request.environment.project.clone();
     let freshness = if request.after.is_some() {
@@ -44,12 +47,17 @@ pub(super) async fn respond(
     let slot = enter(api, &ctx.actor, &project).await?;
     let (revision, stale_for_ms) = watch.opened_at();
     let created_at = watch.environment_revision();
+    // A resumed stream is cheap and may bring an abort, and a stale start is the last resort of its client.
+    let queue = (freshness.consistency != Consistency::Stale)
+        .then(|| api.watchers.first_states.join(&project, is_backlogged));
     let events = StateEvents {
         watch,
         slot,
+        queue,
         puts: api.watchers.puts.clone(),
         unsent: EventPieces::default(),
         heartbeat: api.watchers.heartbeat,
+        is_current: false,
         sent_at: None,
         due: Instant::now(),
         timer: Box::pin(sleep(LEADER_CHECK)),
@@ -74,10 +82,14 @@ pub(super) async fn respond(
 struct StateEvents {
     watch: StateWatch,
     slot: WatchSlot,
+    /// Where a new stream waits for its first state.
+    queue: Option<Arc<FirstStateQueue>>,
     puts: Arc<EncodedPuts>,
     unsent: EventPieces,
     /// The interval of heartbeats in the settings.
     heartbeat: Duration,
+    /// Whether the last read has reached the newest state, so that the next one must wait.
+    is_current: bool,
     sent_at: Option<Instant>,
     /// The time by which the reader was promised the next event.
     due: Instant,
@@ -88,11 +100,16 @@ struct StateEvents {
 impl StateEvents {
     /// The next piece of an event; `None` if the node is stopping.
     async fn next(&mut self) -> Result<Option<Bytes>, Problem> {
+        let queue = self.queue.take();
+        let _turn = match &queue {
+            Some(queue) => Box::pin(self.first_turn(queue)).await,
+            None => None,
+        };
         loop {
             if let Some(piece) = self.unsent.pop() {
                 return Ok(Some(piece));
             }
-            if self.slot.is_stopped() {
+            if (self.is_current && !self.wait().await) || self.slot.is_stopped() {
                 return Ok(None);
             }
             let part = tokio::select! {
@@ -100,6 +117,7 @@ impl StateEvents {
                 part = self.watch.read() => part?,
                 () = self.slot.stopped() => return Ok(None),
             };
+            self.is_current = part.as_ref().is_none_or(|part| part.is_newest);
             if let Some(part) = part {
                 let is_complete = !part.has_more;
                 let heartbeat_ms = self.interval_ms();
@@ -108,8 +126,7 @@ impl StateEvents {
                 self.end_event("state", is_complete);
                 continue;
             }
-            let due = self.sent_at.map_or(self.due, |at| self.due.min(at + self.interval()));
-            if Instant::now() >= due {
+            if Instant::now() >= self.heartbeat_due() {
                 let mut body = HeartbeatBody::default();
                 body.revision = self.watch.mark().revision.0;
                 body.leaderless = self.watch.is_leaderless();
@@ -117,15 +134,37 @@ impl StateEvents {
                 self.unsent.text("event: heartbeat\ndata: ");
                 self.unsent.json(&body)?;
                 self.end_event("heartbeat", true);
-                continue;
-            }
-            self.timer.as_mut().reset(due.min(Instant::now() + LEADER_CHECK));
-            tokio::select! {
-                () = self.slot.stopped() => return Ok(None),
-                goes_on = self.watch.changed() => if !goes_on { return Ok(None) },
-                () = &mut self.timer => {}
             }
         }
+    }
+
+    /// Waits until the first state may be made, or the node stops.
+    async fn first_turn(&mut self, queue: &FirstStateQueue) -> Option<OwnedSemaphorePermit> {
+        let promised = self.interval();
+        let turn = tokio::select! {
+            biased;
+            turn = queue.turn(promised) => turn,
+            () = self.slot.stopped() => None,
+        };
+        // A candidate may have been aborted meanwhile.
+        self.watch.skip_to_newest();
+        turn
+    }
+
+    /// Waits until there may be something to send. Returns `false` if the node is stopping.
+    async fn wait(&mut self) -> bool {
+        let until = self.heartbeat_due().min(Instant::now() + LEADER_CHECK);
+        self.timer.as_mut().reset(until);
+        tokio::select! {
+            biased;
+            goes_on = self.watch.changed() => goes_on,
+            () = &mut self.timer => true,
+            () = self.slot.stopped() => false,
+        }
+    }
+
+    fn heartbeat_due(&self) -> Instant {
+        self.sent_at.map_or(self.due, |at| self.due.min(at + self.interval()))
     }
 
     fn interval(&self) -> Duration {
@@ -140,7 +179,7 @@ impl StateEvents {
     /// Only an event after which the reader has a complete state gets an id.
     fn end_event(&mut self, name: &'static str, is_complete: bool) {
         if is_complete {
-            self.unsent.text(&format!("\nid: {}", self.watch.mark()));
+            self.unsent.format(format_args!("\nid: {}", self.watch.mark()));
         }
         self.unsent.text("\n\n");
         self.slot.sent(name);
