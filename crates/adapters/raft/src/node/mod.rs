@@ -15,6 +15,7 @@ mod identity;
 mod increment;
 mod jobs;
 mod join;
+mod known_leader;
 mod large_commands;
 mod leadership;
 mod lifecycle;

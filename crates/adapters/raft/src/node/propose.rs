@@ -17,7 +17,6 @@ use application::ports::{Consensus, ConsensusError, Overload};
 use async_trait::async_trait;
 use bytes::Bytes;
 use domain::{Command, Outcome, Proposal};
-use openraft::async_runtime::WatchReceiver as _;
 use std::sync::atomic::Ordering;
 use tokio::time::{Instant, timeout_at};
 use tracing::{Instrument as _, trace_span};
@@ -169,12 +168,8 @@ impl NodeState {
 
     /// Completes once `leader` is no longer the leader, or at `deadline`.
     async fn leader_replaced(&self, leader: NodeId, deadline: Instant) {
-        let mut metrics = self.raft.server_metrics();
-        while metrics.borrow_watched().current_leader == Some(leader) {
-            if !matches!(timeout_at(deadline, metrics.changed()).await, Ok(Ok(()))) {
-                return;
-            }
-        }
+        let mut known = self.known_leader.clone();
+        drop(timeout_at(deadline, known.wait_for(|known| *known != Some(leader))).await);
     }
 
     /// Waits until a leader is known, and returns it; `None` if there is none by `deadline`.
@@ -182,17 +177,8 @@ impl NodeState {
         if !self.ready.load(Ordering::Acquire) || Instant::now() >= deadline {
             return None;
         }
-        let mut metrics = self.raft.server_metrics();
-        loop {
-            let leader = metrics.borrow_watched().current_leader;
-            if leader.is_some() {
-                return leader;
-            }
-            match timeout_at(deadline, metrics.changed()).await {
-                Ok(Ok(())) => {}
-                _ => return None,
-            }
-        }
+        let mut known = self.known_leader.clone();
+        *timeout_at(deadline, known.wait_for(Option::is_some)).await.ok()?.ok()?
     }
 }
 

@@ -4,6 +4,7 @@ use super::by_name::with_ids;
 use super::config::{NodeConfig, peer_info};
 use super::failover::{CRASH_HINTS_MAX, replace_crashed_leader};
 use super::identity::{DataFolder, DataFolderError, Phase};
+use super::known_leader::watch_leader;
 use super::large_commands::LargeCommands;
 use super::live_leaders::LiveLeaders;
 use super::log_entries::SharedReader;
@@ -180,6 +181,7 @@ impl RaftNode {
             api_url: own.api_url,
             data_dir: config.data_dir.clone(),
             batches: ProposalBatches::new(raft.clone()),
+            known_leader: watch_leader(&raft),
             raft,
             store,
             machine,

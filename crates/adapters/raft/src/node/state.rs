@@ -17,7 +17,7 @@ use application::ports::Clock;
 use domain::ClusterId;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
@@ -30,6 +30,7 @@ pub(crate) struct NodeState {
     pub(super) api_url: String,
     pub(super) data_dir: std::path::PathBuf,
     pub(super) raft: RaftHandle,
+    pub(super) known_leader: watch::Receiver<Option<NodeId>>,
     pub(super) store: Arc<Store>,
     /// The state machine that openraft drives.
     pub(super) machine: StateMachine,

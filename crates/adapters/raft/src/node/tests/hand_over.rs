@@ -76,3 +76,30 @@ async fn a_slow_write_gets_its_outcome_from_a_leader_that_handed_over() {
         trio.stop(n).await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_a_new_leader_wakes_the_requests_that_wait_for_one() {
+    let mut trio = Trio::new();
+    for n in 0..3 {
+        trio.start(n).await;
+    }
+    trio.ready().await;
+    let leader = trio.leader().await;
+    trio.set_candidate(Some(leader));
+    let former = &trio.node(leader).shared;
+    let follower = trio.node((leader + 1) % 3);
+    let mut known = follower.shared.known_leader.clone();
+    until("known leader", || *known.borrow_and_update() == Some(former.node_id)).await;
+
+    for name in ["first", "second"] {
+        assert!(matches!(create(follower, name).await, Outcome::Accepted { .. }));
+    }
+    assert!(!known.has_changed().expect("the node runs"));
+
+    trio.set_candidate(Some((leader + 1) % 3));
+    transfer_to(former, follower.shared.node_id).await;
+    until("new leader", || *known.borrow() == Some(follower.shared.node_id)).await;
+    for n in 0..3 {
+        trio.stop(n).await;
+    }
+}
