@@ -6,10 +6,7 @@ use crate::commit::{ChangeWarning, WarningCode};
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext};
-use domain::{
-    Actor, ChangeRequest, Command, ConfigId, ConfigWrite, Ending, LayerContent, Operation, Permission,
-    Resource, StopCode,
-};
+use domain::{ChangeRequest, Command, ConfigId, ConfigWrite, LayerContent, Operation, Permission, Resource};
 use std::collections::BTreeMap;
 
 /// Maximum number of stopped requests whose commands one write reads.
@@ -32,8 +29,7 @@ impl Writer {
         };
         let view = self.replica.view(Freshness::STALE).await?;
         let now = self.replica.now();
-        let stopped: Vec<_> =
-            view.state.changes(project).rev().filter(|one| is_stopped_by_guardian(one)).collect();
+        let stopped: Vec<_> = view.state.harmful_changes(project).collect();
         if stopped.is_empty() {
             return Ok(None);
         }
@@ -71,7 +67,7 @@ fn first_repetition(
             |id: &&ConfigId| written.get(*id).is_some_and(|content| earlier.get(*id) == Some(content));
 
         if let Some(id @ ConfigId { key, environment, .. }) = request.changed_layers().find(is_repeated) {
-            let code = stop_code(request).map(|code| format!(" ({})", code.name())).unwrap_or_default();
+            let code = request.stop_code().map(|code| format!(" ({})", code.name())).unwrap_or_default();
             let number = request.id.number;
             let message = format!(
                 "Guardian stopped the same change of {key} in {environment} before: see change request {number}{code}"
@@ -80,20 +76,6 @@ fn first_repetition(
         }
     }
     Ok(None)
-}
-
-fn stop_code(request: &ChangeRequest) -> Option<StopCode> {
-    request.rollout.as_ref()?.findings.as_ref()?.stop_code
-}
-
-fn is_stopped_by_guardian(request: &ChangeRequest) -> bool {
-    if let Some(code) = stop_code(request) {
-        return code != StopCode::ApplyRefused;
-    }
-    // Before format version 5 there were no codes. An abort because of a restore or of lost rights has no findings.
-    !request.has_measure_rules()
-        && request.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_some())
-        && request.end.as_ref().is_some_and(|end| end.ending == Ending::Aborted && end.by == Actor::System)
 }
 
 /// The deletions of the command, and the selected writes.

@@ -89,6 +89,8 @@ state_tables! {
         rolling: OrdSet<ChangeRequestId>,
         /// The change requests whose guards watch.
         guarding: OrdSet<ChangeRequestId>,
+        /// The change requests whose rollouts Guardian has aborted or undone because of their content.
+        harmful: OrdSet<ChangeRequestId>,
         /// API keys by the digest of their secrets.
         keys_by_hash: OrdMap<Digest, KeyRef>,
         /// For each base, the environments that inherit from it directly.

@@ -117,6 +117,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 state.open_changes.remove(id);
                 state.rolling.remove(id);
                 state.guarding.remove(id);
+                state.harmful.remove(id);
             }
         }
     }

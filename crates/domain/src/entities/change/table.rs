@@ -84,6 +84,11 @@ impl State {
         } else if self.has_rollouts() {
             self.rolling.remove(&request.id);
         }
+        if request.is_harmful() {
+            self.harmful.insert(request.id.clone());
+        } else {
+            self.harmful.remove(&request.id);
+        }
         self.changes.insert(request.id.clone(), Arc::new(request));
     }
 

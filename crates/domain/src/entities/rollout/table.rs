@@ -18,6 +18,11 @@ impl State {
         self.guarding.range(ChangeRequestId::all(project)).filter_map(|id| self.change(id))
     }
 
+    /// The requests whose rollouts Guardian has aborted or undone because of their content, the newest first.
+    pub fn harmful_changes(&self, project: &ProjectName) -> impl Iterator<Item = &ChangeRequest> + use<'_> {
+        self.harmful.range(ChangeRequestId::all(project)).rev().filter_map(|id| self.change(id))
+    }
+
     pub fn has_rollouts(&self) -> bool {
         !self.rolling.is_empty()
     }
