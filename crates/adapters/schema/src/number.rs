@@ -48,7 +48,7 @@ impl Number {
         {
             return Err(OutOfBounds);
         }
-        let all = format!("{whole}{fraction}");
+        let all = [whole, fraction].concat();
         let significant = all.trim_end_matches('0');
         let dropped = i64::try_from(all.len() - significant.len()).unwrap_or_default();
         let scale = i64::try_from(fraction.len()).unwrap_or_default();

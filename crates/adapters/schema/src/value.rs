@@ -27,6 +27,18 @@ pub(crate) enum JsonFault {
     Number(String, OutOfBounds),
 }
 
+impl JsonFault {
+    /// The fault of a member or an item, as that of its container.
+    fn within(self, token: &str) -> Self {
+        match self {
+            Self::Number(pointer, error) => {
+                Self::Number(crate::uri::join("", token) + pointer.as_str(), error)
+            }
+            Self::NotJson(_) => self,
+        }
+    }
+}
+
 impl fmt::Display for JsonFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -62,7 +74,7 @@ impl Json {
         // checked when the document was accepted.
         serde_json::from_str::<serde::de::IgnoredAny>(text)
             .map_err(|error| JsonFault::NotJson(error.to_string()))?;
-        let mut reader = JsonReader { text, at: 0, path: Vec::new(), may_round };
+        let mut reader = JsonReader { text, at: 0, may_round };
         reader.value()
     }
 
@@ -243,7 +255,6 @@ fn write_text(f: &mut fmt::Formatter<'_>, text: &str) -> fmt::Result {
 struct JsonReader<'a> {
     text: &'a str,
     at: usize,
-    path: Vec<String>,
     may_round: &'a mut dyn FnMut(&str) -> bool,
 }
 
@@ -264,9 +275,7 @@ impl JsonReader<'_> {
             self.skip(b',');
             let name = self.string()?;
             self.skip(b':');
-            self.path.push(name.to_string());
-            let value = self.value()?;
-            self.path.pop();
+            let value = self.value().map_err(|fault| fault.within(&name))?;
             members.push((name, value));
         }
         self.at += 1;
@@ -282,9 +291,8 @@ impl JsonReader<'_> {
         self.at += 1;
         while self.peek() != b']' {
             self.skip(b',');
-            self.path.push(items.len().to_string());
-            items.push(self.value()?);
-            self.path.pop();
+            let item = self.value().map_err(|fault| fault.within(&items.len().to_string()))?;
+            items.push(item);
         }
         self.at += 1;
         Ok(Json::Array(items))
@@ -310,17 +318,17 @@ impl JsonReader<'_> {
 
     fn literal(&mut self) -> Result<Json, JsonFault> {
         let rest = self.text.get(self.at..).unwrap_or_default();
-        let length = rest.find(|c: char| ",]}".contains(c) || c.is_ascii_whitespace()).unwrap_or(rest.len());
+        let ends = |byte: u8| matches!(byte, b',' | b']' | b'}') || byte.is_ascii_whitespace();
+        let length = rest.bytes().position(ends).unwrap_or(rest.len());
         let written = &rest[..length];
         self.at += length;
         match written {
             "null" => Ok(Json::Null),
             "true" => Ok(Json::Bool(true)),
             "false" => Ok(Json::Bool(false)),
-            number => self.number(number).map(Json::Number).map_err(|error| {
-                let pointer = self.path.iter().fold(String::new(), |at, name| crate::uri::join(&at, name));
-                JsonFault::Number(pointer, error)
-            }),
+            number => {
+                self.number(number).map(Json::Number).map_err(|error| JsonFault::Number(String::new(), error))
+            }
         }
     }
 

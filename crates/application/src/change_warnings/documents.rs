@@ -31,12 +31,10 @@ impl<'a> ExaminedDocument<'a> {
 
     /// Whether no earlier document could lead to a warning about this one, so that none needs to be read.
     pub(super) fn is_unremarkable(&self, id: &ConfigId) -> bool {
-        let mut has_notable_size = is_blank(&self.root);
-        visit(&self.root, None, &mut |place| {
-            has_notable_size |=
-                item_count(place.value).is_some_and(|count| count == 0 || count >= 2 * DOUBLED_ITEMS_MIN);
-        });
-        !has_notable_size && !has_flag_shape(&self.root) && self.plaintext_secrets(id, None).is_none()
+        !is_blank(&self.root)
+            && !has_notable_size(&self.root)
+            && !has_flag_shape(&self.root)
+            && self.plaintext_secrets(id, None).is_none()
     }
 
     /// Leaves out what was true of the earlier document too. `is_written` is false if the change is only inherited.
@@ -147,6 +145,18 @@ fn size_warnings(before: &JsonNode<'_>, after: &JsonNode<'_>) -> Vec<(WarningCod
     });
     let lists = [(WarningCode::Emptied, emptied), (WarningCode::Doubled, doubled)];
     lists.into_iter().filter_map(|(code, list)| Some((code, list.text()?))).collect()
+}
+
+/// Whether a list or an object in the value may have been emptied or doubled.
+fn has_notable_size(node: &JsonNode<'_>) -> bool {
+    let is_notable = |count: usize| count == 0 || count >= 2 * DOUBLED_ITEMS_MIN;
+    match node {
+        JsonNode::Scalar(_) => false,
+        JsonNode::Array(items) => is_notable(items.len()) || items.iter().any(has_notable_size),
+        JsonNode::Object(members) => {
+            is_notable(members.len()) || members.iter().any(|member| has_notable_size(&member.value))
+        }
+    }
 }
 
 fn item_count(node: &JsonNode<'_>) -> Option<usize> {

@@ -1,7 +1,9 @@
 //! Checks a text and removes its insignificant white space.
 
-use memchr::memchr2;
+use memchr::{memchr2, memchr2_iter};
+use serde::Deserialize;
 use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt;
 
@@ -35,18 +37,24 @@ fn strip(text: &str, nesting_max: usize) -> Option<String> {
     let mut out = String::with_capacity(text.len());
     let mut at = 0;
     let mut depth = 0_usize;
+    // The text from here to `at` stays, and is copied in one piece.
+    let mut kept = 0;
     let mut gap = false;
     while let Some(&byte) = bytes.get(at) {
         if is_space(byte) {
+            if !gap {
+                out.push_str(text.get(kept..at)?);
+            }
             gap = true;
             at += 1;
+            kept = at;
             continue;
         }
         if gap && !is_structural(byte) && out.as_bytes().last().is_some_and(|last| !is_structural(*last)) {
             out.push(' ');
         }
         gap = false;
-        let end = match byte {
+        at = match byte {
             b'"' => string_end(bytes, at + 1),
             b'{' | b'[' => {
                 depth += 1;
@@ -62,9 +70,8 @@ fn strip(text: &str, nesting_max: usize) -> Option<String> {
             b',' | b':' => at + 1,
             _ => scalar_end(bytes, at + 1),
         };
-        out.push_str(text.get(at..end)?);
-        at = end;
     }
+    out.push_str(text.get(kept..)?);
     Some(out)
 }
 
@@ -94,6 +101,10 @@ fn string_end(text: &[u8], mut from: usize) -> usize {
     }
     text.len()
 }
+
+/// The name of a member, which is copied only if it has escapes.
+#[derive(Deserialize)]
+struct BorrowedName<'a>(#[serde(borrow)] Cow<'a, str>);
 
 /// Parses any JSON value and discards it; fails if an object has duplicate members.
 struct StrictValue;
@@ -144,11 +155,10 @@ impl<'de> Visitor<'de> for StrictValue {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
         let mut seen = BTreeSet::new();
-        while let Some(key) = map.next_key::<String>()? {
-            if seen.contains(&key) {
+        while let Some(BorrowedName(key)) = map.next_key()? {
+            if let Some(key) = seen.replace(key) {
                 return Err(de::Error::custom(format_args!("member {key:?} appears twice")));
             }
-            seen.insert(key);
             map.next_value_seed(Self)?;
         }
         Ok(())
@@ -158,6 +168,9 @@ impl<'de> Visitor<'de> for StrictValue {
 /// Whether arrays and objects are nested deeper than `nesting_max`. Only counts brackets outside strings, and does not
 /// check that the text is JSON. Call this before a recursive parser reads the text, to bound the recursion.
 pub fn is_nested_deeper(text: &[u8], nesting_max: usize) -> bool {
+    if memchr2_iter(b'{', b'[', text).nth(nesting_max).is_none() {
+        return false;
+    }
     let mut at = 0;
     let mut depth = 0_usize;
     while let Some(byte) = text.get(at) {

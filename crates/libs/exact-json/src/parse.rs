@@ -82,7 +82,10 @@ impl<'a> Scan<'a> {
 
     fn literal(&mut self) -> Option<&'a str> {
         let rest = self.text.as_bytes().get(self.at..)?;
-        let length = rest.iter().position(|byte| b",]}:\"{[".contains(byte)).unwrap_or(rest.len());
+        let length = rest
+            .iter()
+            .position(|byte| matches!(byte, b',' | b']' | b'}' | b':' | b'"' | b'{' | b'['))
+            .unwrap_or(rest.len());
         let from = self.at;
         self.at += length;
         self.text.get(from..self.at).filter(|text| !text.is_empty())

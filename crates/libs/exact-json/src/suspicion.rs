@@ -139,7 +139,8 @@ pub fn suspicion(name: &str, value: &str) -> Option<Suspicion> {
 fn is_token(value: &str) -> bool {
     let mut rests = TOKEN_PREFIXES.iter().filter_map(|prefix| value.strip_prefix(prefix));
     is_jwt(value)
-        || rests.any(|rest| rest.len() >= TOKEN_BYTES_MIN && !rest.contains(' ') && !is_placeholder(rest))
+        || value.len() > TOKEN_BYTES_MIN
+            && rests.any(|rest| rest.len() >= TOKEN_BYTES_MIN && !rest.contains(' ') && !is_placeholder(rest))
 }
 
 /// Whether the value is a signed or encrypted JSON Web Token in its compact form (RFC 7519).
@@ -169,11 +170,21 @@ fn has_credentials(value: &str) -> bool {
 }
 
 fn is_secret_name(name: &str) -> bool {
-    let name = name.to_ascii_lowercase();
-    let joined: String = name.chars().filter(char::is_ascii_alphanumeric).collect();
-    let ends_with = |endings: &[&str]| endings.iter().any(|ending| joined.ends_with(ending));
-    let last_word = name.rsplit(|character: char| !character.is_ascii_alphanumeric()).next();
-    ends_with(ENDINGS) && !ends_with(REFERENCES) || matches!(last_word, Some("pass" | "pwd"))
+    // Every name of every write comes here. Most differ from all endings in their last two letters.
+    let mut backwards =
+        name.bytes().rev().filter(u8::is_ascii_alphanumeric).map(|byte| byte.to_ascii_lowercase());
+    let (Some(last), Some(previous)) = (backwards.next(), backwards.next()) else { return false };
+    let ends_with = |ending: &&str| match ending.as_bytes() {
+        [start @ .., one, other] if *other == last && *one == previous => {
+            backwards.clone().take(start.len()).eq(start.iter().rev().copied())
+        }
+        _ => false,
+    };
+    let last_word =
+        name.rsplit(|character: char| !character.is_ascii_alphanumeric()).next().unwrap_or_default();
+    ENDINGS.iter().any(ends_with) && !REFERENCES.iter().any(ends_with)
+        || last_word.eq_ignore_ascii_case("pass")
+        || last_word.eq_ignore_ascii_case("pwd")
 }
 
 /// Whether a value with the name of a secret is not a switch, a count, a location or a text for users.
@@ -248,6 +259,9 @@ mod tests {
             ("layout", "eyJhIjoxfQ==", None),
             ("STRIPE_KEY", "sk_live_abc", Some(Suspicion::Name)),
             ("sort_key", "name", None),
+            ("ken", "hunter2", None),
+            ("Tok_e-N_", "hunter2", Some(Suspicion::Name)),
+            ("DB_PWD", "hunter2", Some(Suspicion::Name)),
             ("password", "${A:${B}}", None),
             ("password", "${env:PW}", None),
             ("password", "", None),
