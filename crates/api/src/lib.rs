@@ -192,7 +192,8 @@ pub use user::{
 pub use warning::WarningBody;
 pub use watch::{WatchBookmark, WatchDelete, WatchEvent, WatchMeta, WatchPut, WatchReset};
 pub use watch_state::{
-    HEARTBEAT_HEADER, HeartbeatBody, RETRY_HEADER, StateBody, StateCandidate, StateDeletion, UnreadableConfig,
+    HEARTBEAT_HEADER, HeartbeatBody, REPORT_WITHIN_MS_MAX, RETRY_HEADER, StateBody, StateCandidate,
+    StateDeletion, UnreadableConfig,
 };
 pub use webhook::{
     NewWebhookBody, RedeliveryBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody, WebhookFormatBody,

@@ -1,12 +1,14 @@
 //! The events of the state stream, `GET …/watch?form=state`. `docs/state-stream.md` has the protocol.
 
 use crate::{Code, WatchPut};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 /// The response header of a state stream with the longest time until its first event, in milliseconds.
 pub const HEARTBEAT_HEADER: &str = "guardian-heartbeat-ms";
 /// The header of a refusal that says whether to repeat the request: `next-node`, `later` or `never`.
 pub const RETRY_HEADER: &str = "guardian-retry";
+/// The longest wait of a report. See [`StateBody::report_within_ms`].
+pub const REPORT_WITHIN_MS_MAX: u64 = 10_000;
 
 /// The data of `state`: the next state of a reader, or a part of it. A key is in at most one of its lists.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
@@ -28,6 +30,18 @@ pub struct StateBody {
     pub candidates: Vec<StateCandidate>,
     /// The longest time until the next event.
     pub heartbeat_ms: u64,
+    /// How long the report that this state was applied may wait, if it has no other news; 0 if it may not. Only the
+    /// last part has it. Use at most [`REPORT_WITHIN_MS_MAX`]. An invalid value is read as 0.
+    #[serde(default, deserialize_with = "number_or_zero", skip_serializing_if = "is_default")]
+    pub report_within_ms: u64,
+}
+
+fn number_or_zero<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    Ok(serde_json::Value::deserialize(deserializer)?.as_u64().unwrap_or(0))
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 /// What a rollout changes for an instance in its cohort.

@@ -3,6 +3,7 @@
 //! Reports are not part of the replicated state. Each node keeps them in a table in memory. The module `exchange` brings
 //! it the changes of the other members' tables.
 
+mod admission;
 mod alerts;
 mod arrival;
 mod boot;
@@ -14,12 +15,15 @@ mod instances;
 mod listing;
 mod peers;
 mod plausibility;
+mod progress;
 mod quota;
 mod readers;
 mod record;
 mod reply;
 mod report;
+mod row_changes;
 mod rows;
+mod sample;
 mod standing;
 mod table;
 
@@ -28,6 +32,7 @@ pub use by_key::{InstancesByKey, KeyRejection};
 pub use instances::Fleet;
 pub use listing::{InstanceFilter, InstanceList, InstancePosition, ListedInstance, RunningVersion};
 pub(crate) use peers::{FleetPeer, PullCursor};
+pub(crate) use progress::ReportDifference;
 pub use quota::FleetQuota;
 pub(crate) use readers::ReaderNews;
 pub use readers::SilentReader;
@@ -37,7 +42,9 @@ pub use rollout_rules::{
     CandidateVerdict, DURATION_BUCKETS, InstanceHealth, InstanceReport, InstanceVitals, KnownInstance,
     LOST_AFTER, MeasureCounters, WorkCounters,
 };
+pub(crate) use row_changes::{RowNeed, RowReader};
 pub(crate) use rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey};
+pub(crate) use sample::InstanceSample;
 pub(crate) use standing::InstanceJudge;
 pub use standing::{InstanceCounts, InstanceState};
 pub(crate) use table::locked;

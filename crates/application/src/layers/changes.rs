@@ -50,8 +50,10 @@ pub(crate) async fn layered_changes(
     let Some((layers, end)) = changed_layers(view, wanted)? else { return Ok(Changes::Gone) };
     let mut changes = Vec::<ConfigChange>::new();
     let mut bytes = 0;
-    for (key, layer) in layers {
-        yield_now().await;
+    for (done, (key, layer)) in layers.into_iter().enumerate() {
+        if done > 0 {
+            yield_now().await;
+        }
         let config = match change(view, &key, &layer, merger).await {
             Err(Error::HistoryPruned { .. } | Error::HistoryPurged { .. } | Error::BaseDeleted { .. }) => {
                 return Ok(Changes::Gone);

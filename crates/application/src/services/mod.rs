@@ -225,6 +225,8 @@ impl Application {
                 secrets: secrets.clone(),
                 candidates: candidates.clone(),
                 fleet: fleet.clone(),
+                pages: Arc::default(),
+                report_waits: Arc::default(),
             },
             eviction: CandidateEviction { replica: replica.clone(), candidates },
             drop_in: Box::new(DropInReads { replica: replica.clone(), secrets: secrets.clone(), fleet }),

@@ -4,6 +4,8 @@
 //! watcher therefore costs little, and affects no other watcher.
 
 mod active;
+mod report_wait;
+mod shared_pages;
 mod stable;
 mod state;
 mod state_mark;
@@ -34,6 +36,8 @@ pub struct Watches {
     pub(crate) secrets: Arc<SecretValues>,
     pub(crate) candidates: Arc<Candidates>,
     pub(crate) fleet: Arc<FleetTable>,
+    pub(crate) pages: Arc<shared_pages::SharedPages>,
+    pub(crate) report_waits: Arc<report_wait::ReportWaits>,
 }
 
 /// A watch to open.

@@ -47,7 +47,7 @@ pub(super) async fn stable_changes(
     if is_relinked(view, wanted.environment, wanted.after.revision) {
         Ok(Changes::Gone)
     } else if is_based(view, wanted.environment) {
-        layered_changes(view, wanted, merger).await
+        Box::pin(layered_changes(view, wanted, merger)).await
     } else {
         Ok(view.archive.config_changes(wanted)?)
     }

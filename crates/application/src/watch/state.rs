@@ -1,7 +1,9 @@
 //! The state stream: takes a reader from the state that it has to the newest one, with the candidates beside the stable
 //! configs. It skips states that a slow reader has missed, and a secret that cannot be served fails only its key.
 
-use super::stable::{RESET_COST, RESET_ITEMS_MAX, reset_request, stable_changes, stable_page};
+use super::report_wait::StableNews;
+use super::shared_pages::SharedPageQuery;
+use super::stable::{RESET_COST, RESET_ITEMS_MAX, stable_changes};
 use super::state_mark::{StateMark, candidates_digest, scope_digest};
 use super::{OpenWatch, Watches};
 use crate::candidates::StagedConfigs;
@@ -36,6 +38,10 @@ pub struct StatePart {
     pub stable: StateEntries,
     /// By change request.
     pub candidates: BTreeMap<u64, StateEntries>,
+    /// How long the report that the state was applied may wait; 0 if it may not, and before the last part.
+    pub report_within_ms: u64,
+    /// Whether it completes the newest state, so that there is nothing to read before [`StateWatch::changed`].
+    pub is_newest: bool,
     items: usize,
     bytes: usize,
 }
@@ -46,7 +52,7 @@ pub struct StateWatch {
     watches: Watches,
     ctx: RequestContext,
     environment: EnvironmentId,
-    filter: KeyFilter,
+    filter: Arc<KeyFilter>,
     signal: Box<dyn ChangeSignal>,
     /// The revision that created the environment.
     created_at: Revision,
@@ -61,6 +67,8 @@ pub struct StateWatch {
     /// The reader's name in cohorts, once a rollout has needed it.
     tag: Option<CohortTag>,
     is_urgent: bool,
+    /// Whether the stream was urgent at its last complete state; `None` before the first.
+    was_urgent: Option<bool>,
     is_leaderless: bool,
     _silent: Option<WatcherMark>,
 }
@@ -75,6 +83,7 @@ struct StateTransfer {
     pending: VecDeque<Arc<ConfigRevision>>,
     /// Whether it is known to differ from the reader's state.
     differs: bool,
+    news: Option<StableNews>,
 }
 
 /// What is read next.
@@ -142,10 +151,11 @@ impl Watches {
             transfer: None,
             tag: None,
             is_urgent: false,
+            was_urgent: None,
             is_leaderless: false,
             _silent: (!takes_part).then(|| self.fleet.watching(&environment)),
             environment,
-            filter,
+            filter: Arc::new(filter),
         };
         watch.transfer = Some(watch.begin(&view).await?);
         Ok(watch)
@@ -178,6 +188,12 @@ impl StateWatch {
         self.is_leaderless
     }
 
+    /// Drops a full state of which nothing was read yet, so that the next read begins with the newest one.
+    pub fn skip_to_newest(&mut self) {
+        let unread = self.transfer.take_if(|one| matches!(one.cursor, TransferCursor::Configs(None)));
+        self.is_full_due |= unread.is_some();
+    }
+
     /// Waits until there may be something to read. Returns `false` if the node is stopping. Cancel-safe.
     pub async fn changed(&mut self) -> bool {
         self.signal.changed().await
@@ -204,7 +220,10 @@ impl StateWatch {
                 Some(transfer) => transfer,
                 None => self.begin(&view).await?,
             };
-            let part = Box::pin(self.fill(&view, &mut transfer)).await?;
+            let mut part = match transfer.cursor {
+                TransferCursor::Candidate { .. } if !transfer.differs => StatePart::default(),
+                _ => Box::pin(self.fill(&view, &mut transfer)).await?,
+            };
             if self.is_full_due {
                 continue;
             }
@@ -214,7 +233,14 @@ impl StateWatch {
             }
             self.mark.revision = transfer.revision;
             self.mark.candidates = candidates_digest(&transfer.staged);
-            if transfer.differs || transfer.revision >= view.state.revision() {
+            // The end of a candidate and the undo of a guard come in the first state that is no longer urgent.
+            let may_wait = self.was_urgent.replace(self.is_urgent) == Some(false) && !self.is_urgent;
+            if may_wait && let Some(news) = transfer.news {
+                let Watches { report_waits, fleet, .. } = &self.watches;
+                part.report_within_ms = report_waits.wait_ms(fleet, &view, &self.environment, news)?;
+            }
+            part.is_newest = transfer.revision >= view.state.revision();
+            if transfer.differs || part.is_newest {
                 return Ok(transfer.differs.then_some(part));
             }
         }
@@ -223,9 +249,12 @@ impl StateWatch {
     /// Begins the way from the reader's state to that of the view.
     async fn begin(&mut self, view: &View) -> Result<StateTransfer, Error> {
         let Self { watches, ctx, environment, filter, tag, .. } = self;
-        let staged =
+        let staged = if view.state.has_rollouts() {
             Box::pin(watches.candidates.staged_again(ctx, view, environment, |key| filter.covers(key), tag))
-                .await?;
+                .await?
+        } else {
+            StagedConfigs::default()
+        };
         let has_key_again =
             self.mark.lacks_root_key && Box::pin(watches.secrets.has_key(view, &environment.project)).await;
         self.is_urgent = !staged.all().is_empty()
@@ -259,6 +288,7 @@ impl StateWatch {
             cursor,
             pending: VecDeque::new(),
             differs,
+            news: is_full.then_some(StableNews::All),
         })
     }
 
@@ -278,10 +308,16 @@ impl StateWatch {
             transfer.cursor = match transfer.cursor {
                 TransferCursor::Configs(ref after) => {
                     part.is_full |= after.is_none();
-                    let request = reset_request(transfer.revision, after.clone());
-                    let page = Box::pin(stable_page(view, environment, filter, &request, merger)).await?;
-                    transfer.pending.extend(page.items.into_iter().map(|item| Arc::new(item.config)));
-                    page.next.map_or(FIRST_CANDIDATE, |key| TransferCursor::Configs(Some(key)))
+                    let wanted = SharedPageQuery {
+                        environment,
+                        filter,
+                        after: after.as_ref(),
+                        at: transfer.revision,
+                        last_change: self.signal.newest(),
+                    };
+                    let page = watches.pages.page(view, wanted, merger).await?;
+                    transfer.pending.extend(page.configs.iter().cloned());
+                    page.next.clone().map_or(FIRST_CANDIDATE, |key| TransferCursor::Configs(Some(key)))
                 }
                 TransferCursor::Changes(after) => {
                     let wanted = ChangeQuery { environment, filter, after, through: transfer.revision };
@@ -290,6 +326,9 @@ impl StateWatch {
                         self.is_full_due = true;
                         return Ok(part);
                     };
+                    if let Some(newest) = changes.last() {
+                        transfer.news = Some(StableNews::Change(newest.position.revision));
+                    }
                     transfer.pending.extend(changes.into_iter().map(|change| change.config));
                     let is_done = up_to >= ChangePosition::end_of(transfer.revision);
                     if is_done { FIRST_CANDIDATE } else { TransferCursor::Changes(up_to) }

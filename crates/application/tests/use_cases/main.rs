@@ -35,6 +35,7 @@ mod retention;
 mod rollout_reasons;
 mod schemas;
 mod segments;
+mod state_stream;
 mod transfer;
 mod unchanged;
 mod upgrades;

@@ -28,7 +28,7 @@ async fn rolling(plan: RolloutPlan, version: u32) -> Campus {
     campus
 }
 
-async fn guarded(version: u32) -> Campus {
+pub async fn guarded(version: u32) -> Campus {
     let mut campus = rolling(RolloutPlan { guard_seconds: Some(600), ..plan(1) }, version).await;
     campus.answer(INSTANCES, &CandidateVerdict::Applied);
     campus.pass(10, 1).await;
@@ -48,7 +48,7 @@ async fn aborted() -> Campus {
     campus
 }
 
-async fn reject(campus: &mut Campus) {
+pub async fn reject(campus: &mut Campus) {
     campus.answer(&["a1"], &CandidateVerdict::Rejected("no".to_owned()));
     campus.pass(2, 1).await;
 }

@@ -50,7 +50,7 @@ pub(super) struct GroupTurn {
     newest: Revision,
 }
 
-/// The changes that concern a group.
+/// The changes that concern the groups with one filter.
 #[derive(Debug)]
 struct GroupSelection {
     filter: KeyFilter,
@@ -86,15 +86,22 @@ impl EnvironmentAudience {
             self.groups.retain(|group| group.size() > 0);
             self.prune_at = 2 * self.groups.len();
         }
-        let newest = locked(&self.changes).newest();
-        let progress = Mutex::new(SelectionProgress { examined: newest, newest });
-        let selection =
-            Arc::new(GroupSelection { filter: filter.clone(), changes: self.changes.clone(), progress });
-        let (woken_for, woken) = watch::channel(newest);
+        let selection = self.selection(filter);
+        let (woken_for, woken) = watch::channel(selection.newest());
         let group = Arc::new(WatcherGroup { selection: selection.clone(), woken_for });
         self.open.insert(filter.clone(), group.clone());
         self.groups.push_back(group);
         Signal { selection, woken }
+    }
+
+    /// Groups with the same keys agree on their last change, so that their watchers can share what they read.
+    fn selection(&self, filter: &KeyFilter) -> Arc<GroupSelection> {
+        if let Some(full) = self.open.get(filter) {
+            return full.selection.clone();
+        }
+        let newest = locked(&self.changes).newest();
+        let progress = Mutex::new(SelectionProgress { examined: newest, newest });
+        Arc::new(GroupSelection { filter: filter.clone(), changes: self.changes.clone(), progress })
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -231,6 +238,18 @@ mod tests {
         let mut many = vec![key("b"); RECENT_KEYS_MAX + 1];
         many[0] = key("a.x");
         assert_eq!(check(6, Some(&many)), (6, 1), "its key was forgotten before it looked");
+    }
+
+    #[test]
+    fn groups_with_the_same_keys_agree_on_their_last_change() {
+        let mut audience = EnvironmentAudience::new(Revision(1));
+        let filter = KeyFilter::prefix("a.");
+        let mut signals: Vec<_> = (0..GROUP_MAX).map(|_| audience.join(&filter)).collect();
+        audience.changed(Revision(2), Some(&[key("b")]));
+        signals.push(audience.join(&filter));
+        assert!(signals.iter().all(|signal| signal.newest() == Revision(1)));
+        audience.changed(Revision(3), Some(&[key("a.x")]));
+        assert_eq!(wake(&mut audience, usize::MAX, &mut signals), GROUP_MAX + 1);
     }
 
     #[test]

@@ -7,6 +7,8 @@ use bytes::Bytes;
 use domain::{ConfigKey, ConfigRevision, Content, EnvironmentName, Revision};
 use serde::Serialize;
 use std::collections::VecDeque;
+use std::fmt;
+use std::io::Write as _;
 use std::sync::Arc;
 
 const PROJECT_BYTES_MAX: usize = 8 * 1024 * 1024;
@@ -15,6 +17,8 @@ const NODE_BYTES_MAX: usize = 32 * 1024 * 1024;
 const ENTRY_BYTES: usize = 640;
 /// A text of this size is sent from the cache. Smaller ones are copied, so that one write sends many of them.
 const SHARED_BYTES_MIN: usize = 8 * 1024;
+/// Room for the text of an event apart from its configs, in bytes.
+const FRAME_BYTES: usize = 256;
 
 type PutKey = (Revision, EnvironmentName, ConfigKey);
 
@@ -57,7 +61,15 @@ impl EventPieces {
     }
 
     pub(super) fn text(&mut self, text: &str) {
+        if self.last.is_empty() {
+            self.last.reserve(FRAME_BYTES);
+        }
         self.last.extend_from_slice(text.as_bytes());
+    }
+
+    pub(super) fn format(&mut self, text: fmt::Arguments<'_>) {
+        // Writing to memory cannot fail.
+        _ = self.last.write_fmt(text);
     }
 
     pub(super) fn json(&mut self, value: &impl Serialize) -> Result<(), Problem> {
@@ -71,8 +83,8 @@ impl EventPieces {
         heartbeat_ms: u64,
         puts: &EncodedPuts,
     ) -> Result<(), Problem> {
-        let StatePart { revision, is_full, has_more, stable, candidates, .. } = part;
-        self.text(&format!(r#"{{"revision":{revision},"full":{is_full},"more":{has_more},"#));
+        let StatePart { revision, is_full, has_more, stable, candidates, report_within_ms, .. } = part;
+        self.format(format_args!(r#"{{"revision":{revision},"full":{is_full},"more":{has_more},"#));
         self.entries(stable, puts)?;
         self.text(r#","candidates":["#);
         for (index, (id, entries)) in candidates.into_iter().enumerate() {
@@ -84,6 +96,10 @@ impl EventPieces {
         }
         self.text(r#"],"heartbeat_ms":"#);
         self.json(&heartbeat_ms)?;
+        if report_within_ms > 0 {
+            self.text(r#","report_within_ms":"#);
+            self.json(&report_within_ms)?;
+        }
         self.text("}");
         Ok(())
     }
@@ -104,8 +120,7 @@ impl EventPieces {
             }
         }
         let copied: usize = texts.iter().map(Bytes::len).filter(|bytes| *bytes < SHARED_BYTES_MIN).sum();
-        // With room for the punctuation and the end of the event.
-        self.last.reserve(copied + texts.len() + 256);
+        self.last.reserve(copied + texts.len() + FRAME_BYTES);
         self.text(r#""put":["#);
         for (index, text) in texts.into_iter().enumerate() {
             self.text(if index == 0 { "" } else { "," });
@@ -190,12 +205,16 @@ mod tests {
         };
         let mut part = StatePart::default();
         part.is_full = true;
+        part.report_within_ms = 300;
         part.stable = entries();
         part.candidates = [(3, entries()), (4, StateEntries::new())].into();
         let text = pieces(part, &EncodedPuts::default()).concat();
         let body: StateBody = serde_json::from_slice(&text).expect("a state");
         assert_eq!(serde_json::to_vec(&body).expect("encoded"), text);
-        assert_eq!((body.full, body.more, body.heartbeat_ms), (true, false, 2000));
+        assert_eq!(
+            (body.full, body.more, body.heartbeat_ms, body.report_within_ms),
+            (true, false, 2000, 300)
+        );
         assert_eq!((body.put.len(), body.delete.len(), body.errors.len()), (3, 2, 1));
         let candidates: Vec<_> = body.candidates.iter().map(|one| (one.id, one.put.len())).collect();
         assert_eq!(candidates, [(3, 3), (4, 0)]);
