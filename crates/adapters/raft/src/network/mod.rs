@@ -3,6 +3,7 @@
 
 mod append_serve;
 mod authorize;
+mod barrier_serve;
 mod channel;
 mod client;
 mod error;

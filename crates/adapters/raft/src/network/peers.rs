@@ -181,10 +181,15 @@ impl Peers {
     }
 
     /// Asks the leader for the read barrier: the log id that this node must apply before serving a linearizable read.
-    /// The barrier is valid only for reads that began before this call.
-    pub async fn read_barrier(&self, leader: NodeId, deadline: Instant) -> Result<LogId, PeerError> {
+    /// The barrier is valid only for reads that began before this node's `vote` was read.
+    pub async fn read_barrier(
+        &self,
+        leader: NodeId,
+        vote: Vote,
+        deadline: Instant,
+    ) -> Result<LogId, PeerError> {
         let mut client = self.forward_client(leader)?;
-        let call = client.read_barrier(proto::ReadBarrierRequest {});
+        let call = client.read_barrier(proto::ReadBarrierRequest { vote: Some((&vote).into()) });
         let reply = answer(leader, deadline, call).await?;
         let log_id = required(reply.log_id, "ReadBarrierReply.log_id");
         log_id.map(Into::into).map_err(|cause| PeerError::Nonsense { node: leader, cause })

@@ -7,11 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::stream::{BoxStream, StreamExt as _};
+use openraft::Raft;
 use openraft::async_runtime::WatchReceiver as _;
-use openraft::errors::RaftError;
 use openraft::raft::VoteRequest;
 use openraft::storage::RaftStateMachine;
-use openraft::{Raft, ReadPolicy};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
@@ -20,6 +19,7 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::append_serve::serve_appends;
 use super::authorize::{Authorize, Sender};
+use super::barrier_serve::serve_barrier;
 use super::forward_serve::serve_forwards;
 use super::snapshot_receive::IncomingSnapshot;
 use super::{
@@ -270,15 +270,10 @@ where
         &self,
         request: Request<proto::ReadBarrierRequest>,
     ) -> Result<Response<proto::ReadBarrierReply>, Status> {
-        self.admit_member(Sender::of(&request)?)?;
-        match self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
-            Ok(linearizer) => Ok(Response::new(proto::ReadBarrierReply {
-                log_id: Some(linearizer.read_log_id().log_id().into()),
-            })),
-            // The client treats ABORTED as "not the leader".
-            Err(RaftError::APIError(cause)) => Err(Status::aborted(cause.to_string())),
-            Err(RaftError::Fatal(cause)) => Err(stopped(&cause)),
-        }
+        let sender = Sender::of(&request)?;
+        self.admit_member(sender)?;
+        let log_id = serve_barrier(&self.raft, sender.0, request.get_ref().vote.map(Vote::from)).await?;
+        Ok(Response::new(proto::ReadBarrierReply { log_id: Some((&log_id).into()) }))
     }
 
     async fn forward(

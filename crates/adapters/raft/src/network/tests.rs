@@ -10,6 +10,7 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::metrics::Wait;
 use tokio::time::Instant;
 
+use super::barrier_serve::confirms;
 use super::fixture::{Ca, DISTANT_NODE, Node, name, pair, soon, write};
 use super::{ANY_NODE, ForwardError, PeerError, PeerTls, Peers, Tcp, TlsError};
 use crate::type_config::{PeerInfo, TypeConfig};
@@ -275,17 +276,24 @@ async fn a_cluster_elects_replicates_transfers_and_sends_snapshots() {
     }
     nodes[1].peers.learn(1, &nodes[0].info());
     nodes[1].peers.learn(3, &nodes[2].info());
+    let vote = nodes[0].raft.with_raft_state(|state| *state.vote_ref()).await.expect("it runs");
+    let mut later = vote;
+    later.leader_id.term += 1;
+    assert!(confirms(&nodes[0].raft, 2, vote).await);
+    assert!(!confirms(&nodes[0].raft, 2, later).await, "the sender has voted again");
+    assert!(!confirms(&nodes[0].raft, 4, vote).await, "the sender is no voter");
+    assert!(!confirms(&nodes[2].raft, 2, vote).await, "the receiver does not lead");
     // The followers have only the time of a heartbeat to confirm the leader.
     let deadline = soon();
     let barrier = loop {
-        match nodes[1].peers.read_barrier(1, deadline).await {
+        match nodes[1].peers.read_barrier(1, vote, deadline).await {
             Ok(barrier) => break barrier,
             Err(error) => assert!(Instant::now() < deadline, "{error:?}"),
         }
     };
     wait(&nodes[1]).applied_index_at_least(Some(barrier.index), "caught up").await.expect("applied");
     assert_eq!(nodes[1].machine.count(), 10);
-    let elsewhere = nodes[1].peers.read_barrier(3, soon()).await;
+    let elsewhere = nodes[1].peers.read_barrier(3, vote, soon()).await;
     assert!(matches!(elsewhere, Err(PeerError::NotLeader { .. })), "{elsewhere:?}");
 
     // A node that joins after the log was purged receives a snapshot.

@@ -106,9 +106,12 @@ impl NodeState {
                 Err(_) => None,
             };
         }
+        // The leader counts this vote towards its majority. The metrics could still show it after a later one was granted.
+        let vote = self.raft.with_raft_state(|state| *state.vote_ref());
+        let vote = timeout_at(deadline, vote).await.ok()?.ok()?;
         let confirmed = tokio::select! {
             biased;
-            confirmed = self.peers.read_barrier(leader, deadline) => confirmed,
+            confirmed = self.peers.read_barrier(leader, vote, deadline) => confirmed,
             () = self.leader_lost(leader, deadline) => return None,
         };
         match confirmed {
