@@ -10,12 +10,13 @@ use axum::body::Body;
 use axum::response::Response;
 use domain::Revision;
 use guardian_api::{ImpactAnswer, NoBody, UnboundAnswer};
-use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, LOCATION, VARY};
+use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, InvalidHeaderValue, LOCATION, VARY};
 use http::{HeaderName, HeaderValue, StatusCode};
 use serde::Serialize;
-use std::fmt::Display;
+use std::fmt::{Arguments, Display};
+use std::io::Write as _;
 
-const REVISION: HeaderName = HeaderName::from_static("guardian-revision");
+pub(crate) const REVISION: HeaderName = HeaderName::from_static("guardian-revision");
 const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
 const DRY_RUN: HeaderName = HeaderName::from_static("guardian-dry-run");
 const WARNING: HeaderName = HeaderName::from_static("guardian-warning");
@@ -28,6 +29,16 @@ const HEADERS_EXPECTED: usize = 24;
 
 /// The size of a small config with its metadata.
 const BODY_BYTES_EXPECTED: usize = 1024;
+
+/// A header value with one allocation if it is short. By way of a `String`, it takes up to four.
+pub(crate) fn formatted(text: Arguments<'_>) -> Result<HeaderValue, InvalidHeaderValue> {
+    let mut buffer = [0; 64];
+    let mut rest = buffer.as_mut_slice();
+    match rest.write_fmt(text).map(|()| rest.len()) {
+        Ok(unused) => HeaderValue::from_bytes(&buffer[..buffer.len() - unused]),
+        Err(_too_long) => HeaderValue::try_from(text.to_string()),
+    }
+}
 
 /// A response under construction.
 pub(crate) struct Reply(Response);
@@ -136,7 +147,7 @@ impl Reply {
         if self.is_dry_run() {
             return self;
         }
-        self.header(ETAG, HeaderValue::try_from(format!("\"{tag}\"")))
+        self.header(ETAG, formatted(format_args!("\"{tag}\"")))
     }
 
     /// Sets a weak entity tag, for a response that contains several versions. `opaque` includes the quotes.

@@ -32,6 +32,8 @@ pub(crate) struct RequestInfo {
     /// The request id.
     pub(crate) id: RequestId,
     pub(crate) client: ClientAddress,
+    /// The client's address as text, for the audit and the access log.
+    pub(crate) address: Option<String>,
     /// The `User-Agent` header.
     user_agent: Option<HeaderValue>,
     /// The trace that the request belongs to.
@@ -71,6 +73,7 @@ impl RequestInfo {
         let user_agent = headers.get(USER_AGENT).cloned();
         Self {
             id,
+            address: client.address.map(|address| address.to_string()),
             client,
             user_agent,
             trace_id,
@@ -122,7 +125,7 @@ impl RequestInfo {
         let mut user_agent = printable(&String::from_utf8_lossy(user_agent));
         user_agent.truncate(user_agent.floor_char_boundary(CLIENT_TEXT_BYTES_MAX));
         Origin {
-            address: self.client.address.map(|address| address.to_string()).unwrap_or_default(),
+            address: self.address.clone().unwrap_or_default(),
             user_agent,
             trace_id: self.trace_id.clone(),
             message: None,
@@ -154,7 +157,9 @@ impl RequestInfo {
 
 /// The text without control characters, which not every database accepts.
 pub(crate) fn printable(text: &str) -> String {
-    text.chars().filter(|one| !one.is_control()).collect()
+    let mut text = text.to_owned();
+    text.retain(|one| !one.is_control());
+    text
 }
 
 /// The trace id of a valid `traceparent`: version, trace id, parent id and flags, in hexadecimal digits.
@@ -164,18 +169,28 @@ fn trace_id(traceparent: &str) -> Option<&str> {
     let id = parts.next()?;
     let parent = parts.next()?;
     let flags = parts.next()?;
-    let is_hex = |text: &str, digits: usize| {
-        text.len() == digits
-            && text.bytes().all(|byte| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte))
-    };
-    let is_id = |text: &str, digits: usize| is_hex(text, digits) && text.bytes().any(|byte| byte != b'0');
     // Later versions may have more parts.
     let is_version = is_hex(version, 2) && version != "ff" && (version != "00" || parts.next().is_none());
     (is_version && is_id(id, 32) && is_id(parent, 16) && is_hex(flags, 2)).then_some(id)
 }
 
-/// A trace id for a request without one. It depends on the request id only.
+fn is_hex(text: &str, digits: usize) -> bool {
+    text.len() == digits && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))
+}
+
+fn is_id(text: &str, digits: usize) -> bool {
+    is_hex(text, digits) && text.bytes().any(|byte| byte != b'0')
+}
+
+/// A trace id for a request without one. It depends on the request id only, and a UUID needs no hash.
 fn own_trace(id: &RequestId) -> String {
+    let mut digits = id.as_str().to_owned();
+    if digits.len() > 32 {
+        digits.retain(|one| one != '-');
+    }
+    if is_id(&digits, 32) {
+        return digits;
+    }
     Digest::of(&[b"guardian trace\0", id.as_str().as_bytes()]).to_string()[..32].to_owned()
 }
 
@@ -187,6 +202,13 @@ mod tests {
     fn a_request_without_a_trace_gets_its_own() {
         let [one, other] = ["r-1", "r-2"].map(|id| own_trace(&RequestId::parse(id).expect("an id")));
         assert!(domain::TraceId::parse(&one).is_ok() && one != other, "{one} {other}");
+        let trace = |id: &str| own_trace(&RequestId::parse(id).expect("an id"));
+        for uuid in ["0af7651916cd73dd8448eb211c80319c", "0af76519-16cd-73dd-8448-eb211c80319c"] {
+            assert_eq!(trace(uuid), "0af7651916cd73dd8448eb211c80319c");
+        }
+        for unfit in ["0", "A", "g"] {
+            assert!(is_id(&trace(&unfit.repeat(32)), 32), "{unfit}");
+        }
     }
 
     #[test]

@@ -4,9 +4,29 @@ use domain::Timestamp;
 use time::format_description::well_known::Rfc3339;
 use time::{OffsetDateTime, UtcOffset};
 
-/// Formats a time as RFC 3339, in UTC with milliseconds.
+/// Formats a time as RFC 3339, in UTC with milliseconds. This is the text of `Display` at a fraction of its cost: each
+/// config in a response has two times.
 pub(crate) fn rfc3339(at: Timestamp) -> String {
-    at.to_string()
+    let time = OffsetDateTime::from_unix_timestamp(at.0.div_euclid(1000)).ok();
+    let Some(time) = time.filter(|time| (0..=9999).contains(&time.year())) else { return at.to_string() };
+    let (year, month, day) = time.to_calendar_date();
+    let mut text = *b"0000-00-00T00:00:00.000Z";
+    let mut put = |mut end: usize, number: i64| {
+        let mut rest = number.unsigned_abs();
+        while rest > 0 {
+            end -= 1;
+            text[end] += (rest % 10) as u8;
+            rest /= 10;
+        }
+    };
+    put(4, year.into());
+    put(7, u8::from(month).into());
+    put(10, day.into());
+    put(13, time.hour().into());
+    put(16, time.minute().into());
+    put(19, time.second().into());
+    put(23, at.0.rem_euclid(1000));
+    str::from_utf8(&text).unwrap_or_default().to_owned()
 }
 
 /// Why a text is not a valid time.
@@ -30,6 +50,14 @@ pub(crate) fn from_rfc3339(text: &str) -> Result<Timestamp, NotATime> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_time_has_the_text_that_the_domain_gives_it() {
+        let millennia = (-1000..3000).map(|step| step * 98_765_432_101);
+        for at in millennia.chain([-1, 1, i64::MIN, i64::MAX]).map(Timestamp) {
+            assert_eq!(rfc3339(at), at.to_string());
+        }
+    }
 
     #[test]
     fn times_have_milliseconds() {

@@ -1,11 +1,11 @@
 //! Formats the usual line of the access log, in which nothing needs an escape. The general formatter gives the same text
 //! at a higher cost, and handles every other line.
 
+use crate::line_time::push_now;
 use std::fmt::{self, Write as _};
 use tracing::field::{Field, Visit};
 use tracing::{Event, Level, Subscriber};
 use tracing_subscriber::fmt::format::Writer;
-use tracing_subscriber::fmt::time::{FormatTime as _, SystemTime};
 use tracing_subscriber::fmt::{FmtContext, FormatEvent, FormatFields};
 use tracing_subscriber::registry::LookupSpan;
 
@@ -38,7 +38,7 @@ where
                 ["", "  INFO access:", "\n"]
             };
             let mut text = String::with_capacity(LINE_BYTES_EXPECTED) + start;
-            SystemTime.format_time(&mut Writer::new(&mut text))?;
+            push_now(&mut text)?;
             let mut line = AccessLine { text: text + level, is_json: self.is_json, is_plain: true };
             event.record(&mut line);
             if line.is_plain {

@@ -11,6 +11,7 @@ mod fleet;
 mod http;
 mod identity;
 mod jobs;
+mod line_time;
 mod log_output;
 mod metrics;
 mod new_traces;

@@ -4,7 +4,6 @@
 use crate::request_info::RequestInfo;
 use axum::extract::{MatchedPath, Request};
 use http::{Method, StatusCode};
-use std::net::IpAddr;
 use std::sync::{Arc, OnceLock};
 
 /// Maximum length of a logged method, in bytes.
@@ -50,8 +49,8 @@ impl LoggedRequest {
     }
 
     /// The address of the client behind any trusted proxies.
-    pub fn client(&self) -> Option<IpAddr> {
-        self.info.client.address
+    pub fn client(&self) -> Option<&str> {
+        self.info.address.as_deref()
     }
 
     /// The caller; `anonymous` if not authenticated.

@@ -19,6 +19,7 @@ use crate::compress::{self, Coding};
 use crate::deprecated::{is_strict_client, serve_strict_client};
 use crate::extract::asked_wait;
 use crate::problem::{Code, Problem};
+use crate::reply::REVISION;
 use crate::request_info::RequestInfo;
 use crate::shares::{ResponseBudget, ResponseReservation};
 use crate::state::Api;
@@ -159,7 +160,7 @@ fn count_limited(api: &Api, info: &RequestInfo, response: &Response) {
 
 /// The cluster id. It is sent with every revision, because a revision is valid in one cluster only.
 async fn cluster_id(api: &Api, headers: &HeaderMap) -> Option<HeaderValue> {
-    if !headers.contains_key("guardian-revision") {
+    if !headers.contains_key(REVISION) {
         return None;
     }
     if let Some(known) = api.cluster_id.get() {

@@ -34,9 +34,14 @@ fn came_by_http11(request: &Request) -> bool {
 /// Refuses a request if the client accepts none of the available media types. `produces` lists these types, and is
 /// empty for a response without a body.
 pub(super) fn accept(headers: &HeaderMap, produces: &[String]) -> Result<(), Problem> {
-    let lines: Vec<&str> = headers.get_all(ACCEPT).iter().filter_map(|value| value.to_str().ok()).collect();
+    let lines = headers.get_all(ACCEPT);
+    // The usual headers need no parsing.
+    if lines.iter().all(|line| line == "*/*" || produces.iter().any(|kind| line == kind)) {
+        return Ok(());
+    }
+    let lines = lines.iter().filter_map(|value| value.to_str().ok());
     let ranges: Vec<MediaRange<'_>> =
-        lines.iter().flat_map(|line| line.split(',')).filter_map(MediaRange::parse).collect();
+        lines.flat_map(|line| line.split(',')).filter_map(MediaRange::parse).collect();
     if ranges.is_empty() || produces.is_empty() || produces.iter().any(|kind| is_accepted(&ranges, kind)) {
         return Ok(());
     }

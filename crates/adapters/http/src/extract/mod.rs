@@ -1,6 +1,5 @@
 //! Extractors for handlers. They refuse invalid input with a problem document that locates the error.
 
-mod absent_parameters;
 mod access;
 mod api_keys;
 mod audit;
@@ -21,6 +20,7 @@ mod lines;
 mod overview;
 mod patch;
 mod path;
+mod plain_parameters;
 mod precondition;
 mod query;
 mod ready;

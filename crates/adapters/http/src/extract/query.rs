@@ -1,5 +1,6 @@
 //! Query parameters. An operation accepts only the parameters that it documents; all others are refused.
 
+use super::plain_parameters;
 use crate::openapi::{Handling, OperationInfo};
 use crate::problem::{Code, Problem};
 use application::ports::{Consistency, Freshness};
@@ -217,8 +218,8 @@ impl<S: Send + Sync, T: DeserializeOwned + IntoParams> FromRequestParts<S> for Q
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
         let query = parts.uri.query().unwrap_or_default();
-        if let Some(defaults) = super::absent_parameters::defaults(query) {
-            return Ok(Self(defaults));
+        if let Some(group) = plain_parameters::group(query) {
+            return Ok(Self(group));
         }
         let deserializer = serde_html_form::Deserializer::from_bytes(query.as_bytes());
         serde_path_to_error::deserialize(deserializer).map(Self).map_err(|error| {
@@ -239,19 +240,28 @@ pub(crate) fn check_parameters(operation: &OperationInfo, uri: &Uri) -> Result<(
     if matches!(operation.handling, Handling::Probe | Handling::Callback) {
         return Ok(());
     }
+    if let Some(pairs) = plain_parameters::pairs(query) {
+        return check_names(operation, pairs.map(|(name, _)| name));
+    }
     let pairs: Vec<(String, IgnoredAny)> = serde_html_form::from_str(query)
         .map_err(|_| Problem::new(Code::InvalidParameter, "the query is not well formed"))?;
-    let mut seen = BTreeSet::new();
-    for (name, _) in pairs {
-        let Some((_, repeats)) = operation.parameters.iter().find(|(known, _)| *known == name) else {
+    check_names(operation, pairs.iter().map(|(name, _)| name.as_str()))
+}
+
+fn check_names<'a>(operation: &OperationInfo, names: impl Iterator<Item = &'a str>) -> Result<(), Problem> {
+    let mut seen = Vec::new();
+    for name in names {
+        let Some((_, repeats)) = operation.parameters.iter().find(|(known, _)| known == name) else {
             let display_name: String = name.chars().take(64).collect();
             let detail = format!("the operation has no parameter {display_name:?}");
             return Err(Problem::new(Code::UnknownParameter, detail).with("parameter", display_name));
         };
-        if !repeats && seen.contains(&name) {
-            return Err(invalid(&name, "must appear only once"));
+        if seen.contains(&name) {
+            return Err(invalid(name, "must appear only once"));
         }
-        seen.insert(name);
+        if !repeats {
+            seen.push(name);
+        }
     }
     Ok(())
 }

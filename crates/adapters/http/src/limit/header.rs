@@ -1,7 +1,8 @@
 //! Rate limit headers of draft-ietf-httpapi-ratelimit-headers-11. Everything specific to the draft is here.
 
 use super::{Class, RateLimit};
-use http::{HeaderMap, HeaderName, HeaderValue};
+use crate::reply::formatted;
+use http::{HeaderMap, HeaderName};
 
 /// The header with the limit.
 const POLICY: HeaderName = HeaderName::from_static("ratelimit-policy");
@@ -46,10 +47,10 @@ impl LimitState {
     pub(crate) fn write(&self, headers: &mut HeaderMap) {
         let Self { class, limit, remaining, seconds } = self;
         let name = class.as_str();
-        let policy = format!("\"{name}\";q={};w={}", limit.requests, limit.window_seconds);
-        let limit_state = format!("\"{name}\";r={remaining};t={seconds}");
-        for (header, text) in [(POLICY, policy), (LIMIT, limit_state)] {
-            if let Ok(value) = HeaderValue::try_from(text) {
+        let policy = formatted(format_args!("\"{name}\";q={};w={}", limit.requests, limit.window_seconds));
+        let limit_state = formatted(format_args!("\"{name}\";r={remaining};t={seconds}"));
+        for (header, value) in [(POLICY, policy), (LIMIT, limit_state)] {
+            if let Ok(value) = value {
                 headers.insert(header, value);
             }
         }
