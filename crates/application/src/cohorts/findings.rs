@@ -6,19 +6,30 @@ use domain::{
     State,
 };
 use rollout_rules::{FleetSurvey, RolloutMoment, count};
+use std::collections::BTreeMap;
 
+/// Maximum number of instances in the progress of a rollout.
+pub(super) const LISTED_MAX: usize = 200;
 /// Maximum number of instances, and of groups, that a stopped request retains.
 const RETAINED_MAX: usize = 10;
 
-/// How every instance and group stands, without signals and checks. Failed instances come first.
+/// How the instances and groups stand, without signals and checks. Failed instances come first. All are counted, but a
+/// group lists only the first [`LISTED_MAX`] of each standing, because no reader gets further.
 pub(crate) fn findings_of(survey: &FleetSurvey, moment: &RolloutMoment<'_>) -> StageFindings {
     let mut findings = StageFindings { untested: survey.untested.clone(), ..StageFindings::default() };
     for group in &survey.groups {
         let mut counts = CohortCounts::default();
+        let mut listed = BTreeMap::<CohortStanding, usize>::new();
         for instance in &group.instances {
             let Some((standing, cause)) = instance.standing(moment) else { continue };
             counts.add(standing);
             findings.counts.add(standing);
+
+            let alike = listed.entry(standing).or_default();
+            if *alike == LISTED_MAX {
+                continue;
+            }
+            *alike += 1;
             findings.members.push(CohortMember {
                 name: instance.name().clone(),
                 environment: group.environment.clone(),

@@ -1,6 +1,6 @@
 //! The progress of a rollout, as any node shows it.
 
-use super::findings::{findings_of, retained};
+use super::findings::{LISTED_MAX, findings_of, retained};
 use super::note::{RolloutPhase, StageNote};
 use super::readers::Cohorts;
 use super::returning::ReturnProgress;
@@ -16,8 +16,6 @@ use rollout_rules::{FleetSurvey, HoldReason, RolloutMoment, pending_result};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Maximum number of instances in the progress of a rollout.
-const LISTED_MAX: usize = 200;
 /// If no note has arrived this long after the start of a stage, there is no leader.
 const FIRST_NOTE_DELAY: Duration = Duration::from_secs(2);
 

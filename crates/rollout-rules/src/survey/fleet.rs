@@ -4,7 +4,7 @@ use super::forecast::add_cohort_sizes;
 use super::grouping::service_groups;
 use super::instance::ClassifiedInstance;
 use super::jobs::job_instances;
-use super::membership::{CohortMembership, InstanceMemory};
+use super::membership::{CohortMembership, InstanceMemory, catch_up_time};
 use super::pace::{EnvironmentPace, PaceRoom};
 use super::service_group::ServiceGroup;
 use super::untested::{KeyCoverage, UNTESTED_MAX, untested_keys, unused_keys};
@@ -119,12 +119,14 @@ impl FleetSurvey {
         let first_service = self.pace.len();
         self.pace.extend(pace.services);
 
+        let catch_up_time = catch_up_time(&environment.instances, moment);
         let mut readers = Vec::with_capacity(environment.instances.len());
         for (instance, mut own_pace) in environment.instances.drain(..).zip(pace.instances) {
             if instance.reads_any(environment.changed_keys) {
                 own_pace.service += first_service;
                 let missing_change = environment.missing_changes.get(&instance.tag).copied();
-                let membership = CohortMembership::of(&instance, own_pace, missing_change, moment, memory);
+                let membership =
+                    CohortMembership::of(&instance, own_pace, missing_change, catch_up_time, moment, memory);
                 readers.push(ClassifiedInstance::classify(
                     instance,
                     membership,
@@ -145,7 +147,12 @@ impl FleetSurvey {
         moment: &RolloutMoment<'_>,
     ) {
         let histories: Vec<_> = readers.iter().map(|reader| &reader.history).collect();
-        let outlines = service_groups(environment, changed, &histories);
+        let mut outlines = service_groups(environment, changed, &histories);
+        if outlines.len() == 1 {
+            // The readers are large, and need not be copied.
+            self.groups.push(ServiceGroup::new(outlines.remove(0), environment.clone(), readers, moment));
+            return;
+        }
 
         let mut ungrouped: Vec<_> = readers.into_iter().map(Some).collect();
         for outline in outlines {

@@ -11,6 +11,11 @@ use std::time::Duration;
 
 /// An instance that still lacks an earlier change this long after the start of a rollout is stuck.
 const CATCH_UP_TIME: Duration = Duration::from_secs(10);
+/// Among more instances, the report of an applied change may wait for up to [`REPORT_WAIT_MAX`].
+const PROMPT_INSTANCES_MAX: usize = 200;
+const REPORT_WAIT_MAX: Duration = Duration::from_secs(10);
+/// The time for a change to reach an instance, and for its report to reach the leader.
+const ROUND_TRIP_TIME: Duration = Duration::from_secs(2);
 /// For this long, the leader remembers that it has removed an instance from the cohort.
 const REMOVAL_MEMORY: Duration = Duration::from_hours(1);
 
@@ -49,6 +54,7 @@ impl CohortMembership {
         instance: &InstanceHistory,
         pace: InstancePace,
         missing_change: Option<Revision>,
+        catch_up_time: Duration,
         moment: &RolloutMoment<'_>,
         memory: &InstanceMemory,
     ) -> Self {
@@ -63,9 +69,8 @@ impl CohortMembership {
                 .or(moment.place_of(instance.tag).and_then(|place| place.sickness))
                 .or(was_unready_at(instance, admitted).then_some(Sickness::Failing))
         } else {
-            let is_stuck = is_behind
-                && !pace.is_returning
-                && moment.now.since(moment.rollout_began()) >= CATCH_UP_TIME.min(moment.timeout() / 2);
+            let is_stuck =
+                is_behind && !pace.is_returning && moment.now.since(moment.rollout_began()) >= catch_up_time;
             // With thresholds, the memory follows the present health until the instance joins the cohort.
             remembered
                 .filter(|_| moment.cohort().is_some())
@@ -105,6 +110,18 @@ impl InstanceMemory {
     ) {
         self.former.retain(|_, place| now.since(place.removed) < REMOVAL_MEMORY);
         self.former.extend(removals.map(|(tag, admitted)| (tag, FormerPlace { admitted, removed: now })));
+    }
+}
+
+/// For how long into a rollout the instances of an environment may lack an earlier change. One whose report only waits
+/// must not count as stuck: it would get the candidate outside the pace, and its failure would be excused.
+pub(super) fn catch_up_time(instances: &[InstanceHistory], moment: &RolloutMoment<'_>) -> Duration {
+    let half_timeout = moment.timeout() / 2;
+    let mut present = instances.iter().filter(|instance| instance.is_present());
+    if present.nth(PROMPT_INSTANCES_MAX).is_some() {
+        half_timeout.clamp(REPORT_WAIT_MAX + ROUND_TRIP_TIME, REPORT_WAIT_MAX + CATCH_UP_TIME)
+    } else {
+        half_timeout.min(CATCH_UP_TIME)
     }
 }
 

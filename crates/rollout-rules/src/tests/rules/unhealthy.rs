@@ -6,6 +6,7 @@ use domain::Sickness::{Duplicate, Failing, Restarting, Silent, Stuck};
 #[test]
 fn already_unhealthy() {
     let before = |event| web(4).named("web-1", event);
+    let behind_among = |count| web(count).named("web-1", LacksEarlierChange);
     let starting = |since| before(StartedAt(since)).named("web-1", IsStillStarting);
     cases! {
         "failing": before(FailsHealthCheck).symptom() => Some(Failing);
@@ -21,6 +22,10 @@ fn already_unhealthy() {
         "since then twice as long and 25 seconds": before(CrashedAt(&[-55, -45])).symptom() => None;
         "behind after 9 seconds": before(LacksEarlierChange).at(9).symptom() => None;
         "behind after 10 seconds": before(LacksEarlierChange).at(10).symptom() => Some(Stuck);
+        "among 200, after 10 seconds": behind_among(200).at(10).symptom() => Some(Stuck);
+        "among 201, whose reports may wait": behind_among(201).at(19).symptom() => None;
+        "among 201, after 20 seconds": behind_among(201).at(20).symptom() => Some(Stuck);
+        "among 201, with a short timeout": behind_among(201).timeout(10).at(11).symptom() => None;
         "starting for 299 seconds": starting(-299).symptom() => None;
         "starting for five minutes": starting(-300).symptom() => Some(Stuck);
         "starting when it got the candidate": starting(-10).percent(100).symptom() => Some(Failing);
