@@ -2,6 +2,8 @@
 
 use super::fleet::{HARMLESS, HOSTILE, PlayedFleet};
 use crate::changes::team::Background;
+use crate::dev_cluster::cluster;
+use guardian_client::{Client, Method};
 use serde_json::json;
 
 #[tokio::test]
@@ -20,6 +22,33 @@ async fn the_wait_ends_when_the_readers_of_the_key_have_applied_it() {
     set.prints("waiting for the readers: 1 applied, 1 pending\n").await;
     fleet.report_in("eu", "heir", json!({"prefixes": ["we"]}));
     assert_eq!(set.end().await.ok(), "web has version 3.\nApplied by 2 instances.");
+}
+
+#[tokio::test]
+async fn the_wait_for_a_large_fleet_hears_every_late_report() {
+    let fleet = PlayedFleet::new().await;
+    let shell = &fleet.shell;
+    let client =
+        Client::builder().endpoints([cluster().await.url(0)]).api_key(fleet.host.variable("GUARDIAN_TOKEN"));
+    let environment =
+        client.build().expect("a client").environment(shell.variable("GUARDIAN_PROJECT"), "default");
+    let report_all = async || {
+        let report = json!({"boot_id": "1", "applied_revision": fleet.json("get web")["revision"]});
+        for number in 0..201 {
+            let call = environment.call(Method::PUT, &["instances", &format!("web-{number}")]);
+            call.body(&report).send().await.expect("stored");
+        }
+    };
+    report_all().await;
+    let message = shell.run_line("set web 2 --wait --wait-timeout 1s").fails(15);
+    assert!(message.contains("use a longer --wait-timeout"), "{message}");
+
+    let mut set = Background::start(shell, "set web 3 --wait --wait-timeout 10m");
+    set.prints("web has version 3.").await;
+    fleet.report("worker", json!({"rejected": [{"key": "web", "reason": "no"}]}));
+    report_all().await;
+    let message = set.end().await.fails(14);
+    assert!(message.contains("in all: 201 applied, 1 rejected"), "{message}");
 }
 
 #[tokio::test]

@@ -3,7 +3,7 @@
 use crate::output::{INSTANCES_SHOWN_MAX, LiveStatus, counted, inert, named, note, span, tally};
 use guardian_client::api::{
     ChangeRequestBody, Code, EnvironmentBody, HealthStateBody, InstanceBody, InstanceListBody,
-    RejectedKeyBody, TransactionAnswer,
+    REPORT_WITHIN_MS_MAX, RejectedKeyBody, TransactionAnswer,
 };
 use guardian_client::{ApiResponse, Call, Error, Method, PAGE_SIZE_MAX, ProjectClient};
 use guardian_toolkit::advice::is_outage;
@@ -27,6 +27,12 @@ const INCOMPLETE_MAX: Duration = Duration::from_secs(3);
 const AFTER_ROLLOUT_MAX: Duration = Duration::from_secs(2);
 /// An older crash is not blamed on a change. A repeated command waits for a revision from long ago.
 const RECENT_CRASH_MS: u64 = 10_000;
+/// More readers may delay their reports, and their list is expensive. While a sample shows that the wait goes on, the
+/// whole list is read only at [`WHOLE_LIST_INTERVAL`].
+const FEW_READERS_MAX: usize = 200;
+const SAMPLE_SIZE: usize = 20;
+/// Shorter than [`RECENT_CRASH_MS`], so that no crash is missed.
+const WHOLE_LIST_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The changed keys of an environment; `None` if they are not known.
 type WrittenKeys = Option<BTreeSet<String>>;
@@ -242,7 +248,7 @@ impl ReaderWait<'_> {
                     let is_known = !answers.is_incomplete || started.elapsed() > INCOMPLETE_MAX;
                     if is_last || answers.pending.is_empty() && is_known {
                         status.clear();
-                        return answers.verdict(timeout);
+                        return answers.verdict(timeout, self.live.len());
                     }
                     if started.elapsed() > SHOWN_AFTER {
                         let line = format!("waiting for the readers: {}", answers.counts());
@@ -252,18 +258,47 @@ impl ReaderWait<'_> {
                 Err(error) if is_outage(&error) && !is_last => {}
                 Err(error) => return Err(unknown(error.into())),
             }
-            tokio::time::sleep(pause.min(timeout.saturating_sub(started.elapsed()))).await;
-            pause = (pause * 2).min(PAUSE_MAX);
+
+            let next_list = (started.elapsed() + WHOLE_LIST_INTERVAL).min(timeout);
+            loop {
+                tokio::time::sleep(pause.min(timeout.saturating_sub(started.elapsed()))).await;
+                pause = (pause * 2).min(PAUSE_MAX);
+                let may_sample = self.live.len() > FEW_READERS_MAX && started.elapsed() < next_list;
+                if !may_sample || !self.has_pending_sample().await {
+                    break;
+                }
+            }
         }
+    }
+
+    /// Whether one of the first instances that are behind is still awaited. After an error, the whole list decides.
+    async fn has_pending_sample(&self) -> bool {
+        for (environment, keys) in &self.reach {
+            let call = self.list_call(environment, keys.as_ref()).query("state", "behind");
+            let Ok((list, _)) = list_instances(call, SAMPLE_SIZE).await else { return false };
+
+            let mut answers = ReaderAnswers::default();
+            for instance in list.items.iter().filter(|instance| reads(instance, keys.as_ref())) {
+                answers.add(instance, environment, keys.as_ref(), instance.applied_revision >= self.revision);
+            }
+            if !answers.pending.is_empty() {
+                return true;
+            }
+        }
+        false
+    }
+
+    fn list_call(&self, environment: &str, keys: Option<&BTreeSet<String>>) -> Call {
+        let only = keys.filter(|keys| keys.len() == 1).and_then(BTreeSet::first);
+        self.project.environment(environment).call(Method::GET, &["instances"]).query_if("key", only)
     }
 
     async fn read(&mut self, status: &mut LiveStatus) -> std::result::Result<ReaderAnswers, Error> {
         let mut answers = ReaderAnswers::default();
         let mut hidden = Vec::new();
         for (environment, keys) in &self.reach {
-            let only = keys.as_ref().filter(|keys| keys.len() == 1).and_then(BTreeSet::first);
-            let call = self.project.environment(environment).call(Method::GET, &["instances"]);
-            let (list, revision) = match list_instances(call.query_if("key", only), usize::MAX).await {
+            let call = self.list_call(environment, keys.as_ref());
+            let (list, revision) = match list_instances(call, usize::MAX).await {
                 Err(error)
                     if error.code() == Some(Code::Forbidden) && hidden.len() + 1 < self.reach.len() =>
                 {
@@ -369,7 +404,7 @@ impl ReaderAnswers {
         ])
     }
 
-    fn verdict(self, timeout: Duration) -> Result<ReachedReaders> {
+    fn verdict(self, timeout: Duration, readers: usize) -> Result<ReachedReaders> {
         if self.is_incomplete {
             note("warning: the node does not hear from all members, so it may not know all readers");
         }
@@ -391,8 +426,13 @@ impl ReaderAnswers {
             let instances = counted(&silent, "instance");
             let time = span(timeout.as_secs());
             let message = format!("the change was made, but {instances} did not answer within {time}");
-            Failure::new(exit::TIMED_OUT, message)
-                .advise("see who runs what: guardian instance list --key KEY")
+            let may_be_late =
+                readers > FEW_READERS_MAX && timeout <= Duration::from_millis(REPORT_WITHIN_MS_MAX);
+            Failure::new(exit::TIMED_OUT, message).advise(if may_be_late {
+                "a large fleet may report a change up to 10s after applying it; use a longer --wait-timeout"
+            } else {
+                "see who runs what: guardian instance list --key KEY"
+            })
         } else {
             return Ok(self.reached);
         };
