@@ -44,7 +44,7 @@ impl InstanceCounts {
     }
 }
 
-/// Judges the instances of one environment. It searches each prefix only once.
+/// Judges the instances of one environment. It looks up each key and each prefix only once.
 pub(crate) struct InstanceJudge<'a> {
     state: &'a State,
     environment: &'a EnvironmentId,
@@ -54,6 +54,7 @@ pub(crate) struct InstanceJudge<'a> {
     newest: Revision,
     /// The last change to the base of an environment in the chain.
     linked: Revision,
+    keys: BTreeMap<ConfigKey, Revision>,
     prefixes: BTreeMap<String, Revision>,
 }
 
@@ -63,7 +64,7 @@ impl<'a> InstanceJudge<'a> {
         let links = chain.iter().filter_map(|id| state.environment(id)?.links.last());
         let linked = links.map(|link| link.revision).max().unwrap_or_default();
         let newest = chain.iter().map(|id| state.layers_changed(id)).fold(linked, Revision::max);
-        Self { state, environment, chain, newest, linked, prefixes: BTreeMap::new() }
+        Self { state, environment, chain, newest, linked, keys: BTreeMap::new(), prefixes: BTreeMap::new() }
     }
 
     pub(super) fn state_of(&mut self, instance: &KnownInstance) -> InstanceState {
@@ -102,10 +103,19 @@ impl<'a> InstanceJudge<'a> {
             return None;
         }
         let reads = &report.reads;
-        let of_keys = reads.keys().iter().map(|key| self.key_changed(key)).max();
+        let of_keys = reads.keys().iter().map(|key| self.named_key_changed(key)).max();
         let prefixes = reads.prefixes().iter().map(String::as_str).chain(reads.is_everything().then_some(""));
         let of_prefixes = prefixes.map(|prefix| self.prefix_changed(prefix)).max();
         of_keys.max(of_prefixes).filter(|changed| *changed > report.applied)
+    }
+
+    fn named_key_changed(&mut self, key: &ConfigKey) -> Revision {
+        if let Some(known) = self.keys.get(key) {
+            return *known;
+        }
+        let changed = self.key_changed(key);
+        self.keys.insert(key.clone(), changed);
+        changed
     }
 
     fn key_changed(&self, key: &ConfigKey) -> Revision {

@@ -1,5 +1,6 @@
 //! The table of instances on one node, with the number of silent watchers. All ages are measured on the steady clock.
 
+use super::admission::AdmissionCheck;
 use super::held_back::carry_running_revision;
 use super::peers::FleetPeer;
 use super::plausibility::drop_implausible;
@@ -9,10 +10,7 @@ use super::rows::{FORGOTTEN_AFTER, FleetRows, InstanceKey, InstanceRow};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::request::Env;
-use domain::{
-    Actor, ChangeRequestId, CohortTag, Ending, EnrolledId, EnvironmentId, InstanceName, Revision, State,
-    Timestamp,
-};
+use domain::{Actor, ChangeRequestId, CohortTag, Ending, EnvironmentId, InstanceName, Revision, State};
 use rollout_rules::{InstanceHistory, InstanceReport, KnownInstance, OVERDUE, RolloutFault, SteadyTime};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -156,15 +154,19 @@ impl FleetTable {
             return Vec::new();
         };
         let now = self.now();
-        let time = self.env.clock.now();
         let rows = locked(&self.rows);
-        let found = rows.instances.get(environment).into_iter().flatten().filter_map(|(key, row)| {
+        let Some(rows) = rows.instances.get(environment) else { return Vec::new() };
+
+        let mut admission = AdmissionCheck::new(state, self.env.clock.now());
+        let found = rows.iter().filter_map(|(key, row)| {
             let mut instance = row.record.instance(&key.1, now)?;
-            instance.has_left |= !is_admitted(state, key, row.record.last.as_ref()?.enrolment, time);
+            instance.has_left |= !admission.admits(&key.0, &key.1, row.record.last.as_ref()?.enrolment);
             (row.record.created == created && instance.silent < FORGOTTEN_AFTER)
                 .then(|| convert(instance, row, now))?
         });
-        found.collect()
+        let mut all = Vec::with_capacity(rows.len());
+        all.extend(found);
+        all
     }
 
     /// The time since the table was created.
@@ -244,7 +246,7 @@ impl FleetTable {
             rows.repeat(key, arrival);
             Ok(())
         } else {
-            let last = LastReport { report: report.clone(), enrolment, edition: arrival.id(), arrival };
+            let last = LastReport::new(report.clone(), enrolment, arrival, last);
             rows.merge(key, InstanceRecord::of_report(created, last), None, now)
         };
         let is_urgent = rows.urgent != urgent;
@@ -299,22 +301,6 @@ impl FleetTable {
             notify();
         }
     }
-}
-
-/// Whether the credential and the enrolment of an instance are still valid.
-fn is_admitted(
-    state: &State,
-    key: &(InstanceName, Actor),
-    enrolment: Option<Revision>,
-    now: Timestamp,
-) -> bool {
-    let (name, Actor::ApiKey(credential)) = key else { return true };
-    let is_current = |revision| {
-        let found = state.enrolled(&EnrolledId { key: credential.clone(), name: name.clone() });
-        found.is_some_and(|found| found.revision == revision)
-    };
-    state.api_key(credential).is_some_and(|found| found.expires_at.is_none_or(|expiry| now < expiry))
-        && enrolment.is_none_or(is_current)
 }
 
 impl Drop for WatcherMark {

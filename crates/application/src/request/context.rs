@@ -205,6 +205,13 @@ impl RequestContext {
         for prefix in keys.prefixes() {
             self.require(view, permission, Resource::Configs(environment, prefix), now)?;
         }
+
+        // Every report of an instance names its keys again, and one check usually covers them all.
+        if let Some(prefix) = shared_prefix(keys)
+            && self.require(view, permission, Resource::Configs(environment, prefix), now).is_ok()
+        {
+            return Ok(());
+        }
         for key in keys.keys() {
             let project = environment.project.clone();
             let environment = environment.name.clone();
@@ -213,6 +220,14 @@ impl RequestContext {
         }
         Ok(())
     }
+}
+
+/// The longest prefix of all keys that the filter names; `None` unless it names several.
+fn shared_prefix(filter: &KeyFilter) -> Option<&str> {
+    let mut sorted = filter.keys().iter();
+    let first = sorted.next()?.as_str();
+    let last = sorted.next_back()?.as_str();
+    first.get(..first.bytes().zip(last.bytes()).take_while(|(left, right)| left == right).count())
 }
 
 impl From<Denial> for Error {

@@ -54,6 +54,12 @@ impl<const BYTES: usize, const ENVELOPE: usize> BoundedBody<BYTES, ENVELOPE> {
         self.convert(Ok).await
     }
 
+    /// As [`Self::parse`], but tracks the path to an error only after a failure, because that copies every member's
+    /// name. The parser of `T` is compiled twice, so this is for the most frequent requests.
+    pub(crate) async fn parse_frequent<T: DeserializeOwned + Send + 'static>(&self) -> Result<T, Problem> {
+        self.0.read(|bytes| parse_untracked(bytes).map_or_else(|| parse(bytes), Ok)).await
+    }
+
     /// Parses the body as if it lacked this member. `None` unless it is an object that has the member.
     pub(crate) async fn parse_without<T: DeserializeOwned + Send + 'static>(
         &self,
@@ -84,6 +90,13 @@ fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
         serde_path_to_error::deserialize(Strict::new(&mut deserializer)).map_err(|error| refused(&error))?;
     deserializer.end().map_err(|error| invalid_json(&error))?;
     Ok(value)
+}
+
+/// `None` if [`parse`] would fail.
+fn parse_untracked<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
+    let mut deserializer = serde_json::Deserializer::from_slice(bytes);
+    let value = T::deserialize(Strict::new(&mut deserializer)).ok()?;
+    deserializer.end().is_ok().then_some(value)
 }
 
 /// A body within its size limit.

@@ -139,6 +139,17 @@ async fn ids_belong_to_their_credential_and_leave_with_it() {
 }
 
 #[tokio::test]
+async fn every_named_key_must_be_in_the_scope() {
+    let members = FleetMembers::new().await;
+    let team = members.caller(Some("team/")).await;
+    for (third, is_stored) in [("team/c", true), ("a", false), ("team", false), ("teams", false)] {
+        let reads = KeyFilter::new(["team/a", "team/b", third].map(key).into(), BTreeSet::new());
+        let stored = members.report_as(&team, A, InstanceReport { reads, ..report("web", "1") }).await;
+        assert_eq!(stored.is_ok(), is_stored, "{third}");
+    }
+}
+
+#[tokio::test]
 async fn keys_and_reasons_need_the_right_to_read_them() {
     let members = FleetMembers::new().await;
     let team = members.caller(Some("team/")).await;

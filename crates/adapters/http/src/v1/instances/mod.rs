@@ -153,7 +153,7 @@ async fn report_instance(
     bytes: ReportBytes,
 ) -> Result<Response, Problem> {
     let (environment, name) = path.id();
-    let report = match bytes.parse().await {
+    let report = match bytes.parse_frequent().await {
         Ok(body) => instance_report(&ctx, name, body)?,
         Err(problem) => {
             let body = bytes.parse_without("measures").await?.ok_or(problem)?;
