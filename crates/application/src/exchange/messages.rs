@@ -2,13 +2,15 @@
 //! everything.
 //!
 //! Times in a message are on the sender's steady clock, next to the time of sending, so they are ages. A report that
-//! only repeats the last one travels without its content.
+//! only repeats the last one travels without its content. One that differs only in progress travels as that
+//! difference, if the peer asks for differences. A peer that lacks the rest asks for the record by name.
 
 use super::limited::RefusalCounts;
 use super::notes::RolloutNotes;
 use super::usage::UsageBucket;
 use crate::fleet::{
     Arrival, FORGOTTEN_AFTER, FleetPeer, FleetRows, InstanceKey, InstanceRecord, PullCursor, ReaderNews,
+    ReportDifference, RowNeed, RowReader,
 };
 use domain::{ChangeRequestId, EnvironmentId};
 use rollout_rules::SteadyTime;
@@ -30,8 +32,12 @@ pub struct ExchangePull {
     /// The process that asks, so that it does not get its own news back; 0 if its release does not say.
     pub(super) origin: u64,
     pub(super) wanted: Vec<InstanceKey>,
-    /// Whether the peer misses a member, and so also needs the contacts and the progress that other nodes had.
+    /// Whether the peer misses a member, and so also needs all that other nodes have told.
     pub(super) relay: bool,
+    /// Whether the peer's release reads `progress` and sends `lost`. An older one would skip differences in silence.
+    pub(super) differences: bool,
+    /// How far the peer had read the members that it has just lost.
+    pub(super) lost: Vec<PullCursor>,
     /// The edition of the refusal counts that the peer has; `None` if its release wants none.
     pub(super) refusals: Option<u64>,
 }
@@ -43,6 +49,8 @@ pub(super) struct ExchangeNews {
     pub(super) cursor: PullCursor,
     pub(super) sent: SteadyTime,
     pub(super) records: Vec<(InstanceKey, InstanceRecord)>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) progress: Vec<(InstanceKey, ReportDifference)>,
     /// Repeated reports: the instance, the edition of its report, and the new arrival.
     pub(super) contacts: Vec<(InstanceKey, (u64, u64), Arrival)>,
     pub(super) notes: Vec<(ChangeRequestId, Arc<str>, SteadyTime)>,
@@ -90,15 +98,31 @@ impl ExchangeNews {
         self.cursor.complete = rows.position;
     }
 
-    /// Adds one instance. Returns its size if it is sent with its content.
+    /// Adds one instance. Returns about its size if more than a contact is sent.
     fn add(&mut self, rows: &FleetRows, key: &InstanceKey, pull: &ExchangePull) -> Option<usize> {
         let row = rows.row(key)?;
-        if row.is_news_for(pull.origin, self.cursor.complete, pull.relay) {
+        let last = row.record.last.as_ref();
+        let is_of_peer = last.is_some_and(|last| last.arrival.origin == pull.origin);
+        let need = row.changes.need_of(RowReader {
+            origin: pull.origin,
+            complete: self.cursor.complete,
+            needs_relay: pull.relay,
+            has_last_report: is_of_peer,
+            takes_differences: pull.differences,
+        });
+
+        if need == RowNeed::Progress
+            && let Some(progress) = last.and_then(ReportDifference::of)
+        {
+            self.progress.push((key.clone(), progress));
+            return Some(row.bytes / 2);
+        }
+        if need != RowNeed::Contact {
             self.records.push((key.clone(), row.record.clone()));
             return Some(row.bytes);
         }
-        let last = row.record.last.as_ref()?;
-        if pull.relay || last.arrival.origin == self.cursor.origin {
+        let last = last?;
+        if (pull.relay && !is_of_peer) || last.arrival.origin == self.cursor.origin {
             self.contacts.push((key.clone(), last.edition, last.arrival));
         }
         None
@@ -123,18 +147,32 @@ impl ExchangeNews {
                 _ = rows.merge(key, record, Some(self.cursor.origin), now);
             }
         }
+        for (key, progress) in self.progress {
+            match rows.row(&key).and_then(|row| progress.restore(&row.record, offset)) {
+                Some(record) => _ = rows.merge(key, record, Some(self.cursor.origin), now),
+                None => ask_for(key, peer),
+            }
+        }
         for (key, edition, arrival) in self.contacts {
             let arrival = Arrival { at: offset.convert(arrival.at), ..arrival };
             match rows.row(&key).and_then(|row| row.record.last.as_ref()) {
                 Some(last) if last.edition == edition => rows.repeat(key, arrival),
                 Some(last) if !arrival.is_after(last.arrival) => {}
-                _ if peer.wanted.len() < WANTED_MAX => peer.wanted.push(key),
-                // Too many are missing: read the whole table again.
-                _ => peer.cursor = PullCursor { position: 0, complete: 0, ..peer.cursor },
+                _ => ask_for(key, peer),
             }
         }
         for (id, text, published) in self.notes {
             notes.merge(id, text, offset.convert(published), self.cursor.origin);
         }
+    }
+}
+
+/// Makes the next pull fetch the record of an instance.
+fn ask_for(key: InstanceKey, peer: &mut FleetPeer) {
+    if peer.wanted.len() < WANTED_MAX {
+        peer.wanted.push(key);
+    } else {
+        // Too many are missing: read the whole table again.
+        peer.cursor = PullCursor { position: 0, complete: 0, ..peer.cursor };
     }
 }

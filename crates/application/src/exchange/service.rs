@@ -10,8 +10,12 @@ use crate::debug::debug_by_name;
 use crate::fleet::{FleetPeer, FleetTable, PullCursor, locked};
 use domain::{Actor, ChangeRequestId, Timestamp};
 use rollout_rules::SteadyTime;
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
+
+/// Maximum number of lost members that one pull names.
+const LOST_MAX: usize = 16;
 
 type UsageSubscriber = Box<dyn Fn(UsageBucket, u32) + Send>;
 
@@ -30,6 +34,8 @@ debug_by_name!(MemberExchange);
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum PullReadiness {
     Now,
+    /// Somebody may wait for the changes, but many more are likely to follow.
+    Shortly,
     /// There are changes that can wait for a second.
     Soon,
     /// There are no changes.
@@ -103,7 +109,11 @@ impl MemberExchange {
     /// Sets the node ids of the other members.
     pub fn set_peers(&self, ids: &[u64]) {
         let mut peers = locked(&self.table.peers);
-        peers.retain(|id, _| ids.contains(id));
+        let removed: Vec<_> = peers.keys().copied().filter(|id| !ids.contains(id)).collect();
+        for id in removed {
+            lose_peer(&mut peers, id);
+            peers.remove(&id);
+        }
         locked(&self.limited).peers.retain(|id, _| ids.contains(id));
         for id in ids {
             peers.entry(*id).or_default();
@@ -115,21 +125,24 @@ impl MemberExchange {
     pub fn pull(&self, peer: u64) -> Result<Vec<u8>, serde_json::Error> {
         let mut peers = locked(&self.table.peers);
         let relay = peers.iter().any(|(id, other)| *id != peer && !other.is_heard);
-        let pull = peers.get_mut(&peer).map_or_else(ExchangePull::default, |own| ExchangePull {
-            cursor: own.cursor,
-            origin: self.table.origin(),
-            wanted: std::mem::take(&mut own.wanted),
-            relay,
-            refusals: Some(locked(&self.limited).peers.get(&peer).map_or(0, |counts| counts.edition)),
+        let pull = peers.get_mut(&peer).map_or_else(ExchangePull::default, |own| {
+            own.lost_in_pull = own.lost.len();
+            ExchangePull {
+                cursor: own.cursor,
+                origin: self.table.origin(),
+                wanted: own.wanted.clone(),
+                relay,
+                differences: true,
+                lost: own.lost.clone(),
+                refusals: Some(locked(&self.limited).peers.get(&peer).map_or(0, |counts| counts.edition)),
+            }
         });
         serde_json::to_vec(&pull)
     }
 
     /// Records that a pull has failed.
     pub fn pull_failed(&self, peer: u64) {
-        if let Some(peer) = locked(&self.table.peers).get_mut(&peer) {
-            peer.is_heard = false;
-        }
+        lose_peer(&mut locked(&self.table.peers), peer);
     }
 
     pub fn readiness(&self, pull: &ExchangePull) -> PullReadiness {
@@ -137,6 +150,7 @@ impl MemberExchange {
         if cursor.origin != self.table.origin()
             || cursor.complete < cursor.position
             || !pull.wanted.is_empty()
+            || !pull.lost.is_empty()
         {
             return PullReadiness::Now;
         }
@@ -145,6 +159,8 @@ impl MemberExchange {
         let usage = locked(&self.usage);
         if rows.urgent > cursor.position || usage.urgent > cursor.usage {
             PullReadiness::Now
+        } else if rows.awaited > cursor.position {
+            PullReadiness::Shortly
         } else if rows.position > cursor.position || usage.has_news(cursor.usage) || has_refusals {
             PullReadiness::Soon
         } else {
@@ -163,6 +179,9 @@ impl MemberExchange {
         let now = self.table.now();
         let cursor = if pull.cursor.origin == origin { pull.cursor } else { PullCursor::default() };
         let mut news = ExchangeNews { cursor: PullCursor { origin, ..cursor }, ..ExchangeNews::default() };
+        for lost in pull.lost.iter().take(LOST_MAX) {
+            locked(&self.table.rows).pass_on(lost.origin, lost.complete);
+        }
         news.fill(&locked(&self.table.rows), &locked(&self.notes), pull);
         news.readers = locked(&self.table.readers).after(cursor.position);
         (news.usage, news.cursor.usage) = locked(&self.usage).read(cursor.usage, now);
@@ -182,10 +201,16 @@ impl MemberExchange {
         if let Some(counts) = news.refusals.take().filter(|_| peers.contains_key(&peer)) {
             locked(&self.limited).peers.insert(peer, counts);
         }
+        if peers.get(&peer).is_some_and(|known| known.cursor.origin != news.cursor.origin) {
+            lose_peer(&mut peers, peer);
+        }
         let Some(peer) = peers.get_mut(&peer) else { return Ok(false) };
         if peer.cursor.origin != news.cursor.origin {
             *peer = FleetPeer::default();
         }
+        // What a pull asks for is kept until here, because its response may be lost.
+        peer.wanted.clear();
+        peer.lost.drain(..std::mem::take(&mut peer.lost_in_pull));
         peer.cursor = news.cursor;
         peer.is_heard |= !has_more;
         peer.heard_at = now;
@@ -204,5 +229,17 @@ impl MemberExchange {
             }
         }
         Ok(has_more)
+    }
+}
+
+/// Marks a peer as unheard, and has the next pulls ask the others for its last news.
+fn lose_peer(peers: &mut BTreeMap<u64, FleetPeer>, id: u64) {
+    let Some(peer) = peers.get_mut(&id).filter(|peer| peer.is_heard) else { return };
+    peer.is_heard = false;
+    let cursor = peer.cursor;
+    for (other_id, other) in peers {
+        if *other_id != id && other.lost.len() < LOST_MAX {
+            other.lost.push(cursor);
+        }
     }
 }

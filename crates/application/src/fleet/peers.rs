@@ -34,6 +34,10 @@ pub(crate) struct FleetPeer {
     pub(crate) uptime: Duration,
     /// Instances whose report the peer has left out, but this node lacks.
     pub(crate) wanted: Vec<InstanceKey>,
+    /// How far this node had read the members that it has lost. The peer may have heard more of them.
+    pub(crate) lost: Vec<PullCursor>,
+    /// How many of these the pull in progress names.
+    pub(crate) lost_in_pull: usize,
     /// The peer's watchers that do not report.
     pub(crate) watchers: BTreeMap<EnvironmentId, u64>,
     /// For the last messages: the time of receipt on this node's clock, less the time of sending on the peer's.

@@ -60,6 +60,9 @@ impl FleetLoads {
         more: FleetLoad,
         is_admitted: bool,
     ) -> Option<FleetQuota> {
+        if more == [0, 0] {
+            return None;
+        }
         let own = self.credentials.get(&(project.clone(), credential.clone()));
         let used =
             [own, self.projects.get(project), Some(&self.node)].map(|load| load.copied().unwrap_or_default());

@@ -6,7 +6,7 @@
 use super::arrival::Arrival;
 use super::boot::{BootSpan, TRIAL_BYTES};
 use super::counters::CounterMarks;
-use super::report::{differs_only_in_progress, report_bytes};
+use super::report::{differs_only_in_progress, is_harmless, report_bytes};
 use domain::{Actor, Revision};
 use rollout_rules::{
     ClockOffset, EndKind, InstanceReport, KnownInstance, LOST_AFTER, OVERDUE, ProcessEnd, ProcessSpan,
@@ -35,6 +35,8 @@ pub(super) enum RecordChange {
     Counters,
     /// The instance has applied another revision, and its counters may have grown.
     Progress,
+    /// More has changed, but nothing that could abort a rollout: the instance is new, or takes a candidate, for example.
+    Harmless,
     Content,
 }
 
@@ -46,6 +48,32 @@ pub(crate) struct LastReport {
     /// The id of the arrival that first had this content.
     pub(crate) edition: (u64, u64),
     pub(crate) arrival: Arrival,
+    /// The id of an arrival whose report differed from this one only in progress. `None` if it comes from a member of
+    /// format version 4 or older, which also drops the fields that it does not know.
+    #[serde(default)]
+    pub(super) base: Option<(u64, u64)>,
+}
+
+impl LastReport {
+    /// A report that has arrived at this node after `earlier`.
+    pub(super) fn new(
+        report: Arc<InstanceReport>,
+        enrolment: Option<Revision>,
+        arrival: Arrival,
+        earlier: Option<&Self>,
+    ) -> Self {
+        let mut new = Self { report, enrolment, edition: arrival.id(), arrival, base: None };
+        let base = earlier.filter(|earlier| new.is_progress_of(earlier)).and_then(|earlier| earlier.base);
+        new.base = Some(base.unwrap_or(new.edition));
+        new
+    }
+
+    fn is_progress_of(&self, earlier: &Self) -> bool {
+        if self.base.is_some() {
+            return self.base == earlier.base;
+        }
+        self.enrolment == earlier.enrolment && differs_only_in_progress(&earlier.report, &self.report)
+    }
 }
 
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
@@ -92,6 +120,16 @@ impl InstanceRecord {
             && let Some(boot) = self.boots.iter_mut().find(|boot| boot.id == last.report.boot_id)
         {
             boot.merge(&BootSpan::of(&last.report, last.arrival));
+        }
+    }
+
+    /// What it means to a table that did not know the instance.
+    pub(super) fn as_change(&self) -> RecordChange {
+        let is_first_process = self.boots.len() == 1 && !self.has_left();
+        if is_first_process && self.last.as_ref().is_some_and(|last| is_harmless(&last.report)) {
+            RecordChange::Harmless
+        } else {
+            RecordChange::Content
         }
     }
 
@@ -181,19 +219,30 @@ impl InstanceRecord {
     }
 
     /// Takes a report if it is the newer one. A process that still drains does not displace its successor.
-    fn replace_report(&mut self, new: LastReport) -> RecordChange {
+    fn replace_report(&mut self, mut new: LastReport) -> RecordChange {
         let Some(old) = &self.last else {
             self.last = Some(new);
             return RecordChange::Content;
         };
         let place = |last: &LastReport| self.boots.iter().position(|boot| boot.id == last.report.boot_id);
         let yields = |one: &LastReport, other| one.report.vitals.is_stopping && place(one) < place(other);
-        if yields(&new, old) || !(new.arrival.is_after(old.arrival) || yields(old, &new)) {
+        // The copy that an older member has passed on may lack fields.
+        let is_better_copy = new.arrival.id() == old.arrival.id() && old.base.is_none() && new.base.is_some();
+        if yields(&new, old) || !(new.arrival.is_after(old.arrival) || yields(old, &new) || is_better_copy) {
             return RecordChange::None;
         }
-        let change = if old.enrolment != new.enrolment || !differs_only_in_progress(&old.report, &new.report)
-        {
-            RecordChange::Content
+
+        let is_progress = new.is_progress_of(old);
+        if is_progress {
+            new.base = old.base;
+        }
+        let change = if !is_progress {
+            let is_same_process = old.report.boot_id == new.report.boot_id;
+            if is_same_process && is_harmless(&new.report) {
+                RecordChange::Harmless
+            } else {
+                RecordChange::Content
+            }
         } else if old.report.applied != new.report.applied {
             RecordChange::Progress
         } else if old.report.vitals == new.report.vitals {

@@ -1,20 +1,13 @@
 //! What the table needs to know about a report: whether it is news, and what it counts for in the quotas.
 
-use domain::{ConfigKey, ConsumerName, SignalCounts};
+use domain::{ConfigKey, ConsumerName};
 use rollout_rules::{CandidateVerdict, InstanceHealth, InstanceReport, InstanceVitals};
-use std::collections::BTreeMap;
 
 /// What each text of a report counts for besides its length, in bytes.
 const TEXT_OVERHEAD_BYTES: usize = 64;
 
-/// Whether all is the same except the counters and the applied revision.
+/// Whether all is the same in the later report `other`, except the counters and the applied revision.
 pub(super) fn differs_only_in_progress(report: &InstanceReport, other: &InstanceReport) -> bool {
-    let bare = |vitals: &InstanceVitals| InstanceVitals {
-        proven_ms: BTreeMap::new(),
-        signals: SignalCounts::new(),
-        measures: None,
-        ..vitals.clone()
-    };
     let InstanceReport { identity, boot_id, applied: _, reads, rejected, changes, consumers, vitals } =
         report;
     *identity == other.identity
@@ -23,7 +16,53 @@ pub(super) fn differs_only_in_progress(report: &InstanceReport, other: &Instance
         && *rejected == other.rejected
         && *changes == other.changes
         && *consumers == other.consumers
-        && bare(vitals) == bare(&other.vitals)
+        && differs_only_in_counters(vitals, &other.vitals)
+}
+
+fn differs_only_in_counters(vitals: &InstanceVitals, other: &InstanceVitals) -> bool {
+    let InstanceVitals {
+        health,
+        start_failure,
+        is_stopping,
+        pending,
+        proven_ms,
+        signals: _,
+        sdk,
+        reloads_by_restart,
+        restart_for,
+        measures: _,
+        measure_fault,
+        held_back,
+        held_back_since,
+        unused,
+        needs_restart,
+        crash,
+    } = vitals;
+    // A record keeps the longest proof, so a shorter one cannot stand for the reports before it.
+    proven_ms.iter().all(|(number, ms)| other.proven_ms.get(number) >= Some(ms))
+        && *health == other.health
+        && *start_failure == other.start_failure
+        && *is_stopping == other.is_stopping
+        && *pending == other.pending
+        && *sdk == other.sdk
+        && *reloads_by_restart == other.reloads_by_restart
+        && *restart_for == other.restart_for
+        && *measure_fault == other.measure_fault
+        && *held_back == other.held_back
+        && *held_back_since == other.held_back_since
+        && *unused == other.unused
+        && *needs_restart == other.needs_restart
+        && *crash == other.crash
+}
+
+/// Whether it tells of no failure, rejection, restart or end.
+pub(super) fn is_harmless(report: &InstanceReport) -> bool {
+    let vitals = &report.vitals;
+    let fails = report.is_failing() || vitals.start_failure.is_some() || vitals.crash.is_some();
+    let rejects = !report.rejected.is_empty()
+        || report.changes.values().any(|verdict| *verdict != CandidateVerdict::Applied);
+    let restarts = vitals.restart_for.is_some() || (vitals.reloads_by_restart && !report.is_ready());
+    !(fails || rejects || restarts || vitals.is_stopping)
 }
 
 /// An estimate of the memory that its texts need, in bytes. Measures and the signal of flag providers have a fixed size

@@ -4,6 +4,7 @@
 use super::arrival::Arrival;
 use super::quota::{FleetLoads, FleetQuota, QuotaScope};
 use super::record::{InstanceRecord, RecordChange};
+use super::row_changes::RowChanges;
 use domain::{Actor, CohortTag, EnvironmentId, InstanceName, ProjectName};
 use rollout_rules::SteadyTime;
 use serde::{Deserialize, Serialize};
@@ -17,6 +18,8 @@ const EVICTABLE_AFTER: Duration = Duration::from_mins(5);
 const SWEEP_INTERVAL: Duration = Duration::from_mins(1);
 /// The pause after a search for room that found nothing.
 const EVICTION_PAUSE: Duration = Duration::from_secs(1);
+/// In an environment with more rows, progress and harmless changes go to the peers in batches.
+const UNBATCHED_ROWS_MAX: usize = 500;
 
 /// Identifies an instance.
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -29,21 +32,7 @@ pub(crate) struct InstanceRow {
     pub(super) tag: CohortTag,
     /// Its position in the log.
     position: u64,
-    /// The position of the last change that every peer must get from this node.
-    changed: u64,
-    /// The peer that has told the changes after a position: its origin, and that position.
-    teller: Option<(u64, u64)>,
-    /// The position of the last progress that a peer has told. The node that has the report tells the others itself.
-    overheard: u64,
-}
-
-impl InstanceRow {
-    /// Whether the peer with this origin, which has read everything up to `complete`, needs the record. With `relay`,
-    /// that peer does not hear all members.
-    pub(crate) fn is_news_for(&self, origin: u64, complete: u64, relay: bool) -> bool {
-        let own = self.teller.filter(|(teller, _)| *teller == origin && complete > 0);
-        own.map_or(self.changed, |(_, since)| since) > complete || relay && self.overheard > complete
-    }
+    pub(crate) changes: RowChanges,
 }
 
 #[derive(Debug, Default)]
@@ -60,6 +49,8 @@ pub(crate) struct FleetRows {
     pub(crate) position: u64,
     /// The last position that peers should learn at once.
     pub(crate) urgent: u64,
+    /// The last position that somebody may wait for, but that goes in a batch.
+    pub(crate) awaited: u64,
     loads: FleetLoads,
     swept: Option<SteadyTime>,
     /// When a search for room last found nothing for a project, unless an instance of it has left since.
@@ -113,9 +104,9 @@ impl FleetRows {
             ([1, row.bytes], row.record.merge(record), row)
         } else {
             let tag = CohortTag::of_instance(&key.0.name, &key.1.1, &key.1.0);
-            let row =
-                InstanceRow { record, tag, bytes: 0, position: 0, changed: 0, teller: None, overheard: 0 };
-            ([0, 0], RecordChange::Content, rows.entry(key.1.clone()).or_insert(row))
+            let change = record.as_change();
+            let row = InstanceRow { record, tag, bytes: 0, position: 0, changes: RowChanges::default() };
+            ([0, 0], change, rows.entry(key.1.clone()).or_insert(row))
         };
         row.bytes = row.record.bytes();
         self.loads.replace(&key.0.project, &key.1.1, old, [1, row.bytes]);
@@ -124,6 +115,18 @@ impl FleetRows {
         }
         self.append(key, change, peer);
         Ok(())
+    }
+
+    /// Passes on what the process `origin` has told after its position `complete`, because a peer has lost it there.
+    pub(crate) fn pass_on(&mut self, origin: u64, complete: u64) {
+        let mut keys = Vec::new();
+        for (environment, rows) in &self.instances {
+            let withheld = rows.iter().filter(|(_, row)| row.changes.withholds(origin, complete));
+            keys.extend(withheld.map(|(key, _)| InstanceKey(environment.clone(), key.clone())));
+        }
+        for key in keys {
+            self.append(key, RecordChange::Content, Some(origin));
+        }
     }
 
     fn check(&self, key: &InstanceKey, record: &InstanceRecord, is_of_peer: bool) -> Result<(), FleetQuota> {
@@ -139,20 +142,22 @@ impl FleetRows {
             return;
         }
         let position = self.next_position();
-        let Some(row) = self.row_mut(&key) else { return };
-        let before = std::mem::replace(&mut row.position, position);
-        match change {
-            RecordChange::None | RecordChange::Contact => {}
-            RecordChange::Counters | RecordChange::Progress if peer.is_some() => row.overheard = position,
-            RecordChange::Counters | RecordChange::Progress | RecordChange::Content => {
-                let told = row.teller.filter(|(teller, _)| Some(*teller) == peer);
-                row.teller = told.or(peer.map(|peer| (peer, row.changed)));
-                row.changed = position;
-                if change != RecordChange::Counters {
+        let Some(rows) = self.instances.get_mut(&key.0) else { return };
+        let is_large = rows.len() > UNBATCHED_ROWS_MAX;
+        let Some(row) = rows.get_mut(&key.1) else { return };
+
+        let arrival = row.record.last.as_ref().map(|last| last.arrival.id());
+        if row.changes.note(change, position, peer, arrival) {
+            match change {
+                RecordChange::None | RecordChange::Contact | RecordChange::Counters => {}
+                RecordChange::Progress | RecordChange::Harmless if is_large => self.awaited = position,
+                RecordChange::Progress | RecordChange::Harmless | RecordChange::Content => {
                     self.urgent = position;
                 }
             }
         }
+
+        let before = std::mem::replace(&mut row.position, position);
         self.log.remove(&before);
         self.log.insert(position, key);
     }

@@ -9,6 +9,9 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 
+/// How long the changes of a large fleet collect that somebody may wait for. The rules of rollouts expect a report at the
+/// leader within 200 ms.
+const SHORT_BATCH_INTERVAL: Duration = Duration::from_millis(125);
 /// How long changes wait that are not urgent, such as repeated reports.
 const BATCH_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a pull is held if nothing changes.
@@ -33,19 +36,23 @@ impl ServedFleet {
         let pull = ExchangePull::decode(message)?;
         let mut urgency = self.urgency.clone();
         let began = Instant::now();
-        let mut next_batch = began + BATCH_INTERVAL;
         loop {
             urgency.mark_unchanged();
+            let hold = match self.exchange.readiness(&pull) {
+                PullReadiness::Now => Duration::ZERO,
+                PullReadiness::Shortly => SHORT_BATCH_INTERVAL,
+                PullReadiness::Soon => BATCH_INTERVAL,
+                PullReadiness::Idle => HOLD_MAX,
+            };
             let now = Instant::now();
-            match self.exchange.readiness(&pull) {
-                PullReadiness::Now => break,
-                PullReadiness::Soon if now >= next_batch => break,
-                _ if now >= began + HOLD_MAX => break,
-                _ if now >= next_batch => next_batch += BATCH_INTERVAL,
-                _ => {}
+            if now >= began + hold {
+                break;
             }
+
+            // Only urgent changes wake the pull, because a wake for each report would cost more than these looks.
+            let next_look = (began + hold).min(now + SHORT_BATCH_INTERVAL);
             // A node that stops sends what it has.
-            if self.stop.run_until_cancelled(timeout_at(next_batch, urgency.changed())).await.is_none() {
+            if self.stop.run_until_cancelled(timeout_at(next_look, urgency.changed())).await.is_none() {
                 break;
             }
         }

@@ -24,6 +24,8 @@ pub const C: usize = 2;
 pub struct FleetMembers {
     pub test: TestApplication,
     nodes: Vec<(Application, Arc<FixedClock>)>,
+    /// Whether the members pull as those of release 0.3 do.
+    pub wants_whole_records: bool,
     starts: u64,
 }
 
@@ -65,7 +67,7 @@ impl FleetMembers {
             DisplayName::default(),
         );
         created.await.expect("the project is new");
-        let mut members = Self { test, nodes: Vec::new(), starts: 0 };
+        let mut members = Self { test, nodes: Vec::new(), wants_whole_records: false, starts: 0 };
         for node in [A, B, C] {
             let started = members.start(node);
             members.nodes.push(started);
@@ -105,7 +107,16 @@ impl FleetMembers {
     }
 
     fn request(&self, node: usize, peer: usize) -> ExchangePull {
-        ExchangePull::decode(&self.app(node).exchange.pull(peer as u64).expect("encoded")).expect("decoded")
+        let mut pull = self.app(node).exchange.pull(peer as u64).expect("encoded");
+        if self.wants_whole_records {
+            let mut fields: BTreeMap<String, serde_json::Value> =
+                serde_json::from_slice(&pull).expect("an object");
+            for name in ["differences", "lost"] {
+                fields.remove(name).expect("a field");
+            }
+            pull = serde_json::to_vec(&fields).expect("encoded");
+        }
+        ExchangePull::decode(&pull).expect("decoded")
     }
 
     pub fn readiness(&self, node: usize, peer: usize) -> PullReadiness {

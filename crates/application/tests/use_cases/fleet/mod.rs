@@ -2,6 +2,7 @@
 //! tables only when a test says so.
 
 mod alerts;
+mod differences;
 mod exchange;
 pub mod members;
 mod reports;
