@@ -1,4 +1,4 @@
-"""Agents of the previous release that run through scripts/upgrade, and the rollouts that they take part in."""
+"""Agents that run through scripts/upgrade, and the rollouts that they take part in."""
 import json
 import re
 import shutil
@@ -11,20 +11,20 @@ from typing import Any
 
 from cluster import Client, Cluster
 from connection import SUCCESS, Response
-from nodes import STOPPED_WITHIN_S, wait_until
+from nodes import STOPPED_WITHIN_S, Node, wait_until
 
-PROJECT = "fleet"
 CONFIG = "/environments/default/configs/web"
 AGENTS = 5
 # The values of `pool` in the config, in their order. The health check of the agents refuses BAD.
 FIRST, STAGED, BAD, LAST = 10, 20, 0, 30
 PAUSE_S = 0.2
+BAKE_S = 2
 
 
 class Agent:
     """A process that writes the config to a file. Each reload appends that file to `served`."""
 
-    def __init__(self, program: Path, folder: Path, servers: list[str], key: str) -> None:
+    def __init__(self, program: Path, folder: Path, servers: list[str], project: str, key: str) -> None:
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
         self.name, self.log = folder.name, folder / "log"
@@ -37,7 +37,7 @@ class Agent:
         (folder / "agent.toml").write_text(f"""
             [context]
             servers = {json.dumps(servers)}
-            project = "{PROJECT}"
+            project = "{project}"
             api_key_file = "key"
             [[file]]
             key = "web"
@@ -69,7 +69,8 @@ class Agent:
 class Fleet:
     """The good rollout has one manual stage for each agent. Paths are below the project."""
 
-    def __init__(self, cluster: Cluster, retried: tuple[int, ...]) -> None:
+    def __init__(self, cluster: Cluster, retried: tuple[int, ...], project: str) -> None:
+        self.project = project
         self.cluster, self.client = cluster, Client(0, cluster, retried)
         self.agents: list[Agent] = []
         # What each agent must have served so far.
@@ -78,23 +79,25 @@ class Fleet:
 
     def call(self, method: str, path: str, body: object = None, statuses: Container[int] = SUCCESS) -> Response:
         headers = None if method == "GET" else {"Idempotency-Key": str(uuid.uuid4())}
-        response = self.client.send(method, f"/api/v1/projects/{PROJECT}{path}", body, headers)
+        response = self.client.send(method, f"/api/v1/projects/{self.project}{path}", body, headers)
         if response.status not in statuses:
             raise SystemExit(f"{method} {path}: {response}")
         return response
 
-    def start(self, program: Path, home: Path) -> None:
-        """Starts the agents, and the good rollout with its first stage."""
-        self.cluster.expect(201, "POST", "/api/v1/projects", {"name": PROJECT})
+    def start(self, program: Path, home: Path, nodes: list[Node]) -> None:
+        """Starts the agents, which know only these nodes."""
+        self.cluster.expect(201, "POST", "/api/v1/projects", {"name": self.project})
         self.call("PUT", f"{CONFIG}?overwrite=true", {"content": {"pool": FIRST}})
         permissions = ["config:document:read", "fleet:instance:report"]
         key = self.call("POST", "/api-keys", {"name": "agents", "permissions": permissions}).json()["key"]
-        urls = [node.url for node in self.cluster.nodes]
+        urls = [node.url for node in nodes]
         for number in range(AGENTS):
-            self.agents.append(Agent(program, home / f"agent-{number + 1}", urls, key))
+            self.agents.append(Agent(program, home / f"{self.project}-{number + 1}", urls, self.project, key))
         self.check_files()
         wait_until(lambda: len(self.call("GET", "/environments/default/instances").json()["items"]) == AGENTS,
                    "the agents do not report", pause_s=PAUSE_S)
+
+    def begin_manual_rollout(self) -> None:
         zones = [{"selector": {"zone": agent.name}, "bake_seconds": 0, "manual": True} for agent in self.agents[:-1]]
         self.roll_out(STAGED, [*zones, {"bake_seconds": 0, "manual": True}])
         self.enter_stage()
@@ -138,6 +141,23 @@ class Fleet:
         self.wait_for("it is applied", lambda request: request["state"] == "applied")
         self.check_files()
         self.check_stable(STAGED, 2)
+
+    def roll_out_with_bakes(self) -> None:
+        """A bake ends only if the leader learns of reports in which nothing but counters has changed."""
+        self.roll_out(STAGED, [{"percent": 100 // AGENTS, "bake_seconds": BAKE_S}, {"bake_seconds": BAKE_S}])
+        self.wait_for("it is applied", lambda request: request["state"] == "applied")
+        for history in self.histories:
+            history.append(STAGED)
+        self.check_files()
+
+    def check_current(self, node: Node) -> None:
+        """The node knows that every agent has applied the last change."""
+        def is_current() -> bool:
+            path = f"/api/v1/projects/{self.project}/environments/default/instances"
+            response = node.call(self.cluster.key, "GET", path)
+            return response.status == 200 and [one["state"] for one in response.json()["items"]] == ["current"] * AGENTS
+
+        wait_until(is_current, f"{node.name} does not list all agents as current", pause_s=PAUSE_S)
 
     def roll_out_bad_change(self) -> None:
         """It must reach one agent, and end by itself. An ordinary write then reaches all."""
