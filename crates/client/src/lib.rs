@@ -108,5 +108,6 @@ pub use session::{SessionFile, Tokens};
 pub use short_lived::{EnrolmentFolder, GitHubJob, JoinToken, ShortLivedCredential};
 pub use snapshot::{Item, Snapshot, SnapshotState};
 pub use watch::{
-    ConfigDeletion, ConfigOrigin, OfferedCandidates, Selection, StaleConfigs, Watch, WatchUpdate,
+    ConfigDeletion, ConfigOrigin, OfferedCandidates, ReportAllowance, Selection, StaleConfigs, Watch,
+    WatchUpdate,
 };

@@ -2,7 +2,9 @@
 
 use crate::error::Error;
 use crate::secrets::mismatch;
-use crate::watch::{ConfigDeletion, OfferedCandidates, StaleConfigs, Watch, WatchCalls, WatchUpdate};
+use crate::watch::{
+    ConfigDeletion, OfferedCandidates, ReportAllowance, StaleConfigs, Watch, WatchCalls, WatchUpdate,
+};
 use futures_util::StreamExt as _;
 use guardian_api::{Document, SchemaRefBody, UnreadableConfig, WatchPut};
 use serde::de::DeserializeOwned;
@@ -27,6 +29,7 @@ pub struct SnapshotState {
     /// For an instance: the candidates, which are not among the items.
     candidates: Arc<OfferedCandidates>,
     unreadable: Arc<BTreeMap<String, UnreadableConfig>>,
+    pub(crate) report_allowance: ReportAllowance,
 }
 
 /// A config in a [`SnapshotState`].
@@ -248,6 +251,7 @@ async fn follow(
                     view.error = None;
                     view.candidates = watch.candidates();
                     view.unreadable = watch.unreadable();
+                    view.report_allowance = watch.report_allowance();
                     events.iter().cloned().for_each(|event| view.apply(event));
                 });
                 events.iter().for_each(on_change);

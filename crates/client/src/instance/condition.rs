@@ -176,6 +176,14 @@ impl InstanceCondition {
         self.result.as_ref()?.as_ref().ok().copied()
     }
 
+    /// Whether the application is healthy on stable configs, and is about to neither restart nor stop.
+    pub(super) fn is_steady(&self) -> bool {
+        self.state() == HealthStateBody::Ok
+            && self.stage == ProcessStage::Running
+            && self.candidates.is_empty()
+            && self.restart.is_none()
+    }
+
     /// Whether the cluster must learn at once of the difference.
     pub(super) fn is_news(&self, earlier: &Self) -> bool {
         self.state() != earlier.state()

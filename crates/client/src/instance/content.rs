@@ -9,18 +9,24 @@ use super::signals::InstanceSignals;
 use super::status::InstanceStatus;
 use super::usage::KeyUsage;
 use super::work::milliseconds;
-use crate::watch::Selection;
+use crate::watch::{ReportAllowance, Selection};
 use guardian_api::{InstanceReportBody, MeasuresBody};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 use tokio::time::Instant;
 use uuid::Uuid;
 
 /// What the sender is asked to send.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReportOrder {
-    /// Grows with each change that must be sent at once.
+    /// Grows with each change that must be sent.
     pub(super) number: u64,
+    /// The number of the last change that must be sent at once.
+    pub(super) urgent_number: u64,
+    /// The time within which the later changes must be sent.
+    pub(super) within: Duration,
+    pub(super) allowance: ReportAllowance,
     pub(super) status: Option<InstanceStatus>,
     /// The revision of the last status that rejected no key.
     pub(super) complete_revision: u64,

@@ -24,6 +24,7 @@ pub(super) struct InstanceLink {
 impl InstanceLink {
     pub(super) fn receive(&self, state: Arc<SnapshotState>) {
         self.ledger.send_modify(|ledger| {
+            self.reporter.allow(state.report_allowance);
             if ledger.receive(state) {
                 self.reporter.advance(ledger.status().revision);
             }

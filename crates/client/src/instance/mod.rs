@@ -4,6 +4,7 @@ mod body;
 mod condition;
 mod content;
 mod cpu;
+mod delay;
 mod layer;
 mod ledger;
 mod link;

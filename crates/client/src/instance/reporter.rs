@@ -11,7 +11,7 @@ use super::status::InstanceStatus;
 use crate::environment::EnvironmentClient;
 use crate::error::Error;
 use crate::patience::patient;
-use crate::watch::Selection;
+use crate::watch::{ReportAllowance, Selection};
 use guardian_api::{HealthStateBody, InstanceReportBody};
 use std::sync::Arc;
 use std::time::Duration;
@@ -57,7 +57,16 @@ impl InstanceReporter {
         Ok(reporter)
     }
 
-    /// Reports a status at once, unless it is the present one.
+    /// Lets later reports wait as long as the watch allows, if their only news is that a healthy application without
+    /// candidates has applied a higher revision. Call it before each [`Self::report`] or [`Self::advance`].
+    pub fn allow(&self, allowance: ReportAllowance) {
+        self.wanted.send_if_modified(|order| {
+            order.allowance = allowance;
+            false
+        });
+    }
+
+    /// Reports a status, unless it is the present one. It goes at once, except after [`Self::allow`].
     pub fn report(&self, status: InstanceStatus) {
         self.amend(|order| order.status = Some(status));
     }
@@ -91,16 +100,22 @@ impl InstanceReporter {
 
     /// Sends the present status again at once, for example after an outage.
     pub fn repeat(&self) {
-        self.wanted.send_modify(|order| order.number += 1);
+        self.wanted.send_modify(|order| {
+            order.number += 1;
+            order.hurry();
+        });
     }
 
     /// Raises the revision of the next report, after revisions that changed none of the selected configs.
     pub fn advance(&self, revision: u64) {
         self.wanted.send_if_modified(|order| {
-            if let Some(status) = &mut order.status {
-                status.revision = revision;
+            let Some(status) = &mut order.status else { return false };
+            let earlier = std::mem::replace(&mut status.revision, revision);
+            let ends_wait = order.urgent_number < order.number && order.allowance.after(earlier).is_none();
+            if ends_wait {
+                order.hurry();
             }
-            false
+            ends_wait
         });
     }
 
@@ -146,9 +161,10 @@ impl InstanceReporter {
         }
     }
 
-    /// Waits until the present status has been sent, for at most 2 s.
+    /// Ends the delay of a report, and waits until the present status has been sent, for at most 2 s.
     pub async fn flush(&self) {
         let number = self.wanted.borrow().number;
+        self.wanted.send_modify(ReportOrder::hurry);
         let mut progress = self.progress.clone();
         // A cluster that misses the report counts the instance as lost later.
         let _ = timeout(patient(CLOSE_TIMEOUT), progress.wait_for(|progress| progress.done >= number)).await;
@@ -198,6 +214,7 @@ impl InstanceReporter {
     fn end(&self, end: InstanceEnd) {
         self.wanted.send_modify(|order| {
             order.number += 1;
+            order.hurry();
             order.end.get_or_insert(end);
         });
     }
@@ -212,11 +229,7 @@ impl InstanceReporter {
                 order.complete_revision = status.revision;
             }
 
-            let is_news = order.status != earlier.status
-                || order.usage != earlier.usage
-                || order.condition.is_news(&earlier.condition);
-            order.number += u64::from(is_news);
-            is_news || order.condition.passed_at() != earlier.condition.passed_at()
+            order.note_news(&earlier) || order.condition.passed_at() != earlier.condition.passed_at()
         });
         result.expect("the channel has called the function")
     }

@@ -2,6 +2,7 @@
 
 use super::condition::RestartRequest;
 use super::content::{InstanceEnd, ReportContent, ReportForms, ReportOrder};
+use super::delay::{news_due, random_share};
 use super::lock::locked;
 use super::options::InstanceOptions;
 use crate::answer::ApiResponse;
@@ -91,6 +92,7 @@ impl ReportSender {
             let order = orders.borrow_and_update().clone();
             let environment = (self.environment)();
             let mut pause = INTERVAL;
+            let mut may_wait = false;
             let sent_binds = locked(&self.content.failed_binds).clone();
             match order.end {
                 _ if order.status.is_none() => {}
@@ -105,6 +107,7 @@ impl ReportSender {
                         // The watch may have left a node that hangs.
                         () = environment.reconnected() => continue,
                     };
+                    may_wait = wanted.is_some() && self.refusal.is_none() && sent_binds.is_empty();
                     pause = wanted.unwrap_or_else(|| jittered(retry));
                     retry = if wanted.is_some() { RETRY_MIN } else { (retry * 2).min(RETRY_MAX) };
                 }
@@ -116,7 +119,7 @@ impl ReportSender {
 
             let due = self.due(pause, orders.clone());
             tokio::select! {
-                next = orders.wait_for(|next| next.number > order.number) => if next.is_err() { return },
+                next = news_due(&mut orders, order.number, may_wait) => if next.is_err() { return },
                 () = due => locked(&self.content.failed_binds).retain(|key, _| !sent_binds.contains_key(key)),
                 () = environment.reconnected() => {}
             }
@@ -282,5 +285,5 @@ fn cause(error: &Error) -> String {
 
 /// Between 80 and 100 % of a pause, so that instances that started together drift apart.
 fn jittered(pause: Duration) -> Duration {
-    pause.mul_f64(1.0 - 0.2 * f64::from(Uuid::now_v7().as_bytes()[15]) / 255.0)
+    pause.mul_f64(1.0 - 0.2 * random_share())
 }

@@ -1,5 +1,6 @@
 //! The changes in an environment, once and in order, even across reconnections.
 
+mod allowance;
 mod candidates;
 mod connection;
 mod delivered;
@@ -28,6 +29,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 use update::WatchExtras;
 
+pub use allowance::ReportAllowance;
 pub use candidates::OfferedCandidates;
 pub use origin::ConfigOrigin;
 pub(crate) use rounds::NodeRounds;
@@ -132,6 +134,11 @@ impl Watch {
     /// [`EnvironmentClient::watch_state`](crate::EnvironmentClient::watch_state) has any.
     pub fn unreadable(&self) -> Arc<BTreeMap<String, UnreadableConfig>> {
         self.extras.unreadable.clone()
+    }
+
+    /// How long the report of the last [`WatchUpdate::Synced`] may wait. Only a state stream allows a delay.
+    pub fn report_allowance(&self) -> ReportAllowance {
+        self.extras.report_allowance
     }
 
     /// The time since the watch last read bytes; `None` if it is disconnected, or if its connection has received

@@ -11,9 +11,9 @@ use backon::{BackoffBuilder as _, ExponentialBuilder};
 use guardian_api::{Code, HEARTBEAT_HEADER};
 use reqwest::Response;
 use std::mem;
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
-use tokio::time::sleep;
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
 use uuid::Uuid;
 
 /// The pauses between two rounds. Jitter makes them up to twice as long.
@@ -24,15 +24,32 @@ const RETRY_AFTER_MAX: Duration = Duration::from_mins(1);
 const FIRST_TIMEOUT: Duration = Duration::from_secs(2);
 /// Longer than a node waits before it answers `behind`.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(8);
+/// How long an accepted stream may still take after the timeout of a start.
+const START_GRACE: Duration = Duration::from_secs(2);
 
-/// Remembers the last failure of a stream. Clones share it.
+/// Remembers how a stream fares. Clones share it.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct NodeRounds(Arc<Mutex<Option<String>>>);
+pub(crate) struct NodeRounds(watch::Sender<StreamStanding>);
+
+#[derive(Debug, Default)]
+struct StreamStanding {
+    failure: Option<String>,
+    /// Whether a node has accepted the stream since its last failure.
+    is_accepted: bool,
+}
 
 impl NodeRounds {
     /// `None` if a state or a heartbeat has arrived since.
     pub(crate) fn failure(&self) -> Option<String> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.borrow().failure.clone()
+    }
+
+    /// Waits until a start should ask for stale configs. A node that has accepted the stream by `limit` is probably
+    /// only busy, and more streams would delay it further, so it gets more time.
+    pub(crate) async fn start_overdue(&self, limit: Duration) {
+        sleep(limit).await;
+        let mut standing = self.0.subscribe();
+        drop(timeout(patient(START_GRACE), standing.wait_for(|standing| !standing.is_accepted)).await);
     }
 
     pub(crate) fn longest_pause() -> Duration {
@@ -40,7 +57,7 @@ impl NodeRounds {
     }
 
     pub(super) fn set_failure(&self, failure: Option<String>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = failure;
+        self.0.send_replace(StreamStanding { is_accepted: failure.is_none(), failure });
     }
 
     /// Also fails if every node is too old, or is behind the id with which the call `resumes`.
@@ -55,7 +72,10 @@ impl NodeRounds {
             for _ in 0..endpoints.len() {
                 let (at, node) = endpoints.current();
                 let failure = match attempt(&call, patient(mem::replace(&mut limit, ATTEMPT_TIMEOUT))).await {
-                    Ok(Ok(response)) => return Ok(response),
+                    Ok(Ok(response)) => {
+                        self.0.send_modify(|standing| standing.is_accepted = true);
+                        return Ok(response);
+                    }
                     Ok(Err(failure)) => failure,
                     Err(error) if error.is_temporary() || matches!(error, Error::InvalidAnswer { .. }) => {
                         AttemptFailure::Transport { source: error.into(), sent: false }

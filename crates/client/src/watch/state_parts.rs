@@ -12,6 +12,7 @@ use std::sync::Arc;
 pub(super) struct StateParts {
     revision: u64,
     is_full: bool,
+    report_within_ms: u64,
     /// The last news of each key.
     stable: BTreeMap<String, KeyNews>,
     candidates: OfferedCandidates,
@@ -30,6 +31,7 @@ impl StateParts {
             *self = Self { is_full: true, ..Self::default() };
         }
         self.revision = part.revision;
+        self.report_within_ms = part.report_within_ms;
         self.stable.extend(part.put.into_iter().map(|put| (put.meta.key.clone(), KeyNews::Put(put.into()))));
         self.stable.extend(part.delete.into_iter().map(|gone| (gone.key.clone(), KeyNews::Deleted(gone))));
         self.stable
@@ -81,6 +83,10 @@ impl StateParts {
                 }
             }
         }
+        let has_candidate = self.candidates.requests().next().is_some();
+        extras
+            .report_allowance
+            .note_state(self.revision, if has_candidate { 0 } else { self.report_within_ms });
         extras.candidates = Arc::new(self.candidates);
         delivered.complete(self.revision, out);
     }

@@ -1,5 +1,6 @@
 //! What a watch delivers.
 
+use super::allowance::ReportAllowance;
 use super::candidates::OfferedCandidates;
 use super::origin::ConfigOrigin;
 use guardian_api::{UnreadableConfig, WatchPut};
@@ -38,4 +39,5 @@ pub struct ConfigDeletion {
 pub(super) struct WatchExtras {
     pub(super) candidates: Arc<OfferedCandidates>,
     pub(super) unreadable: Arc<BTreeMap<String, UnreadableConfig>>,
+    pub(super) report_allowance: ReportAllowance,
 }

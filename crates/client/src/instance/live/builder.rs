@@ -76,7 +76,8 @@ impl GuardianBuilder {
         Self { ca_file: Some(path.into()), ..self }
     }
 
-    /// How long the start waits for current configs. The default is `GUARDIAN_TIMEOUT`, or else 5 s.
+    /// How long the start waits for current configs. The default is `GUARDIAN_TIMEOUT`, or else 5 s. If a node has
+    /// accepted the stream by then, it gets 2 s more.
     pub fn timeout(self, timeout: Duration) -> Self {
         Self { timeout: Some(timeout), ..self }
     }

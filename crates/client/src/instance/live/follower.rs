@@ -64,7 +64,7 @@ impl OfferFollower {
         let options = self.options.clone();
         let signals = reporter.signals();
         let mut connecting = Snapshot::start(calls.clone(), |_| {}).boxed();
-        let stale = sleep(limit).then(|()| environment.stale_configs(selection.clone()));
+        let stale = rounds.start_overdue(limit).then(|()| environment.stale_configs(selection.clone()));
         let first = tokio::select! {
             biased;
             snapshot = &mut connecting => Ok(snapshot),

@@ -7,7 +7,7 @@ use super::candidates::MixedSnapshot;
 use super::delivered::DeliveredConfigs;
 use super::silence::{LastArrival, Silence};
 use super::state_link::StateLink;
-use super::{ConfigOrigin, WatchCalls, WatchExtras, WatchUpdate};
+use super::{ConfigOrigin, ReportAllowance, WatchCalls, WatchExtras, WatchUpdate};
 use crate::answer::Download;
 use crate::call::Call;
 use crate::error::Error;
@@ -95,6 +95,7 @@ impl WatchConnection {
         self.connect_changes().await?;
         self.state_id = None;
         self.extras.unreadable = Arc::default();
+        self.extras.report_allowance = ReportAllowance::default();
         Ok(())
     }
 

@@ -10,8 +10,8 @@ use futures_util::future::BoxFuture;
 use futures_util::{FutureExt as _, Stream, StreamExt as _};
 use guardian_client::api::{Code, UnreadableConfig};
 use guardian_client::{
-    EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, Selection, StaleConfigs,
-    Watch, WatchUpdate,
+    EnvironmentClient, Error, InstanceOptions, InstanceReporter, OfferedCandidates, ReportAllowance,
+    Selection, StaleConfigs, Watch, WatchUpdate,
 };
 use std::collections::BTreeMap;
 use std::future::{pending, ready};
@@ -52,6 +52,11 @@ pub trait UpdateStream: Stream<Item = Result<WatchUpdate, Error>> + Send + Unpin
     fn candidates(&self) -> Arc<OfferedCandidates> {
         Arc::default()
     }
+
+    /// See [`Watch::report_allowance`].
+    fn report_allowance(&self) -> ReportAllowance {
+        ReportAllowance::default()
+    }
 }
 
 impl UpdateStream for Watch {
@@ -65,6 +70,10 @@ impl UpdateStream for Watch {
 
     fn unreadable(&self) -> Arc<BTreeMap<String, UnreadableConfig>> {
         Watch::unreadable(self)
+    }
+
+    fn report_allowance(&self) -> ReportAllowance {
+        Watch::report_allowance(self)
     }
 }
 
@@ -255,7 +264,7 @@ impl<U: Upstream> Follower<U> {
                     let changes = mem::take(&mut changes);
                     let batch =
                         EventBatch { whole, changes, revision, origin, unreadable: events.unreadable() };
-                    self.apply(batch, events.candidates());
+                    self.apply(batch, events.as_ref());
                     whole = false;
                 }
                 Some(Ok(event)) => changes.push(event),
@@ -275,9 +284,10 @@ impl<U: Upstream> Follower<U> {
         }
     }
 
-    fn apply(&self, batch: EventBatch, candidates: Arc<OfferedCandidates>) {
+    fn apply(&self, batch: EventBatch, events: &dyn UpdateStream) {
         Replica::change(&self.replica, |replica| {
-            replica.receive(batch, candidates, &self.protected, &self.acceptance)
+            replica.report_allowance = events.report_allowance();
+            replica.receive(batch, events.candidates(), &self.protected, &self.acceptance)
         });
     }
 

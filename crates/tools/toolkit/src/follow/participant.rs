@@ -220,9 +220,10 @@ impl Participant {
                 return self.report();
             }
         }
+        self.reporter.allow(self.taken.report_allowance);
         if self.generation == self.taken.generation() {
             self.reporter.advance(stable.revision);
-        } else {
+        } else if stable.revision == self.status.revision {
             // The change may be the end of an outage, after which the nodes may not know the instance.
             self.reporter.repeat();
         }

@@ -3,7 +3,7 @@
 use super::{ClusterAcceptance, EventBatch, Pattern, ReplicaState};
 use crate::failure::Failure;
 use crate::output::note;
-use guardian_client::{OfferedCandidates, StaleConfigs, WatchUpdate};
+use guardian_client::{OfferedCandidates, ReportAllowance, StaleConfigs, WatchUpdate};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
 use std::sync::Arc;
@@ -34,6 +34,7 @@ pub struct Replica {
     verdicts: BTreeMap<u64, Result<(), String>>,
     /// Whether the process is stopping, and therefore runs no candidates.
     is_leaving: bool,
+    pub(super) report_allowance: ReportAllowance,
 }
 
 /// Candidates, and the stable configs that they cover.
