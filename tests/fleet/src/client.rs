@@ -2,6 +2,7 @@
 //! with the product's client.
 
 use crate::cluster::{Served, TIMEOUT, config, environment};
+use crate::delay::{COMMON_KEY, without_progress};
 use crate::scenario::{SECOND, START, Weather};
 use crate::work::ProcessWork;
 use crate::world::{Ailment, PRESENT, ProcessEvent, World};
@@ -23,6 +24,10 @@ pub struct Process {
     pub watch_node: usize,
     report_node: usize,
     pub reports: u32,
+    /// The last report without its progress, if a node has accepted it.
+    pub accepted: Option<InstanceReport>,
+    /// Whether the last state lets its report wait.
+    pub may_delay: bool,
     pub loads: u32,
     pub changes: [ChangeUse; 2],
     seen: Revision,
@@ -89,8 +94,8 @@ impl World<'_> {
         let process = self.process(slot);
         if process.changes.iter().all(|one| one.is_wanted() == one.since.is_some()) {
             process.adopt();
-            if has_changed {
-                self.report(slot);
+            if has_changed || seen < self.cluster.common_revision {
+                self.report_state(slot);
             }
         } else if deployment.restarts
             && !deployment.is_old
@@ -111,6 +116,8 @@ impl World<'_> {
         let deployment = self.deployment(slot);
         let node = self.process(slot).watch_node;
         self.process(slot).seen = self.cluster.revision;
+        self.process(slot).may_delay =
+            self.is_delay_offered(slot) && !self.process(slot).is_served_candidate();
         if self.now < START {
             return false;
         }
@@ -123,6 +130,8 @@ impl World<'_> {
                     std::mem::replace(&mut self.process(slot).changes[change].served, served) != served;
             }
         }
+        let process = self.process(slot);
+        process.may_delay &= !process.is_served_candidate();
         has_changed
     }
 
@@ -162,7 +171,7 @@ impl World<'_> {
             self.after(delay, slot, ProcessEvent::Ready { load });
         }
         if !deployment.is_old || load == 1 {
-            self.report(slot);
+            self.report_state(slot);
         }
     }
 
@@ -179,7 +188,7 @@ impl World<'_> {
             one.is_confirmed |= one.since.is_some() && !process.is_failing;
         }
         self.note_of(slot, format_args!("has loaded"));
-        self.report(slot);
+        self.report_state(slot);
     }
 
     pub fn leave_node(&mut self, slot: usize) {
@@ -196,6 +205,7 @@ impl World<'_> {
         let deployment = self.deployment(slot);
         let process = self.process(slot);
         process.reports += 1;
+        process.accepted = None;
         let next = ProcessEvent::Report { number: process.reports };
         let node = process.report_node;
         if let Some(fault @ (Weather::LeaderKilled | Weather::NodeFrozen)) = self.cluster.fault_of(node) {
@@ -203,6 +213,7 @@ impl World<'_> {
             return self.after(if fault == Weather::NodeFrozen { TIMEOUT } else { 0 }, slot, next);
         }
         let report = self.compose_report(slot);
+        self.process(slot).accepted = self.scenario.allows_delays.then(|| without_progress(report.clone()));
         let fleet = &self.cluster.nodes[node].app.fleet;
         let within = environment(deployment.environment);
         let send =
@@ -229,7 +240,7 @@ impl World<'_> {
         }
     }
 
-    fn compose_report(&mut self, slot: usize) -> InstanceReport {
+    pub fn compose_report(&mut self, slot: usize) -> InstanceReport {
         self.count_events(slot);
         let now = self.now;
         let deployment = self.deployment(slot);
@@ -263,6 +274,7 @@ impl World<'_> {
         if deployment.events_per_second > 0 || counts_work {
             vitals.signals.insert(LabelName::parse("http").expect("a name"), process.events);
         }
+        let applied = process.applied;
         let mut changes = BTreeMap::new();
         for (number, one) in (1..).zip(process.changes).filter(|(_, one)| one.is_candidate) {
             if one.is_rejected {
@@ -274,9 +286,10 @@ impl World<'_> {
                 vitals.pending.insert(number);
             }
         }
-        let keys = deployment.keys.iter().map(|key| ConfigKey::parse(key).expect("a key"));
+        let common = self.scenario.allows_delays.then_some(&COMMON_KEY);
+        let keys = deployment.keys.iter().chain(common).map(|key| ConfigKey::parse(key).expect("a key"));
         InstanceReport {
-            applied: process.applied,
+            applied,
             identity: self.slots[slot].identity().clone(),
             boot_id: self.boot_id(slot),
             reads: KeyFilter::new(keys.collect(), BTreeSet::new()),
@@ -349,6 +362,10 @@ impl World<'_> {
 impl Process {
     fn is_serving(&self) -> bool {
         !self.is_starting && !self.is_failing
+    }
+
+    fn is_served_candidate(&self) -> bool {
+        self.changes.iter().any(|one| one.served == Served::Candidate)
     }
 
     fn has_new_candidate(&self) -> bool {

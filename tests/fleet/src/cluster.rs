@@ -1,6 +1,7 @@
 //! The product under test: one or three applications on one replicated state, their exchange, and the leader's
 //! controller. There is no Raft: a node that is cut off keeps an old view.
 
+use crate::delay::COMMON_KEY;
 use crate::scenario::{Layout, SECOND, Scenario, Weather};
 use application::exchange::ExchangePull;
 use application::jobs::{Job, JobBoard, JobTime};
@@ -29,6 +30,10 @@ pub struct SimulatedCluster {
     pub nodes: Vec<Node>,
     pub outage: Option<Outage>,
     pub revision: Revision,
+    /// The revision of the last change of [`COMMON_KEY`].
+    pub common_revision: Revision,
+    /// The environments that a guard watches.
+    guarded: Vec<EnvironmentName>,
     leader: usize,
     leads_from: u32,
     job: Box<dyn Job>,
@@ -130,6 +135,8 @@ impl SimulatedCluster {
             nodes,
             outage: None,
             revision: Revision(0),
+            common_revision: Revision(0),
+            guarded: Vec::new(),
             leader: 0,
             leads_from: 0,
             written: if has_base { "default" } else { "prod" },
@@ -150,8 +157,21 @@ impl SimulatedCluster {
         self.put_all(self.written, "1", Precondition::Present);
     }
 
+    pub fn write_common(&mut self, value: u32) {
+        self.put(&[COMMON_KEY], self.written, &value.to_string(), Precondition::Any);
+        self.common_revision = self.revision;
+    }
+
+    pub fn is_guarded(&self, within: &str) -> bool {
+        self.guarded.iter().any(|name| name.as_str() == within)
+    }
+
     fn put_all(&mut self, within: &str, text: &str, expected: Precondition) {
-        for key in ["a", "b", "c"] {
+        self.put(&["a", "b", "c"], within, text, expected);
+    }
+
+    fn put(&mut self, keys: &[&str], within: &str, text: &str, expected: Precondition) {
+        for key in keys {
             let put = PutConfig {
                 id: config(within, key),
                 content: Content::from_compact(text).expect("small"),
@@ -288,6 +308,8 @@ impl SimulatedCluster {
     fn replicate(&mut self) {
         let view = block_on(self.test.node.view(Freshness::STALE)).expect("a view");
         self.revision = view.state.revision();
+        self.guarded =
+            view.state.guards_of(&project()).flat_map(|one| one.environments.iter().cloned()).collect();
         for node in (0..self.nodes.len()).filter(|node| self.fault_of(*node).is_none()) {
             self.nodes[node].hold(Some(view.clone()));
         }

@@ -6,6 +6,7 @@
 mod bounds;
 mod client;
 mod cluster;
+mod delay;
 mod digest;
 mod groups;
 mod harm;
@@ -116,6 +117,8 @@ fn scenario_of(seed: u64) -> Scenario {
     let mut scenario = Scenario::new(seed);
     if !RARE_SEEDS.contains(&seed) {
         scenario.add_work(&mut SmallRng::seed_from_u64(seed.rotate_left(32) ^ u64::from(u32::MAX)));
+        // Further events would take the rare situation away from its seed.
+        scenario.allows_delays = seed.is_multiple_of(3) && !RARE_WORK_SEEDS.contains(&seed);
     }
     scenario
 }
@@ -184,8 +187,9 @@ fn judge(runs: &[SeedRun]) -> bool {
 
 fn one(seed: u64) -> bool {
     let scenario = scenario_of(seed);
-    let Scenario { layout, changes, weather, disturbance, harm, plan, .. } = &scenario;
+    let Scenario { layout, changes, weather, disturbance, harm, plan, allows_delays, .. } = &scenario;
     println!("{layout:?}, changes {changes:?}, weather {weather:?}, {disturbance:?}\nharm: {harm:?}");
+    println!("reports may wait: {allows_delays}");
     let stages: Vec<_> = plan.stages.iter().map(|stage| (stage.percent, &stage.environments)).collect();
     println!(
         "stages {stages:?}, bake {} ms, pace {} %, guard {:?}",

@@ -42,6 +42,7 @@ pub struct RunResult {
     pub is_stopped_early: bool,
     pub duration_ratio: Option<f64>,
     pub commands: u64,
+    pub delayed_reports: u64,
     pub trace: Vec<String>,
     pub digest: Option<u64>,
 }
@@ -63,7 +64,8 @@ pub struct Oracle {
     /// Whether a process has loaded configs since the last check of the limits.
     pub has_news: bool,
     pub is_finished: bool,
-    earlier_commands: u64,
+    /// The commands that are not of the rollouts.
+    pub other_commands: u64,
     last_outage_at: u32,
 }
 
@@ -91,7 +93,7 @@ impl Oracle {
 
     pub fn begin(&mut self, commands: u64) {
         if self.rollouts.is_empty() {
-            self.earlier_commands = commands;
+            self.other_commands = commands;
         }
         self.rollouts.push(RolloutCourse::default());
     }
@@ -145,7 +147,7 @@ impl World<'_> {
         }
         let over = self.oracle.rollouts.iter().filter(|one| one.is_over).count();
         self.oracle.is_finished = over == self.scenario.changes.len() || self.now >= END;
-        self.oracle.result.commands = self.cluster.test.node.proposals() - self.oracle.earlier_commands;
+        self.oracle.result.commands = self.cluster.test.node.proposals() - self.oracle.other_commands;
         if self.now >= END {
             self.violate(Violation::NeverEnded, format_args!("{}", self.cluster.detail(0)));
         }

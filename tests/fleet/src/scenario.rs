@@ -23,6 +23,8 @@ pub struct Scenario {
     pub weather: BTreeSet<Weather>,
     pub disturbance: Option<Disturbance>,
     pub harm: Option<Harm>,
+    /// Whether reports may wait; see `delay.rs`.
+    pub allows_delays: bool,
 }
 
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -172,6 +174,7 @@ impl Scenario {
             weather,
             disturbance: None,
             harm: None,
+            allows_delays: false,
         };
         if !scenario.has(Weather::BrokenStable) && rng.random() {
             scenario.harm = Some(scenario.choose_harm(rng));
@@ -193,6 +196,7 @@ impl Scenario {
             weather: BTreeSet::new(),
             disturbance: None,
             harm: None,
+            allows_delays: false,
         }
     }
 

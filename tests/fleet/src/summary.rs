@@ -79,6 +79,7 @@ pub fn print(runs: &[SeedRun]) {
         let ratios = spread(runs.iter().filter_map(|run| run.result.duration_ratio).collect());
         println!("  {name:23} {:24} {ratios}", share(&runs, SeedRun::is_false_alarm));
     }
+    println!("Scenarios in which reports waited: {}", share(&all, |run| run.result.delayed_reports > 0));
     println!("Commands of a scenario: {}", spread(runs.iter().map(|run| run.result.commands).collect()));
 }
 

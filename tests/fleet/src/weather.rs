@@ -16,6 +16,7 @@ impl World<'_> {
         self.add_deployments(false);
         self.schedule(self.now + SECOND, FleetEvent::Tick);
         self.schedule(START - 240 * SECOND, FleetEvent::PlainWrite);
+        self.plan_common_writes();
         self.schedule(START, FleetEvent::Rollout(0));
         let bake = scenario.bake();
         for weather in &scenario.weather {

@@ -73,6 +73,7 @@ pub enum Ailment {
 pub enum FleetEvent {
     Tick,
     PlainWrite,
+    CommonWrite,
     Rollout(usize),
     Weather(Weather),
     Heal,
@@ -231,6 +232,7 @@ impl<'a> World<'a> {
         match event {
             FleetEvent::Tick => self.tick(),
             FleetEvent::PlainWrite => self.cluster.write_plainly(),
+            FleetEvent::CommonWrite => self.write_common(),
             FleetEvent::Rollout(change) => {
                 self.oracle.begin(self.cluster.test.node.proposals());
                 self.cluster.start_rollout(self.scenario, change);
