@@ -14,7 +14,7 @@ from .harness import MANY_CLIENTS, ROOT, Command, DevCluster, Harness, built
 # Far more than the longest documented run takes.
 DONE_WITHIN_S = 12 * 3600
 EXIT_USAGE = 2
-# The default of `http.watchers_max`.
+# The watches that a node of any release holds by default.
 WATCHERS_DEFAULT = 10_000
 
 

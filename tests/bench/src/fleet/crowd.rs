@@ -6,14 +6,14 @@ use anyhow::{Context, Result};
 use serde::de::DeserializeOwned;
 
 use super::figures::Figures;
-use super::instance::{Order, Plan};
+use super::instance::{ABANDONED, Order, Plan, REFUSALS};
 use super::nodes::Site;
 use crate::report::count;
 use crate::watch::Watchable;
 use crate::worker::Worker;
 
-/// An instance of Guardian has a second connection for its reports, so a process needs twice as many open files.
-const PER_PROCESS: usize = 5000;
+/// The most connections of a process. A late instance of Guardian has one to each node, beside its stream.
+const CONNECTIONS_MAX: usize = 18_000;
 
 pub struct Crowd(Vec<Worker>);
 
@@ -23,8 +23,9 @@ impl Crowd {
         let addresses = (0..site.servers.len()).map(|node| site.cluster.address(node));
         let addresses = addresses.collect::<Result<Vec<_>>>()?;
         let mut workers = Vec::new();
-        for first in (0..instances).step_by(PER_PROCESS) {
-            let numbers = first..instances.min(first + PER_PROCESS);
+        let per_process = CONNECTIONS_MAX / (addresses.len() + 1);
+        for first in (0..instances).step_by(per_process) {
+            let numbers = first..instances.min(first + per_process);
             let mut worker = Worker::start("instances")?;
             worker
                 .send(&Plan { addresses: addresses.clone(), protocol: site.protocol.clone(), numbers })
@@ -60,8 +61,10 @@ impl Crowd {
 
     /// Adds the reports, refusals and retries since the last call.
     pub async fn count(&mut self, phase: &str, figures: &mut Figures) -> Result<()> {
-        for (name, times) in self.ask::<BTreeMap<String, u64>>(Order::TakeCounts).await?.into_iter().flatten()
-        {
+        let totals = [REFUSALS, ABANDONED];
+        let counts = self.ask::<BTreeMap<String, u64>>(Order::TakeCounts).await?;
+        for (name, times) in counts.into_iter().flatten().chain(totals.map(|name| (name.to_owned(), 0))) {
+            let phase = if totals.contains(&name.as_str()) { "all phases" } else { phase };
             figures.count(&format!("{phase}: {name}"), times);
         }
         Ok(())

@@ -9,7 +9,7 @@ use crate::turns::Spread;
 
 #[derive(Default)]
 pub struct Figures {
-    /// Every turn has the same names in the same order.
+    /// The turns of a column have the same names in the same order.
     values: Vec<(String, f64)>,
     /// Reports, refusals and retries. What did not happen is absent.
     counts: BTreeMap<String, u64>,
@@ -36,23 +36,32 @@ pub struct Column {
     pub turns: Vec<Figures>,
 }
 
-/// Prints each figure with its turns, and with two columns the ratio of the first to the second. Returns the same as
-/// JSON.
+impl Column {
+    fn spread(&self, figure: &str) -> Option<Spread> {
+        let values: Option<Vec<f64>> = self.turns.iter().map(|turn| turn.get(figure).ok()).collect();
+        values.map(Spread::new)
+    }
+}
+
+/// Prints each figure of the first column with its turns, and its ratio to each other column that has it. Returns the
+/// same as JSON.
 pub fn compare(columns: &[Column]) -> Value {
     let mut report = json!({});
     println!();
-    for (at, (name, _)) in columns[0].turns[0].values.iter().enumerate() {
-        let spread = |column: &Column| Spread::new(column.turns.iter().map(|turn| turn.values[at].1));
-        let mut cells: Vec<_> = columns.iter().map(|column| (column.name.as_str(), spread(column))).collect();
-        if let [(_, of), (_, to)] = &cells[..]
-            && to.range.0 > 0.0
-        {
-            cells.push(("ratio", Spread::ratio(&of.by_round, &to.by_round)));
-        }
-        print!("{name:<48}");
+    for (name, _) in &columns[0].turns[0].values {
+        let mut cells: Vec<_> =
+            columns.iter().filter_map(|column| Some((column.name.clone(), column.spread(name)?))).collect();
+        let others = cells[1..].iter().filter(|(_, to)| to.range.0 > 0.0);
+        let ratios: Vec<_> = others
+            .map(|(title, to)| {
+                (format!("ratio to {title}"), Spread::ratio(&cells[0].1.by_round, &to.by_round))
+            })
+            .collect();
+        cells.extend(ratios);
+        print!("{name:<52}");
         for (title, spread) in &cells {
             print!("  {title} {:<9.2}", spread.median);
-            report["figures"][name][*title] = json!(spread);
+            report["figures"][name][title] = json!(spread);
         }
         for (_, spread) in cells.iter().filter(|(_, spread)| spread.by_round.len() > 1) {
             print!(" {:.2?}", spread.by_round);

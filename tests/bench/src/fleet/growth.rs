@@ -1,4 +1,4 @@
-//! One whole rollout to a tenth of a fleet and to all of it, each on a new cluster.
+//! Each member's cost of a start, an idle fleet, a change and a rollout. Each turn has a new cluster.
 
 use std::time::Duration;
 
@@ -9,6 +9,7 @@ use tokio::time::{sleep, timeout};
 
 use super::crowd::Crowd;
 use super::figures::{Column, Figures, compare};
+use super::listing::FleetLister as _;
 use super::nodes::{Launch, Site};
 use super::writer::SteadyWriter;
 use super::{Common, configs};
@@ -16,15 +17,19 @@ use crate::cluster::Cluster as _;
 use crate::guardian::Guardian;
 use crate::report::count;
 use crate::stopwatch::CpuStopwatch;
+use crate::watch::Watchable as _;
 use crate::worker::now_us;
 
 const STAGE_PERCENTS: [usize; 3] = [5, 25, 100];
-/// The number of the change that is rolled out.
-const CHANGE: u64 = 1;
+const VOTERS: usize = 3;
+/// The numbers of the change that all get at once, and of the one that is rolled out.
+const PLAIN_CHANGE: u64 = 1;
+const CHANGE: u64 = 2;
 /// The pause between two looks at the cluster. No measured time of the rollout depends on it.
 const POLL: Duration = Duration::from_secs(1);
-const LISTED_WITHIN: Duration = Duration::from_mins(2);
 const ROLLED_OUT_WITHIN: Duration = Duration::from_mins(15);
+/// The time that the members get to pass the last reports of a change on.
+const EXCHANGE_TIME: Duration = Duration::from_secs(1);
 const DAY_US: u64 = 86_400_000_000;
 
 #[derive(Debug, Clone, clap::Args)]
@@ -51,11 +56,11 @@ pub async fn run(settings: &Settings) -> Result<()> {
     ensure!(settings.writes_per_second > 0, "--writes-per-second: at least 1");
     let header = common.header(None)?;
     println!("rollout    stages of {STAGE_PERCENTS:?} %, each with a bake of {} s", settings.bake);
-    let mut columns = Vec::new();
+    let mut columns: Vec<Column> = Vec::new();
     let mut faults = Vec::new();
-    for (launch, instances) in common.launches()?.iter().zip([common.instances / 10, common.instances]) {
-        let figures =
-            measure(launch, instances, settings).await.with_context(|| format!("{instances} instances"))?;
+    for launch in common.launches()? {
+        let instances = launch.instances;
+        let figures = measure(&launch, settings).await.context(launch.name.clone())?;
         for percent in STAGE_PERCENTS {
             let got = figures.get(&reached(percent))?;
             let cohort = (instances * percent).div_ceil(100);
@@ -63,7 +68,10 @@ pub async fn run(settings: &Settings) -> Result<()> {
                 faults.push(format!("the stage of {percent} % reached {got} instances instead of {cohort}"));
             }
         }
-        columns.insert(0, Column { name: format!("n={instances}"), turns: vec![figures] });
+        match columns.iter_mut().find(|column| column.name == launch.name) {
+            Some(column) => column.turns.push(figures),
+            None => columns.push(Column { name: launch.name, turns: vec![figures] }),
+        }
     }
     let mut report = compare(&columns);
     report["header"] = header;
@@ -79,18 +87,18 @@ fn reached(percent: usize) -> String {
     format!("stage {percent} %: instances with the candidate")
 }
 
-async fn measure(launch: &Launch, instances: usize, settings: &Settings) -> Result<Figures> {
+async fn measure(launch: &Launch, settings: &Settings) -> Result<Figures> {
     let site = launch.guardian().await?;
     let nodes = site.roles().await?;
-    let mut crowd = Crowd::prepare(&site, instances).await?;
-    let run = Run { site: &site, nodes, workers: crowd.pids(), instances };
+    let mut crowd = Crowd::prepare(&site, launch.instances).await?;
+    let run = Run { site: &site, nodes, workers: crowd.pids(), launch };
     let writer =
         SteadyWriter { cluster: &site.cluster, node: run.nodes[0], per_second: settings.writes_per_second };
     let mut figures = Figures::default();
     sleep(settings.common.settling()).await;
     run.add_memory("empty", &mut figures)?;
 
-    let clocks = run.begin("connect")?;
+    let clocks = run.begin("start")?;
     let since_us = now_us()?;
     let connecting = async {
         crowd.start().await?;
@@ -98,17 +106,19 @@ async fn measure(launch: &Launch, instances: usize, settings: &Settings) -> Resu
         crowd.reported().await?;
         Ok(arrivals)
     };
-    let arrivals = writer.during("connect", &mut figures, connecting).await?;
-    figures.add("connect: until all have the configs, s", arrivals.seconds(since_us, 100)?);
-    figures.add("connect: until all have reported, s", count(now_us()? - since_us) / 1e6);
-    run.end("connect", &clocks, &mut crowd, &mut figures).await?;
-    testkit::until_ok(LISTED_WITHIN, POLL, || run.check_listed()).await?;
+    let arrivals = writer.during("start", &mut figures, connecting).await?;
+    figures.add("start: until all have the configs, s", arrivals.seconds(since_us, 100)?);
+    figures.add("start: until all have reported, s", count(now_us()? - since_us) / 1e6);
+    run.end("start", &clocks, &mut crowd, &mut figures).await?;
+    run.until_listed().await?;
     sleep(settings.common.settling()).await;
     crowd.count("settling", &mut figures).await?;
 
-    let clocks = run.begin("quiet")?;
+    let clocks = run.begin("idle")?;
     sleep(Duration::from_secs_f64(settings.quiet)).await;
-    run.end("quiet", &clocks, &mut crowd, &mut figures).await?;
+    run.end("idle", &clocks, &mut crowd, &mut figures).await?;
+
+    run.change(&mut crowd, &mut figures).await?;
 
     let clocks = run.begin("rollout")?;
     let rolling = async {
@@ -151,16 +161,16 @@ struct Run<'a> {
     /// The leader first.
     nodes: Vec<usize>,
     workers: Vec<u32>,
-    instances: usize,
+    launch: &'a Launch,
 }
 
 impl Run<'_> {
     fn mark(&self, phase: &str) {
         let pids = self.site.pids(&self.nodes);
-        println!("phase      {} instances {phase}; nodes {pids:?}, the leader first", self.instances);
+        println!("phase      {} {phase}; nodes {pids:?}, the leader first", self.launch.name);
     }
 
-    /// Returns a stopwatch for each node, and one for the generator.
+    /// Returns a stopwatch for each node, one for all, and one for the generator.
     fn begin(&self, phase: &str) -> Result<Vec<(String, CpuStopwatch)>> {
         self.mark(phase);
         let mut clocks = Vec::new();
@@ -168,6 +178,7 @@ impl Run<'_> {
             self.site.servers[*node].reset_peak()?;
             clocks.push((role(at), CpuStopwatch::start(&self.site.pids(&[*node]))?));
         }
+        clocks.push(("all members".to_owned(), CpuStopwatch::start(&self.site.pids(&self.nodes))?));
         clocks.push(("the generator".to_owned(), CpuStopwatch::start(&self.workers)?));
         Ok(clocks)
     }
@@ -199,14 +210,26 @@ impl Run<'_> {
         Ok(())
     }
 
-    async fn check_listed(&self) -> Result<()> {
-        let guardian = &self.site.cluster;
-        let path = format!("{}/instances?page_size=1", guardian.environment_path());
+    async fn until_listed(&self) -> Result<()> {
         for &node in &self.nodes {
-            let counts = &guardian.call(node, Method::GET, &path, None).await?["counts"];
-            ensure!(counts["current"] == self.instances, "node {node} lists these instances: {counts}");
+            self.site.cluster.until_current(node, self.launch.instances).await?;
         }
         Ok(())
+    }
+
+    /// Measures a change without a rollout, and its reports.
+    async fn change(&self, crowd: &mut Crowd, figures: &mut Figures) -> Result<()> {
+        let mut write = self.site.cluster.writer(self.nodes[0], configs::key(0)).await?;
+        let clocks = self.begin("change")?;
+        let since_us = now_us()?;
+        write(configs::document(0, PLAIN_CHANGE)).await?;
+        let arrivals = crowd.arrivals(PLAIN_CHANGE).await?;
+        crowd.reported().await?;
+        figures.add("change: until all have it, s", arrivals.seconds(since_us, 100)?);
+        figures.add("change: until all have reported, s", count(now_us()? - since_us) / 1e6);
+        sleep(EXCHANGE_TIME).await;
+        self.end("change", &clocks, crowd, figures).await?;
+        self.until_listed().await
     }
 
     /// Waits until the change is applied. Returns when each stage began, by the clock of the leader.
@@ -243,7 +266,11 @@ impl Run<'_> {
 }
 
 fn role(at: usize) -> String {
-    if at == 0 { "the leader".to_owned() } else { format!("follower {at}") }
+    match at {
+        0 => "the leader".to_owned(),
+        1..VOTERS => format!("follower {at}"),
+        _ => format!("learner {}", at + 1 - VOTERS),
+    }
 }
 
 /// The microseconds of the wall clock for a time of the last 24 hours, such as `2026-01-31T12:00:00.250Z`.

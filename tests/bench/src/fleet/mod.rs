@@ -7,6 +7,7 @@ mod crowd;
 mod figures;
 pub mod growth;
 pub mod instance;
+mod listing;
 mod nodes;
 pub mod storm;
 mod writer;
@@ -18,11 +19,10 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
-use crate::guardian::API_KEYS;
 use crate::machine::Machine;
 use crate::report::print_settings;
 use configs::{BYTES, COUNT};
-use nodes::Launch;
+use nodes::{INSTANCES_PER_KEY, Launch};
 
 /// The options of both benchmarks.
 #[derive(Debug, Clone, clap::Args)]
@@ -79,7 +79,9 @@ impl Common {
         machine.print();
         print_settings(&self.changed);
         println!("fleet      {} instances, each with {COUNT} configs of {BYTES} bytes", self.instances);
-        println!("guardian   the instances share {API_KEYS} API keys, follow the state stream, and report");
+        println!(
+            "guardian   up to {INSTANCES_PER_KEY} instances share an API key; they report with all measures"
+        );
         Ok(json!({
             "command": self.command,
             "versions": versions,

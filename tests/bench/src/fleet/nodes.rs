@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result};
 use serde::Deserialize;
+use serde_json::Value;
 
 use super::configs;
 use super::instance::{Access, Protocol};
@@ -14,12 +15,20 @@ use crate::server::{End, Server};
 use crate::settings::Endpoints;
 use crate::watch::Watchable;
 
+pub const INSTANCES_PER_KEY: usize = 10_000;
+
 /// How to start a new cluster.
 #[derive(Deserialize)]
 pub struct Launch {
+    /// Its column in the report.
+    pub name: String,
+    pub instances: usize,
     /// The administrator key of Guardian; `None` for etcd.
     pub api_key: Option<String>,
     nodes: Vec<NodeLaunch>,
+    /// Each with the body of the request that adds it.
+    #[serde(default)]
+    learners: Vec<(NodeLaunch, Value)>,
 }
 
 #[derive(Deserialize)]
@@ -47,25 +56,35 @@ impl Launch {
     }
 
     pub async fn guardian(&self) -> Result<Site<Guardian>> {
-        let servers = self.start()?;
+        let mut servers = self.start()?;
         let pids: Vec<_> = servers.iter().map(Server::pid).collect();
-        let guardian =
+        let mut guardian =
             Guardian::with_project(&self.urls(), &pids, self.api_key.as_ref().context("no key")?).await?;
+        for (node, member) in &self.learners {
+            let server = node.start()?;
+            guardian.add_member(node.url.clone(), server.pid(), member.clone()).await?;
+            servers.push(server);
+        }
         guardian.register_schema().await?;
-        let api_keys = guardian.create_api_keys(&["config:document:read", "fleet:instance:report"]).await?;
+        let keys = self.instances.div_ceil(INSTANCES_PER_KEY);
+        let api_keys =
+            guardian.create_api_keys(keys, &["config:document:read", "fleet:instance:report"]).await?;
         let protocol = Protocol::Guardian(Access { environment_path: guardian.environment_path(), api_keys });
         Site::fill(guardian, servers, protocol).await
     }
 
     fn start(&self) -> Result<Vec<Server>> {
-        let start = |node: &NodeLaunch| {
-            Server::start(&node.program, node.arguments.iter().map(Into::into).collect(), node.log.clone())
-        };
-        self.nodes.iter().map(start).collect()
+        self.nodes.iter().map(NodeLaunch::start).collect()
     }
 
     fn urls(&self) -> Vec<String> {
         self.nodes.iter().map(|node| node.url.clone()).collect()
+    }
+}
+
+impl NodeLaunch {
+    fn start(&self) -> Result<Server> {
+        Server::start(&self.program, self.arguments.iter().map(Into::into).collect(), self.log.clone())
     }
 }
 
@@ -79,7 +98,7 @@ impl<C: Watchable> Site<C> {
         Ok(Self { cluster, servers, protocol, change: 0 })
     }
 
-    /// The numbers of the nodes, the leader first.
+    /// The numbers of the nodes, the leader first and the learners last.
     pub async fn roles(&self) -> Result<Vec<usize>> {
         self.cluster.select_nodes(Endpoints::All).await
     }

@@ -1,25 +1,28 @@
-//! A fleet that starts at once, gets changes, and loses a node: Guardian and etcd in alternating turns.
+//! A fleet that starts at once, gets changes, and loses a node: Guardian, an earlier build and etcd in alternating turns.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use tokio::time::sleep;
 
 use super::crowd::{Arrivals, Crowd};
 use super::figures::{Column, Figures, compare};
+use super::listing::FleetLister;
 use super::nodes::Site;
 use super::writer::SteadyWriter;
 use super::{Common, configs};
+use crate::contender::SUBJECT;
+use crate::etcd::Etcd;
+use crate::guardian::Guardian;
 use crate::report::count;
 use crate::server::End;
 use crate::stopwatch::CpuStopwatch;
 use crate::turns::{Spread, order};
-use crate::watch::Watchable;
 use crate::worker::now_us;
 
 /// The pause after all instances have a change and have reported it.
 const PACE: Duration = Duration::from_millis(300);
-/// After this time, an SDK starts from its cache or fails.
+/// The SDKs' timeout of the start.
 const START_TIMEOUT_US: u64 = 5_000_000;
 
 #[derive(Debug, Clone, clap::Args)]
@@ -40,21 +43,29 @@ pub struct Settings {
     common: Common,
 }
 
+enum StormSite {
+    Guardian(Site<Guardian>),
+    Etcd(Site<Etcd>),
+}
+
 pub async fn run(settings: &Settings) -> Result<()> {
     let common = &settings.common;
     ensure!(
         settings.turns > 0 && settings.changes > 0 && settings.writes_per_second > 0,
         "--turns, --changes and --writes-per-second: at least 1"
     );
-    let mut guardian = None;
-    let mut etcd = None;
+    let mut sites = Vec::new();
+    let mut columns = Vec::new();
     let mut etcd_version = None;
     for launch in common.launches()? {
         if launch.api_key.is_some() {
-            guardian = Some(launch.guardian().await.context("guardian")?);
+            sites.push(StormSite::Guardian(launch.guardian().await.context(launch.name.clone())?));
         } else {
-            etcd_version = Some(etcd.insert(launch.etcd().await.context("etcd")?).cluster.version().await?);
+            let site = launch.etcd().await.context("etcd")?;
+            etcd_version = Some(site.cluster.version().await?);
+            sites.push(StormSite::Etcd(site));
         }
+        columns.push(Column { name: launch.name, turns: Vec::new() });
     }
     let header = common.header(etcd_version)?;
     println!(
@@ -64,23 +75,21 @@ pub async fn run(settings: &Settings) -> Result<()> {
         "figures    the median of the turns, then [each turn]; CPU time and writes count until all have reported"
     );
 
-    let mut columns = ["guardian", "etcd"].map(|name| Column { name: name.to_owned(), turns: Vec::new() });
     for at in order(columns.len(), settings.turns) {
         let Column { name, turns } = &mut columns[at];
-        let figures = match (at, &mut guardian, &mut etcd) {
-            (0, Some(site), _) => turn(name, site, settings).await,
-            (1, _, Some(site)) => turn(name, site, settings).await,
-            _ => continue,
+        let figures = match &mut sites[at] {
+            StormSite::Guardian(site) => turn(name, site, settings).await,
+            StormSite::Etcd(site) => turn(name, site, settings).await,
         };
         turns.push(figures.context(name.clone())?);
     }
-    let measured: Vec<_> = columns.into_iter().filter(|column| !column.turns.is_empty()).collect();
-    let mut report = compare(&measured);
+    columns.sort_by_key(|column| column.name != SUBJECT);
+    let mut report = compare(&columns);
     report["header"] = header;
     common.write_json(&report)
 }
 
-async fn turn(name: &str, site: &mut Site<impl Watchable>, settings: &Settings) -> Result<Figures> {
+async fn turn(name: &str, site: &mut Site<impl FleetLister>, settings: &Settings) -> Result<Figures> {
     sleep(settings.common.settling()).await;
     let crowd = Crowd::prepare(site, settings.common.instances).await?;
     let nodes = site.roles().await?;
@@ -88,7 +97,7 @@ async fn turn(name: &str, site: &mut Site<impl Watchable>, settings: &Settings) 
     turn.write_quietly("quiet").await?;
     turn.start().await?;
     // A new watch of etcd catches up in the background. After this change, all have.
-    turn.change().await?;
+    turn.awaited_change().await?;
     sleep(settings.common.settling()).await;
     turn.crowd.count("settling", &mut turn.figures).await?;
     turn.changes().await?;
@@ -117,7 +126,7 @@ struct Turn<'a, C> {
     figures: Figures,
 }
 
-impl<C: Watchable> Turn<'_, C> {
+impl<C: FleetLister> Turn<'_, C> {
     async fn write_quietly(&mut self, phase: &str) -> Result<()> {
         let clocks = self.begin(phase)?;
         let waiting = async {
@@ -147,8 +156,19 @@ impl<C: Watchable> Turn<'_, C> {
         self.end("start", &clocks, since_us, &arrivals).await
     }
 
+    /// A change whose CPU time does not count, because a follower is asked for its instances, as by `--wait`.
+    async fn awaited_change(&mut self) -> Result<()> {
+        let began = Instant::now();
+        self.change().await?;
+        if self.site.cluster.until_current(self.nodes[1], self.settings.common.instances).await? {
+            self.figures.add("change: until --wait would return, s", began.elapsed().as_secs_f64());
+        }
+        Ok(())
+    }
+
     async fn changes(&mut self) -> Result<()> {
         let clocks = self.begin("change")?;
+        let began = Instant::now();
         let mut all_ms = Vec::new();
         for _ in 0..self.settings.changes {
             all_ms.push(1000.0 * self.change().await?);
@@ -159,7 +179,11 @@ impl<C: Watchable> Turn<'_, C> {
         self.figures.add("change: until all have it, median, ms", all_ms.median);
         self.figures.add("change: until all have it, slowest, ms", all_ms.range.1);
         self.figures
-            .add("change: CPU of the servers for one, ms", 1000.0 * clocks.servers.seconds()? / changes);
+            .add("change: time in which the CPU of one counts, s", began.elapsed().as_secs_f64() / changes);
+        self.figures.add(
+            "change: CPU of the servers for one with reports, ms",
+            1000.0 * clocks.servers.seconds()? / changes,
+        );
         self.figures
             .add("change: CPU of the generator for one, ms", 1000.0 * clocks.generator.seconds()? / changes);
         self.crowd.count("change", &mut self.figures).await

@@ -11,6 +11,7 @@ mod tests;
 use std::fs;
 use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
@@ -29,6 +30,7 @@ pub use load_client::GuardianLoadClient;
 
 /// The number of API keys that the clients of a comparison share.
 pub const API_KEYS: usize = 8;
+const STARTED_WITHIN: Duration = Duration::from_mins(1);
 
 /// The file `dev.json` that `guardian dev` writes.
 #[derive(Debug, Deserialize)]
@@ -81,11 +83,26 @@ impl Guardian {
         Ok(guardian)
     }
 
-    /// Creates [`API_KEYS`] keys with these permissions, and waits until every node knows them.
-    pub async fn create_api_keys(&self, permissions: &[&str]) -> Result<Vec<String>> {
+    /// Adds a node that is starting, and waits until it is ready. `member` is the body of that request.
+    pub async fn add_member(&mut self, url: String, pid: u32, member: Value) -> Result<()> {
+        self.dev.nodes.push(DevNode { url, pid });
+        self.pids.push(pid);
+        let check = || async {
+            let (status, _) =
+                self.connect(self.nodes() - 1).await?.get(Uri::from_static("/startupz")).await?;
+            ensure!(status == StatusCode::OK, "/startupz: {status}");
+            Ok(())
+        };
+        testkit::until_ok(STARTED_WITHIN, Duration::from_millis(100), check).await?;
+        self.call(0, Method::POST, "/api/v1/cluster/members", Some(member)).await?;
+        self.wait_ready().await
+    }
+
+    /// Creates API keys with these permissions, and waits until every node knows them.
+    pub async fn create_api_keys(&self, count: usize, permissions: &[&str]) -> Result<Vec<String>> {
         let path = format!("{}/api-keys", self.project_path());
         let mut keys = Vec::new();
-        for number in 0..API_KEYS {
+        for number in 0..count {
             let body = json!({"name": format!("bench {number}"), "permissions": permissions});
             let created = self.call(0, Method::POST, &path, Some(body)).await?;
             keys.push(created["key"].as_str().context("an API key without a secret")?.to_owned());
@@ -99,7 +116,7 @@ impl Guardian {
     /// Gives the load clients and the watchers keys of their own, in place of the administrator's.
     pub async fn use_client_keys(&mut self) -> Result<()> {
         let permissions = ["config:document:read", "config:document:write", "config:schema:read"];
-        self.client_keys = self.create_api_keys(&permissions).await?;
+        self.client_keys = self.create_api_keys(API_KEYS, &permissions).await?;
         Ok(())
     }
 

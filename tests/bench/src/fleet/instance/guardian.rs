@@ -6,29 +6,43 @@ use std::io::BufRead as _;
 use std::rc::Rc;
 use std::time::Duration;
 
-use anyhow::{Result, anyhow, ensure};
+use anyhow::{Context, Result, ensure};
 use guardian_api::HeartbeatBody;
+use tokio::sync::watch;
 use tokio::time::timeout;
 
+use super::late_start::{self, START_TIMEOUT};
 use super::reports::{Reporter, exchange};
 use super::state::StatePart;
 use crate::wire::{BufferedStream, read_chunk};
 
-/// The SDKs' timeout of the start. Until the first state, each node gets a share of it once, except the last.
-const START_TIMEOUT: Duration = Duration::from_secs(5);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// A node is left after twice the interval of its heartbeats and this time.
 const SILENCE_MARGIN: Duration = Duration::from_secs(3);
 
 pub async fn follow(reporter: Rc<Reporter>) {
+    let is_accepted = watch::Sender::new(false);
+    tokio::join!(
+        late_start::run(&reporter, is_accepted.subscribe()),
+        stay_connected(&reporter, &is_accepted)
+    );
+}
+
+async fn stay_connected(reporter: &Reporter, is_accepted: &watch::Sender<bool>) {
     let mut last_id = String::new();
     loop {
-        let Err(error) = connect(&reporter, &mut last_id).await;
+        let Err(error) = connect(reporter, &mut last_id, is_accepted).await;
+        is_accepted.send_replace(false);
         reporter.member.back_off(error).await;
     }
 }
 
-async fn connect(reporter: &Reporter, last_id: &mut String) -> Result<Infallible> {
+/// Until the first state, each node except the last gets a share of the start's timeout for the head of its response.
+async fn connect(
+    reporter: &Reporter,
+    last_id: &mut String,
+    is_accepted: &watch::Sender<bool>,
+) -> Result<Infallible> {
     let member = &reporter.member;
     let nodes = member.host.addresses.len();
     let is_hurried = last_id.is_empty() && member.failures.get() + 1 < nodes;
@@ -40,7 +54,8 @@ async fn connect(reporter: &Reporter, last_id: &mut String) -> Result<Infallible
         anyhow::Ok((stream, heartbeat))
     };
     let (mut stream, heartbeat) =
-        timeout(limit, opening).await.map_err(|_| anyhow!("no response in {limit:.1?}"))??;
+        timeout(limit, opening).await.with_context(|| format!("no response in {limit:.1?}"))??;
+    is_accepted.send_replace(true);
     reporter.moved();
     let mut reader = EventReader { reporter, last_id, heartbeat, draft: None };
     loop {
@@ -48,7 +63,7 @@ async fn connect(reporter: &Reporter, last_id: &mut String) -> Result<Infallible
         while !text.ends_with(b"\n\n") {
             let chunk =
                 timeout(2 * reader.heartbeat + SILENCE_MARGIN, read_chunk(&mut stream, &mut text)).await;
-            ensure!(chunk.map_err(|_| anyhow!("no heartbeat"))??, "the node ended it");
+            ensure!(chunk.context("no heartbeat")??, "the node ended it");
         }
         reader.read(&text)?;
     }

@@ -103,7 +103,7 @@ impl Member {
 
     /// Counts the end of a stream, chooses the node for the next one, and pauses.
     pub async fn back_off(&self, error: Error) {
-        self.host.count(&format!("a stream failed: {}", error.root_cause()));
+        self.host.count_failure("a stream", &error);
         if asked_pause(&error).is_none() {
             // The random orders of the SDKs: three nodes can be tried forwards or backwards.
             let nodes = self.host.addresses.len();

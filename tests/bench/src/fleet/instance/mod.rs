@@ -3,8 +3,10 @@
 //! It reads a [`Plan`] and then [`Order`]s, each as a line of JSON, and answers each with a line. It ends when its
 //! input does, and fails as soon as an instance gets wrong data.
 
+mod counters;
 mod etcd;
 mod guardian;
+mod late_start;
 mod member;
 mod reports;
 mod state;
@@ -16,15 +18,20 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::time::Duration;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Error, Result, bail};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 use tokio::task::{JoinSet, LocalSet};
+use tokio::time::error::Elapsed;
 use tokio::time::{Instant, sleep};
 
-use member::Member;
+use member::{Member, Refusal};
 use reports::Reporter;
+
+/// The counts of all requests that a node has refused, and of all that their instance has given up after a timeout.
+pub const REFUSALS: &str = "refusals";
+pub const ABANDONED: &str = "abandoned attempts";
 
 /// The pause between two looks at the instances. They note their own times, so no result depends on it.
 const POLL: Duration = Duration::from_millis(10);
@@ -73,6 +80,17 @@ struct Host {
 impl Host {
     fn count(&self, name: &str) {
         *self.counts.borrow_mut().entry(name.to_owned()).or_default() += 1;
+    }
+
+    fn count_failure(&self, what: &str, error: &Error) {
+        if error.is::<Elapsed>() {
+            self.count(ABANDONED);
+            return self.count(&format!("{what} failed: {error}"));
+        }
+        if error.is::<Refusal>() {
+            self.count(REFUSALS);
+        }
+        self.count(&format!("{what} failed: {}", error.root_cause()));
     }
 
     fn check(&self) -> Result<()> {

@@ -1,19 +1,21 @@
 //! The reports of an instance of Guardian, as an SDK without a health function sends them: one at a time, on a second
-//! connection, after each state and each move, and otherwise when the node has asked for the next one.
+//! connection, after each state and each move, and otherwise when the node has asked for the next one. The
+//! report of a stable change waits as long as its state allows.
 
 use std::cell::Cell;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context, Result};
+use guardian_api::REPORT_WITHIN_MS_MAX;
 use serde_json::Value;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
-use tokio::time::{sleep, timeout};
+use tokio::time::{sleep, timeout, timeout_at};
 
-use super::Access;
 use super::member::{Member, Refusal};
 use super::state::StatePart;
+use super::{Access, counters};
 use crate::fleet::configs::PREFIX;
 use crate::wire::{BufferedStream, ResponseHead, field};
 
@@ -30,6 +32,9 @@ type Link = Option<(usize, BufferedStream)>;
 pub struct Reporter {
     pub member: Rc<Member>,
     pub revision: Cell<u64>,
+    /// Notified at the first state.
+    pub has_state: Notify,
+    started: Cell<Instant>,
     environment_path: String,
     /// The headers of every request.
     headers: String,
@@ -39,6 +44,8 @@ pub struct Reporter {
     /// `wanted` grows with each news. `answered` is its value at the last accepted report.
     wanted: Cell<u64>,
     answered: Cell<u64>,
+    /// When the news that no report has had yet must be sent.
+    due: Cell<Option<Instant>>,
     news: Notify,
 }
 
@@ -47,12 +54,15 @@ impl Reporter {
         let key = &access.api_keys[member.number / member.host.addresses.len() % access.api_keys.len()];
         Self {
             revision: Cell::new(0),
+            has_state: Notify::new(),
+            started: Cell::new(Instant::now()),
             environment_path: access.environment_path.clone(),
             headers: format!("Host: localhost\r\nAuthorization: Bearer {key}\r\nGuardian-Client: {SDK}\r\n"),
             boot_id: format!("{:016x}{:016x}", std::process::id(), member.number),
             candidate: Cell::new(None),
             wanted: Cell::new(0),
             answered: Cell::new(0),
+            due: Cell::new(None),
             news: Notify::new(),
             member,
         }
@@ -69,6 +79,14 @@ impl Reporter {
         )
     }
 
+    pub fn stale_request(&self) -> String {
+        let Self { environment_path, headers, .. } = self;
+        format!(
+            "GET {environment_path}/watch?form=state&prefix={PREFIX}&reveal=true&consistency=stale HTTP/1.1\r\n\
+             {headers}Accept: text/event-stream\r\n\r\n"
+        )
+    }
+
     /// The stream has a new node. Reports begin only with the first state.
     pub fn moved(&self) {
         if self.wanted.get() > 0 {
@@ -81,7 +99,15 @@ impl Reporter {
         let known = self.candidate.get();
         self.candidate
             .set(state.candidate.map(|new| known.filter(|(id, _)| *id == new.id).unwrap_or((new.id, None))));
-        self.announce();
+        if self.wanted.get() == 0 {
+            self.has_state.notify_one();
+            self.announce();
+        } else if known.is_some() || state.candidate.is_some() {
+            self.announce();
+        } else {
+            let within = Duration::from_millis(state.report_within_ms.min(REPORT_WITHIN_MS_MAX));
+            self.announce_after(within / 10 + self.member.jittered(within * 8 / 10, 1.0));
+        }
     }
 
     pub fn is_settled(&self) -> bool {
@@ -89,11 +115,13 @@ impl Reporter {
     }
 
     pub async fn run(self: Rc<Self>) {
+        self.started.set(Instant::now());
         self.news.notified().await;
         let mut link = None;
         let mut failures = 0;
         loop {
             let wanted = self.wanted.get();
+            self.due.set(None);
             let candidate = self.candidate.get();
             let sent = self.send(&mut link, failures, &self.report()).await;
             // The application gets a candidate after the report that names it as pending.
@@ -108,15 +136,10 @@ impl Reporter {
                     failures = 0;
                     let jitter = if interval < USUAL_INTERVAL { 0.0 } else { 0.2 };
                     let pause = self.member.jittered(interval.max(INTERVAL_MIN), jitter);
-                    let news = async {
-                        while self.is_settled() {
-                            self.news.notified().await;
-                        }
-                    };
-                    let _ = timeout(pause, news).await;
+                    self.until_due(Instant::now() + pause).await;
                 }
                 Err(error) => {
-                    self.member.host.count(&format!("a report failed: {}", error.root_cause()));
+                    self.member.host.count_failure("a report", &error);
                     sleep(self.member.pause(failures, &error)).await;
                     failures += 1;
                 }
@@ -124,7 +147,23 @@ impl Reporter {
         }
     }
 
+    /// Waits until news is due, or the regular report.
+    async fn until_due(&self, regular: Instant) {
+        loop {
+            let due = self.due.get().map_or(regular, |due| due.min(regular));
+            if due <= Instant::now() || timeout_at(due.into(), self.news.notified()).await.is_err() {
+                return;
+            }
+        }
+    }
+
     fn announce(&self) {
+        self.announce_after(Duration::ZERO);
+    }
+
+    fn announce_after(&self, delay: Duration) {
+        let latest = Instant::now() + delay;
+        self.due.update(|due| Some(due.map_or(latest, |due| due.min(latest))));
         self.wanted.update(|wanted| wanted + 1);
         self.news.notify_one();
     }
@@ -150,9 +189,10 @@ impl Reporter {
         let body = format!(
             "{{\"boot_id\":\"{boot_id}\",\"sdk\":\"{SDK}\",\"applied_revision\":{},\
              \"labels\":{{\"service\":\"checkout\",\"zone\":\"{}\"}},\"prefixes\":[\"{PREFIX}\"],{candidates},\
-             \"health\":{{\"state\":\"ok\"}}}}",
+             \"health\":{{\"state\":\"ok\"}},{}}}",
             self.revision.get(),
-            self.zone()
+            self.zone(),
+            counters::members(self.started.get().elapsed())
         );
         format!(
             "PUT {environment_path}/instances/{} HTTP/1.1\r\n{headers}Content-Type: application/json\r\n\
@@ -176,7 +216,9 @@ impl Reporter {
             *link = Some((node, stream));
             Ok(pause)
         };
-        timeout(REPORT_TIMEOUT, sending).await.map_err(|_| anyhow!("no response in {REPORT_TIMEOUT:?}"))?
+        timeout(REPORT_TIMEOUT, sending)
+            .await
+            .with_context(|| format!("no response in {REPORT_TIMEOUT:?}"))?
     }
 }
 

@@ -25,6 +25,7 @@ pub struct StatePart {
     pub stable: Delivery,
     pub candidate: Option<Candidate>,
     pub heartbeat_ms: u64,
+    pub report_within_ms: u64,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -84,6 +85,7 @@ impl StatePart {
             stable: delivery(&body.put)?,
             candidate,
             heartbeat_ms: body.heartbeat_ms,
+            report_within_ms: body.report_within_ms,
         })
     }
 }
