@@ -1,6 +1,5 @@
 //! Why Guardian aborted a rollout, or undid a change during its guard. The crate `rollout-rules` has the rules.
 
-use crate::{Actor, ChangeRequest, Ending};
 use serde::{Deserialize, Serialize};
 
 /// It is stored, so a code that is added after format version 5 needs a newer version.
@@ -53,22 +52,5 @@ impl StopCode {
             Self::RepeatedExits => "repeated_exits",
             Self::SharedFailure => "shared_failure",
         }
-    }
-}
-
-impl ChangeRequest {
-    pub fn stop_code(&self) -> Option<StopCode> {
-        self.rollout.as_ref()?.findings.as_ref()?.stop_code
-    }
-
-    /// Whether Guardian has aborted or undone the rollout because of its content.
-    pub(crate) fn is_harmful(&self) -> bool {
-        if let Some(code) = self.stop_code() {
-            return code != StopCode::ApplyRefused;
-        }
-        // Before format version 5 there were no codes. An abort because of a restore or of lost rights has no findings.
-        !self.has_measure_rules()
-            && self.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_some())
-            && self.end.as_ref().is_some_and(|end| end.ending == Ending::Aborted && end.by == Actor::System)
     }
 }

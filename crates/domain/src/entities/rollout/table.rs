@@ -1,7 +1,9 @@
-//! The rollouts in progress, and the marks that tell watches of their steps.
+//! The running and the stopped rollouts, and the marks that tell watches of their steps.
 
 use crate::planted::planted;
-use crate::{ChangeRequest, ChangeRequestId, EnvironmentId, ProjectName, Revision, State};
+use crate::{
+    Actor, ChangeRequest, ChangeRequestId, Ending, EnvironmentId, ProjectName, Revision, State, StopCode,
+};
 
 impl State {
     /// The requests that are rolling, sorted by id.
@@ -105,5 +107,22 @@ impl State {
         if !planted!(AbortWithoutReset) {
             self.mark_rollout(id, revision);
         }
+    }
+}
+
+impl ChangeRequest {
+    pub fn stop_code(&self) -> Option<StopCode> {
+        self.rollout.as_ref()?.findings.as_ref()?.stop_code
+    }
+
+    /// Whether Guardian has aborted or undone the rollout because of its content.
+    pub(crate) fn is_harmful(&self) -> bool {
+        if let Some(code) = self.stop_code() {
+            return code != StopCode::ApplyRefused;
+        }
+        // Before format version 5 there were no codes. An abort because of a restore or of lost rights has no findings.
+        !self.has_measure_rules()
+            && self.rollout.as_ref().is_some_and(|rollout| rollout.findings.is_some())
+            && self.end.as_ref().is_some_and(|end| end.ending == Ending::Aborted && end.by == Actor::System)
     }
 }
