@@ -111,8 +111,8 @@ impl Cohorts {
 
         if request.is_rolling() || request.is_guarded() {
             let affected = self.affected(ctx, view, request).await?;
-            let survey =
-                FleetSurvey::for_display(self.reports(&view.state, &request.id.project, &affected), &moment);
+            let reports = self.reports(&view.state, &request.id.project, &affected, moment.rollout.revision);
+            let survey = FleetSurvey::for_display(reports, &moment);
             progress.expected = survey.cohort_sizes(plan);
             progress.findings = findings_of(&survey, &moment);
             progress.findings.checks = plan.checks.iter().map(pending_result).collect();

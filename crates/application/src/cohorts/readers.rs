@@ -9,7 +9,7 @@ use crate::ports::{Clock, View};
 use crate::request::RequestContext;
 use domain::{
     ChangeRequest, ConfigId, ConfigKey, EnvironmentId, EnvironmentName, Measure, MetricValue, Permission,
-    PlanDetection, ProjectName, Readers, Resource, State,
+    PlanDetection, ProjectName, Readers, Resource, Revision, State,
 };
 use rollout_rules::{EnvironmentReports, GroupDetection, PacedChanges, RolloutForecast};
 use std::collections::BTreeSet;
@@ -57,14 +57,21 @@ impl Cohorts {
         Ok(Arc::new(cohort.iter().flat_map(|cohort| &cohort.environments).map(keys_in).collect()))
     }
 
+    /// `began` is the revision at which the rollout began.
     pub(crate) fn reports<'a>(
         &self,
         state: &'a State,
         project: &ProjectName,
         affected: &'a AffectedKeys,
+        began: Revision,
     ) -> Vec<EnvironmentReports<'a>> {
         let reports = affected.iter().map(|(name, keys)| {
-            self.reports_of(state, EnvironmentId { project: project.clone(), name: name.clone() }, keys)
+            self.reports_of(
+                state,
+                EnvironmentId { project: project.clone(), name: name.clone() },
+                keys,
+                began,
+            )
         });
         reports.collect()
     }
@@ -79,7 +86,7 @@ impl Cohorts {
         request: Option<&ChangeRequest>,
     ) -> Readers {
         let now = self.clock.now();
-        let environments = self.reports(&view.state, project, affected);
+        let environments = self.reports(&view.state, project, affected, view.state.revision());
         let plan = request.and_then(|request| request.plan.as_deref());
         let RolloutForecast { readers, cohort_sizes, mut untested, mut detection } =
             RolloutForecast::new(&environments, plan);
@@ -112,11 +119,12 @@ impl Cohorts {
         state: &'a State,
         id: EnvironmentId,
         changed_keys: &'a BTreeSet<ConfigKey>,
+        began: Revision,
     ) -> EnvironmentReports<'a> {
         let now = self.clock.now();
         let instances = self.fleet.histories(state, &id);
 
-        let mut judge = InstanceJudge::new(state, &id);
+        let mut judge = InstanceJudge::new(state, &id).through(began);
         let missing_changes = instances
             .iter()
             .filter(|instance| instance.is_present() && instance.reads_any(changed_keys))

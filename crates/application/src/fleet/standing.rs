@@ -54,6 +54,8 @@ pub(crate) struct InstanceJudge<'a> {
     newest: Revision,
     /// The last change to the base of an environment in the chain.
     linked: Revision,
+    /// Keys that have changed after this revision are ignored.
+    through: Revision,
     keys: BTreeMap<ConfigKey, Revision>,
     prefixes: BTreeMap<String, Revision>,
 }
@@ -64,7 +66,21 @@ impl<'a> InstanceJudge<'a> {
         let links = chain.iter().filter_map(|id| state.environment(id)?.links.last());
         let linked = links.map(|link| link.revision).max().unwrap_or_default();
         let newest = chain.iter().map(|id| state.layers_changed(id)).fold(linked, Revision::max);
-        Self { state, environment, chain, newest, linked, keys: BTreeMap::new(), prefixes: BTreeMap::new() }
+        Self {
+            state,
+            environment,
+            chain,
+            newest,
+            linked,
+            through: newest,
+            keys: BTreeMap::new(),
+            prefixes: BTreeMap::new(),
+        }
+    }
+
+    /// Ignores later changes, so that they do not hide an earlier one that an instance lacks.
+    pub(crate) fn through(self, revision: Revision) -> Self {
+        Self { through: self.through.min(revision), ..self }
     }
 
     pub(super) fn state_of(&mut self, instance: &KnownInstance) -> InstanceState {
@@ -99,7 +115,7 @@ impl<'a> InstanceJudge<'a> {
         if let Some(end) = running.filter_map(end).find(|end| end.ending != domain::Ending::Applied) {
             return Some(end.revision);
         }
-        if report.applied >= self.newest {
+        if report.applied >= self.through {
             return None;
         }
         let reads = &report.reads;
@@ -119,11 +135,15 @@ impl<'a> InstanceJudge<'a> {
     }
 
     fn key_changed(&self, key: &ConfigKey) -> Revision {
-        self.state.stack(&self.environment.config(key)).revision
+        self.unless_ignored(self.state.stack(&self.environment.config(key)).revision)
+    }
+
+    fn unless_ignored(&self, changed: Revision) -> Revision {
+        if changed <= self.through { changed } else { Revision::default() }
     }
 
     fn prefix_changed(&mut self, prefix: &str) -> Revision {
-        if prefix.is_empty() && self.chain.len() == 1 {
+        if prefix.is_empty() && self.chain.len() == 1 && self.through == self.newest {
             return self.newest;
         }
         if let Some(known) = self.prefixes.get(prefix) {
@@ -131,14 +151,14 @@ impl<'a> InstanceJudge<'a> {
         }
         let Some(first) = ConfigKey::least_with(prefix) else { return Revision::default() };
         let from = Bound::Included(&first);
-        let mut changed = self.linked;
+        let mut changed = self.unless_ignored(self.linked);
         let has_prefix = |(key, _): &(&ConfigKey, Revision)| key.as_str().starts_with(prefix);
         for id in &self.chain {
             let live = self.state.configs_from(id, from).map(|layer| (&layer.id.key, layer.revision));
             let gone = self.state.retired_configs_from(id, from).map(|(id, gone)| (&id.key, gone.revision));
             for (key, revision) in live.take_while(has_prefix).chain(gone.take_while(has_prefix)) {
                 // A layer above may hide the change of a base.
-                if revision > changed {
+                if self.unless_ignored(revision) > changed {
                     changed =
                         changed.max(if id == self.environment { revision } else { self.key_changed(key) });
                 }

@@ -44,7 +44,7 @@ impl WatchedRollout {
 
         Observations {
             moment,
-            environments: cohorts.reports(state, project, affected),
+            environments: cohorts.reports(state, project, affected, moment.rollout.revision),
             leader,
             check_answers: self.queries.take_answers(),
             blocker: blocker(state, &moment),

@@ -83,6 +83,20 @@ async fn an_abort_mentions_no_restart_if_none_is_needed_and_confirms_the_return(
 }
 
 #[tokio::test]
+async fn a_write_during_a_rollout_does_not_hide_a_stuck_instance() {
+    let mut campus = Campus::new(INSTANCES).await;
+    campus.world.put("earlier", "1").await;
+    run_stable_configs(&mut campus, &["a1", "b1", "b2"]).await;
+    campus.submit(Some(plan(1))).await.expect("submitted");
+    campus.start().await;
+    campus.world.put("later", "1").await;
+
+    campus.answer(&["a1"], &CandidateVerdict::Applied);
+    campus.pass(30, 1).await;
+    assert_eq!(campus.progress(), (2, None), "{}", shown(&campus).await.detail);
+}
+
+#[tokio::test]
 async fn paced_restarts_are_explained_until_somebody_skips_the_pace() {
     let mut campus = aborted().await;
     for report in campus.live.values_mut() {

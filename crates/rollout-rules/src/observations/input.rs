@@ -32,7 +32,7 @@ pub struct EnvironmentReports<'a> {
     pub changed_keys: &'a BTreeSet<ConfigKey>,
     /// All its instances, sorted by id, with those that left in the last hour.
     pub instances: Vec<InstanceHistory>,
-    /// For each instance that is behind, the last stable change that it has not applied.
+    /// For each instance that is behind, the last change before the rollout that it has not applied.
     pub missing_changes: BTreeMap<CohortTag, Revision>,
     pub paced: PacedChanges<'a>,
     /// Whether a policy demands rollouts here, or it has readers that do not report.
