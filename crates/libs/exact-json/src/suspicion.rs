@@ -127,7 +127,7 @@ pub fn suspicion(name: &str, value: &str) -> Option<Suspicion> {
         && (value.contains("PRIVATE KEY-----") || value.contains("PRIVATE KEY BLOCK-----"))
     {
         Some(Suspicion::PrivateKey)
-    } else if is_token(value.trim().trim_start_matches("Bearer ")) {
+    } else if is_token(value.trim()) {
         Some(Suspicion::Token)
     } else if has_credentials(value) {
         Some(Suspicion::Url)
@@ -137,6 +137,7 @@ pub fn suspicion(name: &str, value: &str) -> Option<Suspicion> {
 }
 
 fn is_token(value: &str) -> bool {
+    let value = value.strip_prefix("Bearer ").unwrap_or(value);
     let mut rests = TOKEN_PREFIXES.iter().filter_map(|prefix| value.strip_prefix(prefix));
     is_jwt(value)
         || value.len() > TOKEN_BYTES_MIN

@@ -47,10 +47,17 @@ pub(super) async fn follow_members(
             leave(&shared, who);
             return;
         }
+        // The metrics also change with every append.
+        let new_membership = async {
+            while *metrics.borrow_watched().membership_config.log_id() == learned {
+                metrics.changed().await.ok()?;
+            }
+            Some(())
+        };
         tokio::select! {
             () = stop.cancelled() => return,
             () = tokio::time::sleep(INTERVAL) => {}
-            changed = metrics.changed() => if changed.is_err() { return },
+            changed = new_membership => if changed.is_none() { return },
         }
     }
 }

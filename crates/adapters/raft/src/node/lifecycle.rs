@@ -310,6 +310,7 @@ async fn watch_space(shared: Arc<NodeState>, stop: CancellationToken) {
 async fn follow_leader(shared: Arc<NodeState>, stop: CancellationToken, on_fatal: OnFatal) {
     let mut metrics = shared.raft.metrics();
     let mut known = None;
+    let mut stopped = std::pin::pin!(stop.cancelled());
     loop {
         let (running, leader, acked_ms) = {
             let now = metrics.borrow_watched();
@@ -332,7 +333,7 @@ async fn follow_leader(shared: Arc<NodeState>, stop: CancellationToken, on_fatal
             tracing::info!(leader = shared.display_name(new), "leader changed");
         }
         tokio::select! {
-            () = stop.cancelled() => return,
+            () = &mut stopped => return,
             changed = metrics.changed() => if changed.is_err() { return },
         }
     }
