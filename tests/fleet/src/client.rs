@@ -292,7 +292,7 @@ impl World<'_> {
             applied,
             identity: self.slots[slot].identity().clone(),
             boot_id: self.boot_id(slot),
-            reads: KeyFilter::new(keys.collect(), BTreeSet::new()),
+            reads: KeyFilter::new(keys.collect(), BTreeSet::new()).into(),
             rejected: Vec::new(),
             changes,
             consumers: BTreeSet::new(),

@@ -225,7 +225,8 @@ impl<'a> World<'a> {
         }
         let name = format!("{environment}-s{service}-{slot}.{}", self.slots[slot].boots);
         let name = InstanceName::parse(&name).expect("a name");
-        self.slots[slot].ctx.instance = Some(Arc::new(InstanceIdentity { name, labels, is_enrolled: false }));
+        self.slots[slot].ctx.instance =
+            Some(Arc::new(InstanceIdentity { name, labels: labels.into(), is_enrolled: false }));
     }
 
     fn handle(&mut self, event: FleetEvent) {

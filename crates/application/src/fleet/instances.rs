@@ -56,7 +56,7 @@ impl Fleet {
         };
         let (scope, created, state) = self.checked(check).await?;
         if let Some(scope) = scope {
-            report.reads = scope;
+            report.reads = scope.into();
         }
         let key = InstanceKey(environment.clone(), (report.identity.name.clone(), ctx.actor.clone()));
         let enrolment = ctx.enrolled.as_ref().and_then(|enrolled| enrolled.revision);

@@ -327,7 +327,8 @@ impl FleetReader<'_> {
         report.reads = KeyFilter::new(
             report.reads.keys().iter().filter(|key| has_key(key)).cloned().collect(),
             report.reads.prefixes().iter().filter(has_prefix).cloned().collect(),
-        );
+        )
+        .into();
         if let Some(InstanceHealth::Failing(reason)) = &mut report.vitals.health {
             reason.clear();
         }

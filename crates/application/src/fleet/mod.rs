@@ -8,6 +8,7 @@ mod alerts;
 mod arrival;
 mod boot;
 mod by_key;
+mod common_parts;
 mod counters;
 mod harm;
 mod held_back;

@@ -2,13 +2,15 @@
 //! this log, so there is no queue for each peer.
 
 use super::arrival::Arrival;
+use super::common_parts::CommonParts;
 use super::quota::{FleetLoads, FleetQuota, QuotaScope};
 use super::record::{InstanceRecord, RecordChange};
 use super::row_changes::RowChanges;
 use domain::{Actor, CohortTag, EnvironmentId, InstanceName, ProjectName};
-use rollout_rules::SteadyTime;
+use rollout_rules::{InstanceReport, SteadyTime};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// An instance that is silent for this long is removed.
@@ -52,6 +54,7 @@ pub(crate) struct FleetRows {
     /// The last position that somebody may wait for, but that goes in a batch.
     pub(crate) awaited: u64,
     loads: FleetLoads,
+    common: CommonParts,
     swept: Option<SteadyTime>,
     /// When a search for room last found nothing for a project, unless an instance of it has left since.
     searched: BTreeMap<ProjectName, SteadyTime>,
@@ -85,11 +88,17 @@ impl FleetRows {
         self.append(key, change, None);
     }
 
+    /// Replaces parts of a report by equal ones that the table already has.
+    pub(super) fn share_parts(&mut self, key: &InstanceKey, report: &mut InstanceReport) {
+        let last = self.instances.get(&key.0).and_then(|rows| rows.get(&key.1)?.record.last.as_ref());
+        self.common.share_report(report, last.map(|last| &*last.report));
+    }
+
     /// Merges a record into the table. `peer` is the origin of the node that sent it, which has admitted the instance.
     pub(crate) fn merge(
         &mut self,
-        key: InstanceKey,
-        record: InstanceRecord,
+        mut key: InstanceKey,
+        mut record: InstanceRecord,
         peer: Option<u64>,
         now: SteadyTime,
     ) -> Result<(), FleetQuota> {
@@ -99,10 +108,14 @@ impl FleetRows {
             self.evict(&key, quota.scope, now);
             self.check(&key, &record, is_of_peer)?;
         }
+        if let Some(report) = record.last.as_mut().and_then(|last| Arc::get_mut(&mut last.report)) {
+            self.share_parts(&key, report);
+        }
         let rows = self.instances.entry(key.0.clone()).or_default();
         let (old, change, row) = if let Some(row) = rows.get_mut(&key.1) {
             ([1, row.bytes], row.record.merge(record), row)
         } else {
+            self.common.share_names(&mut key.0, &mut key.1.1);
             let tag = CohortTag::of_instance(&key.0.name, &key.1.1, &key.1.0);
             let change = record.as_change();
             let row = InstanceRow { record, tag, bytes: 0, position: 0, changes: RowChanges::default() };
@@ -158,7 +171,8 @@ impl FleetRows {
         }
 
         let before = std::mem::replace(&mut row.position, position);
-        self.log.remove(&before);
+        // The key in the log shares its names with other rows.
+        let key = self.log.remove(&before).unwrap_or(key);
         self.log.insert(position, key);
     }
 

@@ -230,6 +230,7 @@ impl FleetTable {
         let now = self.now();
         let urgent = rows.urgent;
         let arrival = rows.arrival(&key, origin, now);
+        rows.share_parts(&key, &mut report);
         let known = rows.row(&key).filter(|row| row.record.created == created);
         let last = known.and_then(|row| row.record.last.as_ref());
 

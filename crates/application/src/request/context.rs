@@ -141,13 +141,13 @@ impl RequestContext {
     /// labels instead.
     pub fn identity(&self, name: InstanceName, labels: Labels) -> Result<InstanceIdentity, Error> {
         let Some(enrolled) = &self.enrolled else {
-            return Ok(InstanceIdentity { name, labels, is_enrolled: false });
+            return Ok(InstanceIdentity { name, labels: labels.into(), is_enrolled: false });
         };
         if let Some(own) = enrolled.name.as_ref().filter(|own| **own != name) {
             let message = format!("this credential belongs to instance {own}");
             return Err(Error::Invalid { field: "instance", message });
         }
-        Ok(InstanceIdentity { name, labels: enrolled.labels.clone(), is_enrolled: true })
+        Ok(InstanceIdentity { name, labels: enrolled.labels.clone().into(), is_enrolled: true })
     }
 
     /// The principal: the actor with its rights.

@@ -49,10 +49,10 @@ impl Campus {
         let labels = zone(&name[..1]);
         let name = InstanceName::parse(name).expect("a name");
         InstanceReport {
-            identity: InstanceIdentity { name, labels, is_enrolled: false },
+            identity: InstanceIdentity { name, labels: labels.into(), is_enrolled: false },
             boot_id: "first".to_owned(),
             applied: self.world.test.node.state().revision(),
-            reads: KeyFilter::default(),
+            reads: KeyFilter::default().into(),
             rejected: Vec::new(),
             changes: BTreeMap::new(),
             consumers: BTreeSet::new(),
@@ -334,7 +334,7 @@ async fn a_contract_is_retired_after_24_hours_without_a_live_instance() {
     campus.live.insert("a1", InstanceReport { consumers, ..campus.report("a1") });
     // It names no consumer, but reads another key.
     let reads = KeyFilter::new([config("other").key].into(), BTreeSet::new());
-    campus.live.insert("a2", InstanceReport { reads, ..campus.report("a2") });
+    campus.live.insert("a2", InstanceReport { reads: reads.into(), ..campus.report("a2") });
     campus.pass(23, HOUR).await;
     assert_eq!(campus.consumers(), ["kept", "old", "used"]);
     campus.pass(3, HOUR).await;

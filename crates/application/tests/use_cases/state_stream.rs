@@ -45,7 +45,7 @@ async fn service(world: &World, within: &str, name: &str, instances: usize) {
     let filters = [KeyFilter::prefix(name), KeyFilter::new([key(name)].into(), BTreeSet::new())];
     let test = &world.test;
     for (number, reads) in filters.into_iter().cycle().take(instances).enumerate() {
-        let report = InstanceReport { reads, ..report(&format!("{number}-{name}"), "1") };
+        let report = InstanceReport { reads: reads.into(), ..report(&format!("{number}-{name}"), "1") };
         test.application.fleet.report(&test.admin, &environment(within), report).await.expect("stored");
     }
 }

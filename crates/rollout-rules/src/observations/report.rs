@@ -21,7 +21,7 @@ pub struct InstanceReport {
     pub boot_id: String,
     /// The instance has processed all changes up to this revision.
     pub applied: Revision,
-    pub reads: KeyFilter,
+    pub reads: Arc<KeyFilter>,
     /// The stable configs that it refuses, with the reasons.
     pub rejected: Vec<(ConfigKey, String)>,
     /// What it did with candidates, by change request.
@@ -37,7 +37,7 @@ pub struct InstanceReport {
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct InstanceIdentity {
     pub name: InstanceName,
-    pub labels: Labels,
+    pub labels: Arc<Labels>,
     /// Whether a join token or a trust rule fixed the labels. Otherwise they are only claims.
     pub is_enrolled: bool,
 }

@@ -61,7 +61,7 @@ pub(super) fn add_cohort_sizes<'a>(
     instances: impl Iterator<Item = &'a InstanceHistory>,
 ) {
     let present = instances.filter(|instance| instance.is_present());
-    let labels: Vec<_> = present.map(|instance| &instance.report().identity.labels).collect();
+    let labels: Vec<_> = present.map(|instance| &*instance.report().identity.labels).collect();
 
     let mut is_in_cohort = vec![false; labels.len()];
     for (size, stage) in sizes.iter_mut().zip(&plan.stages) {

@@ -11,6 +11,7 @@ use domain::limits::CHANGES_PER_ALERT_MAX;
 use domain::{Actor, AlertCause, AlertKind, ChangeHarm, CohortTag, EnvironmentId, KeyFilter, State};
 use rollout_rules::{InstanceHistory, SteadyTime};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 pub(super) struct WatchedEnvironment {
     pub(super) id: EnvironmentId,
@@ -25,7 +26,7 @@ struct ReaderKind {
     service: Option<String>,
     /// Only without a service.
     credential: Option<Actor>,
-    reads: KeyFilter,
+    reads: Arc<KeyFilter>,
 }
 
 impl WatchedEnvironment {

@@ -22,7 +22,7 @@ pub(super) struct HarmRound {
 pub(super) struct WatchedGroup {
     /// Its label `service`.
     pub(super) service: Option<String>,
-    pub(super) reads: KeyFilter,
+    pub(super) reads: Arc<KeyFilter>,
     pub(super) first_seen: SteadyTime,
     pub(super) timeline: WorkTimeline,
     pub(super) exits: GroupExits,
@@ -50,7 +50,7 @@ pub(super) struct HarmFinding {
 }
 
 impl WatchedGroup {
-    pub(super) fn new(service: Option<String>, reads: KeyFilter, now: SteadyTime) -> Self {
+    pub(super) fn new(service: Option<String>, reads: Arc<KeyFilter>, now: SteadyTime) -> Self {
         Self {
             service,
             reads,

@@ -47,10 +47,10 @@ pub fn name(text: &str) -> InstanceName {
 /// The report of an instance that reads all keys and has applied nothing.
 pub fn report(id: &str, boot: &str) -> InstanceReport {
     InstanceReport {
-        identity: InstanceIdentity { name: name(id), labels: Labels::new(), is_enrolled: false },
+        identity: InstanceIdentity { name: name(id), labels: Labels::new().into(), is_enrolled: false },
         boot_id: boot.to_owned(),
         applied: Revision(0),
-        reads: KeyFilter::default(),
+        reads: KeyFilter::default().into(),
         rejected: Vec::new(),
         changes: BTreeMap::new(),
         consumers: BTreeSet::new(),

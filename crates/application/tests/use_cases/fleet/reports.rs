@@ -55,7 +55,7 @@ async fn only_changes_to_its_keys_put_an_instance_behind() {
     let filters =
         [KeyFilter::default(), KeyFilter::prefix("team/"), only("team/a"), KeyFilter::prefix("h"), only("x")];
     for (id, reads) in filters.into_iter().enumerate() {
-        let report = InstanceReport { applied, reads, ..report(&id.to_string(), "1") };
+        let report = InstanceReport { applied, reads: reads.into(), ..report(&id.to_string(), "1") };
         members.app(A).fleet.report(&test.admin, &child, report).await.expect("stored");
     }
     members.put("default", "hidden").await;
@@ -75,7 +75,7 @@ async fn a_list_says_which_version_each_reader_runs() {
     }
     let rejected = vec![(key("k"), "no".to_owned())];
     members.report(A, InstanceReport { applied: later, rejected, ..report("d", "1") }).await;
-    members.report(A, InstanceReport { reads: KeyFilter::prefix("o"), ..report("e", "1") }).await;
+    members.report(A, InstanceReport { reads: KeyFilter::prefix("o").into(), ..report("e", "1") }).await;
     let filter = InstanceFilter { key: Some(key("k")), ..InstanceFilter::default() };
     let list = members.list(&members.test.admin, "default", &filter).await;
     let runs: Vec<_> = list.page.items.iter().map(|one| one.runs.expect("asked for").stable).collect();
@@ -144,7 +144,8 @@ async fn every_named_key_must_be_in_the_scope() {
     let team = members.caller(Some("team/")).await;
     for (third, is_stored) in [("team/c", true), ("a", false), ("team", false), ("teams", false)] {
         let reads = KeyFilter::new(["team/a", "team/b", third].map(key).into(), BTreeSet::new());
-        let stored = members.report_as(&team, A, InstanceReport { reads, ..report("web", "1") }).await;
+        let stored =
+            members.report_as(&team, A, InstanceReport { reads: reads.into(), ..report("web", "1") }).await;
         assert_eq!(stored.is_ok(), is_stored, "{third}");
     }
 }
@@ -155,10 +156,11 @@ async fn keys_and_reasons_need_the_right_to_read_them() {
     let team = members.caller(Some("team/")).await;
     let rejected = vec![(key("team/a"), "ours".to_owned()), (key("vault"), "theirs".to_owned())];
     let reads = KeyFilter::new([key("team/a"), key("vault")].into(), ["v".to_owned()].into());
-    let wide = InstanceReport { reads: reads.clone(), rejected: rejected.clone(), ..report("a", "1") };
-    for refused in
-        [InstanceReport { reads, ..report("b", "1") }, InstanceReport { rejected, ..report("b", "1") }]
-    {
+    let wide = InstanceReport { reads: reads.clone().into(), rejected: rejected.clone(), ..report("a", "1") };
+    for refused in [
+        InstanceReport { reads: reads.into(), ..report("b", "1") },
+        InstanceReport { rejected, ..report("b", "1") },
+    ] {
         let outcome = members.report_as(&team, A, refused).await;
         assert!(matches!(outcome, Err(ReportRefusal::Failed(Error::Forbidden(_)))), "{outcome:?}");
     }
@@ -166,8 +168,8 @@ async fn keys_and_reasons_need_the_right_to_read_them() {
     members.report_as(&team, A, report("b", "1")).await.expect("stored");
     let items = members.list(&team, "default", &InstanceFilter::default()).await.page.items;
     assert_eq!(items[0].instance.report.rejected, [(key("team/a"), "ours".to_owned())]);
-    assert_eq!(items[0].instance.report.reads, KeyFilter::new([key("team/a")].into(), BTreeSet::new()));
-    assert_eq!(items[1].instance.report.reads, KeyFilter::prefix("team/"), "the scope of its key");
+    assert_eq!(*items[0].instance.report.reads, KeyFilter::new([key("team/a")].into(), BTreeSet::new()));
+    assert_eq!(*items[1].instance.report.reads, KeyFilter::prefix("team/"), "the scope of its key");
 }
 
 #[tokio::test]
@@ -178,11 +180,11 @@ async fn an_instance_counts_once_for_each_config_that_the_caller_may_read() {
     let reads = KeyFilter::new([key("team/a"), key("other"), key("vault")].into(), prefixes);
     for id in ["a", "b"] {
         let rejecting =
-            InstanceReport { reads: reads.clone(), rejected: rejected.clone(), ..report(id, "1") };
+            InstanceReport { reads: reads.clone().into(), rejected: rejected.clone(), ..report(id, "1") };
         members.report(A, rejecting).await;
     }
     for id in ["all", "gone"] {
-        members.report(A, InstanceReport { reads: KeyFilter::default(), ..report(id, "1") }).await;
+        members.report(A, InstanceReport { reads: KeyFilter::default().into(), ..report(id, "1") }).await;
     }
     members.goodbye(&members.test.admin, A, "gone").await;
     let team = members.caller(Some("team/")).await;
@@ -277,7 +279,9 @@ async fn a_move_names_the_instances_that_select_the_old_key() {
     let members = FleetMembers::new().await;
     members.put("default", "db").await;
     for (name, prefix) in [("web", "db"), ("mailer", "mail")] {
-        members.report(A, InstanceReport { reads: KeyFilter::prefix(prefix), ..report(name, "1") }).await;
+        members
+            .report(A, InstanceReport { reads: KeyFilter::prefix(prefix).into(), ..report(name, "1") })
+            .await;
     }
 
     let moving = members.app(A).transactions.copy(&members.test.admin, crate::copies::moving("db", "store"));

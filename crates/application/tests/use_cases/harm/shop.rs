@@ -93,8 +93,9 @@ impl Shop {
     fn start(&mut self) -> InstanceReport {
         self.starts += 1;
         let id = format!("web-{}", self.starts);
-        let mut new = InstanceReport { reads: KeyFilter::prefix("k"), ..report(&id, &id) };
-        new.identity.labels.insert(label("service"), LabelValue::parse("checkout").expect("a value"));
+        let mut new = InstanceReport { reads: KeyFilter::prefix("k").into(), ..report(&id, &id) };
+        std::sync::Arc::make_mut(&mut new.identity.labels)
+            .insert(label("service"), LabelValue::parse("checkout").expect("a value"));
         new
     }
 

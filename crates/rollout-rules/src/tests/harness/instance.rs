@@ -83,12 +83,12 @@ pub(super) struct FakeInstance {
 impl FakeInstance {
     pub(super) fn new(service: &str, number: usize, began: Second) -> Self {
         let id = format!("{service}-{number}");
-        let labels = [(name("service"), name(service))].into();
+        let labels = BTreeMap::from([(name("service"), name(service))]);
         let report = InstanceReport {
-            identity: InstanceIdentity { name: name(&id), labels, is_enrolled: false },
+            identity: InstanceIdentity { name: name(&id), labels: labels.into(), is_enrolled: false },
             boot_id: String::new(),
             applied: Revision(1),
-            reads: KeyFilter::default(),
+            reads: KeyFilter::default().into(),
             rejected: Vec::new(),
             changes: BTreeMap::new(),
             consumers: BTreeSet::new(),
@@ -130,8 +130,8 @@ impl FakeInstance {
         let report = Arc::make_mut(&mut self.report);
         match event {
             RunsIn(environment) => self.environment = environment,
-            HasZone(zone) => report.identity.labels.extend([(name("zone"), name(zone))]),
-            ReadsOnly(key) => report.reads = KeyFilter::prefix(key),
+            HasZone(zone) => Arc::make_mut(&mut report.identity.labels).extend([(name("zone"), name(zone))]),
+            ReadsOnly(key) => report.reads = KeyFilter::prefix(key).into(),
             IsEnrolled => report.identity.is_enrolled = true,
             ReloadsByRestart => report.vitals.reloads_by_restart = true,
             RunsOtherCandidate => report.changes.extend([(OTHER_CANDIDATE, CandidateVerdict::Applied)]),

@@ -86,7 +86,7 @@ pub(super) fn instance_report(
         vitals,
         boot_id: body.boot_id,
         applied: Revision(body.applied_revision),
-        reads: KeyFilter::new(keys("keys", &body.keys)?, body.prefixes.into_iter().collect()),
+        reads: KeyFilter::new(keys("keys", &body.keys)?, body.prefixes.into_iter().collect()).into(),
         rejected: rejected.collect::<Result<_, Problem>>()?,
         changes: verdicts(body.changes)?,
         consumers: consumers.map_err(|error| invalid("consumers", error))?,
