@@ -429,7 +429,7 @@ impl ReaderAnswers {
             let may_be_late =
                 readers > FEW_READERS_MAX && timeout <= Duration::from_millis(REPORT_WITHIN_MS_MAX);
             Failure::new(exit::TIMED_OUT, message).advise(if may_be_late {
-                "a large fleet may report a change up to 10s after applying it; use a longer --wait-timeout"
+                "they may lack the change, or only report late, as large fleets do; use a longer --wait-timeout"
             } else {
                 "see who runs what: guardian instance list --key KEY"
             })
