@@ -71,6 +71,8 @@ impl UpgradedNode {
             // Otherwise a busy machine leaves the names of users out of a response.
             ("http.request_timeout_ms", "120000"),
             ("shutdown.lame_duck_ms", "0"),
+            // The responses were recorded with it, and show half of it as a quota. A backup has no settings.
+            ("http.watchers_max", "10000"),
         ];
         let mut settings: Vec<_> = archive.manifest.settings.clone().into_iter().collect();
         settings.extend(own.map(|(key, value)| (key.to_owned(), value.to_owned())));
