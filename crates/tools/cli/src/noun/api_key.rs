@@ -195,6 +195,7 @@ async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
         }
         ApiKeyCommand::Create(mut args) => {
             let owner = KeyOwnerArg { platform: args.platform };
+            scope::warn_of_ignored_option(invocation, &args.environments);
             if !owner.platform {
                 scope::warn_of_unknown(&invocation.project()?, &args.environments).await;
             } else if args.permissions == [ALL] {

@@ -92,6 +92,7 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
 
 async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
     let GrantArgs { subject: SubjectArgs { subject, scope }, role, environments, key_prefixes } = args;
+    super::scope::warn_of_ignored_option(invocation, &environments);
     if scope.org.is_none() && !scope.platform {
         super::scope::warn_of_unknown(&invocation.project()?, &environments).await;
     }

@@ -11,7 +11,7 @@ use guardian_toolkit::given_time::GivenTime;
 pub struct EntryAccessArgs {
     /// Limit the access to this environment. May be repeated
     #[arg(long = "only-env", value_name = "NAME", add = complete::environments())]
-    environments: Vec<String>,
+    pub environments: Vec<String>,
     /// Limit the access to configs with this key prefix. May be repeated
     #[arg(long = "only-prefix", value_name = "PREFIX")]
     key_prefixes: Vec<String>,

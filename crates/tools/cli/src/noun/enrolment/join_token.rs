@@ -4,6 +4,7 @@ use super::access::{EntryAccessArgs, environments, labels, unless_empty};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
+use crate::noun::scope;
 use crate::noun::whole;
 use crate::output::{Format, ListTable, ago, counted, inert};
 use clap::{Args, Subcommand};
@@ -98,6 +99,7 @@ pub async fn run(invocation: &Invocation, command: JoinTokenVerb) -> Result {
 }
 
 async fn create(invocation: &Invocation, args: NewJoinTokenArgs) -> Result {
+    scope::warn_of_ignored_option(invocation, &args.access.environments);
     let mut body = NewJoinTokenBody::new(args.name);
     (body.environments, body.key_prefixes) = args.access.scope();
     body.uses = args.uses;

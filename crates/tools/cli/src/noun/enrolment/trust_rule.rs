@@ -4,6 +4,7 @@ use super::access::{EntryAccessArgs, environments, pair, unless_empty};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
+use crate::noun::scope;
 use crate::noun::{NameArg, whole};
 use crate::output::{ListTable, inert, label_terms, note};
 use crate::prompt;
@@ -109,6 +110,7 @@ fn warn(name: &str, issuer: &str, claims: &BTreeMap<String, String>) -> bool {
 }
 
 async fn create(invocation: &Invocation, args: NewTrustRuleArgs) -> Result {
+    scope::warn_of_ignored_option(invocation, &args.access.environments);
     let mut claims = BTreeMap::new();
     for (name, value) in args.claims {
         if claims.insert(name.clone(), value).is_some() {
