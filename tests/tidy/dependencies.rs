@@ -65,7 +65,7 @@ const INSIDE: &[(&str, &[&str])] = &[
     ("adapter-oidc", &["application", "domain"]),
     // `planted` only with the feature `simulation`.
     ("adapter-raft", &["application", "domain", "planted", "share"]),
-    ("adapter-schema", &["application", "domain", "exact-json", "flag-rules", "planted"]),
+    ("adapter-schema", &["application", "domain", "exact-json", "flag-rules", "planted", "share"]),
     ("adapter-security", &["application", "domain"]),
     ("adapter-sql", &["application", "domain", "share"]),
     ("adapter-system", &["application", "domain"]),

@@ -1,6 +1,7 @@
 //! The limiter, and the portions that it grants.
 
-use crate::deadline;
+use crate::ordered_lock::OrderedLock;
+use crate::{arrival, deadline};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -51,8 +52,8 @@ pub struct ShareLoad {
     pub waiting: usize,
 }
 
-/// A limiter. Waiters of one key are served in order, and only the first of each key waits for the node. So a key waits
-/// behind at most one request of each other key. Clones share the counts.
+/// A limiter. Waiters of one key are served in the order of their [`arrival()`], and only the first of each key waits
+/// for the node. So a key waits behind at most one request of each other key. Clones share the counts.
 #[derive(Clone, Debug)]
 pub struct Share<K>(Arc<ShareState<K>>);
 
@@ -88,8 +89,8 @@ struct KeyLoad {
 
 #[derive(Debug, Default)]
 struct WaitingLine {
-    /// Held by the first waiter. It is granted in the order of arrival.
-    first: tokio::sync::Mutex<()>,
+    /// Held by the first waiter.
+    first: OrderedLock,
     freed: Notify,
 }
 
@@ -284,7 +285,7 @@ impl<K: Ord> SharePortion<K> {
     async fn wait(&mut self, until: Instant) {
         let limiter = self.limiter.clone();
         let line = limiter.counts().of(&self.key).line.get_or_insert_default().clone();
-        let _first_of_key = line.first.lock().await;
+        let _first_of_key = line.first.lock(arrival()).await;
         loop {
             let start = limiter.start(limiter.counts().of(&self.key));
             match start {
@@ -294,7 +295,7 @@ impl<K: Ord> SharePortion<K> {
                 None => line.freed.notified().await,
             }
         }
-        let _first_of_node = limiter.line.first.lock().await;
+        let _first_of_node = limiter.line.first.lock(Instant::now()).await;
         while !self.take_of_node() {
             limiter.line.freed.notified().await;
         }

@@ -12,6 +12,11 @@ fn share(key_max: usize, node_max: usize) -> Share<u32> {
     Share::new(ShareRules::new("things", key_max, node_max))
 }
 
+/// A request that may wait for this many seconds, and times out eight seconds later.
+fn within(seconds: u32) -> RequestTimes {
+    RequestTimes::new(seconds * SECOND, 8 * SECOND)
+}
+
 fn refusal(is_of_node: bool, max: usize) -> ShareRefusal {
     ShareRefusal { name: "things", is_of_node, max }
 }
@@ -57,11 +62,46 @@ async fn all_waits_of_a_request_end_at_one_deadline() {
     let began = Instant::now();
     let held = share.try_take(&1, 1).expect("free");
     let waits = async { [share.take(&1, 1).await.err(), share.take(&2, 1).await.err()] };
-    let refused = with_deadline(Some(began + 2 * SECOND), waits).await;
+    let refused = with_deadline(Some(within(2)), waits).await;
     assert_eq!((refused, began.elapsed()), ([Some(refusal(false, 1)), Some(refusal(true, 1))], 2 * SECOND));
     drop(held);
     assert_eq!((share.load().used, share.load().waiting, share.keys()), (0, 0, 0), "waiters leave nothing");
-    assert!(with_deadline(Some(began), share.take(&2, 1)).await.is_ok(), "what is free needs no time");
+    assert!(with_deadline(Some(within(0)), share.take(&2, 1)).await.is_ok(), "what is free needs no time");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deadline_is_extended_by_half_of_the_time_left_and_never_shortened() {
+    let began = Instant::now();
+    let steps = async {
+        for (step, expected) in [(2, 20), (18, 24), (4, 26)] {
+            sleep(step * SECOND).await;
+            extend_deadline();
+            assert_eq!(deadline() - began, expected * SECOND);
+        }
+    };
+    with_deadline(Some(within(20)), steps).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_oldest_request_of_a_key_goes_next_but_passes_no_other_key() {
+    let share = share(1, 1);
+    let old = within(60);
+    sleep(SECOND).await;
+    let new = within(60);
+    let began = Instant::now();
+    let mut tasks = Vec::new();
+    for (key, times) in [(1, new), (2, new), (3, new), (4, old), (1, new), (1, new), (1, old)] {
+        let share = share.clone();
+        tasks.push(tokio::spawn(with_deadline(Some(times), async move {
+            let _portion = share.take(&key, 1).await.expect("in time");
+            sleep(SECOND).await;
+            began.elapsed().as_secs()
+        })));
+        yield_now().await;
+    }
+    for (task, expected) in tasks.into_iter().zip([1, 2, 3, 4, 5, 7, 6]) {
+        assert_eq!(task.await.expect("it ends"), expected);
+    }
 }
 
 #[tokio::test(start_paused = true)]
@@ -88,7 +128,7 @@ async fn no_waiter_is_forgotten_and_no_limit_is_passed() {
     let mut tasks = JoinSet::new();
     for task in 0..32 {
         let share = share.clone();
-        tasks.spawn(with_deadline(Some(Instant::now() + 120 * SECOND), async move {
+        tasks.spawn(with_deadline(Some(within(120)), async move {
             for turn in 0..200 {
                 let key = task % 4;
                 tokio::select! {

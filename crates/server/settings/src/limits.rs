@@ -33,7 +33,7 @@ pub struct LimitsSection {
     #[schemars(range(max = 1_000_000))]
     pub anonymous_per_second: u32,
     /// MiB of documents and schemas that one project may write through this node per second. Only changes of at least
-    /// 64 KiB count, and they run one at a time. 0 disables the limit. Above the limit, a change waits up to 5 seconds
+    /// 64 KiB count, and they run one at a time. 0 disables the limit. Above the limit, a change waits for some seconds
     /// and is then refused with 503 `overloaded`. At most 16 MiB of changes per project may wait. Parsing, patching,
     /// hashing, merging and comparing large documents is limited to four times this rate, including reads, dry runs and
     /// refused requests.

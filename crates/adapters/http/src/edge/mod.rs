@@ -31,10 +31,10 @@ use domain::RequestId;
 use futures::future::BoxFuture;
 use http::{HeaderMap, HeaderName, HeaderValue};
 use observe::RequestObserver;
+use share::RequestTimes;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use tokio::time::Instant;
 use tower::{Layer, Service};
 
 /// Maximum length of path and query, in bytes.
@@ -141,9 +141,9 @@ where
 
 /// When all waits of the request for limiters end. That is before its timeout, so the client of a refused change learns
 /// that nothing was changed. `None` for a request with a timeout of its own, such as an import.
-fn limiter_deadline(api: &Api, info: &RequestInfo, uri: &http::Uri) -> Option<Instant> {
+fn limiter_deadline(api: &Api, info: &RequestInfo, uri: &http::Uri) -> Option<RequestTimes> {
     let wait = || info.wait(|| asked_wait(uri)) + api.ports.request_timeout * 3 / 4;
-    info.handling().timeout().is_none().then(|| Instant::now() + wait())
+    info.handling().timeout().is_none().then(|| RequestTimes::new(wait(), api.ports.request_timeout / 4))
 }
 
 /// Counts a refusal at a limit for the caller.

@@ -4,7 +4,7 @@
 use super::Tenant;
 use application::{BlockingThreads, DetachedWork, Error, INLINE_BYTES_MAX, Overload};
 use async_trait::async_trait;
-use share::{Share, ShareList, ShareRules};
+use share::{RequestTimes, Share, ShareList, ShareRules};
 use std::any::Any;
 use std::num::NonZero;
 use std::time::Duration;
@@ -70,7 +70,7 @@ impl TenantThreads {
         // A stream is not polled while its client does not read, and must not keep a turn that comes meanwhile. So a
         // task waits for the turn. Dropping the set aborts the task.
         let mut task = JoinSet::new();
-        task.spawn(share::with_deadline(Some(share::deadline()), async move {
+        task.spawn(share::with_deadline(RequestTimes::current(), async move {
             let turn =
                 share.take(&tenant, 1).await.map_err(|_| Error::Overloaded(Overload::LargeDocuments))?;
             let charged_work = move || {
@@ -85,7 +85,9 @@ impl TenantThreads {
             spawn_blocking(charged_work).await.map_err(|error| Error::Internal(error.into()))
         }));
         let ended = task.join_next().await.expect("the set has a task");
-        ended.map_err(|error| Error::Internal(error.into()))?
+        let done = ended.map_err(|error| Error::Internal(error.into()))??;
+        share::extend_deadline();
+        Ok(done)
     }
 }
 
@@ -153,10 +155,30 @@ mod tests {
     async fn the_wait_for_a_thread_ends_at_the_deadline_of_the_request() {
         let threads = threads();
         let deadline = Instant::now() + Duration::from_secs(1);
+        let times = RequestTimes::new(Duration::from_secs(1), Duration::from_secs(1));
         let _busy = threads.0.force(&Tenant::Anonymous, 1);
         let refused =
-            share::with_deadline(Some(deadline), threads.of(&Tenant::named("a")).work(LARGE, || ())).await;
+            share::with_deadline(Some(times), threads.of(&Tenant::named("a")).work(LARGE, || ())).await;
         assert!(matches!(refused, Err(Error::Overloaded(Overload::LargeDocuments))), "{refused:?}");
         assert_eq!(Instant::now(), deadline);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn requests_with_two_steps_keep_succeeding_in_a_long_overload() {
+        // The rate allows one step a second, so 50 of the last 500 requests can succeed.
+        let threads = threads().of(&Tenant::named("a"));
+        let mut requests = Vec::new();
+        for _ in 0..1000 {
+            let threads = threads.clone();
+            let times = RequestTimes::new(Duration::from_secs(30), Duration::from_secs(10));
+            requests.push(tokio::spawn(share::with_deadline(Some(times), async move {
+                threads.work(LARGE, || ()).await?;
+                threads.work(LARGE, || ()).await
+            })));
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+        let results = futures::future::join_all(requests).await;
+        let succeeded = results[500..].iter().filter(|result| matches!(result, Ok(Ok(())))).count();
+        assert!(succeeded >= 48, "{succeeded}");
     }
 }

@@ -156,8 +156,9 @@ mod tests {
         let slots = slots(8);
         let busy = Tenant::named("a");
         let deadline = Instant::now() + Duration::from_secs(1);
+        let times = share::RequestTimes::new(Duration::from_secs(1), Duration::from_secs(1));
         let _running = slots.take(&busy, SlotPool::Leader).await.expect("a turn");
-        let mut queued = Box::pin(share::with_deadline(Some(deadline), slots.take(&busy, SlotPool::Leader)));
+        let mut queued = Box::pin(share::with_deadline(Some(times), slots.take(&busy, SlotPool::Leader)));
         assert!(queued.as_mut().now_or_never().is_none());
         assert!(
             slots.take(&Tenant::named("b"), SlotPool::Leader).now_or_never().is_some_and(|slot| slot.is_ok())

@@ -144,8 +144,8 @@ mod tests {
         let long = put("one", 900_000);
         let mut refused = 0;
         for _ in 0..8 {
-            let deadline = Instant::now() + Duration::from_millis(100);
-            refused += usize::from(share::with_deadline(Some(deadline), large.turn(&long)).await.is_err());
+            let times = share::RequestTimes::new(Duration::from_millis(100), Duration::ZERO);
+            refused += usize::from(share::with_deadline(Some(times), large.turn(&long)).await.is_err());
         }
         assert!(refused > 0, "a turn that comes after the deadline is refused at once");
     }

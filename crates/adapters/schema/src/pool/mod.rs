@@ -1,5 +1,8 @@
 //! The thread pool for compilation and validation. Projects take turns: a project delays only its own jobs,
-//! and never occupies every thread.
+//! and never occupies every thread. Within a project, the job of the oldest request runs first.
+
+#[cfg(test)]
+mod tests;
 
 use application::ports::CheckFault;
 use domain::ProjectName;
@@ -11,13 +14,16 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::oneshot;
+use tokio::time::{Instant, timeout, timeout_at};
 
 /// Maximum number of waiting jobs of one project.
 pub const PROJECT_WAITING_MAX: usize = 256;
 /// Once this many jobs are waiting in total, each project may use only an equal share of the queue.
 pub const WAITING_MAX: usize = 4096;
-/// Maximum time of one job, including its wait.
+/// Maximum time of one job, once it has started.
 pub const WAIT_MAX: Duration = Duration::from_secs(10);
+/// Even after the deadline of its request, a job has this long to start, so that an idle thread can take it.
+const START_WAIT_MIN: Duration = Duration::from_millis(100);
 /// Minimum and maximum number of threads.
 const THREADS: (usize, usize) = (2, 8);
 /// Stack of each thread, in bytes: enough for the deepest accepted check.
@@ -31,6 +37,8 @@ const NICENESS: i32 = 5;
 type JobFn = Box<dyn FnOnce(&AtomicBool) + Send>;
 
 struct PoolJob {
+    /// When the request of this job arrived.
+    arrival: Instant,
     /// Set when the caller no longer waits.
     cancelled: Arc<AtomicBool>,
     work: JobFn,
@@ -82,6 +90,21 @@ impl Drop for CancelOnDrop {
     }
 }
 
+/// Waits until a job starts, or until the deadline of its request. A request may have several jobs at a time, and the
+/// start of one extends the deadline for the others.
+async fn await_start(mut started: oneshot::Receiver<()>) -> Result<(), CheckFault> {
+    let earliest = Instant::now() + START_WAIT_MIN;
+    while timeout_at(share::deadline().max(earliest), &mut started).await.is_err() {
+        // Another job of the request may have started without having been polled yet.
+        tokio::task::yield_now().await;
+        if share::deadline() <= Instant::now() {
+            return Err(CheckFault::Busy);
+        }
+    }
+    share::extend_deadline();
+    Ok(())
+}
+
 impl Pool {
     pub(crate) fn new() -> Self {
         let cores = std::thread::available_parallelism().map_or(THREADS.0, usize::from);
@@ -89,7 +112,8 @@ impl Pool {
     }
 
     /// Runs a job of a project and waits for its result. The job receives a flag that is set when the caller
-    /// no longer waits.
+    /// no longer waits. A job that has not started at the request's [deadline](share::deadline) is refused, because the
+    /// request would time out before it could use the result.
     ///
     /// On a current-thread runtime (simulation) the job runs inline.
     pub(crate) async fn run<T: Send + 'static>(
@@ -105,10 +129,19 @@ impl Pool {
         let (answer, answered) = oneshot::channel();
         let cancelled = Arc::new(AtomicBool::new(false));
         let _waiter = CancelOnDrop(cancelled.clone());
-        let work: JobFn = Box::new(move |cancelled| drop(answer.send(work(cancelled))));
-        self.push(project, PoolJob { cancelled, work })?;
-        match tokio::time::timeout(WAIT_MAX, answered).await {
-            Ok(Ok(done)) => Ok(done),
+        let (start, started) = oneshot::channel();
+        let work: JobFn = Box::new(move |cancelled| {
+            if start.send(()).is_ok() {
+                drop(answer.send(work(cancelled)));
+            }
+        });
+        self.push(project, PoolJob { arrival: share::arrival(), cancelled, work })?;
+        await_start(started).await?;
+        match timeout(WAIT_MAX, answered).await {
+            Ok(Ok(done)) => {
+                share::extend_deadline();
+                Ok(done)
+            }
             Ok(Err(_)) => Err(CheckFault::Failed),
             Err(_) => Err(CheckFault::Busy),
         }
@@ -127,7 +160,7 @@ impl Pool {
         }
         queues.total += 1;
         let queue = queues.waiting.entry(project.clone()).or_default();
-        queue.push_back(job);
+        queue.insert(queue.partition_point(|other| other.arrival <= job.arrival), job);
         if queue.len() == 1 {
             queues.turns.push_back(project.clone());
         }
@@ -210,126 +243,12 @@ impl PoolState {
             };
             drop(queues);
             if !job.cancelled.load(Ordering::Relaxed) {
-                let PoolJob { cancelled, work } = job;
+                let PoolJob { cancelled, work, .. } = job;
                 // If the job panics, its channel is dropped, which notifies the caller.
                 drop(catch_unwind(AssertUnwindSafe(|| work(&cancelled))));
             }
             queues = self.lock();
             queues.done(&project);
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::sync::mpsc;
-
-    fn project(name: &str) -> ProjectName {
-        ProjectName::parse(name).expect("a name")
-    }
-
-    fn runtime() -> tokio::runtime::Runtime {
-        tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().expect("a runtime")
-    }
-
-    /// A job that runs until it is cancelled or the sender is dropped.
-    fn blocked(until: mpsc::Receiver<()>) -> impl FnOnce(&AtomicBool) + Send {
-        move |cancelled| {
-            while !cancelled.load(Ordering::Relaxed)
-                && until.recv_timeout(Duration::from_millis(1)) == Err(mpsc::RecvTimeoutError::Timeout)
-            {
-            }
-        }
-    }
-
-    #[test]
-    fn one_project_never_occupies_every_thread() {
-        runtime().block_on(async {
-            let pool = Arc::new(Pool::new());
-            let mut held = Vec::new();
-            for _ in 0..PROJECT_WAITING_MAX {
-                let shared = pool.clone();
-                let (keep, until) = mpsc::sync_channel(1);
-                let task = tokio::spawn(async move { shared.run(&project("a"), blocked(until)).await });
-                held.push((keep, task));
-            }
-            for _ in 0..100 {
-                assert_eq!(pool.run(&project("b"), |_| 7).await.expect("a thread is free"), 7);
-            }
-        });
-    }
-
-    #[test]
-    fn a_full_queue_refuses_its_project_only() {
-        runtime().block_on(async {
-            let pool = Arc::new(Pool::new());
-            let mut held = Vec::new();
-            let full = async {
-                // Threads take some jobs out of the queue, so keep adding jobs until it is full.
-                while pool.shared.lock().total < PROJECT_WAITING_MAX {
-                    let shared = pool.clone();
-                    let (keep, until) = mpsc::sync_channel(1);
-                    let task = tokio::spawn(async move { shared.run(&project("a"), blocked(until)).await });
-                    held.push((keep, task));
-                    tokio::time::sleep(Duration::from_millis(1)).await;
-                }
-            };
-            tokio::time::timeout(WAIT_MAX, full).await.expect("it fills");
-            let refused = pool.run(&project("a"), |_| 7).await;
-            assert!(matches!(refused, Err(CheckFault::Busy)), "{refused:?}");
-            assert!(pool.run(&project("b"), |_| 7).await.is_ok());
-            // A cancelled job frees its place in the queue.
-            for (_, task) in &held {
-                task.abort();
-            }
-            for (_, task) in held {
-                drop(task.await);
-            }
-            assert!(pool.run(&project("a"), |_| 7).await.is_ok());
-        });
-    }
-
-    #[test]
-    fn a_job_is_cancelled_when_its_caller_stops_waiting() {
-        runtime().block_on(async {
-            let pool = Arc::new(Pool::new());
-            let (ended, end) = mpsc::sync_channel(1);
-            let (start, started) = tokio::sync::oneshot::channel();
-            let work = move |cancelled: &AtomicBool| {
-                start.send(()).expect("the test waits");
-                while !cancelled.load(Ordering::Relaxed) {
-                    std::thread::yield_now();
-                }
-                ended.send(()).expect("the test waits");
-            };
-            let name = project("a");
-            tokio::select! {
-                ended = pool.run(&name, work) => panic!("the job ended by itself: {ended:?}"),
-                began = started => began.expect("the job begins"),
-            }
-            assert!(end.recv_timeout(Duration::from_mins(1)).is_ok());
-        });
-    }
-
-    #[cfg(target_os = "linux")]
-    #[test]
-    fn only_the_threads_of_the_pool_have_a_lower_priority() {
-        let priority = || rustix::process::getpriority_process(None).expect("a priority");
-        let before = priority();
-        let of_job = runtime().block_on(Pool::new().run(&project("a"), move |_| priority())).expect("runs");
-        assert_eq!((priority(), of_job), (before, (before + NICENESS).min(19)));
-    }
-
-    #[test]
-    fn a_panic_is_reported_and_loses_no_thread() {
-        runtime().block_on(async {
-            let pool = Pool::new();
-            for _ in 0..20 {
-                let failed = pool.run(&project("a"), |_| panic!("planted")).await;
-                assert!(matches!(failed, Err::<(), _>(CheckFault::Failed)));
-            }
-            assert!(pool.run(&project("a"), |_| 7).await.is_ok());
-        });
     }
 }
