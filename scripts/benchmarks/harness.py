@@ -152,7 +152,8 @@ class Harness(contextlib.ExitStack[None]):
         threads = os.environ.get("TOKIO_WORKER_THREADS") or str(len(os.sched_getaffinity(0)))
         # Another program may be a release without these settings.
         defaults = {"TOKIO_WORKER_THREADS": threads} | (SERVER_DEFAULTS if program in (None, self.program) else {})
-        process = self.spawn([*command, *options], home.name, {**defaults, **(variables or {})})
+        all_variables = {**defaults, **(variables or {})}
+        process = self.spawn([*command, *options], home.name, all_variables)
         wait_until(lambda: (folder / "dev.json").exists() or process.poll() is not None, "guardian dev is not ready")
         if process.poll() is not None:
             raise SystemExit(f"guardian dev exited with {process.returncode}")
@@ -161,6 +162,7 @@ class Harness(contextlib.ExitStack[None]):
         for number, entry in enumerate(record["nodes"]):
             node = Node(home, entry["name"], port + number, port + number + PEER_PORT_OFFSET)
             node.pid = entry["pid"]
+            node.variables = all_variables
             nodes.append(node)
             self.callback(kill_orphan, node.pid, folder)
             self.callback(node.kill)

@@ -1,4 +1,5 @@
 """Creates, starts and stops one node. Also has what that takes: free ports, and a wait with a deadline."""
+import os
 import socket
 import subprocess
 import time
@@ -45,7 +46,7 @@ def free_ports(first: int, count: int) -> range:
 
 
 class Node:
-    """A node whose files are in `home`/cluster. `settings` apply from the next start."""
+    """A node whose files are in `home`/cluster. `settings` and `variables` apply from the next start."""
 
     process: subprocess.Popen[bytes] | None = None
     pid: int
@@ -56,6 +57,7 @@ class Node:
         self.port, self.url = http_port, f"http://127.0.0.1:{http_port}"
         self.settings: dict[str, object] = {"http.listen": f"127.0.0.1:{http_port}",
                                             "peer.listen": f"127.0.0.1:{peer_port}"}
+        self.variables: dict[str, str] = {}
         self.member = f"{name}=127.0.0.1:{peer_port}={self.url}"
 
     def start(self, program: Path, wrapper: Sequence[str] = ()) -> None:
@@ -64,7 +66,7 @@ class Node:
         for key, value in self.settings.items():
             command += ["--set", f"{key}={value}"]
         with open(self.log, "ab") as log:
-            self.process = subprocess.Popen(command, stdout=log, stderr=log)
+            self.process = subprocess.Popen(command, stdout=log, stderr=log, env=os.environ | self.variables)
         self.pid = self.process.pid
 
     def call(self, key: str | None, method: str, path: str, body: object = None) -> Response:

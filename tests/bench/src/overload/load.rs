@@ -22,8 +22,6 @@ use crate::guardian::{Guardian, text};
 
 /// Number of configs of a tenant.
 const CONFIGS: usize = 100;
-/// Duration of the load before the measurement. It exceeds the time for which a node may delay a refusal.
-const WARM_UP: Duration = Duration::from_secs(5);
 /// A costly document is an array of `COSTLY_ELEMENTS` elements, each checked against `COSTLY_RULES` schema rules.
 /// Validating such a document takes tens of milliseconds.
 const COSTLY_ELEMENTS: usize = 1000;
@@ -109,6 +107,8 @@ pub struct Pace {
     pub rate: Option<f64>,
     /// How many times a refused request is retried, immediately and regardless of `Retry-After`.
     pub retries: u32,
+    /// Duration of the load before the measurement.
+    pub warm_up: Duration,
     /// The measured time.
     pub measured: Duration,
 }
@@ -120,6 +120,8 @@ pub struct Sample {
     pub offered: u64,
     /// Requests that succeeded.
     pub good: u64,
+    /// The writes among them.
+    pub written: u64,
     /// Refusals with 503 or 429, including those of repeated requests.
     pub refused: u64,
     /// Refusals without `Retry-After`.
@@ -134,13 +136,23 @@ pub struct Sample {
 impl Sample {
     pub fn new() -> Result<Self> {
         let latency_us = Histogram::new_with_bounds(1, LONGEST_US, 3)?;
-        Ok(Self { offered: 0, good: 0, refused: 0, unannounced: 0, failed: 0, failure: None, latency_us })
+        Ok(Self {
+            offered: 0,
+            good: 0,
+            written: 0,
+            refused: 0,
+            unannounced: 0,
+            failed: 0,
+            failure: None,
+            latency_us,
+        })
     }
 
     /// Adds the results of another measurement of the same load.
     pub fn add(&mut self, other: Self) -> Result<()> {
         self.offered += other.offered;
         self.good += other.good;
+        self.written += other.written;
         self.refused += other.refused;
         self.unannounced += other.unannounced;
         self.failed += other.failed;
@@ -151,8 +163,9 @@ impl Sample {
     /// Adds the response to a request that was due at this time.
     fn note(&mut self, answer: &Result<Answer>, due: Instant) {
         match answer {
-            Ok(Answer::Good) => {
+            Ok(Answer::Good { is_write }) => {
                 self.good += 1;
+                self.written += u64::from(*is_write);
                 let latency_us = u64::try_from(due.elapsed().as_micros()).unwrap_or(LONGEST_US);
                 self.latency_us.saturating_record(latency_us.max(1));
             }
@@ -187,7 +200,7 @@ fn nodes(guardian: &Guardian) -> Result<Vec<String>> {
 }
 
 async fn send_to(nodes: Vec<String>, tenant: Tenant, pace: Pace) -> Result<Sample> {
-    let from = Instant::now() + WARM_UP;
+    let from = Instant::now() + pace.warm_up;
     let connections = float(pace.connections as u64);
     let plan = Plan {
         interval: pace.rate.map_or(Duration::ZERO, |rate| Duration::from_secs_f64(connections / rate)),
@@ -241,7 +254,7 @@ async fn work(
                 sample.lock().unwrap_or_else(PoisonError::into_inner).note(&answer, due);
             }
             match answer {
-                Ok(Answer::Good) => break,
+                Ok(Answer::Good { .. }) => break,
                 Ok(Answer::Refused { .. }) => {}
                 Err(_) => {
                     sleep(RECONNECT_PAUSE).await;
@@ -259,7 +272,9 @@ async fn work(
 
 /// The response to a request.
 enum Answer {
-    Good,
+    Good {
+        is_write: bool,
+    },
     /// 503 or 429; `announced` if it has `Retry-After`.
     Refused {
         announced: bool,
@@ -294,7 +309,8 @@ impl TenantClient {
         let uri = format!("{}/c{}", self.tenant.configs, number / 2 % CONFIGS as u64);
         let request = Request::builder().uri(uri).header(HOST, &self.node);
         let request = request.header(AUTHORIZATION, &self.tenant.authorization);
-        let request = if number.is_multiple_of(2) {
+        let is_write = number.is_multiple_of(2);
+        let request = if is_write {
             let write =
                 request.method(Method::PUT).header(IF_MATCH, "*").header(CONTENT_TYPE, "application/json");
             write.body(Full::from(format!(
@@ -309,7 +325,7 @@ impl TenantClient {
         let (head, body) = sender.send_request(request).await?.into_parts();
         let body = body.collect().await?.to_bytes();
         match head.status {
-            StatusCode::OK => Ok(Answer::Good),
+            StatusCode::OK => Ok(Answer::Good { is_write }),
             StatusCode::SERVICE_UNAVAILABLE | StatusCode::TOO_MANY_REQUESTS => {
                 Ok(Answer::Refused { announced: head.headers.contains_key(RETRY_AFTER) })
             }

@@ -31,6 +31,10 @@ const OFFERED_MIN: f64 = 0.9;
 /// The time between two requests of one connection if writes are costly, in seconds. It exceeds the default of
 /// `http.request_timeout_ms`, for which a node may queue a request, so that no request waits for its connection.
 const COSTLY_INTERVAL_SECONDS: f64 = 12.0;
+/// Duration of a load before its measurement.
+const WARM_UP: Duration = Duration::from_secs(5);
+/// The same for a flood. It exceeds `http.request_timeout_ms`, so that queued requests reach their deadline.
+const FLOOD_WARM_UP: Duration = Duration::from_secs(15);
 
 /// Measures and prints one line for each load. Fails if a limit is exceeded.
 pub async fn run(settings: &Settings) -> Result<()> {
@@ -47,9 +51,10 @@ pub async fn run(settings: &Settings) -> Result<()> {
         let busy = Tenant::create(&guardian, name, is_costly).await?;
         let results = Results::measure(&guardian, &busy, &other, settings).await?;
         println!(
-            "\n{:<28} {:>9} {:>10} {:>8} {:>12} {:>16} {:>10}",
+            "\n{:<28} {:>9} {:>9} {:>10} {:>8} {:>12} {:>16} {:>10}",
             format!("{name} writes"),
             "good/s",
+            "writes/s",
             "refused/s",
             "failed",
             "other's p99",
@@ -106,8 +111,14 @@ impl Results {
         settings: &Settings,
     ) -> Result<Self> {
         let measured = Duration::from_secs_f64(settings.seconds);
-        let few = Pace { connections: OTHER_CONNECTIONS, rate: Some(OTHER_RATE), retries: 0, measured };
-        let closed = Pace { connections: settings.clients, rate: None, retries: 0, measured };
+        let few = Pace {
+            connections: OTHER_CONNECTIONS,
+            rate: Some(OTHER_RATE),
+            retries: 0,
+            warm_up: WARM_UP,
+            measured,
+        };
+        let closed = Pace { connections: settings.clients, rate: None, ..few };
         let mut results = Self { alone: Sample::new()?, peak: Sample::new()?, floods: Vec::new() };
         for (name, retries) in [("open loop", 0), ("open loop, naive retries", NAIVE_RETRIES)] {
             results.floods.push(Flood { name, retries, busy: Sample::new()?, other: Sample::new()? });
@@ -125,7 +136,8 @@ impl Results {
                 settings.connections
             });
             for flood in &mut results.floods {
-                let open = Pace { connections, rate: Some(rate), retries: flood.retries, measured };
+                let few = Pace { warm_up: FLOOD_WARM_UP, ..few };
+                let open = Pace { connections, rate: Some(rate), retries: flood.retries, ..few };
                 let (own, beside) =
                     tokio::join!(send(guardian, busy, open), send_apart(guardian, other, few));
                 flood.busy.add(own?)?;
@@ -147,6 +159,12 @@ impl Results {
         }
         if float(busy.good) < good_min * float(self.peak.good) {
             faults.push(format!("the throughput is below {good_min} of the highest"));
+        }
+        // Reads are cheap, so they could hide that no write succeeds. The limit for writes is lower: schema checks have
+        // a low priority, and get only the CPU time that the generator, the reads and the refusals leave.
+        let written_min = good_min / 2.0;
+        if float(busy.written) < written_min * float(self.peak.written) {
+            faults.push(format!("the rate of writes is below {written_min} of the highest"));
         }
         if busy.unannounced > 0 {
             faults.push(format!("{} refusals without Retry-After", busy.unannounced));
@@ -185,8 +203,9 @@ fn print_row(
     let latency = other.map(|sample| format!("{:.1}", float(p99(sample)) / 1000.0)).unwrap_or_default();
     let refused = other.map(|sample| sample.refused.to_string()).unwrap_or_default();
     println!(
-        "{name:<28} {:>9} {:>10} {failed:>8} {latency:>12} {refused:>16} {:>10}",
+        "{name:<28} {:>9} {:>9} {:>10} {failed:>8} {latency:>12} {refused:>16} {:>10}",
         rate(|sample| sample.good),
+        rate(|sample| sample.written),
         rate(|sample| sample.refused),
         peak_memory_mb(guardian)?
     );
