@@ -265,6 +265,9 @@ fn the_independent_evaluation_agrees_with_a_library() {
 async fn no_operation_commits_a_document_that_violates_its_schema() {
     let cluster = TestCluster::start().await;
     let project = Project::create(cluster.client(0)).await;
+    // The default retention would prune most versions of a long run before they are judged.
+    let retention = json!({ "retention": { "versions": 1_000_000 } });
+    project.client.patch(&project.path("")).json(&retention).send().await.is(200);
     for name in ["strict", "mixed", "pins"] {
         project.create_schema(name, &schema(LIMITS[1])).await;
     }
