@@ -27,7 +27,7 @@ info:
     - operations with the header `Idempotency-Key`: `invalid_parameter`, `invalid_idempotency_key`, `idempotency_key_reused`, `disk_full`, `read_only`, `project_suspended`, `upgrade_incomplete`, `outcome_unknown`
     - operations with a body: `invalid_json`, `request_timeout`, `body_too_large`, `unsupported_media_type`, `invalid_body`, `unknown_field`, `nesting_too_deep`
   license: {name: Apache-2.0, identifier: Apache-2.0}
-  version: 0.4.0
+  version: 0.5.0
 servers: [{url: /, description: The node that serves this document}]
 paths:
   /.well-known/jwks.json:

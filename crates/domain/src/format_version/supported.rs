@@ -15,8 +15,10 @@ pub const FORMAT_VERSION_MIN: u32 = 1;
 /// Version 4 adds service groups, paces, guards and signals in rollouts, exceptions and weekly freezes in policies,
 /// sealed webhooks, the networks of credentials, erasure, warnings, and the suspension of projects.
 ///
-/// Version 5 adds measures, segments and hand-overs. All five are closed: anything new that is stored needs version 6.
-pub const FORMAT_VERSION_MAX: u32 = 5;
+/// Version 5 adds measures, segments and hand-overs.
+///
+/// These are released, and never change. Version 6 is open: every new command, stored field or permission belongs to it.
+pub const FORMAT_VERSION_MAX: u32 = 6;
 
 /// The default format version for commands and rows that do not specify a version.
 pub(crate) fn format_version_min() -> u32 {

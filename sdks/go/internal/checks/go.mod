@@ -7,9 +7,9 @@ require (
 	github.com/knadh/koanf/v2 v2.4.1
 	github.com/open-feature/go-sdk v1.20.0
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.2
-	guardian.example/guardian v0.4.0
-	guardian.example/guardian/contract v0.4.0
-	guardian.example/guardian/flags v0.4.0
+	guardian.example/guardian v0.5.0
+	guardian.example/guardian/contract v0.5.0
+	guardian.example/guardian/flags v0.5.0
 )
 
 require (
