@@ -7605,7 +7605,7 @@ components:
       additionalProperties: false
     NewApiKey:
       type: object
-      description: A new API key. At least one permission must apply within its limits.
+      description: A new API key.
       required: [name, permissions]
       properties:
         environments:
@@ -7688,84 +7688,6 @@ components:
         key_prefixes: [checkout.]
         name: checkout service
         permissions: ['config:document:read']
-      if: {properties: {key_prefixes: {type: array}}, required: [key_prefixes]}
-      then:
-        properties:
-          permissions:
-            contains:
-              enum:
-              - config:document:delete
-              - config:document:read
-              - config:document:write
-              - config:schema:read
-              - project:environment:read
-              - project:project:read
-              - change:request:propose
-              - change:request:approve
-              - change:emergency:write
-              - project:alert:acknowledge
-              - fleet:instance:report
-              - config:contract:write
-              - config:flag:evaluate
-              - config:secret:read
-      else:
-        else:
-          properties:
-            permissions:
-              contains:
-                enum:
-                - config:document:delete
-                - config:document:read
-                - config:document:write
-                - config:schema:delete
-                - config:schema:read
-                - config:schema:write
-                - project:environment:delete
-                - project:environment:read
-                - project:environment:write
-                - audit:record:read
-                - project:member:read
-                - project:member:write
-                - project:key:read
-                - project:key:write
-                - project:project:delete
-                - project:project:read
-                - project:project:write
-                - change:request:propose
-                - change:request:approve
-                - change:emergency:write
-                - project:policy:write
-                - project:alert:acknowledge
-                - project:webhook:write
-                - fleet:instance:report
-                - config:contract:write
-                - project:enrolment:write
-                - config:flag:evaluate
-                - config:secret:read
-        if: {properties: {environments: {type: array}}, required: [environments]}
-        then:
-          properties:
-            permissions:
-              contains:
-                enum:
-                - config:document:delete
-                - config:document:read
-                - config:document:write
-                - config:schema:read
-                - project:environment:delete
-                - project:environment:read
-                - project:environment:write
-                - project:project:read
-                - change:request:propose
-                - change:request:approve
-                - change:emergency:write
-                - project:policy:write
-                - project:alert:acknowledge
-                - fleet:instance:report
-                - config:contract:write
-                - project:enrolment:write
-                - config:flag:evaluate
-                - config:secret:read
     NewApproval:
       type: object
       description: An approval of a change request.

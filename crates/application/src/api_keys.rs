@@ -165,8 +165,7 @@ impl Access {
             .authorized_view(ctx, Freshness::LINEARIZABLE, Permission::KeyWrite, resource)
             .await?;
         let warning = match view.state.api_key(&extension.key) {
-            Some(key) if key.key.project.is_none() => check_permissions(key.scope(), &extension.permissions)?,
-            Some(key) => unusable(key.scope(), &extension.permissions),
+            Some(key) => check_permissions(key.scope(), &extension.permissions)?,
             None => None,
         };
 
@@ -268,15 +267,14 @@ fn owner(project: Option<&ProjectName>) -> Resource<'_> {
     project.map_or(Resource::Platform, Resource::Project)
 }
 
-/// Refuses permissions that cannot apply in the scope. Released programs create keys of projects with some, so such a
-/// key is refused only if it could do nothing. Otherwise this returns a warning.
+/// Refuses a platform key with a permission that cannot apply in its scope. The key of a project only gets a warning,
+/// because released programs create such keys, and a later grant can make them useful.
 fn check_permissions(
     scope: Scope<'_>,
     permissions: &BTreeSet<Permission>,
 ) -> Result<Option<ChangeWarning>, Error> {
-    let is_tolerated = scope.project.is_some() && permissions.iter().any(|one| scope.can_use(*one));
     match unusable(scope, permissions) {
-        Some(ChangeWarning { message, .. }) if !is_tolerated => {
+        Some(ChangeWarning { message, .. }) if scope.project.is_none() => {
             Err(Error::Invalid { field: "permissions", message })
         }
         warning => Ok(warning),

@@ -2,7 +2,7 @@
 
 use domain::access::Scope;
 use domain::limits::LABELS_MAX;
-use domain::{LabelName, LabelValue, Permission, ProjectName};
+use domain::{LabelName, LabelValue, Permission};
 use guardian_api::PERMISSIONS;
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -23,13 +23,8 @@ pub(super) fn add(document: &mut Value) {
     let mut platform_key = schemas["NewApiKeyBody"].clone();
     platform_key["description"] =
         "A new platform API key. Each permission must apply within its limits.".into();
-    require_usable_permissions(&mut platform_key, None);
+    require_usable_permissions(&mut platform_key);
     schemas["NewPlatformApiKeyBody"] = platform_key;
-
-    let project_key = &mut schemas["NewApiKeyBody"];
-    project_key["description"] =
-        "A new API key. At least one permission must apply within its limits.".into();
-    require_usable_permissions(project_key, Some(&ProjectName::parse("any").expect("the name is valid")));
 
     let body = &mut document["paths"]["/api/v1/api-keys"]["post"]["requestBody"];
     body["content"]["application/json"]["schema"]["$ref"] =
@@ -37,22 +32,18 @@ pub(super) fn add(document: &mut Value) {
 }
 
 /// Uses conditions, because client generators turn `oneOf` into a union of types.
-fn require_usable_permissions(schema: &mut Value, project: Option<&ProjectName>) {
-    let keyword = if project.is_some() { "contains" } else { "items" };
+fn require_usable_permissions(schema: &mut Value) {
     let has = |member: &str| json!({ "required": [member], "properties": { member: { "type": "array" } } });
     let usable_in = |scope: Scope<'_>| {
         let is_usable = |name: &&str| Permission::parse(name).is_some_and(|one| scope.can_use(one));
         let names: Vec<&str> = PERMISSIONS.iter().copied().filter(is_usable).collect();
-        json!({ "properties": { "permissions": { keyword: { "enum": names } } } })
+        json!({ "properties": { "permissions": { "items": { "enum": names } } } })
     };
 
-    let whole = Scope { project, environments: None, key_prefixes: None };
+    let whole = Scope { project: None, environments: None, key_prefixes: None };
     let with_prefixes = usable_in(Scope { key_prefixes: Some(&BTreeSet::new()), ..whole });
     let with_environments = usable_in(Scope { environments: Some(&BTreeSet::new()), ..whole });
-    let mut otherwise = json!({ "if": has("environments"), "then": with_environments });
-    if project.is_some() {
-        otherwise["else"] = usable_in(whole);
-    }
+    let otherwise = json!({ "if": has("environments"), "then": with_environments });
 
     for (name, part) in [("if", has("key_prefixes")), ("then", with_prefixes), ("else", otherwise)] {
         schema[name] = yaml_serde::to_value(part).expect("JSON is YAML");

@@ -95,7 +95,6 @@ async fn a_permission_that_cannot_apply_is_refused_or_named() {
     for refused in [
         server.post(KEYS, &in_prod(&[READ, STATUS])).await,
         server.post(&format!("{KEYS}/{}/permissions", text(&limited["id"])), &more).await,
-        server.post(PROJECT_KEYS, &request(&[STATUS])).await,
     ] {
         assert!(text(&refused.is(422).json()["detail"]).contains("cluster:member:read cannot apply"));
     }
@@ -111,4 +110,17 @@ async fn a_permission_that_cannot_apply_is_refused_or_named() {
         let warning = "cluster:member:read cannot apply within a project, only in a platform API key";
         assert_eq!(warned.headers["guardian-warning"], warning);
     }
+}
+
+#[tokio::test]
+async fn a_project_key_without_a_usable_permission_gets_a_warning_and_can_be_extended() {
+    let server = Server::new().await;
+
+    let created = server.post(PROJECT_KEYS, &request(&[STATUS])).await.is(201);
+    let warning = "cluster:member:read cannot apply within a project, only in a platform API key";
+    assert_eq!(created.headers["guardian-warning"], warning);
+
+    let key = format!("{PROJECT_KEYS}/{}", text(&created.json()["id"]));
+    server.post(&format!("{key}/permissions"), &json!({ "permissions": [READ] }).to_string()).await.is(204);
+    assert_eq!(server.get(&key).await.is(200).json()["permissions"], json!([STATUS, READ]));
 }
