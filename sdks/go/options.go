@@ -48,7 +48,8 @@ func Prefix(prefixes ...string) Option {
 	return func(s *settings) { s.prefixes = append(s.prefixes, prefixes...) }
 }
 
-// Timeout sets how long [Open] waits for a node. The default is GUARDIAN_TIMEOUT in seconds, or else five seconds.
+// Timeout limits how long [Open] waits for the nodes. The default is GUARDIAN_TIMEOUT in seconds. Without either, Open
+// waits five seconds for a node with a leader, and up to four more for a busy node and for stale configs.
 func Timeout(d time.Duration) Option { return func(s *settings) { s.timeout = d } }
 
 // CacheDir sets the folder of the cache. The default is GUARDIAN_CACHE_DIR, or else guardian-sdk in XDG_CACHE_HOME or

@@ -33,6 +33,7 @@ type settings struct {
 	labels                     map[string]string
 	consumers, keys, prefixes  []string
 	timeout, maxAge, slowAfter time.Duration
+	timeoutIsLimit             bool // The user has set the timeout. Only the default may be outlasted by a start.
 	caFile                     string
 	roots                      *x509.CertPool // nil for those of the system
 	offlineFile                string
@@ -110,6 +111,7 @@ func (s *settings) readToken() (string, error) {
 }
 
 func (s *settings) completeTimeout() error {
+	s.timeoutIsLimit = s.timeout != 0 || os.Getenv("GUARDIAN_TIMEOUT") != ""
 	if s.timeout == 0 {
 		if seconds, err := strconv.ParseFloat(cmp.Or(os.Getenv("GUARDIAN_TIMEOUT"), "5"), 64); err == nil {
 			s.timeout = time.Duration(seconds * float64(time.Second))

@@ -10,7 +10,9 @@ import (
 	"time"
 )
 
-var staleReadTimeout = patient(2 * time.Second)
+const staleReadTime = 2 * time.Second
+
+var staleReadTimeout = patient(staleReadTime)
 
 // A staleAnswer has either a state or an error.
 type staleAnswer struct {
@@ -20,8 +22,8 @@ type staleAnswer struct {
 }
 
 // readStale returns an answer for each node. It gives up as soon as the ordinary stream has decided the start.
-func (c *Client) readStale(ctx context.Context) []staleAnswer {
-	ctx, cancel := context.WithTimeoutCause(ctx, staleReadTimeout, errSilent)
+func (c *Client) readStale(ctx context.Context, limit time.Duration) []staleAnswer {
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, errSilent)
 	defer cancel()
 	c.goroutines.Go(func() {
 		c.await(ctx, c.hasAnswerLocked)

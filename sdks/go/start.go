@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// streamGrace is how long a stream that a node has accepted may outlast the timeout of the start.
+// streamGrace is how long a stream that a node has accepted may outlast the default timeout of the start.
 var streamGrace = patient(2 * time.Second)
 
 func (c *Client) start(ctx context.Context) (err error) {
@@ -46,18 +46,49 @@ func (c *Client) startOnline(ctx context.Context) error {
 		c.goroutines.Go(newReporter(c).run)
 	}
 
-	deadline := time.Now().Add(c.settings.timeout)
 	var answers []staleAnswer
-	if !c.awaitStreamWithGrace(ctx) {
-		answers = c.readStale(ctx)
-		if newestAnswer(answers) == nil {
-			c.awaitStream(ctx, time.Until(deadline)) // Time is left if the deadline of ctx has shortened the first wait.
-		}
+	deadline, hasDeadline := ctx.Deadline()
+	if c.settings.timeoutIsLimit && (!hasDeadline || time.Until(deadline) > c.settings.timeout) {
+		answers = c.awaitStreamBesideStaleRead(ctx)
+	} else {
+		answers = c.awaitStreamThenReadStale(ctx)
 	}
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return ctx.Err()
 	}
 	return c.fallBack(answers)
+}
+
+// awaitStreamBesideStaleRead ends by the timeout. The stale read takes its last part, while the stream may still win.
+func (c *Client) awaitStreamBesideStaleRead(ctx context.Context) []staleAnswer {
+	lastPart := min(c.settings.timeout/2, staleReadTime)
+	answers := make(chan []staleAnswer, 1)
+	c.goroutines.Go(func() {
+		firstPart, cancel := context.WithTimeout(ctx, c.settings.timeout-lastPart)
+		defer cancel()
+		if c.await(firstPart, c.hasAnswerLocked) {
+			answers <- nil
+			return
+		}
+		answers <- c.readStale(ctx, patient(lastPart))
+	})
+
+	c.awaitStream(ctx, c.settings.timeout)
+	return <-answers
+}
+
+// awaitStreamThenReadStale may outlast the timeout, but not the deadline of ctx.
+func (c *Client) awaitStreamThenReadStale(ctx context.Context) []staleAnswer {
+	deadline := time.Now().Add(c.settings.timeout)
+	if c.awaitStreamWithGrace(ctx) {
+		return nil
+	}
+
+	answers := c.readStale(ctx, staleReadTimeout)
+	if newestAnswer(answers) == nil {
+		c.awaitStream(ctx, time.Until(deadline)) // Time is left if the deadline of ctx has shortened the first wait.
+	}
+	return answers
 }
 
 // timeBeforeStaleRead leaves a part of the caller's time for the stale read.

@@ -26,7 +26,8 @@ impl Drop for StopOnDrop {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_agent_and_run_start_without_a_leader() {
     let cluster = DevCluster::start().await;
-    let shell = Shell::of(&cluster);
+    // The short timeouts below leave half a second for the stale configs, which a busy machine may not manage.
+    let shell = Shell::of(&cluster).with("GUARDIAN_TEST_PATIENCE", "30");
     shell.run(&["set", "count", "1"]).ok();
     shell.run(&["get", "count", "--server", cluster.url(0)]).ok();
     let nodes = cluster.record()["nodes"].clone();

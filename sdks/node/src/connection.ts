@@ -7,14 +7,14 @@ import { GuardianError, messageOf } from './log.js';
 import { CLOSE_MS } from './reporter.js';
 import type { HealthMonitor } from './health.js';
 import type { Selection, Settings } from './settings.js';
-import { StaleRound } from './stale.js';
+import { StaleRound, type StaleState } from './stale.js';
 import { EMPTY_STATE, type State } from './state.js';
 import { StateStream, type StreamListener } from './stream.js';
 import { atMost, DeadlineError, patient, within } from './time.js';
 import { Transport } from './transport.js';
 
 const CACHE_READ_MS = 10_000;
-/** How long a stream that a node has accepted may outlast the timeout of the start. */
+/** How long a stream that a node has accepted may outlast the default timeout of the start. */
 const GRACE_MS = patient(2000);
 
 export abstract class Connection {
@@ -60,12 +60,23 @@ export abstract class Connection {
       });
     });
     signal?.addEventListener('abort', cancel);
+
+    // A timeout that the user has set must include the stale reads, so they run while the stream may still win.
+    const { timeoutMs, timeoutIsLimit } = this.settings;
+    const round = new StaleRound(this.settings, this.transport);
+    const staleInTime = timeoutIsLimit ? round.newestWithin(timeoutMs) : undefined;
     try {
-      await within(this.settings.timeoutMs, () => first);
+      await within(timeoutMs, () => first);
     } catch (error) {
       if (!(error instanceof DeadlineError)) throw error;
-      if (!(await this.#endsWithinGrace(first))) await this.#fallBack(first, signal);
+      if (timeoutIsLimit || !(await this.#endsWithinGrace(first))) {
+        const stale = await Promise.race([staleInTime ?? round.newest(), first.then(() => undefined)]);
+        round.close();
+        signal?.throwIfAborted();
+        await this.#fallBack(stale, round);
+      }
     } finally {
+      round.close();
       signal?.removeEventListener('abort', cancel);
     }
     signal?.throwIfAborted();
@@ -97,11 +108,8 @@ export abstract class Connection {
     return Promise.race([ordinaryStart.then(() => true), atMost(GRACE_MS, this.stream.ended).then(() => false)]);
   }
 
-  /** Takes the newer of the nodes' stale configs and the cache, unless the ordinary start ends first. */
-  async #fallBack(ordinaryStart: Promise<void>, signal?: AbortSignal): Promise<void> {
-    const round = new StaleRound(this.settings, this.transport);
-    const stale = await Promise.race([round.newest(), ordinaryStart]).finally(() => round.close());
-    signal?.throwIfAborted();
+  /** Takes the newer of the nodes' stale configs and the cache, unless the stream has brought a state. */
+  async #fallBack(stale: StaleState | undefined, round: StaleRound): Promise<void> {
     const [cached] = await Promise.allSettled([within(CACHE_READ_MS, () => this.#cache.load())]);
     // A node may have answered meanwhile.
     if (this.stream.state !== EMPTY_STATE) return;

@@ -29,7 +29,10 @@ export interface GuardianOptions {
   keys?: readonly string[] | undefined;
   /** The prefixes of further keys to read. */
   prefixes?: readonly string[] | undefined;
-  /** How long the start waits for current configs. Default: `GUARDIAN_TIMEOUT` in seconds, or 5 s. */
+  /**
+   * Limits how long the start waits for the nodes. Default: `GUARDIAN_TIMEOUT` in seconds. Without either, it waits 5 s
+   * for a node with a leader, and up to 4 s more for a busy node and for stale configs.
+   */
   timeoutMs?: number | undefined;
   /** Default: `GUARDIAN_CACHE_DIR`, or `guardian-sdk` in the user's cache folder. */
   cacheDir?: string | undefined;
@@ -124,6 +127,7 @@ export function resolveSettings(options: GuardianOptions) {
     consumers: list('consumers', options.consumers, 16),
     ...selectionOf(options),
     timeoutMs,
+    timeoutIsLimit: (options.timeoutMs ?? variable('TIMEOUT')) !== undefined,
     cacheDir: options.cacheDir || variable('CACHE_DIR'),
     cacheSecrets: options.cacheSecrets === true,
   };

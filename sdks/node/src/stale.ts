@@ -5,11 +5,11 @@ import { EventParser } from './events.js';
 import { messageOf } from './log.js';
 import type { Settings } from './settings.js';
 import { EMPTY_STATE, type State, StateBuilder } from './state.js';
-import { patient, within } from './time.js';
+import { patient, pause, within } from './time.js';
 import type { Transport } from './transport.js';
 import { openWatch, parseEvent } from './watch.js';
 
-const ROUND_MS = patient(2000);
+const ROUND_MS = 2000;
 
 export interface StaleState {
   readonly node: string;
@@ -30,17 +30,25 @@ export class StaleRound {
   }
 
   /** The state with the highest revision, and then with the fewest unreadable configs. It never fails. */
-  async newest(): Promise<StaleState | undefined> {
+  async newest(roundMs = ROUND_MS): Promise<StaleState | undefined> {
     const answers: StaleState[] = [];
     const requests = this.settings.servers.map(async (node) => {
       try {
-        answers.push({ node, state: await within(ROUND_MS, () => this.#read(node)) });
+        answers.push({ node, state: await within(patient(roundMs), () => this.#read(node)) });
       } catch (error) {
         this.failures.set(node, messageOf(error));
       }
     });
     await Promise.all(requests);
     return answers.sort(({ state: a }, { state: b }) => b.revision - a.revision || a.errors.size - b.errors.size)[0];
+  }
+
+  /** Does the same in the last part of a time, unless the round is closed before. */
+  async newestWithin(limitMs: number): Promise<StaleState | undefined> {
+    const { signal } = this.#requests;
+    const lastPartMs = Math.min(limitMs / 2, ROUND_MS);
+    await pause(limitMs - lastPartMs, signal);
+    return signal.aborted ? undefined : this.newest(lastPartMs);
   }
 
   close(): void {

@@ -24,7 +24,7 @@ const RETRY_AFTER_MAX: Duration = Duration::from_mins(1);
 const FIRST_TIMEOUT: Duration = Duration::from_secs(2);
 /// Longer than a node waits before it answers `behind`.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(8);
-/// How long an accepted stream may still take after the timeout of a start.
+/// How long an accepted stream may still take after the default timeout of a start.
 const START_GRACE: Duration = Duration::from_secs(2);
 
 /// Remembers how a stream fares. Clones share it.

@@ -15,7 +15,7 @@ use reqwest::Response;
 use sse_stream::SseByteStream;
 use std::cmp::Reverse;
 use std::time::Duration;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 use uuid::Uuid;
 
 const ROUND_TIMEOUT: Duration = Duration::from_secs(2);
@@ -25,13 +25,35 @@ impl EnvironmentClient {
     /// Asks all nodes at once for their stable configs, and returns those with the highest revision. It needs no
     /// leader, and takes at most 2 s. Its error, [`Error::NotStarted`], names each node with its last failure.
     pub async fn stale_configs(&self, selection: Selection) -> Result<StaleConfigs, Error> {
+        self.stale_round(selection, ROUND_TIMEOUT).await
+    }
+
+    /// As [`Self::stale_configs`], but waits first, so that it ends with the timeout of a call that begins now. Run
+    /// it beside that call, and drop it if the call succeeds.
+    pub async fn stale_configs_by_timeout(&self, selection: Selection) -> Result<StaleConfigs, Error> {
+        let limit = self.watch_call(&selection).watch.transport.timeout;
+        self.stale_configs_within(selection, limit).await
+    }
+
+    /// Asks in the last part of `limit`, so that a start which gets its configs soon adds no load.
+    pub(crate) async fn stale_configs_within(
+        &self,
+        selection: Selection,
+        limit: Duration,
+    ) -> Result<StaleConfigs, Error> {
+        let last_part = ROUND_TIMEOUT.min(limit / 2);
+        sleep(limit.saturating_sub(last_part)).await;
+        self.stale_round(selection, last_part).await
+    }
+
+    async fn stale_round(&self, selection: Selection, limit: Duration) -> Result<StaleConfigs, Error> {
         let calls = self.watch_call(&selection);
         let call = calls.watch.query("form", "state").query("consistency", "stale");
         let call = call.query(REVEAL, calls.secrets != SecretReading::Sealed);
 
         let mut states = Vec::new();
         let mut failures = Vec::new();
-        for answer in join_all(call.endpoints().urls().iter().map(|url| ask(&call, url))).await {
+        for answer in join_all(call.endpoints().urls().iter().map(|url| ask(&call, url, limit))).await {
             match answer {
                 Ok(state) => states.push(state),
                 Err(failure) => failures.push(failure),
@@ -47,9 +69,9 @@ impl EnvironmentClient {
 }
 
 /// The error has the URL, and also the failure of the request before this one.
-async fn ask(call: &Call, url: &str) -> Result<StaleConfigs, String> {
+async fn ask(call: &Call, url: &str, limit: Duration) -> Result<StaleConfigs, String> {
     let node = call.transport.nodes.only(url);
-    let cause = match timeout(patient(ROUND_TIMEOUT), Box::pin(read(call, &node))).await {
+    let cause = match timeout(patient(limit), Box::pin(read(call, &node))).await {
         Ok(Ok(state)) => return Ok(state),
         Ok(Err(cause)) => cause,
         Err(_) => {

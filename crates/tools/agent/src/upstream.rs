@@ -46,6 +46,11 @@ impl Upstream for RenewableUpstream {
         async move { current.stale_configs().await }.boxed()
     }
 
+    fn stale_configs_by_timeout(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
+        let current = self.current();
+        async move { current.stale_configs_by_timeout().await }.boxed()
+    }
+
     fn obstacle(&self) -> BoxFuture<'_, Option<Failure>> {
         let current = self.current();
         async move { current.obstacle().await }.boxed()

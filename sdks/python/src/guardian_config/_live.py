@@ -18,7 +18,6 @@ from ._reporter import CLOSE_SECONDS, Reporter
 from ._source import OUTAGE_SECONDS, ClusterSource
 from ._stale import POLL_SECONDS
 from ._state import State
-from ._stream import GRACE_SECONDS
 
 PENDING_SECONDS = patient(1)
 #: A forked child that ends sooner never connects, so its end cannot look like a death.
@@ -49,8 +48,8 @@ class LiveSource(ClusterSource):
         try:
             self._join_fleet()
             self._threads.append(spawn("stream", self._follow))
-            self._await_first_state()
-            self._take(self._newest or self._fall_back())
+            first = self._first_state(self._await_first_state)
+            self._take(self._newest or first)
             self._watch_health()
             self._threads.append(spawn("changes", self._take_changes))
             _process.register(self)
@@ -104,15 +103,15 @@ class LiveSource(ClusterSource):
             self._threads.append(spawn("stream", lambda: self._resume(CHILD_DELAY_SECONDS)))
 
     def _await_first_state(self) -> None:
-        """Wait beyond the timeout while a stream is open. Its node is busy, and stale reads would add load."""
+        """Wait beyond the default timeout while a stream is open. Its node is busy, and stale reads would add load."""
         self._wake.wait(self._settings.timeout)
-        deadline = time.monotonic() + GRACE_SECONDS
+        deadline = time.monotonic() + self._grace_seconds()
         while self._stream.is_open and not self._wake.is_set() and time.monotonic() < deadline:
             self._wake.wait(POLL_SECONDS)
 
     def _start_without_threads(self) -> None:
         """Read one state. uWSGI would fork while a thread holds a lock, even that of the interpreter."""
-        self._take(self._stream.state if self._fetch(is_start=True) else self._fall_back())
+        self._take(self._first_state(lambda: self._fetch(is_start=True)))
         self.before_read = _uwsgi.WorkerStart(self._start_worker).check
         _process.register(self)
 

@@ -50,8 +50,9 @@ def open_guardian(
         consumers: The consumers whose contracts the application relies on.
         health: A plain function that is called on another thread every second. It fails by raising an exception,
             returning False or taking 10 s.
-        timeout: Seconds to wait for a node with a leader, before a node's stale configs or the cache are used.
-            Default: `GUARDIAN_TIMEOUT`, or else 5.
+        timeout: The most seconds to wait for the nodes, before a node's stale configs or the cache are used.
+            Default: `GUARDIAN_TIMEOUT`. Without either, the start waits 5 seconds for a node with a leader, and up to
+            4 more for a busy node and for stale configs.
         cache_dir: Default: `GUARDIAN_CACHE_DIR`, or else `guardian-sdk` in the user's cache folder.
         cache_secrets: Whether the cache has the configs with secret values, in plaintext.
         max_age: For serverless code. Nothing runs in the background, and the process takes no part in rollouts. A
@@ -77,7 +78,7 @@ def open_guardian(
     servers = servers or variable("GUARDIAN_SERVER")
     urls = servers.split(",") if isinstance(servers, str) else servers
     ca_file = ca_file or variable("GUARDIAN_CA_FILE")
-    patience = (variable("GUARDIAN_TIMEOUT") or 5) if timeout is None else timeout
+    limit = (variable("GUARDIAN_TIMEOUT") or None) if timeout is None else timeout
     settings = Settings(
         servers=names(url.strip().rstrip("/") for url in urls if url.strip()),
         project=project or variable("GUARDIAN_PROJECT"),
@@ -86,7 +87,8 @@ def open_guardian(
         consumers=names(consumers),
         keys=keys,
         prefixes=prefixes,
-        timeout=seconds("timeout (GUARDIAN_TIMEOUT)", patience),
+        timeout=seconds("timeout (GUARDIAN_TIMEOUT)", 5 if limit is None else limit),
+        timeout_is_limit=limit is not None,
         tls=private_trust(ca_file) if ca_file else None,
     )
     credential = Credential(settings.project, token)

@@ -30,6 +30,8 @@ class Settings:
     timeout: float
     #: It is None for the trust of the system.
     tls: ssl.SSLContext | None
+    #: Whether the user has set the timeout. Only the default may be outlasted by a start.
+    timeout_is_limit: bool = False
 
     def __post_init__(self) -> None:
         if not self.servers:

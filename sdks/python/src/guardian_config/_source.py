@@ -117,7 +117,7 @@ class ClusterSource(Source):
         attempts, count = 0, len(self._settings.servers)
         while (now := time.monotonic()) < deadline and (is_start or attempts < count):
             share_end = now + (deadline - now) / max(count - attempts, 1)
-            read_end = deadline + GRACE_SECONDS if is_start else share_end
+            read_end = deadline + self._grace_seconds() if is_start else share_end
             attempts += 1
             try:
                 with contextlib.closing(self._stream.states(share_end, read_end)) as states:
@@ -131,9 +131,15 @@ class ClusterSource(Source):
                     time.sleep(max(0, min(pause, deadline - time.monotonic())))
         return False
 
-    def _fall_back(self) -> State:
-        """Return the newest state of any node or of the cache, for a start that has got none from the stream."""
-        reads = _stale.read_all(self._settings, self._credential, self._lacks_answer) if self._lacks_answer() else []
+    def _grace_seconds(self) -> float:
+        return 0 if self._settings.timeout_is_limit else GRACE_SECONDS
+
+    def _first_state(self, await_stream: Callable[[], object]) -> State:
+        """Return the state that the stream brings during the wait, or else the newest of any node or of the cache."""
+        with contextlib.closing(_stale.StaleRound(self._settings, self._credential, self._lacks_answer)) as stale:
+            await_stream()
+            reads = stale.reads() if self._lacks_answer() else []
+
         if self._stream.received:
             return self._stream.received
         if (error := self._stream.error) and error.retry == "never":
@@ -173,8 +179,7 @@ class OnDemandSource(ClusterSource):
     def start(self, max_age: float) -> None:
         self._max_age = max_age
         self._refreshing = threading.Lock()
-        if not self._fetch(is_start=True):
-            self._fall_back()
+        self._first_state(lambda: self._fetch(is_start=True))
         self._take()
         self.before_read = self._refresh
         _process.register(self)

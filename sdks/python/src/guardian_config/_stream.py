@@ -19,7 +19,7 @@ from ._state import State, StateDraft, expect, parse_event
 EVENT_LENGTH_MAX = 16 * 1024 * 1024
 #: A node that is behind waits for 5 s before it says so.
 RESPONSE_SECONDS = patient(7)
-#: How long a stream that a node has accepted may outlast the timeout of the start.
+#: How long a stream that a node has accepted may outlast the default timeout of the start.
 GRACE_SECONDS = patient(2)
 LEADERLESS_STAY_SECONDS = 3
 NO_STATE = "no state arrived in time"

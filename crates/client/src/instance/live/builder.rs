@@ -14,8 +14,6 @@ use std::fmt::Display;
 use std::path::PathBuf;
 use std::time::Duration;
 
-const START_TIMEOUT: Duration = Duration::from_secs(5);
-
 /// The settings of a [`Guardian`]. A setting in the code wins over its variable.
 #[derive(Debug)]
 #[must_use]
@@ -76,8 +74,8 @@ impl GuardianBuilder {
         Self { ca_file: Some(path.into()), ..self }
     }
 
-    /// How long the start waits for current configs. The default is `GUARDIAN_TIMEOUT`, or else 5 s. If a node has
-    /// accepted the stream by then, it gets 2 s more.
+    /// Limits how long the start waits for the nodes. The default is `GUARDIAN_TIMEOUT`. Without either, it waits 5 s for
+    /// a node with a leader, and up to 4 s more for a busy node and for stale configs.
     pub fn timeout(self, timeout: Duration) -> Self {
         Self { timeout: Some(timeout), ..self }
     }
@@ -148,7 +146,7 @@ impl GuardianBuilder {
         let project =
             self.project.map_or_else(|| required("GUARDIAN_PROJECT", "the option `project`"), Ok)?;
         let name = self.environment.or_else(|| variable("GUARDIAN_ENVIRONMENT")).unwrap_or("default".into());
-        let timeout = self.timeout.map_or_else(start_timeout, Ok)?;
+        let timeout = self.timeout.map_or_else(start_timeout, |timeout| Ok(Some(timeout)))?;
         let ca_file = self.ca_file.or_else(|| path_variable("GUARDIAN_CA_FILE"));
         let client = client(&servers, credential(self.token, &project)?, ca_file)?;
 
@@ -198,12 +196,12 @@ fn credential(token: Option<Secret>, project: &str) -> Result<Credential, Error>
     }))
 }
 
-fn start_timeout() -> Result<Duration, Error> {
-    let Some(text) = variable("GUARDIAN_TIMEOUT") else { return Ok(START_TIMEOUT) };
+fn start_timeout() -> Result<Option<Duration>, Error> {
+    let Some(text) = variable("GUARDIAN_TIMEOUT") else { return Ok(None) };
     let timeout = text.parse().ok().and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
     let invalid =
         || Error::Invalid(format!("GUARDIAN_TIMEOUT must be a positive number of seconds, not {text:?}"));
-    timeout.filter(|timeout| !timeout.is_zero()).ok_or_else(invalid)
+    timeout.filter(|timeout| !timeout.is_zero()).map(Some).ok_or_else(invalid)
 }
 
 fn cache_folder() -> Option<PathBuf> {

@@ -23,6 +23,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
+/// How long a start without a limit waits for a node with a leader.
+const START_TIMEOUT: Duration = Duration::from_secs(5);
 /// Leaves a margin within the 2 s of `close`.
 const GOODBYE_TIMEOUT: Duration = Duration::from_millis(1900);
 const WRONG_PATH: &str =
@@ -47,13 +49,13 @@ pub(super) struct OfferFollower {
 }
 
 impl OfferFollower {
-    /// Takes the first state, or after `limit` stale configs or the cache, and starts the task.
+    /// Takes the first state, or else stale configs or the cache, and starts the task. `limit` is the user's timeout.
     pub(super) async fn open(
         self,
         environment: EnvironmentClient,
         selection: Selection,
         mut cache: StableCache,
-        limit: Duration,
+        limit: Option<Duration>,
     ) -> Result<Guardian, Error> {
         let origin = format!("environment {} of project {}", environment.name(), environment.project());
         let rounds = NodeRounds::default();
@@ -64,7 +66,15 @@ impl OfferFollower {
         let options = self.options.clone();
         let signals = reporter.signals();
         let mut connecting = Snapshot::start(calls.clone(), |_| {}).boxed();
-        let stale = rounds.start_overdue(limit).then(|()| environment.stale_configs(selection.clone()));
+        let stale = async {
+            if let Some(limit) = limit {
+                // The stream may win until the limit, even if the stale configs have arrived.
+                tokio::join!(environment.stale_configs_within(selection.clone(), limit), sleep(limit)).0
+            } else {
+                rounds.start_overdue(START_TIMEOUT).await;
+                environment.stale_configs(selection.clone()).await
+            }
+        };
         let first = tokio::select! {
             biased;
             snapshot = &mut connecting => Ok(snapshot),
@@ -84,7 +94,8 @@ impl OfferFollower {
                 std::future::ready(instance).boxed()
             }
             Err(stale) => {
-                let outage = OutageStart { waited: limit, stale, cached: cache.read() };
+                let waited = limit.unwrap_or(START_TIMEOUT);
+                let outage = OutageStart { waited, stale, cached: cache.read() };
                 let (running, source) = outage.choose(options.clone(), selection)?;
                 guardian = Guardian::new(running, signals);
                 locked(&guardian.core.fleet).source = source;

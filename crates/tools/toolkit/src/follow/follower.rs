@@ -6,7 +6,7 @@ use crate::exit;
 use crate::failure::Failure;
 use crate::output::note;
 use backon::{BackoffBuilder as _, ExponentialBuilder};
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, select};
 use futures_util::{FutureExt as _, Stream, StreamExt as _};
 use guardian_client::api::{Code, UnreadableConfig};
 use guardian_client::{
@@ -98,6 +98,11 @@ pub trait Upstream: Send + Sync {
         ready(None).boxed()
     }
 
+    /// See [`EnvironmentClient::stale_configs_by_timeout`]; `None` if the source has no nodes to ask.
+    fn stale_configs_by_timeout(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
+        ready(None).boxed()
+    }
+
     /// The reason why no node answers; `None` if one does.
     fn obstacle(&self) -> BoxFuture<'_, Option<Failure>> {
         ready(None).boxed()
@@ -135,6 +140,10 @@ impl Upstream for ClusterUpstream {
 
     fn stale_configs(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
         self.environment.stale_configs(self.selection.clone()).map(Some).boxed()
+    }
+
+    fn stale_configs_by_timeout(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
+        self.environment.stale_configs_by_timeout(self.selection.clone()).map(Some).boxed()
     }
 
     fn reporter(&self) -> Result<Option<InstanceReporter>, Error> {
@@ -215,24 +224,46 @@ impl<U: Upstream> Follower<U> {
             || ExponentialBuilder::new().with_min_delay(PAUSE_MIN).with_max_delay(PAUSE_MAX).with_jitter();
         let mut pause = pauses().without_max_times().build();
         loop {
-            let trouble = match self.upstream.watch().await {
+            // The timeout of the watch is also the limit of a start, so the stale reads run beside its last part.
+            let needs_configs = !self.replica.borrow().is_from_node();
+            let mut opening = self.upstream.watch();
+            let mut stale = self.upstream.stale_configs_by_timeout();
+            let opened = tokio::select! {
+                opened = &mut opening => opened,
+                answer = &mut stale, if needs_configs => {
+                    stale = ready(answer).boxed();
+                    opening.await
+                }
+            };
+
+            let trouble = match opened {
                 Ok(events) => {
                     pause = pauses().without_max_times().build();
+                    stale = self.upstream.stale_configs();
                     self.follow(events).await
                 }
-                Err(error) => error.into(),
+                Err(error) => {
+                    // A watch that cannot reach any node fails long before its timeout.
+                    let at_once = self.upstream.stale_configs();
+                    stale = select(stale, at_once).map(|first| first.factor_first().0).boxed();
+                    error.into()
+                }
             };
-            self.set_trouble(self.start_stale(trouble).await);
+            self.set_trouble(self.start_stale(trouble, stale).await);
             sleep(pause.next().unwrap_or(PAUSE_MAX)).await;
         }
     }
 
     /// Takes stale configs if an outage keeps the first ones away. If there are none, adds the failure of each node.
-    async fn start_stale(&self, trouble: Failure) -> Failure {
+    async fn start_stale(
+        &self,
+        trouble: Failure,
+        stale: BoxFuture<'_, Option<Result<StaleConfigs, Error>>>,
+    ) -> Failure {
         if trouble.status != exit::UNAVAILABLE || self.replica.borrow().is_from_node() {
             return trouble;
         }
-        match self.upstream.stale_configs().await {
+        match stale.await {
             Some(Ok(stale)) => {
                 Replica::change(&self.replica, |replica| replica.start_stale(stale, &self.protected));
                 trouble
@@ -352,6 +383,58 @@ mod tests {
             }
         };
         assert_eq!(status, Some(exit::UNAVAILABLE));
+    }
+
+    const CALL_TIMEOUT: Duration = Duration::from_secs(10);
+    const STALE_ROUND: Duration = Duration::from_secs(2);
+
+    /// A cluster whose watch fails after this time, and whose nodes let each stale read time out.
+    struct SilentCluster(Duration);
+
+    fn no_stale_configs(after: Duration) -> BoxFuture<'static, Option<Result<StaleConfigs, Error>>> {
+        let failure = Error::NotStarted("no stale configs".to_owned());
+        async move { sleep(after).map(|()| Some(Err(failure))).await }.boxed()
+    }
+
+    impl Upstream for SilentCluster {
+        fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
+            sleep(self.0).map(|()| Err(Error::NotStarted("no node answers".to_owned()))).boxed()
+        }
+
+        fn stale_configs(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
+            no_stale_configs(STALE_ROUND)
+        }
+
+        fn stale_configs_by_timeout(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
+            no_stale_configs(CALL_TIMEOUT)
+        }
+    }
+
+    async fn check_failed_start(watch_fails_after: Duration, expected: Duration) {
+        let (replica, mut seen) = watch::channel(Replica::default());
+        let upstream = SilentCluster(watch_fails_after);
+        let follower = Follower { upstream, protected: Vec::new(), replica, acceptance: Arc::default() };
+        let began = Instant::now();
+
+        let trouble = tokio::select! {
+            () = follower.run() => None,
+            failed = seen.wait_for(|replica| replica.trouble.is_some()) => {
+                failed.expect("the follower runs").trouble.clone()
+            }
+        };
+        assert!(trouble.expect("a failure").message().contains("no stale configs"));
+        assert_eq!(began.elapsed().as_secs(), expected.as_secs());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn stale_reads_end_with_the_timeout_of_the_watch() {
+        check_failed_start(CALL_TIMEOUT, CALL_TIMEOUT).await;
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn stale_reads_follow_at_once_if_the_watch_fails_early() {
+        let early = Duration::from_secs(1);
+        check_failed_start(early, early + STALE_ROUND).await;
     }
 
     /// A watch that receives bytes until this time, but never a complete event.

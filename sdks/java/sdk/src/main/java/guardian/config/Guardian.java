@@ -265,7 +265,7 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
       return this;
     }
 
-    /** Limits the wait of {@link #open}. Default: {@code GUARDIAN_TIMEOUT}, or 5 seconds. */
+    /** Limits the wait of {@link #open}. Default: {@code GUARDIAN_TIMEOUT}. */
     public Builder timeout(Duration timeout) {
       this.timeout = timeout;
       return this;
@@ -299,10 +299,10 @@ public sealed class Guardian implements AutoCloseable permits FakeGuardian {
     }
 
     /**
-     * Waits for the configs until the timeout, and then for up to 2 seconds for the stale configs
-     * of any node. It takes those or the cache, whichever is newer. A node that has accepted the
-     * client by the timeout gets 2 more seconds first. With {@code GUARDIAN_OFFLINE_FILE}, it reads
-     * only that file.
+     * Waits for the configs until the timeout, and then takes the stale configs of any node or the
+     * cache, whichever is newer. Without a timeout, it waits 5 seconds for a node with a leader,
+     * and up to 4 more for a busy node and for stale configs. With {@code GUARDIAN_OFFLINE_FILE},
+     * it reads only that file.
      *
      * @throws GuardianException if a setting is invalid, the credential is refused, or there is
      *     neither a server nor a cache

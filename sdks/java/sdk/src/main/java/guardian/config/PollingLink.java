@@ -28,16 +28,19 @@ final class PollingLink implements Link {
 
   @Override
   public Optional<String> start() throws InterruptedException {
+    Optional<String> warning = stream.start(cache, this::pollFirstState);
+    changes.settle();
+    polledAtMs = System.currentTimeMillis();
+    return warning;
+  }
+
+  private void pollFirstState() throws InterruptedException {
     Deadline end = Deadline.after(settings.timeout);
-    Deadline graceEnd = Deadline.after(settings.timeout.plus(StateStream.GRACE));
+    Deadline graceEnd = Deadline.after(settings.timeout.plus(stream.grace()));
     Duration pause = Duration.ZERO;
     while (!stream.awaitAnswer(end.within(pause)) && !end.hasPassed()) {
       pause = stream.attempt(end, graceEnd);
     }
-    Optional<String> warning = stream.finishStart(cache);
-    changes.settle();
-    polledAtMs = System.currentTimeMillis();
-    return warning;
   }
 
   @Override

@@ -34,6 +34,9 @@ final class Settings {
   final boolean mayStartEmpty;
   final Guardian.HealthCheck health;
 
+  /** Whether the user has set the timeout. Only the default may be outlasted by a start. */
+  final boolean timeoutIsLimit;
+
   /** Null for the trust store of the JVM. */
   final SSLContext tls;
 
@@ -54,6 +57,7 @@ final class Settings {
     consumers = limited("consumers", options.consumers, 16);
     labels = labels(options);
     timeout = options.timeout != null ? options.timeout : timeout(variables);
+    timeoutIsLimit = options.timeout != null || first(variables.apply("GUARDIAN_TIMEOUT")) != null;
     require(timeout.toMillis() > 0, "the timeout (GUARDIAN_TIMEOUT) must be positive");
     maxAge = options.maxAge;
     require(maxAge == null || !maxAge.isNegative(), "maxAge must not be negative");

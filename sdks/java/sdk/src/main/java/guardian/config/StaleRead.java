@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class StaleRead {
   record Answer(String node, State state) {}
 
-  private static final Duration TIME = Patience.of(Duration.ofSeconds(2));
+  static final Duration TIME_MAX = Duration.ofSeconds(2);
 
   /** At the same revision, one node may be able to decrypt more than another. */
   private static final Comparator<State> PREFERENCE =
@@ -23,13 +23,14 @@ final class StaleRead {
 
   private final Transport transport;
   private final NodeFailures failures;
-  private final Deadline end = Deadline.after(TIME);
+  private final Deadline end;
   private final List<Answer> answers = new CopyOnWriteArrayList<>();
   private final Semaphore finished = new Semaphore(0);
 
-  StaleRead(Transport transport, NodeFailures failures) {
+  StaleRead(Transport transport, NodeFailures failures, Duration time) {
     this.transport = transport;
     this.failures = failures;
+    end = Deadline.after(Patience.of(time));
   }
 
   /** Returns the newest answer. An answer on the ordinary stream ends the wait. */

@@ -15,14 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Reads the state stream, and moves between the nodes. One thread at a time drives it. */
 final class StateStream {
   /** A node that is behind waits for 5 seconds before it answers. */
   private static final Duration ANSWER_TIME = Patience.of(Duration.ofSeconds(8));
 
-  /** How long a stream that a node has accepted may outlast the timeout of the start. */
-  static final Duration GRACE = Patience.of(Duration.ofSeconds(2));
+  /** How long a stream that a node has accepted may outlast the default timeout. */
+  private static final Duration GRACE = Patience.of(Duration.ofSeconds(2));
 
   private static final Duration STAY_TIME = Duration.ofSeconds(4);
   private static final Duration STREAM_TIME_MAX = Duration.ofDays(365);
@@ -86,7 +87,11 @@ final class StateStream {
 
   /** Waits on while a stream is open. Its node is busy, and stale reads would add load. */
   void awaitGrace() throws InterruptedException {
-    await(CompletableFuture.anyOf(answered, ended), Deadline.after(GRACE));
+    await(CompletableFuture.anyOf(answered, ended), Deadline.after(grace()));
+  }
+
+  Duration grace() {
+    return settings.timeoutIsLimit ? Duration.ZERO : GRACE;
   }
 
   private static boolean await(CompletableFuture<?> event, Deadline end)
@@ -99,13 +104,41 @@ final class StateStream {
     }
   }
 
-  /** Ends the start. If no state has come, it offers another one, and returns a warning. */
-  Optional<String> finishStart(CacheFile cache) throws InterruptedException {
-    Optional<StaleRead.Answer> stale =
-        answered.isDone()
-            ? Optional.empty()
-            : new StaleRead(transport, failures).newest(settings.servers, answered);
+  /** Runs the wait for the first state. If none comes, offers another, and returns a warning. */
+  Optional<String> start(CacheFile cache, Daemons.Task awaitState) throws InterruptedException {
+    if (!settings.timeoutIsLimit) {
+      awaitState.run();
+      return finishStart(cache, readStale(StaleRead.TIME_MAX));
+    }
 
+    // A timeout that the user has set must include the stale read, so that takes its last part.
+    Duration half = settings.timeout.dividedBy(2);
+    Duration lastPart = half.compareTo(StaleRead.TIME_MAX) < 0 ? half : StaleRead.TIME_MAX;
+    var stale = new AtomicReference<Optional<StaleRead.Answer>>(Optional.empty());
+    Daemons.Task readInTime =
+        () -> {
+          awaitAnswer(Deadline.after(settings.timeout.minus(lastPart)));
+          stale.set(readStale(lastPart));
+        };
+
+    Thread reading = Daemons.create("stale-round", readInTime);
+    reading.start();
+    try {
+      awaitState.run();
+      reading.join();
+    } finally {
+      reading.interrupt();
+    }
+    return finishStart(cache, stale.get());
+  }
+
+  private Optional<StaleRead.Answer> readStale(Duration time) throws InterruptedException {
+    return answered.isDone()
+        ? Optional.empty()
+        : new StaleRead(transport, failures, time).newest(settings.servers, answered);
+  }
+
+  private Optional<String> finishStart(CacheFile cache, Optional<StaleRead.Answer> stale) {
     synchronized (this) {
       if (state != State.EMPTY) {
         return Optional.empty();

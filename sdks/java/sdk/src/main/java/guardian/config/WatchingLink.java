@@ -41,9 +41,7 @@ final class WatchingLink implements Link {
   @Override
   public Optional<String> start() throws InterruptedException {
     reading.start();
-    stream.awaitAnswer(Deadline.after(settings.timeout));
-    stream.awaitGrace();
-    Optional<String> warning = stream.finishStart(cache);
+    Optional<String> warning = stream.start(cache, this::awaitFirstState);
     changes.ledger.expectReports(true);
     reporting.start();
     changes.settle();
@@ -105,6 +103,11 @@ final class WatchingLink implements Link {
     } catch (IllegalStateException ignored) {
       // The JVM is already shutting down.
     }
+  }
+
+  private void awaitFirstState() throws InterruptedException {
+    stream.awaitAnswer(Deadline.after(settings.timeout));
+    stream.awaitGrace();
   }
 
   private void apply() throws InterruptedException {
