@@ -64,7 +64,8 @@ class Pod:
         with contextlib.suppress(ProcessLookupError):
             self._process.terminate()
             try:
-                await asyncio.wait_for(self._process.wait(), GRACE_S)
+                async with asyncio.timeout(GRACE_S):
+                    await self._process.wait()
             except TimeoutError:
                 self._process.kill()
 
