@@ -190,7 +190,7 @@ const INSIDE: &[(&str, &[&str])] = &[
         ],
     ),
     // The load generator, and probes of single parts of the write path.
-    ("bench", &["adapter-telemetry", "guardian-api", "testkit"]),
+    ("bench", &["guardian-api", "testkit"]),
     // The fuzzer's library does not depend on the fuzzed code. Its targets do, but they are tests, whose
     // dependencies are not restricted.
     ("fuzz", &[]),

@@ -1,11 +1,10 @@
 //! The load generator of the benchmarks. `scripts/bench etcd`, `scale` and `storm` use it to compare Guardian with its
-//! peers. `scripts/bench agents`, `growth`, `overload` and `snapshot` use it to measure only Guardian.
+//! peers. `scripts/bench growth`, `overload` and `snapshot` use it to measure only Guardian.
 //!
 //! Without a subcommand, the program compares running clusters. It puts load on the clusters in turn with the same
 //! kind of client, checks every response, and prints one table. A wrong response fails the run.
 #![expect(clippy::print_stdout, reason = "a command-line report")]
 
-mod agents;
 mod cluster;
 mod consul;
 mod contender;
@@ -45,7 +44,6 @@ fn main() -> Result<()> {
     let runtime = runtime.enable_all().build()?;
     match &command {
         Some(settings::Command::Scale(settings)) => runtime.block_on(scale::run(settings)),
-        Some(settings::Command::Agents(settings)) => runtime.block_on(agents::run(settings)),
         Some(settings::Command::Snapshots(settings)) => runtime.block_on(snapshots::run(settings)),
         Some(settings::Command::Overload(settings)) => runtime.block_on(overload::run(settings)),
         Some(settings::Command::Storm(settings)) => runtime.block_on(fleet::storm::run(settings)),

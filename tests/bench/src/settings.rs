@@ -8,7 +8,7 @@ use clap::{Parser, Subcommand, ValueEnum};
 
 use crate::cluster::{Operation, System};
 use crate::document::{KEYS, KEYS_MAX};
-use crate::{agents, fleet, overload, scale, snapshots};
+use crate::{fleet, overload, scale, snapshots};
 
 /// The nodes that the clients use; always the same choice for all systems.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -62,8 +62,6 @@ pub struct CommandLine {
 pub enum Command {
     /// One node of each system as the number of its configs grows.
     Scale(scale::Settings),
-    /// Many agents on one cluster.
-    Agents(agents::Settings),
     /// Writes while the nodes make snapshots.
     Snapshots(snapshots::Settings),
     /// A cluster under more load than it can serve.

@@ -160,13 +160,6 @@ impl Guardian {
         &self.dev.api_key
     }
 
-    /// The servers, the project and the environment, as in the settings of an agent.
-    pub fn context(&self) -> String {
-        let Dev { nodes, project, environment, .. } = &self.dev;
-        let urls: Vec<&str> = nodes.iter().map(|node| node.url.as_str()).collect();
-        format!("servers = {urls:?}\nproject = {project:?}\nenvironment = {environment:?}\n")
-    }
-
     pub fn environment(&self) -> &str {
         &self.dev.environment
     }
