@@ -39,6 +39,9 @@ jobs:
   platforms:
     uses: ./.github/workflows/platforms.yaml
 
+  tests:
+    uses: ./.github/workflows/tests.yaml
+
   # Both archives contain the same site.
   manual:
     runs-on: ubuntu-24.04
@@ -94,7 +97,7 @@ jobs:
           if-no-files-found: error
 
   image:
-    needs: [names, archive, platforms]
+    needs: [names, archive, platforms, tests]
     # The first job that publishes. The environment's reviewer approves once scripts/prove passes with the built binary.
     environment: release
     strategy:
