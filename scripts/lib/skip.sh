@@ -29,6 +29,6 @@ print_skips() {
         printf '\nskipped:\n'
         sort -u "$own_skips" | sed 's/^/  /'
     else
-        printf '\nnothing was skipped\n'
+        printf '\nno check lacked a program\n'
     fi
 }

@@ -8,10 +8,10 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from suite_queue import Job, Load
+from suite_queue import Inputs, Job, Load
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -48,6 +48,14 @@ PROGRAM_SECONDS = {
     "fuzz.test.targets": 60,
 }
 OTHER_PROGRAM_SECONDS = 10
+
+# Groups of files, by which a job says what it does not read. When in doubt, leave a file among the inputs.
+MANUAL = ("docs/*", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "README.md")
+RUST_SOURCES = ("*.rs",)
+CONSOLE_SOURCES = ("console/src/*", "console/e2e/*")
+CONSOLE = (*CONSOLE_SOURCES, "console/dist/*")
+SDKS = ("sdks/*",)
+DEPLOYMENTS = ("deploy/*",)
 
 
 @dataclass(frozen=True)
@@ -131,16 +139,36 @@ def rest_jobs(programs: dict[str, Program], slots: int, logs: Path) -> list[Job]
 
 def computing_jobs(logs: Path) -> list[Job]:
     clippy = "cargo clippy --locked --workspace --all-targets --message-format json-render-diagnostics -- -D warnings"
-    lines = [
-        ("clippy", f"{clippy} >'{logs}/lints.json'", 500),
-        ("simulation", "target/debug/sim cover --jobs 1", 600),
-        ("fleet simulation", "target/debug/fleet-sim fixed --jobs 1", 250),
-        ("console check", "scripts/console check", 200),
-        ("lints of the SDKs", "scripts/sdks lint", 100),
-        ("lints of the scripts", "scripts/lint-scripts && scripts/workflows", 100),
-        ("files for deployments", "scripts/manifests", 60),
-        ("provider", "scripts/provider test && scripts/provider lint", 100),
-        ("manual", "scripts/manual check", 20),
-        ("compatibility", "scripts/compatibility", 60),
+    without_rust = (*MANUAL, *RUST_SOURCES)
+    return [
+        computing("console unit tests", "scripts/console unit", 50),
+        computing("provider", "scripts/provider test", 60),
+        computing("manual", "scripts/manual check", 20),
+        computing("compatibility", "scripts/compatibility", 60),
+        computing("tests of the scripts", "PYTHONPATH=scripts/lib python3 -B -m unittest discover tests/scripts", 5),
+        simulation("simulation", "sim", "cover", 600),
+        simulation("fleet simulation", "fleet-sim", "fixed", 250),
+        # Some tests include a page of the manual, but only as a string, which no lint reads.
+        linter("clippy", f"{clippy} >'{logs}/lints.json'", 500, (*MANUAL, *CONSOLE_SOURCES, *SDKS, *DEPLOYMENTS)),
+        linter("console check", "scripts/console check", 150, (*without_rust, *SDKS, *DEPLOYMENTS)),
+        linter("lints of the SDKs", "scripts/sdks lint", 100, (*without_rust, *CONSOLE, *DEPLOYMENTS)),
+        linter("lints of the scripts", "scripts/lint-scripts && scripts/workflows", 100, (*without_rust, *CONSOLE)),
+        linter("lints of the provider", "scripts/provider lint", 40, (*without_rust, *CONSOLE, *SDKS)),
+        # It reads the runbooks, and the Rust sources for the files that the image needs.
+        linter("files for deployments", "scripts/manifests", 60, (*CONSOLE_SOURCES, *SDKS)),
     ]
-    return [shell(name, line, seconds, Load.COMPUTES) for name, line, seconds in lines]
+
+
+def computing(name: str, line: str, seconds: int) -> Job:
+    return shell(name, line, seconds, Load.COMPUTES)
+
+
+def linter(name: str, line: str, seconds: int, unrelated: Sequence[str]) -> Job:
+    return replace(computing(name, line, seconds), inputs=Inputs(unrelated))
+
+
+def simulation(name: str, program: str, command: str, seconds: int) -> Job:
+    """Its seeds are fixed, so the same program gives the same result. Cargo knows which Rust sources are part of it."""
+    path = f"target/debug/{program}"
+    unrelated = (*MANUAL, *RUST_SOURCES, *CONSOLE, *SDKS, *DEPLOYMENTS, "openapi.yaml")
+    return replace(computing(name, f"{path} {command} --jobs 1", seconds), inputs=Inputs(unrelated, [path]))

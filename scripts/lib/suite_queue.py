@@ -31,6 +31,16 @@ class Load(Enum):
 
 
 @dataclass(frozen=True)
+class Inputs:
+    """The files that decide a job's result. Every file of the checkout counts, unless it is known to be unrelated."""
+
+    # Patterns of paths, in which `*` also matches a slash.
+    unrelated: Sequence[str]
+    # Programs that cargo has built. Their sources count, whatever the patterns say.
+    programs: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
 class Job:
     """A command that runs once."""
 
@@ -45,6 +55,8 @@ class Job:
     variables: Mapping[str, str] = field(default_factory=dict)
     # The names of tests that it must run.
     must_run: Sequence[str] = ()
+    # With them, CI may skip it after a pass; see suite_passes.py. A test has none.
+    inputs: Inputs | None = None
 
 
 @dataclass(frozen=True)
@@ -52,6 +64,8 @@ class JobResult:
     job: Job
     log: Path
     seconds: float
+    # Of the job and of the processes that it has waited for.
+    cpu_seconds: float
     # Why the job failed, or None.
     failure: str | None
 
@@ -78,12 +92,14 @@ class RunningJob:
     def poll(self) -> JobResult | None:
         """The result, once the job has ended or has used up its time."""
         seconds = time.monotonic() - self.began
-        status = self.process.poll()
-        if status is not None:
-            return JobResult(self.job, self.log, seconds, f"exit status {status}" if status else None)
+        pid, wait_status, usage = os.wait4(self.process.pid, os.WNOHANG)
+        if pid:
+            status = self.process.returncode = os.waitstatus_to_exitcode(wait_status)
+            failure = f"exit status {status}" if status else None
+            return JobResult(self.job, self.log, seconds, usage.ru_utime + usage.ru_stime, failure)
         if seconds > JOB_SECONDS_MAX:
             self.stop()
-            return JobResult(self.job, self.log, seconds, f"not finished after {JOB_SECONDS_MAX} s")
+            return JobResult(self.job, self.log, seconds, 0, f"not finished after {JOB_SECONDS_MAX} s")
         return None
 
     def stop(self) -> None:

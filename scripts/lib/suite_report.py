@@ -28,6 +28,7 @@ class Report:
         self.failed = 0
         self.failures: list[str] = []
         self.ignored: list[str] = []
+        self.passed_before: list[str] = []
 
     def add(self, result: JobResult) -> None:
         name = result.job.name
@@ -50,7 +51,8 @@ class Report:
             self.failures.append(f"\n-- {name}: {failure}; see {result.log}\n{failure_excerpt(text)}")
 
         count = f"{passed} passed" if totals else ""
-        print(f"{'FAILED' if failure else 'ok':<6} {name:<44} {result.seconds:5.0f} s  {count}".rstrip(), flush=True)
+        durations = f"{result.seconds:5.0f} s, {result.cpu_seconds:4.0f} s of CPU time"
+        print(f"{'FAILED' if failure else 'ok':<6} {name:<44} {durations}  {count}".rstrip(), flush=True)
 
     def print_summary(self) -> None:
         lines = (line.split("\t", 1) for line in self.times_file.read_text().splitlines())
@@ -61,9 +63,12 @@ class Report:
 
         for ignored in self.ignored:
             print(f"not run by this job: {ignored}")
+        for name in self.passed_before:
+            print(f"skipped, because it has passed on this machine with the same inputs and tools: {name}")
         for failure in self.failures:
             print(failure)
-        print(f"\n{self.passed} passed, {self.failed} failed")
+        skipped = f", {len(self.passed_before)} skipped" if self.passed_before else ""
+        print(f"\n{self.passed} passed, {self.failed} failed{skipped}")
 
 
 def failure_excerpt(text: str) -> str:
