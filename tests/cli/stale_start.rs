@@ -36,8 +36,8 @@ async fn the_agent_and_run_start_without_a_leader() {
     }
 
     shell.write("agent.toml", AGENT);
-    let _agent = spawn(&shell, &["agent", "--config", "agent.toml"]);
-    let _runs = MODES.map(|mode| {
+    let agent = spawn(&shell, &["agent", "--config", "agent.toml"]);
+    let runs = MODES.map(|mode| {
         let script = format!("echo $COUNT > {mode}; exec sleep 600");
         spawn(&shell, &["run", "--key", "count", &format!("--{mode}"), "--", "sh", "-c", &script])
     });
@@ -53,6 +53,10 @@ async fn the_agent_and_run_start_without_a_leader() {
         has(&shell, file, "2\n").await;
     }
     assert_eq!(agent_source(&shell).await, "cluster");
+
+    // An instance waits for a leader to take its goodbye, so they stop before the node.
+    drop(runs);
+    drop(agent);
 }
 
 fn check_single_runs(shell: &Shell, cluster: &DevCluster) {

@@ -393,12 +393,20 @@ mod tests {
 
     fn no_stale_configs(after: Duration) -> BoxFuture<'static, Option<Result<StaleConfigs, Error>>> {
         let failure = Error::NotStarted("no stale configs".to_owned());
-        async move { sleep(after).map(|()| Some(Err(failure))).await }.boxed()
+        async move {
+ sleep(after).await;
+ Some(Err(failure))
+ }.boxed()
     }
 
     impl Upstream for SilentCluster {
         fn watch(&self) -> BoxFuture<'_, Result<Events, Error>> {
-            sleep(self.0).map(|()| Err(Error::NotStarted("no node answers".to_owned()))).boxed()
+            let failure = Error::Unavailable {
+                endpoints: "http://node".to_owned(),
+                request_id: String::new(),
+                source: "no node answers".into(),
+            };
+            sleep(self.0).map(|()| Err(failure)).boxed()
         }
 
         fn stale_configs(&self) -> BoxFuture<'_, Option<Result<StaleConfigs, Error>>> {
