@@ -109,7 +109,8 @@ def quick_jobs(programs: dict[str, Program], slots: int) -> list[Job]:
     return [
         *(program.job(slots) for program in programs.values() if program.is_quick()),
         programs[CLUSTER].job(slots, "cluster main", ["--exact", *MAIN_CLUSTER_TESTS], MAIN_CLUSTER_TESTS),
-        shell("doc tests", f"cargo test --locked --doc --workspace {without_rest}", 20),
+        # It waits for cargo's lock while clippy runs, and must not take a slot for that.
+        computing("doc tests", f"cargo test --locked --doc --workspace {without_rest}", 20),
         shell("console main", "scripts/console main", 150),
         sdk(MAIN_SDK, 100),
     ]
@@ -133,26 +134,29 @@ def rest_jobs(programs: dict[str, Program], slots: int, logs: Path) -> list[Job]
         sdk("java", 250),
         shell("faults on real processes", faults, 150, Load.ALONE),
         shell("sessions of the README", "scripts/check-readme", 150),
-        *computing_jobs(logs),
+        shell("console unit tests", "scripts/console unit", 50),
+        shell("provider", "scripts/provider test", 60),
+        shell("compatibility", "scripts/compatibility", 60),
+        shell("tests of the scripts", "PYTHONPATH=scripts/lib python3 -B -m unittest discover tests/scripts", 5),
+        computing("manual", "scripts/manual check", 20),
+        *skippable_jobs(logs),
     ]
 
 
-def computing_jobs(logs: Path) -> list[Job]:
+def skippable_jobs(logs: Path) -> list[Job]:
     clippy = "cargo clippy --locked --workspace --all-targets --message-format json-render-diagnostics -- -D warnings"
     without_rust = (*MANUAL, *RUST_SOURCES)
+    no_scripts = ("*.md", "*.rs", "*.ts", "*.tsx", "console/dist/*")
+    sdk_lints = linter("lints of the SDKs", "scripts/sdks lint", 100, (*without_rust, *CONSOLE, *DEPLOYMENTS))
     return [
-        computing("console unit tests", "scripts/console unit", 50),
-        computing("provider", "scripts/provider test", 60),
-        computing("manual", "scripts/manual check", 20),
-        computing("compatibility", "scripts/compatibility", 60),
-        computing("tests of the scripts", "PYTHONPATH=scripts/lib python3 -B -m unittest discover tests/scripts", 5),
         simulation("simulation", "sim", "cover", 600),
         simulation("fleet simulation", "fleet-sim", "fixed", 250),
         # Some tests include a page of the manual, but only as a string, which no lint reads.
         linter("clippy", f"{clippy} >'{logs}/lints.json'", 500, (*MANUAL, *CONSOLE_SOURCES, *SDKS, *DEPLOYMENTS)),
         linter("console check", "scripts/console check", 150, (*without_rust, *SDKS, *DEPLOYMENTS)),
-        linter("lints of the SDKs", "scripts/sdks lint", 100, (*without_rust, *CONSOLE, *DEPLOYMENTS)),
-        linter("lints of the scripts", "scripts/lint-scripts && scripts/workflows", 100, (*without_rust, *CONSOLE)),
+        # They take a lock that the tests of the Java SDK need, so they must not wait for spare CPU time.
+        replace(sdk_lints, load=Load.SHARED),
+        linter("lints of the scripts", "scripts/lint-scripts && scripts/workflows", 100, no_scripts),
         linter("lints of the provider", "scripts/provider lint", 40, (*without_rust, *CONSOLE, *SDKS)),
         # It reads the runbooks, and the Rust sources for the files that the image needs.
         linter("files for deployments", "scripts/manifests", 60, (*CONSOLE_SOURCES, *SDKS)),

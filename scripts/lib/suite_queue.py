@@ -77,6 +77,7 @@ class RunningJob:
         self.job = job
         self.log = logs / f"{job.name.replace(' ', '-')}.log"
         self.began = time.monotonic()
+        self.deadline = self.began + JOB_SECONDS_MAX
         command = ["nice", "-n", "19", *job.command] if job.load is Load.COMPUTES else job.command
         with self.log.open("wb") as output:
             self.process = subprocess.Popen(
@@ -97,9 +98,9 @@ class RunningJob:
             status = self.process.returncode = os.waitstatus_to_exitcode(wait_status)
             failure = f"exit status {status}" if status else None
             return JobResult(self.job, self.log, seconds, usage.ru_utime + usage.ru_stime, failure)
-        if seconds > JOB_SECONDS_MAX:
+        if time.monotonic() > self.deadline:
             self.stop()
-            return JobResult(self.job, self.log, seconds, 0, f"not finished after {JOB_SECONDS_MAX} s")
+            return JobResult(self.job, self.log, seconds, 0, f"not finished after {seconds:.0f} s")
         return None
 
     def stop(self) -> None:
@@ -137,6 +138,12 @@ def run_queue(jobs: Sequence[Job], cores: int, logs: Path, on_end: Callable[[Job
                     running.append(RunningJob(job, logs))
 
             time.sleep(POLL_SECONDS)
+            # A job that computes gets almost no CPU time beside the others, so its own time counts only after them.
+            computing = [started for started in running if started.job.load is Load.COMPUTES]
+            if len(computing) < len(running):
+                for started in computing:
+                    started.deadline = time.monotonic() + JOB_SECONDS_MAX
+
             for started in list(running):
                 if result := started.poll():
                     running.remove(started)
