@@ -156,10 +156,6 @@ impl Guardian {
         Ok(())
     }
 
-    pub fn api_key(&self) -> &str {
-        &self.dev.api_key
-    }
-
     pub fn environment(&self) -> &str {
         &self.dev.environment
     }
