@@ -394,9 +394,10 @@ mod tests {
     fn no_stale_configs(after: Duration) -> BoxFuture<'static, Option<Result<StaleConfigs, Error>>> {
         let failure = Error::NotStarted("no stale configs".to_owned());
         async move {
- sleep(after).await;
- Some(Err(failure))
- }.boxed()
+            sleep(after).await;
+            Some(Err(failure))
+        }
+        .boxed()
     }
 
     impl Upstream for SilentCluster {
