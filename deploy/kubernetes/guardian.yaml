@@ -389,7 +389,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: guardian-pki-459d3e54
+  name: guardian-pki-d4b0a12e
   labels:
     app.kubernetes.io/name: guardian
     app.kubernetes.io/instance: guardian
