@@ -8,6 +8,8 @@ use std::process::ExitCode;
 
 /// At least two, because odd and even seeds have different bad changes.
 const SEEDS: u64 = 3;
+/// The duration of faults for the seed that runs twice. A source of chance makes its traces differ long before that.
+const REPEATED_SECONDS: u64 = 10;
 
 #[derive(Args, Debug)]
 pub struct CoverArgs {
@@ -18,7 +20,7 @@ pub struct CoverArgs {
 
 pub fn cover(args: &CoverArgs) -> anyhow::Result<ExitCode> {
     let mut sums = Sums::default();
-    sums.add(&many::repeat(1, SECONDS)?);
+    sums.add(&many::repeat(1, REPEATED_SECONDS)?);
     many::run_all(2..=SEEDS, args.jobs, SECONDS, |ended| sums.add(ended))?;
 
     sums.conclude(true)
