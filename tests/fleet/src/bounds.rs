@@ -1,5 +1,5 @@
-//! How well the controller must do over many scenarios. Only the ends of the rollouts count here, so no excuse of
-//! `promises.rs` can hide a controller that stops too little.
+//! How well the controller must do over many new scenarios. CI compares its fixed ones exactly, in `fixed.rs`. Only
+//! the ends of the rollouts count here, so no excuse of `promises.rs` can hide a controller that stops too little.
 
 use crate::summary::SeedRun;
 use crate::workload::QUIET_HARMS;

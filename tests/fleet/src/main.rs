@@ -8,6 +8,7 @@ mod client;
 mod cluster;
 mod delay;
 mod digest;
+mod fixed;
 mod groups;
 mod harm;
 mod oracle;
@@ -21,12 +22,12 @@ mod workload;
 mod world;
 
 use clap::Parser;
+use fixed::{KNOWN_FAILURES, RARE_SEEDS, RARE_WORK_SEEDS};
 use oracle::{RunResult, Violation};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use rollout_rules::RolloutFault;
 use scenario::{HarmKind, SECOND, Scenario};
-use std::ops::Range;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
@@ -36,28 +37,6 @@ use world::{Recording, World};
 
 /// The most commands that a rollout to 10,000 instances may write.
 const LARGE_COMMANDS_MAX: u64 = 50;
-/// The seeds of every CI run, besides the rare ones.
-const FIXED_SEEDS: Range<u64> = 0..100;
-/// Situations that occur in about one of 10,000 scenarios, and that only a rule of their own gets right. Their
-/// clients report no measures.
-const RARE_SEEDS: &[u64] = &[
-    106_811, // A hang in the guard less than triples the goodbyes of recycled workers.
-    107_637, // A deploy says its goodbyes to a node that is cut off.
-    108_646, // Members are replaced for ever, and none of them bakes.
-    108_993, // An old client dies together with its node, and returns after the bake.
-    202_249, // An old client returns to a node that is cut off before its first report.
-    207_336, // A host dies just before the stage in which three members do.
-    208_278, // A young worker loses its host, and serves again when the cohort opens.
-    209_721, // A single recycled worker hangs in the guard, and only its last processes are remembered.
-];
-/// The same with measures.
-const RARE_WORK_SEEDS: &[u64] = &[
-    500_403, // Old clients keep exiting before they report the change, and the leader changes.
-    503_738, // Another rollout restarts a hung instance.
-    504_207, // A scanner on a stable instance looks like an outage that the change repairs.
-    505_044, // An instance that was dismissed as idle looks busy by its past.
-    506_911, // An instance spins that has only just got its traffic.
-];
 
 /// Simulates rollouts to fleets in virtual time.
 #[derive(Parser)]
@@ -72,7 +51,7 @@ enum FleetCommand {
         #[arg(long, default_value_t = 2)]
         jobs: usize,
     },
-    /// As `many`, for the fixed seeds and the rare ones.
+    /// Runs the seeds of CI. Fails unless each ends as `tests/fleet/outcomes.txt` says; `UPDATE=1` writes that file.
     Fixed {
         #[arg(long, default_value_t = 2)]
         jobs: usize,
@@ -118,7 +97,8 @@ fn scenario_of(seed: u64) -> Scenario {
     if !RARE_SEEDS.contains(&seed) {
         scenario.add_work(&mut SmallRng::seed_from_u64(seed.rotate_left(32) ^ u64::from(u32::MAX)));
         // Further events would take the rare situation away from its seed.
-        scenario.allows_delays = seed.is_multiple_of(3) && !RARE_WORK_SEEDS.contains(&seed);
+        let is_rare = RARE_WORK_SEEDS.contains(&seed) || KNOWN_FAILURES.contains(&seed);
+        scenario.allows_delays = seed.is_multiple_of(3) && !is_rare;
     }
     scenario
 }
@@ -152,21 +132,24 @@ fn run_all(seeds: &[u64], jobs: usize, recording: Recording) -> Vec<SeedRun> {
 
 fn many(count: u64, first: u64, jobs: usize) -> bool {
     let seeds: Vec<_> = (0..count).map(|at| first.wrapping_add(at)).collect();
-    run_within_bounds(&seeds, jobs)
-}
-
-fn fixed(jobs: usize) -> bool {
-    let seeds: Vec<_> = RARE_SEEDS.iter().chain(RARE_WORK_SEEDS).copied().chain(FIXED_SEEDS).collect();
-    run_within_bounds(&seeds, jobs)
-}
-
-fn run_within_bounds(seeds: &[u64], jobs: usize) -> bool {
-    let began = Instant::now();
-    let runs = run_all(seeds, jobs, Recording::Nothing);
-    println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
+    println!("The seeds begin at {first}.");
+    let runs = run_timed(&seeds, jobs);
 
     let breaks_no_rule = judge(&runs);
     bounds::check(&runs) && breaks_no_rule
+}
+
+fn fixed(jobs: usize) -> bool {
+    let runs = run_timed(&fixed::seeds(), jobs);
+    summary::print(&runs);
+    fixed::check(&runs)
+}
+
+fn run_timed(seeds: &[u64], jobs: usize) -> Vec<SeedRun> {
+    let began = Instant::now();
+    let runs = run_all(seeds, jobs, Recording::Nothing);
+    println!("{} scenarios in {:.0?}", runs.len(), began.elapsed());
+    runs
 }
 
 fn digests(count: u64, jobs: usize) -> bool {

@@ -5,9 +5,9 @@ use crate::cluster::request_id;
 use crate::promises::{Excuse, OrdinaryEnd, PassedStage, Symptom, Victim};
 use crate::scenario::{GUARD_SECONDS, SECOND, START, Scenario, Weather};
 use crate::world::World;
-use domain::{ChangeRequest, Ending, GuardState};
+use domain::{ChangeRequest, Ending, GuardState, StopCode};
 use std::collections::BTreeMap;
-use std::fmt::Arguments;
+use std::fmt::{self, Arguments, Display, Formatter};
 
 /// By this time every rollout has ended.
 const END: u32 = START + 2 * 3600 * SECOND;
@@ -30,6 +30,24 @@ pub enum Violation {
     Panic,
 }
 
+#[derive(Clone, Copy)]
+pub enum Verdict {
+    Applied,
+    Aborted { stage: usize, code: Option<StopCode> },
+    Undone { code: Option<StopCode> },
+}
+
+impl Display for Verdict {
+    fn fmt(&self, out: &mut Formatter<'_>) -> fmt::Result {
+        let name = |code: &Option<StopCode>| code.map_or("no code", StopCode::name);
+        match self {
+            Self::Applied => write!(out, "applied"),
+            Self::Aborted { stage, code } => write!(out, "aborted in stage {stage} ({})", name(code)),
+            Self::Undone { code } => write!(out, "undone by its guard ({})", name(code)),
+        }
+    }
+}
+
 #[derive(Default)]
 pub struct RunResult {
     /// The first one of each kind.
@@ -38,6 +56,8 @@ pub struct RunResult {
     pub excuse: Option<Excuse>,
     /// By change: the server's reason for its abort or undo.
     pub stops: BTreeMap<usize, String>,
+    /// By change: how it has ended.
+    pub verdicts: BTreeMap<usize, Verdict>,
     /// Whether the first change was stopped before its last stage.
     pub is_stopped_early: bool,
     pub duration_ratio: Option<f64>,
@@ -163,14 +183,16 @@ impl World<'_> {
         }
         let Some(end) = &request.end else { return };
         if end.ending != Ending::Applied {
-            return self.record_stop(change, end.reason.as_str());
+            let verdict = Verdict::Aborted { stage: begun, code: request.stop_code() };
+            return self.record_stop(change, verdict, end.reason.as_str());
         }
         if !is_applied {
             return self.record_applied(change);
         }
         match request.guard() {
             Some(guard) if guard.state == GuardState::Undone => {
-                self.record_stop(change, guard.reason.as_str());
+                let verdict = Verdict::Undone { code: request.stop_code() };
+                self.record_stop(change, verdict, guard.reason.as_str());
             }
             Some(guard) if guard.state == GuardState::Watching => {}
             // A guard that ends early is still answerable for its whole time.
@@ -184,6 +206,7 @@ impl World<'_> {
 
     fn record_applied(&mut self, change: usize) {
         self.note(format_args!("#{} IS APPLIED", change + 1));
+        self.oracle.result.verdicts.insert(change, Verdict::Applied);
         self.pass(change);
         self.oracle.rollouts[change].is_applied = true;
         self.oracle.rollouts[change].is_over = self.scenario.plan.guard_seconds.is_none();
@@ -197,9 +220,10 @@ impl World<'_> {
         }
     }
 
-    fn record_stop(&mut self, change: usize, reason: &str) {
+    fn record_stop(&mut self, change: usize, verdict: Verdict, reason: &str) {
         self.note(format_args!("#{} IS STOPPED: {reason}", change + 1));
         self.oracle.rollouts[change].stopped_at = Some(self.now);
+        self.oracle.result.verdicts.insert(change, verdict);
         self.oracle.result.stops.insert(change, reason.to_owned());
         if change == 0 {
             self.check_spread();

@@ -1,0 +1,112 @@
+//! The seeds of every CI run, and their committed outcomes. A seed determines its whole run, so the outcomes are
+//! compared exactly, and a changed verdict shows in a diff.
+
+use crate::summary::SeedRun;
+use std::collections::BTreeSet;
+use std::fs;
+use std::ops::Range;
+
+/// Situations that occur in about one of 10,000 scenarios, and that only a rule of their own gets right. Their
+/// clients report no measures.
+pub const RARE_SEEDS: &[u64] = &[
+    106_811, // A hang in the guard less than triples the goodbyes of recycled workers.
+    107_637, // A deploy says its goodbyes to a node that is cut off.
+    108_646, // Members are replaced for ever, and none of them bakes.
+    108_993, // An old client dies together with its node, and returns after the bake.
+    202_249, // An old client returns to a node that is cut off before its first report.
+    207_336, // A host dies just before the stage in which three members do.
+    208_278, // A young worker loses its host, and serves again when the cohort opens.
+    209_721, // A single recycled worker hangs in the guard, and only its last processes are remembered.
+];
+/// The same with measures.
+pub const RARE_WORK_SEEDS: &[u64] = &[
+    500_403, // Old clients keep exiting before they report the change, and the leader changes.
+    503_738, // Another rollout restarts a hung instance.
+    504_207, // A scanner on a stable instance looks like an outage that the change repairs.
+    505_044, // An instance that was dismissed as idle looks busy by its past.
+    506_911, // An instance spins that has only just got its traffic.
+];
+/// The seeds in which the controller still breaks a rule. Move a seed to [`RARE_WORK_SEEDS`] when it is fixed.
+pub const KNOWN_FAILURES: &[u64] = &[
+    500_255, // In the guard, all processes exit cleanly and stay away.
+    501_747, // A process restarts during a deploy or at a freezing node, and the share is exceeded.
+    502_905, // Harm leaves its stage in a very small service that scales out or loses a host.
+    503_353, // As 502,905.
+    506_693, // As 501,747.
+    509_018, // As 502,905.
+    509_973, // As 500,255.
+];
+const ORDINARY_SEEDS: Range<u64> = 0..100;
+
+const OUTCOMES_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/outcomes.txt");
+const HEADER: &str = "\
+# How each fixed seed of the fleet simulation ends. `scripts/fleet-sim one SEED` shows why.
+# `UPDATE=1 scripts/fleet-sim fixed` writes this file. Explain each changed line in the commit.
+";
+
+pub fn seeds() -> Vec<u64> {
+    ORDINARY_SEEDS.chain([RARE_SEEDS, RARE_WORK_SEEDS, KNOWN_FAILURES].concat()).collect()
+}
+
+/// Prints the faults of these runs, and returns whether there is none. With `UPDATE=1`, first writes their outcomes.
+pub fn check(runs: &[SeedRun]) -> bool {
+    let lines: Vec<String> = runs.iter().map(outcome).collect();
+    let actual = format!("{HEADER}{}\n", lines.join("\n"));
+    if std::env::var("UPDATE").is_ok_and(|value| value == "1") {
+        fs::write(OUTCOMES_FILE, &actual).expect("the outcomes can be written");
+    }
+    let committed = fs::read_to_string(OUTCOMES_FILE).expect("the outcomes can be read");
+
+    // An update must not accept a broken rule, so the known failures are listed here and not in the file.
+    let mut faults: Vec<String> = runs.iter().filter_map(unexpected_violation).collect();
+    if committed != actual {
+        faults.push(format!(
+            "The outcomes differ from tests/fleet/outcomes.txt. If that is intended, run with UPDATE=1.\n{}",
+            difference(&committed, &actual)
+        ));
+    }
+
+    for fault in &faults {
+        println!("FAILED: {fault}");
+    }
+    if faults.is_empty() {
+        println!("ok: {} outcomes as committed, with {} known failures", runs.len(), KNOWN_FAILURES.len());
+    }
+    faults.is_empty()
+}
+
+fn unexpected_violation(run: &SeedRun) -> Option<String> {
+    let seed = run.scenario.seed;
+    match (run.has_violation(), KNOWN_FAILURES.contains(&seed)) {
+        (true, false) => Some(format!("Seed {seed} breaks a rule.")),
+        (false, true) => Some(format!("Seed {seed} passes now: move it out of KNOWN_FAILURES.")),
+        (true, true) | (false, false) => None,
+    }
+}
+
+/// One line with the harm, the verdict on each change, and the judgement of the checker. It has no times and no
+/// sentences, which change without a change of the verdict.
+fn outcome(SeedRun { scenario, result }: &SeedRun) -> String {
+    let harm = scenario.harm.map_or("harmless".to_owned(), |harm| format!("{:?}", harm.kind));
+    let verdicts = (0..scenario.changes.len()).map(|change| match result.verdicts.get(&change) {
+        Some(verdict) => format!("change {} {verdict}", change + 1),
+        None => format!("change {} has no verdict", change + 1),
+    });
+    let excuse = result.excuse.map(|excuse| format!("excused by {excuse:?}"));
+    let violations = result.violations.keys().map(|kind| format!("BREAKS {kind:?}"));
+
+    let parts: Vec<String> = verdicts.chain(excuse).chain(violations).collect();
+    format!("{:<6} {harm:<14} {}", scenario.seed, parts.join("; "))
+}
+
+/// The lines that only one of the texts has, with those of one seed next to each other.
+fn difference(committed: &str, actual: &str) -> String {
+    let committed: BTreeSet<&str> = committed.lines().collect();
+    let actual: BTreeSet<&str> = actual.lines().collect();
+
+    let marked = committed.symmetric_difference(&actual).map(|line| {
+        let sign = if actual.contains(line) { '+' } else { '-' };
+        format!("{sign} {line}")
+    });
+    marked.collect::<Vec<_>>().join("\n")
+}
