@@ -1,7 +1,7 @@
 """Remembers which jobs `.ci/run` has passed on this machine, so that it need not repeat them with the same inputs.
 
-Only a job with `inputs` takes part: a linter, a check of files or a simulation, but never a test. Its fingerprint covers
-its command, its files, the machine, the programs that any of these jobs uses, and the variables that steer them.
+Only a job with `inputs` takes part: a linter, a check of files or a simulation, but never a test. Its fingerprint
+covers its command, its files, the machine, the programs that these jobs use, and the variables that steer them.
 """
 
 from __future__ import annotations
