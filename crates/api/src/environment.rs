@@ -111,7 +111,8 @@ pub struct EnvironmentBody {
     pub description: Option<String>,
 }
 
-/// How a layer combines with the base's document.
+/// How a layer combines with the base's document: `replace` is a whole document, `merge` is a merge patch (RFC 7396),
+/// and `hide` removes the config from the environment.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[serde(rename_all = "snake_case")]

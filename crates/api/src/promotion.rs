@@ -136,7 +136,8 @@ pub struct KeptValueBody {
     pub pointer: String,
 }
 
-/// The resolution of conflicts in a promotion.
+/// The resolution of conflicts in a promotion: `from` takes the values of the source, `to` keeps those of the target,
+/// and `copy` replaces the whole document.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[serde(rename_all = "snake_case")]

@@ -290,7 +290,7 @@ pub struct Staged<T> {
     pub change_request: Option<u64>,
 }
 
-/// What a rollout does about keys that no instance reads.
+/// What a rollout does about keys that no instance reads: `allow` lets them pass, and `refuse` aborts at once.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[non_exhaustive]

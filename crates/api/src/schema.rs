@@ -8,7 +8,8 @@ use utoipa::ToSchema;
 #[cfg(feature = "openapi")]
 use utoipa::openapi::schema::{Object, ObjectBuilder, SchemaType, Type};
 
-/// How a new version treats documents that do not satisfy it.
+/// How a new version treats documents that do not satisfy it: `strict` refuses the version, and `ratchet` keeps them
+/// until they are next written.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Serialize)]
 #[cfg_attr(feature = "openapi", derive(ToSchema))]
 #[serde(rename_all = "snake_case")]
