@@ -122,3 +122,19 @@ func TestAJobManagesOnlyItsFourKinds(t *testing.T) {
 	w.apply().exits(0, "4 destroyed")
 	w.has("environments/prod", "code", "environment_not_found")
 }
+
+func TestAnAliasReachesAnotherCluster(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t)
+	other := startCluster(1)
+	defer other.stop()
+	w.variables["GUARDIAN_TOKEN"] = shared.key
+
+	w.write(fmt.Sprintf("provider \"guardian\" {\nalias = \"other\"\nserver = %q\ntoken_file = %q\n}", other.nodes[0].url, other.keyFile()),
+		"resource \"guardian_project\" \"here\" {\nname = \"PROJECT\"\ndisplay_name = \"here\"\n}",
+		"resource \"guardian_project\" \"there\" {\nprovider = guardian.other\nname = \"PROJECT\"\ndisplay_name = \"there\"\n}")
+	w.converge()
+	w.has("/projects/PROJECT", "display_name", "here")
+	w.cluster = other
+	w.has("/projects/PROJECT", "display_name", "there")
+}

@@ -145,7 +145,7 @@ func (r *run) exits(status int, phrases ...string) string {
 func (w *workspace) converge(arguments ...string) {
 	w.Helper()
 	output := w.apply(arguments...).exits(0)
-	if found := regexp.MustCompile(`(it was written, but|could not check).{0,200}`).FindString(output); found != "" {
+	if found := regexp.MustCompile(`(it was written, but|could not check|will fail unless it first removes).{0,200}`).FindString(output); found != "" {
 		w.Fatal(found)
 	}
 	w.plan().exits(0)

@@ -41,12 +41,16 @@ output-options:
     - get_role
     - put_role
     - delete_role
+    - get_user
+    - list_group_members
     - get_project_member
     - put_project_member
     - remove_project_member
     - create_api_key
     - get_api_key
+    - add_api_key_permissions
     - revoke_api_key
+    - create_platform_api_key
     - create_trust_rule
     - get_trust_rule
     - delete_trust_rule

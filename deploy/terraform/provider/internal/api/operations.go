@@ -2,6 +2,15 @@
 
 package api
 
+// CreatePlatformApiKey is POST /api/v1/api-keys.
+func CreatePlatformApiKey() Request {
+	return Request{
+		Method:              "POST",
+		Path:                path("/api/v1/api-keys"),
+		TakesIdempotencyKey: true,
+	}
+}
+
 // ExchangeToken is POST /api/v1/auth/exchange.
 func ExchangeToken() Request {
 	return Request{
@@ -15,6 +24,14 @@ func Me() Request {
 	return Request{
 		Method: "GET",
 		Path:   path("/api/v1/auth/me"),
+	}
+}
+
+// ListGroupMembers is GET /api/v1/groups/{group}/members.
+func ListGroupMembers(group string) Request {
+	return Request{
+		Method: "GET",
+		Path:   path("/api/v1/groups/{group}/members", group),
 	}
 }
 
@@ -76,6 +93,15 @@ func GetApiKey(project string, apiKey string) Request {
 	return Request{
 		Method: "GET",
 		Path:   path("/api/v1/projects/{project}/api-keys/{api_key}", project, apiKey),
+	}
+}
+
+// AddApiKeyPermissions is POST /api/v1/projects/{project}/api-keys/{api_key}/permissions.
+func AddApiKeyPermissions(project string, apiKey string) Request {
+	return Request{
+		Method:              "POST",
+		Path:                path("/api/v1/projects/{project}/api-keys/{api_key}/permissions", project, apiKey),
+		TakesIdempotencyKey: true,
 	}
 }
 
@@ -375,5 +401,13 @@ func PutRole(role string) Request {
 	return Request{
 		Method: "PUT",
 		Path:   path("/api/v1/roles/{role}", role),
+	}
+}
+
+// GetUser is GET /api/v1/users/{user}.
+func GetUser(user string) Request {
+	return Request{
+		Method: "GET",
+		Path:   path("/api/v1/users/{user}", user),
 	}
 }

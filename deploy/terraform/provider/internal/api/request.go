@@ -44,6 +44,11 @@ func (r Request) IfVersion(version int64) Request {
 	return r.WithHeader("If-Match", `"`+strconv.FormatInt(version, 10)+`"`)
 }
 
+// IfAnyVersion adds the precondition that the object exists.
+func (r Request) IfAnyVersion() Request {
+	return r.WithHeader("If-Match", "*")
+}
+
 // URL is the address of the request on a server.
 func (r Request) URL(server string) string {
 	query := url.Values{}

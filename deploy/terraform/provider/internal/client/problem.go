@@ -17,6 +17,7 @@ const listedFailuresMax = 20
 type Problem struct {
 	Code     Code        `json:"code"`
 	Detail   string      `json:"detail"`
+	Field    string      `json:"field"`
 	ID       string      `json:"id"`
 	Pointer  string      `json:"pointer"`
 	Errors   []violation `json:"errors"`
@@ -48,6 +49,9 @@ func (p *Problem) Error() string {
 	}
 
 	lines := []string{fmt.Sprintf("%s (%s)", p.Detail, p.Code)}
+	if p.Code == InvalidBody && !strings.Contains(p.Detail, p.Field) {
+		lines[0] = p.Field + ": " + lines[0]
+	}
 	for _, one := range p.Errors {
 		lines = append(lines, fmt.Sprintf("  %s: %s", one.Pointer, one.Message))
 	}

@@ -95,3 +95,19 @@ func Locate(document any, pointer string) (parent map[string]any, name string) {
 	}
 	return parent, name
 }
+
+// Parent returns the pointer of the value that holds a member. The pointer must not be empty.
+func Parent(pointer string) string {
+	return pointer[:strings.LastIndex(pointer, "/")]
+}
+
+// MakePlace is Locate, but first adds the objects that are missing on the way.
+func MakePlace(document any, pointer string) (parent map[string]any, name string) {
+	if strings.Count(pointer, "/") > 1 {
+		holder, name := MakePlace(document, Parent(pointer))
+		if _, exists := holder[name]; holder != nil && !exists {
+			holder[name] = map[string]any{}
+		}
+	}
+	return Locate(document, pointer)
+}

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-framework/types"
-
 	"guardian.example/terraform-provider-guardian/internal/api"
 	"guardian.example/terraform-provider-guardian/internal/client"
 )
@@ -28,21 +26,22 @@ type apiKey struct {
 
 var apiKeyKind = kind[apiKey]{
 	name:        "guardian_api_key",
-	description: "An API key of a project. Every change replaces it, and so revokes its secret.",
+	description: "An API key of a project. It can gain permissions. Every other change replaces it, and so revokes its secret.",
 	identity:    []string{"project", "id"},
 	missing:     client.APIKeyNotFound,
 	attributes: map[string]attribute{
 		"project":      projectAttribute,
 		"id":           computedText("The id, as in `guardian api-key list`."),
 		"name":         requiredText("The name for people.").replacing(),
-		"permissions":  permissionsAttribute.replacing(),
+		"permissions":  permissionsAttribute.replacing().growing(),
 		"environments": environmentsAttribute.replacing(),
 		"key_prefixes": keyPrefixesAttribute.replacing(),
 		"networks":     networksAttribute.replacing(),
 		"expires_at":   optionalText("When it expires (RFC 3339). Default: never.").spelled(canonicalTime).replacing(),
 		"secret":       secretAttribute,
-		"status": computedText("`active`, `expired`, or `rotated` if `secret` is outdated. " +
-			"The next apply replaces a key that is not active.").replacing(),
+		"status": defaultText("active", "`active`, `expired`, or `rotated` if `secret` is outdated. "+
+			"The next apply replaces a key that is not active, unless `ignore_changes` has this attribute.").
+			limited(requireActive).replacing(),
 	},
 	create: createAPIKey,
 
@@ -51,8 +50,14 @@ var apiKeyKind = kind[apiKey]{
 		return nil
 	},
 
-	derive: func(_, plan values) {
-		plan["status"] = types.StringValue("active")
+	check: checkAPIKey,
+
+	checkRemoval: func(o *operation, prior apiKey) {
+		o.checkDeletion(api.RevokeApiKey(prior.Project, prior.ID))
+	},
+
+	update: func(o *operation, change transition[apiKey]) error {
+		return o.call(change.wanted.grant(), nil)
 	},
 
 	read: func(o *operation, known apiKey) (apiKey, error) {
@@ -65,6 +70,38 @@ var apiKeyKind = kind[apiKey]{
 	remove: func(o *operation, prior apiKey) error {
 		return o.call(api.RevokeApiKey(prior.Project, prior.ID), nil)
 	},
+}
+
+func checkAPIKey(o *operation, change plannedChange[apiKey]) error {
+	wanted := change.wanted
+	if !change.isKnown {
+		return nil
+	}
+	if !change.isNew {
+		return o.checkWrite(wanted.grant())
+	}
+
+	// No working key is at stake, and an error would also stop `tofu destroy` once a key has expired.
+	wanted.ID, wanted.Secret = "", nil
+	if wanted.statusAt(time.Now()) == "expired" && (change.replaced == nil || change.replaced.Status == "expired") {
+		o.warn("the apply will fail, because expires_at has passed. Set a later time, or remove the resource")
+		return nil
+	}
+	o.warnOfMissingEnvironments(wanted.Environments)
+	return o.checkWrite(api.CreateApiKey(wanted.Project).WithBody(wanted))
+}
+
+// requireActive limits the status, which is optional only because ignore_changes has no effect on a read-only attribute.
+func requireActive(status string) error {
+	if status != "active" {
+		return errors.New("it can only be set to active. To keep a key that is not active, add status to ignore_changes")
+	}
+	return nil
+}
+
+// grant adds the permissions that the key on the server lacks.
+func (k apiKey) grant() api.Request {
+	return api.AddApiKeyPermissions(k.Project, k.ID).WithBody(api.Object{"permissions": k.Permissions})
 }
 
 func (k apiKey) statusAt(now time.Time) string {

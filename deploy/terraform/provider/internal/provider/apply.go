@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/resource"
@@ -52,8 +51,7 @@ func (l *lifecycle[M]) Delete(ctx context.Context, request resource.DeleteReques
 }
 
 func (l *lifecycle[M]) createOrResume(o *operation, plan values, wanted *M) error {
-	isNamedByServer := slices.ContainsFunc(l.identity, func(name string) bool { return plan[name].IsUnknown() })
-	if isNamedByServer {
+	if !l.isNamed(plan) {
 		return l.create(o, wanted)
 	}
 
@@ -74,6 +72,9 @@ func (l *lifecycle[M]) createOrResume(o *operation, plan values, wanted *M) erro
 func (l *lifecycle[M]) updateOrResume(o *operation, plan, state values, wanted M) error {
 	prior := l.model(o.ctx, state)
 	current, err := l.read(o, prior)
+	if l.isGone(err) && l.isCollateral != nil && l.isCollateral(o, prior) {
+		return l.create(o, &wanted)
+	}
 	if err != nil {
 		return err
 	}
@@ -175,7 +176,8 @@ func (l *lifecycle[M]) readBack(o *operation, plan values, written M) (M, error)
 	if names := l.differences(plan, l.values(o.ctx, current)); len(names) > 0 {
 		return current, fmt.Errorf("the server differs from the plan in %s", strings.Join(names, ", "))
 	}
-	if o.outcome.revision != 0 && l.revision(current) > o.outcome.revision {
+	isRewritten := l.isRewritten != nil && l.isRewritten(current)
+	if !isRewritten && o.outcome.revision != 0 && l.revision(current) > o.outcome.revision {
 		return current, errors.New("another change has followed")
 	}
 	return current, nil

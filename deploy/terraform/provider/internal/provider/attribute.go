@@ -18,11 +18,15 @@ type attribute struct {
 	schema.Attribute
 	// replaces: a change needs a new object. The attributes of the identity need not say so.
 	replaces bool
+	// canGrow: although it replaces, a set can gain elements in place.
+	canGrow bool
 	// isUnreadable: the state lacks the value after an import, so its first value replaces nothing.
 	isUnreadable bool
 	// isVolatile: the server gives it a new value with each write.
 	isVolatile bool
 	spelling   spelling
+	// rule refuses a configured text, or an element of a set. Unlike a spelling, it has no part in a fingerprint.
+	rule func(string) error
 }
 
 // spelling maps all texts with one meaning to one text, and refuses an invalid one.
@@ -30,6 +34,16 @@ type spelling func(string) (string, error)
 
 func (a attribute) replacing() attribute {
 	a.replaces = true
+	return a
+}
+
+func (a attribute) growing() attribute {
+	a.canGrow = true
+	return a
+}
+
+func (a attribute) limited(rule func(string) error) attribute {
+	a.rule = rule
 	return a
 }
 
@@ -58,6 +72,33 @@ func (a attribute) isEquivalent(one, other attr.Value) bool {
 	first, firstErr := a.canonical(one)
 	second, secondErr := a.canonical(other)
 	return firstErr == nil && secondErr == nil && first == second
+}
+
+// growsInPlace reports whether the planned set is known to have all of the stored elements, and may have more.
+func (a attribute) growsInPlace(stored, planned attr.Value) bool {
+	if !a.canGrow {
+		return false
+	}
+	elements := planned.(types.Set).Elements()
+	isDropped := func(element attr.Value) bool { return !slices.ContainsFunc(elements, element.Equal) }
+	return !slices.ContainsFunc(stored.(types.Set).Elements(), isDropped)
+}
+
+// validate refuses a configured value that breaks the spelling or the rule.
+func (a attribute) validate(value attr.Value) error {
+	if _, err := a.canonical(value); err != nil || a.rule == nil || value.IsNull() || value.IsUnknown() {
+		return err
+	}
+
+	set, isSet := value.(types.Set)
+	if !isSet {
+		return a.rule(textOf(value))
+	}
+	var errs []error
+	for _, element := range set.Elements() {
+		errs = append(errs, a.validate(element))
+	}
+	return errors.Join(errs...)
 }
 
 // canonical returns a text that is equal for values with the same meaning.

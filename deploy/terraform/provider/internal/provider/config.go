@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
@@ -29,8 +30,10 @@ type config struct {
 	PendingRequest *int64             `tfsdk:"pending_request"`
 	Version        int64              `tfsdk:"version"`
 	Revision       int64              `tfsdk:"-"`
-	// Ciphertexts are the sealed values by pointer.
+	// Ciphertexts are the sealed values by pointer, also those that the provider has not written.
 	Ciphertexts map[string]any `tfsdk:"-"`
+	// HasCopies: it is a flag with copies of segments.
+	HasCopies bool `tfsdk:"-"`
 }
 
 type configBody struct {
@@ -67,10 +70,10 @@ var configKind = kind[config]{
 			Optional: true, Description: "Required with `secrets_wo`. Change it to write the secret values again.",
 		}},
 		"secret_pointers": {Attribute: schema.SetAttribute{
-			Computed: true, ElementType: types.StringType, Description: "The pointers of its secret values.",
+			Computed: true, ElementType: types.StringType, Description: "The pointers of the secrets that `secrets_wo` has written. Other secrets are left alone.",
 		}},
 		"ciphertext_digest": {isVolatile: true, Attribute: schema.StringAttribute{
-			Computed: true, Description: "A digest of the ciphertext, which shows when somebody has changed a secret.",
+			Computed: true, Description: "A digest of their ciphertext, which shows when somebody has changed one.",
 		}},
 		"pending_request": {isVolatile: true, Attribute: schema.Int64Attribute{
 			Computed: true, Description: "The change request of an earlier apply that has not ended, or has not passed its guard.",
@@ -81,21 +84,32 @@ var configKind = kind[config]{
 	read:     readConfig,
 	refresh:  refreshConfig,
 	check:    checkConfig,
-	update:   writeConfig,
+
+	isRewritten:  func(c config) bool { return c.HasCopies },
+	checkRemoval: checkConfigRemoval,
 
 	checkReplacement: warnOfDeletingFirst[config]("applications have neither config until the new one is applied"),
 
-	derive: func(configured, plan values) {
-		plan["secret_pointers"] = pointersOf(configured["secrets_wo"].(types.Map))
+	derive: func(o *operation, configured, plan, state values) {
+		plan["secret_pointers"] = plannedPointers(configured, state)
 		plan["pending_request"] = types.Int64Null()
+		ignorePlannedCopies(o, plan, state)
 	},
 
 	create: func(o *operation, wanted *config) error {
-		return writeConfig(o, transition[config]{wanted: *wanted})
+		return writeConfig(o, *wanted, config{})
+	},
+
+	update: func(o *operation, change transition[config]) error {
+		seen := change.current
+		seen.Version = change.prior.Version
+		return despiteNewCopies(o, seen, func(current config) error { return writeConfig(o, change.wanted, current) })
 	},
 
 	remove: func(o *operation, prior config) error {
-		return o.change(api.DeleteConfig(prior.Project, prior.Environment, prior.Key).IfVersion(prior.Version), nil)
+		return despiteNewCopies(o, prior, func(current config) error {
+			return o.change(api.DeleteConfig(prior.Project, prior.Environment, prior.Key).IfVersion(current.Version), nil)
+		})
 	},
 }
 
@@ -117,7 +131,13 @@ func readConfig(o *operation, known config) (config, error) {
 		Version:        body.Version,
 		Revision:       body.Revision,
 	}
-	err := current.extractSecrets(body.Secrets)
+	if err := current.extractSecrets(body.Secrets); err != nil {
+		return current, err
+	}
+	if err := current.ignoreForeignSecrets(known); err != nil {
+		return current, err
+	}
+	err := current.ignoreCopies(o, known)
 	return current, err
 }
 
@@ -129,7 +149,8 @@ func refreshConfig(o *operation, known config) (config, error) {
 		return current, readErr
 	}
 	if !isSame(current.SecretsDigest, known.SecretsDigest) {
-		current.SecretsVersion = nil
+		// The values are not those that the provider wrote, so it may write them again, but not remove them.
+		current.SecretsVersion, current.SecretPointers, current.SecretsDigest = nil, []string{}, nil
 	}
 
 	requests, err := o.earlierRequests()
@@ -150,31 +171,31 @@ func refreshConfig(o *operation, known config) (config, error) {
 	return current, readErr
 }
 
-func writeConfig(o *operation, change transition[config]) error {
-	wanted := change.wanted
-	body, err := wanted.bodyOver(change.current)
+func writeConfig(o *operation, wanted, current config) error {
+	body, err := wanted.bodyOver(current)
 	if err != nil {
 		return err
 	}
 	if err := refusePlainSecrets(o, wanted, body); err != nil {
 		return err
 	}
-	return o.change(api.Transact(wanted.Project).WithBody(wanted.transaction(body, change.prior.Version)), nil)
+	return o.change(api.Transact(wanted.Project).WithBody(transaction(wanted.put(body, current.Version))), nil)
 }
 
 func checkConfig(o *operation, change plannedChange[config]) error {
 	wanted := change.wanted
 	planned := step{key: wanted.Key}
 	if !change.isKnown {
-		o.memory().steps.add(planned)
+		o.remember(planned)
 		return nil
 	}
 
 	// The state lacks the ciphertexts that the write will keep.
 	current := change.prior
-	if len(current.SecretPointers) > 0 {
+	if !change.isNew {
 		var err error
-		if current, err = readConfig(o, change.prior); err != nil {
+		// A guard may still bring a deleted config back.
+		if current, err = readConfig(o, change.prior); err != nil && !client.HasCode(err, client.ConfigNotFound) {
 			return o.judgeCheck(err)
 		}
 	}
@@ -185,26 +206,47 @@ func checkConfig(o *operation, change plannedChange[config]) error {
 	if err := refusePlainSecrets(o, wanted, body); err != nil {
 		return err
 	}
-	warnOfRemovedSecrets(o, current, wanted)
+	warnOfSecrets(o, current, wanted)
 
-	planned.body = api.Object{"transaction": wanted.transaction(body, "any")}
+	operations := []api.Object{wanted.put(body, "any")}
+	// A layer that moves to another environment cannot build on its former self.
+	if old := change.replaced; old != nil && old.Project == wanted.Project && old.Key == wanted.Key {
+		operations = append(operations, api.Object{"op": "delete", "environment": old.Environment, "key": old.Key, "expected_version": "any"})
+	}
+	planned.body = api.Object{"transaction": transaction(operations...)}
+	_, planned.segments = withoutCopies(wanted.Content)
 	if wanted.Schema != nil {
 		planned.references = *wanted.Schema
 	}
 
 	err = o.checkStep(planned)
-	o.memory().steps.add(planned)
+	o.remember(planned)
 	return err
 }
 
-// transaction wraps a write. Unlike the headers of a PUT, its version 0 means "no own layer" with and without a base.
-func (c config) transaction(body api.Object, expectedVersion any) api.Object {
+func checkConfigRemoval(o *operation, prior config) {
+	current, err := readConfig(o, prior)
+	if client.HasCode(err, client.ConfigNotFound) {
+		return
+	}
+	for _, pointer := range current.foreignSecrets() {
+		o.warn("deleting it also deletes the secret %s, which the provider has not written", pointer)
+	}
+	o.checkDeletion(api.DeleteConfig(prior.Project, prior.Environment, prior.Key).IfAnyVersion())
+}
+
+func transaction(operations ...api.Object) api.Object {
+	return api.Object{"operations": operations}
+}
+
+// put is an operation of a transaction. Unlike the headers of a PUT, its version 0 means "no own layer" with and without a base.
+func (c config) put(body api.Object, expectedVersion any) api.Object {
 	put := api.Object{"op": "put", "environment": c.Environment, "key": c.Key, "expected_version": expectedVersion}
 	maps.Copy(put, body)
 	if c.Mode == "hide" {
 		delete(put, "content")
 	}
-	return api.Object{"operations": []api.Object{put}}
+	return put
 }
 
 // bodyOver returns the body of the write that turns current into c.
@@ -215,8 +257,8 @@ func (c config) bodyOver(current config) (api.Object, error) {
 
 	document, err := c.documentWithSecrets(current)
 	body := api.Object{"content": document, "mode": c.Mode}
-	if len(c.SecretPointers) > 0 {
-		body["secrets"] = c.SecretPointers
+	if len(c.Secrets) > 0 {
+		body["secrets"] = slices.Sorted(maps.Keys(c.Secrets))
 	}
 
 	switch {

@@ -21,8 +21,10 @@ type environment struct {
 	Revision int64 `tfsdk:"-" json:"revision,omitempty"`
 }
 
+const environmentType = "guardian_environment"
+
 var environmentKind = kind[environment]{
-	name:        "guardian_environment",
+	name:        environmentType,
 	description: "An environment. To manage `default`, which every new project has, import it.",
 	identity:    []string{"project", "name"},
 	missing:     client.EnvironmentNotFound,
@@ -62,22 +64,61 @@ var environmentKind = kind[environment]{
 
 	remove: removeEnvironment,
 
-	checkReplacement: func(o *operation, prior environment) error {
-		return o.checkRename(api.DeleteEnvironment(prior.Project, prior.Name), prior.ForceDestroy)
-	},
+	check:            checkEnvironment,
+	checkReplacement: checkEnvironmentRename,
 
-	check: func(o *operation, change plannedChange[environment]) error {
-		steps := &o.memory().steps
-		switch patch := change.wanted.patchFrom(change.prior); {
-		case !change.isKnown:
-			steps.add(step{})
-		case change.isNew:
-			steps.add(step{body: api.Object{"create_environment": change.wanted}})
-		case len(patch) > 0:
-			steps.add(step{body: api.Object{"update_environment": api.Object{"name": change.wanted.Name, "change": patch}}})
-		}
-		return nil
+	checkRemoval: func(o *operation, prior environment) {
+		o.checkContainerDeletion(api.DeleteEnvironment(prior.Project, prior.Name), prior.ForceDestroy)
 	},
+}
+
+func checkEnvironment(o *operation, change plannedChange[environment]) error {
+	wanted := change.wanted
+	var write api.Request
+	switch patch := wanted.patchFrom(change.prior); {
+	case !change.isKnown:
+		o.remember(step{})
+		return nil
+	case change.isNew:
+		o.remember(step{body: api.Object{"create_environment": wanted}})
+		write = api.CreateEnvironment(o.project).WithBody(wanted)
+	case len(patch) > 0:
+		o.remember(step{body: api.Object{"update_environment": api.Object{"name": wanted.Name, "change": patch}}})
+		write = api.UpdateEnvironment(o.project, wanted.Name).IfAnyVersion().WithBody(patch)
+	default:
+		return nil
+	}
+
+	var bases []string
+	if wanted.Base != nil {
+		bases = append(bases, *wanted.Base)
+	}
+	err := o.checkWrite(write, bases...)
+	// The dry run sees the stored documents of the base, which this plan may change.
+	if client.HasCode(err, client.ValidationFailed, client.ContractViolated, client.DocumentTooLarge) {
+		o.warnOfRefusal(err)
+		return nil
+	}
+	return err
+}
+
+func checkEnvironmentRename(o *operation, prior environment) error {
+	if prior.ForceDestroy {
+		return nil
+	}
+
+	err := o.dryRun(api.DeleteEnvironment(prior.Project, prior.Name), nil)
+	if holdsConfigs(err) {
+		return refuseRename(err)
+	}
+	// This refusal hides whether the environment has configs.
+	if client.HasCode(err, client.EnvironmentIsBase) {
+		var page struct{ Items []listedConfig }
+		if o.call(api.ListConfigs(prior.Project, prior.Name).WithQuery("page_size", "1"), &page) == nil && len(page.Items) > 0 {
+			return refuseRename(fmt.Errorf("it has configs, and %w", err))
+		}
+	}
+	return nil
 }
 
 // patchFrom has only what differs, because setting the same base again can change whether secrets are inherited.

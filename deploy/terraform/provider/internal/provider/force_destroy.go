@@ -30,19 +30,22 @@ func (o *operation) deleteIfEmpty(deletion api.Request) error {
 	return err
 }
 
-// checkRename refuses in the plan, because the apply deletes the managed configs before it comes to their container.
-func (o *operation) checkRename(deletion api.Request, isForced bool) error {
-	if isForced {
-		o.warn("a new name deletes it with all its configs and their history")
-		return nil
-	}
+// refuseRename is for the plan, because the apply deletes the managed configs before it comes to their container.
+func refuseRename(cause error) error {
+	return fmt.Errorf("%w\nA new name deletes it. Add a second resource instead, "+
+		"or set force_destroy = true, and apply that under the old name first", cause)
+}
 
-	err := o.dryRun(deletion, nil)
-	if holdsConfigs(err) {
-		return fmt.Errorf("%w\nA new name deletes it. Add a second resource instead, "+
-			"or set force_destroy = true, and apply that under the old name first", err)
+// checkContainerDeletion tries the deletion of a project or an environment.
+func (o *operation) checkContainerDeletion(deletion api.Request, isForced bool) {
+	err := o.preview(deletion)
+	if isForced {
+		o.warn("force_destroy deletes it with all its configs and their history, also those that no resource manages")
+		if holdsConfigs(err) {
+			err = nil
+		}
 	}
-	return o.judgeCheck(err)
+	o.judgeDeletion(err)
 }
 
 // deleteWithConfigs empties the environments, and then deletes the project or the environment.
@@ -85,7 +88,7 @@ func (o *operation) deleteConfigs(configs []listedConfig) error {
 
 	emptying := *o
 	emptying.intent = intent{verb: "Delete the configs of", fingerprint: digest(fmt.Sprint(configs))}
-	return emptying.change(api.Transact(o.project).WithBody(api.Object{"operations": operations}), nil)
+	return emptying.change(api.Transact(o.project).WithBody(transaction(operations...)), nil)
 }
 
 // batchesByKey keeps the layers of a key together, because some of them alone may not be a valid document.

@@ -35,11 +35,17 @@ type kind[M any] struct {
 	revision func(M) int64
 	// refresh replaces read when the state is refreshed.
 	refresh func(o *operation, known M) (M, error)
-	// derive plans computed attributes, so that a difference in them is drift.
-	derive func(config, plan values)
-	// check tries a planned change on the server.
+	// isRewritten reports whether the server also writes the object when another one changes.
+	isRewritten func(M) bool
+	// isCollateral reports whether this apply has deleted the object along with another, so that an update creates it.
+	isCollateral func(o *operation, prior M) bool
+	// derive plans computed attributes, so that a difference in them is drift. The state of a new object is empty.
+	derive func(o *operation, config, plan, state values)
+	// check tries a planned creation or update on the server.
 	check func(o *operation, change plannedChange[M]) error
-	// checkReplacement runs instead of check if the plan deletes the object and creates another.
+	// checkRemoval tries a planned deletion, also that of a replacement, and warns of what is lost.
+	checkRemoval func(o *operation, prior M)
+	// checkReplacement runs before the other checks if the plan deletes the object and creates another.
 	checkReplacement func(o *operation, prior M) error
 }
 
@@ -57,6 +63,8 @@ type plannedChange[M any] struct {
 	prior  M
 	wanted M
 	isNew  bool
+	// replaced is the object that the plan deletes for a new one, if there is one.
+	replaced *M
 	// isKnown is false if wanted has zero values in place of those that only the apply knows.
 	isKnown bool
 }
@@ -76,6 +84,11 @@ func (k kind[M]) importID(object values) string {
 		parts = append(parts, textOf(object[name]))
 	}
 	return strings.TrimSuffix(strings.Join(parts, "/"), "/")
+}
+
+// isNamed is false if only the apply knows which object this is.
+func (k kind[M]) isNamed(object values) bool {
+	return !slices.ContainsFunc(k.identity, func(name string) bool { return object[name].IsUnknown() })
 }
 
 func (k kind[M]) importPattern() string {

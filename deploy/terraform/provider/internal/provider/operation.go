@@ -18,6 +18,9 @@ type cluster struct {
 	waitTimeout time.Duration
 	actor       cached[string]
 	projects    sync.Map
+	claims      claims
+	// deletedRoles has the names of the roles that this apply has deleted.
+	deletedRoles sync.Map
 }
 
 // projectMemory is what the provider remembers of a project during one plan or one apply.
@@ -38,6 +41,10 @@ type operation struct {
 	intent  intent
 	// outcome is that of the last call of change.
 	outcome outcome
+	// isRemovable: a dry run has shown that the credential may delete the object.
+	isRemovable bool
+	// isSuccessor: the checked object replaces one that the apply may delete first.
+	isSuccessor bool
 }
 
 func (o *operation) memory() *projectMemory {
@@ -48,9 +55,7 @@ func (o *operation) memory() *projectMemory {
 // send makes a request, and passes the warnings in its headers on.
 func (o *operation) send(request api.Request, result any) (client.Response, error) {
 	response, err := o.client.Do(o.ctx, request, result)
-	for _, warning := range response.Header.Values("Guardian-Warning") {
-		o.warn("%s", warning)
-	}
+	o.passWarningsOn(response)
 	return response, err
 }
 
@@ -59,16 +64,37 @@ func (o *operation) call(request api.Request, result any) error {
 	return err
 }
 
-// dryRun tries a write without its warnings, also for a credential that may only propose it.
+// dryRun tries a write without its warnings.
 func (o *operation) dryRun(request api.Request, result any) error {
+	_, err := o.sendDryRun(request, result)
+	return err
+}
+
+// preview tries a write, and passes its warnings on.
+func (o *operation) preview(request api.Request) error {
+	response, err := o.sendDryRun(request, nil)
+	o.passWarningsOn(response)
+	return err
+}
+
+// sendDryRun also works for a credential that may only propose the write.
+func (o *operation) sendDryRun(request api.Request, result any) (client.Response, error) {
 	request = request.WithQuery("dry_run", "true")
-	_, err := o.client.Do(o.ctx, request, result)
+	response, err := o.client.Do(o.ctx, request, result)
 	if client.HasCode(err, client.Forbidden) {
-		if _, other := o.client.Do(o.ctx, request.WithQuery("propose", "true"), result); !client.HasCode(other, client.Forbidden) {
-			return other
+		// Not every operation can be proposed.
+		proposed, other := o.client.Do(o.ctx, request.WithQuery("propose", "true"), result)
+		if !client.HasCode(other, client.Forbidden, client.UnknownParameter) {
+			return proposed, other
 		}
 	}
-	return err
+	return response, err
+}
+
+func (o *operation) passWarningsOn(response client.Response) {
+	for _, warning := range response.Header.Values("Guardian-Warning") {
+		o.warn("%s", warning)
+	}
 }
 
 // warn puts the whole text into the summary, because OpenTofu folds warnings with equal summaries into one.

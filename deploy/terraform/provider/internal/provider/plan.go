@@ -14,7 +14,7 @@ import (
 
 func (l *lifecycle[M]) ValidateConfig(ctx context.Context, request resource.ValidateConfigRequest, response *resource.ValidateConfigResponse) {
 	for name, value := range valuesOf(ctx, request.Config) {
-		_, err := l.attributes[name].canonical(value)
+		err := l.attributes[name].validate(value)
 		if slices.Contains(l.identity, name) && value.Equal(types.StringValue("")) {
 			err = errors.New("it must not be empty")
 		}
@@ -26,12 +26,14 @@ func (l *lifecycle[M]) ValidateConfig(ctx context.Context, request resource.Vali
 
 // ModifyPlan drops differences of spelling, decides between an update and a replacement, and checks the change.
 func (l *lifecycle[M]) ModifyPlan(ctx context.Context, request resource.ModifyPlanRequest, response *resource.ModifyPlanResponse) {
+	state := valuesOf(ctx, request.State)
 	if request.Plan.Raw.IsNull() {
+		o := l.begin(ctx, state, &response.Diagnostics)
+		o.report("delete", l.planRemoval(o, state))
 		return
 	}
 	config := valuesOf(ctx, request.Config)
 	plan := valuesOf(ctx, request.Plan)
-	state := valuesOf(ctx, request.State)
 	change := plannedChange[M]{isNew: request.State.Raw.IsNull(), isKnown: request.Config.Raw.IsFullyKnown()}
 
 	for name, value := range state {
@@ -39,18 +41,23 @@ func (l *lifecycle[M]) ModifyPlan(ctx context.Context, request resource.ModifyPl
 			plan[name] = value
 		}
 	}
+	o := l.begin(ctx, plan, &response.Diagnostics)
 	if l.derive != nil {
-		l.derive(config, plan)
+		l.derive(o, config, plan, state)
 	}
-
 	if !change.isNew {
 		l.keepSpelling(plan, state)
-		if maps.EqualFunc(plan, state, attr.Value.Equal) {
-			response.Plan.Raw = request.State.Raw
-			return
-		}
 		change.prior = l.model(ctx, state)
 		response.RequiresReplace = l.replacingDifferences(plan, state)
+	}
+
+	if err := l.claimOnce(o, plan, request, response); err != nil {
+		o.report("plan", err)
+		return
+	}
+	if !change.isNew && maps.EqualFunc(plan, state, attr.Value.Equal) {
+		response.Plan.Raw = request.State.Raw
+		return
 	}
 
 	for name, attribute := range l.attributes {
@@ -60,32 +67,27 @@ func (l *lifecycle[M]) ModifyPlan(ctx context.Context, request resource.ModifyPl
 	}
 	response.Diagnostics.Append(response.Plan.Set(ctx, l.object(plan))...)
 
-	if l.checkReplacement != nil && len(response.RequiresReplace) > 0 {
-		o := l.begin(ctx, state, &response.Diagnostics)
-		o.report("replace", l.checkReplacement(o, change.prior))
-	}
-
-	// OpenTofu plans a replacement again, as a creation.
-	if l.check != nil && len(response.RequiresReplace) == 0 {
+	if len(response.RequiresReplace) > 0 {
+		old := l.begin(ctx, state, &response.Diagnostics)
+		old.report("replace", l.planReplacement(old, config, plan, state))
+	} else if l.check != nil {
 		change.wanted = l.wanted(ctx, plan, config)
-		o := l.begin(ctx, plan, &response.Diagnostics)
 		o.report("plan", l.check(o, change))
 	}
 }
 
-// warnOfDeletingFirst always warns, because OpenTofu does not tell a provider the order of a replacement.
-func warnOfDeletingFirst[M any](consequence string) func(*operation, M) error {
-	return func(o *operation, _ M) error {
-		o.warn("unless it has create_before_destroy, it is deleted first, and %s", consequence)
-		return nil
+func (l *lifecycle[M]) planRemoval(o *operation, state values) error {
+	if l.checkRemoval != nil {
+		l.checkRemoval(o, l.model(o.ctx, state))
 	}
+	return o.claims.addRemoval(o.subject)
 }
 
 func (l *lifecycle[M]) replacingDifferences(plan, state values) path.Paths {
 	var paths path.Paths
 	for _, name := range l.differences(plan, state) {
 		isImported := l.attributes[name].isUnreadable && state[name].IsNull()
-		if l.isReplacing(name) && !isImported {
+		if l.isReplacing(name) && !isImported && !l.attributes[name].growsInPlace(state[name], plan[name]) {
 			paths = append(paths, path.Root(name))
 		}
 	}

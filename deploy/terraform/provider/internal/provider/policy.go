@@ -43,7 +43,7 @@ var policyKind = kind[policy]{
 		"project":     projectAttribute,
 		"environment": environmentAttribute,
 		"approvals":   {Attribute: schema.Int64Attribute{Required: true, Description: "How many users must approve a change."}},
-		"approvers":   optionalSet("The ids of the only users whose approvals count. Default: all who may approve."),
+		"approvers":   optionalSet("The ids of the only users whose approvals count. Default: all who may approve.").limited(refuseEmail),
 		"min_plan": optionalText("The minimum plan of a rollout as JSON, such as " +
 			"`jsonencode({ stages = [{ percent = 10, bake_seconds = 60 }], guard_seconds = 300 })`.").spelled(canonicalPlan),
 		"exceptions": defaultText("[]", "A JSON list of other rules for some configs. Each can have `keys`, `prefixes`, "+
@@ -76,7 +76,18 @@ var policyKind = kind[policy]{
 		if err != nil {
 			return err
 		}
-		return o.judgeCheck(o.dryRun(write, nil))
+		err = o.preview(write)
+		if client.HasCode(err, client.EnvironmentNotFound) {
+			err = o.findEnvironments([]string{change.wanted.Environment})
+		}
+		return o.judgeCheck(err)
+	},
+
+	checkRemoval: func(o *operation, prior policy) {
+		o.checkDeletion(api.DeletePolicy(prior.Project, prior.Environment))
+		if current, err := readPolicy(o, prior); err == nil && cmp.Or(string(current.Freezes), "[]") != "[]" {
+			o.warn("deleting it also deletes its freezes with dates, which no resource manages")
+		}
 	},
 }
 

@@ -12,8 +12,10 @@ type project struct {
 	Revision     int64  `tfsdk:"-" json:"revision,omitempty"`
 }
 
+const projectType = "guardian_project"
+
 var projectKind = kind[project]{
-	name: "guardian_project",
+	name: projectType,
 	description: "A project, which starts with the environment `default`. Its quotas and retention are left alone. " +
 		"Destroying it also deletes its environments, schemas and credentials.",
 	identity: []string{"name"},
@@ -42,8 +44,26 @@ var projectKind = kind[project]{
 		return o.call(api.UpdateProject(o.project).WithBody(api.Object{"display_name": change.wanted.DisplayName}), nil)
 	},
 
+	check: func(o *operation, change plannedChange[project]) error {
+		if !o.isSuccessor {
+			return nil
+		}
+		return o.checkWrite(api.CreateProject().WithBody(change.wanted))
+	},
+
 	checkReplacement: func(o *operation, prior project) error {
-		return o.checkRename(api.DeleteProject(prior.Name), prior.ForceDestroy)
+		if prior.ForceDestroy {
+			return nil
+		}
+		if err := o.dryRun(api.DeleteProject(prior.Name), nil); holdsConfigs(err) {
+			return refuseRename(err)
+		}
+		return nil
+	},
+
+	checkRemoval: func(o *operation, prior project) {
+		o.warn("deleting it also deletes its schemas, credentials and webhooks, also those that no resource manages")
+		o.checkContainerDeletion(api.DeleteProject(prior.Name), prior.ForceDestroy)
 	},
 
 	remove: func(o *operation, prior project) error {

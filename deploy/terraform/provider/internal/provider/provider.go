@@ -11,7 +11,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/provider"
 	"github.com/hashicorp/terraform-plugin-framework/provider/schema"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
-	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"guardian.example/terraform-provider-guardian/internal/client"
 )
@@ -33,28 +32,28 @@ func (p guardianProvider) Metadata(_ context.Context, _ provider.MetadataRequest
 }
 
 func (guardianProvider) Schema(_ context.Context, _ provider.SchemaRequest, response *provider.SchemaResponse) {
+	attributes := connectionAttributes()
+	attributes["wait_timeout"] = schema.StringAttribute{
+		Optional: true,
+		Description: "How long to wait for each change request, with its rollout and guard, such as `0s` or `2h`. " +
+			"Default: `" + defaultWaitTimeout + "`.",
+	}
 	response.Schema = schema.Schema{
-		Description: "The servers and the credential come from the `GUARDIAN_*` variables.",
-		Attributes: map[string]schema.Attribute{
-			"wait_timeout": schema.StringAttribute{
-				Optional: true,
-				Description: "How long to wait for each change request, with its rollout and guard, such as `0s` or `2h`. " +
-					"Default: `" + defaultWaitTimeout + "`.",
-			},
-		},
+		Description: "The connection to one cluster. `token`, `token_file` and `trust_rule` exclude each other, " +
+			"and each overrides the variables of all three.",
+		Attributes: attributes,
 	}
 }
 
 func (guardianProvider) Configure(ctx context.Context, request provider.ConfigureRequest, response *provider.ConfigureResponse) {
-	var wait types.String
-	response.Diagnostics.Append(request.Config.GetAttribute(ctx, path.Root("wait_timeout"), &wait)...)
-	waitTimeout, err := client.ParseDuration(cmp.Or(wait.ValueString(), defaultWaitTimeout))
+	block := valuesOf(ctx, request.Config)
+	waitTimeout, err := client.ParseDuration(cmp.Or(textOf(block["wait_timeout"]), defaultWaitTimeout))
 	if err != nil {
 		response.Diagnostics.AddAttributeError(path.Root("wait_timeout"), "Invalid wait_timeout", err.Error())
 		return
 	}
 
-	connection, err := client.FromVariables(os.Getenv)
+	connection, err := connect(block, os.Getenv)
 	if err != nil {
 		response.Diagnostics.AddError("Cannot connect to Guardian", err.Error())
 		return

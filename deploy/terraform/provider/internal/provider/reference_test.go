@@ -55,7 +55,9 @@ func reference(ctx context.Context) string {
 }
 
 func (k kind[M]) reference() string {
-	return section(k.name, k.description+"\n\nThe import id is `"+k.importPattern()+"`.", k.attributes, k.isReplacing)
+	// The mark is about a change to the configuration, in which the status of an API key can have only one value.
+	replaces := func(name string) bool { return k.isReplacing(name) && name != "status" }
+	return section(k.name, k.description+"\n\nThe import id is `"+k.importPattern()+"`.", k.attributes, replaces)
 }
 
 func section[A documentedAttribute](title, description string, attributes map[string]A, replaces func(string) bool) string {

@@ -1,6 +1,9 @@
 package provider
 
 import (
+	"errors"
+	"strings"
+
 	"guardian.example/terraform-provider-guardian/internal/api"
 	"guardian.example/terraform-provider-guardian/internal/client"
 )
@@ -11,8 +14,10 @@ type role struct {
 	Permissions []string `tfsdk:"permissions" json:"permissions"`
 }
 
+const roleType = "guardian_role"
+
 var roleKind = kind[role]{
-	name:        "guardian_role",
+	name:        roleType,
 	description: "A custom role, which all projects can use. Destroying it revokes it from all users and groups.",
 	identity:    []string{"name"},
 	missing:     client.RoleNotFound,
@@ -20,6 +25,12 @@ var roleKind = kind[role]{
 		"name":        requiredText("The name of the role."),
 		"description": defaultText("", "What the role is for."),
 		"permissions": permissionsAttribute,
+	},
+
+	check: checkRole,
+
+	checkRemoval: func(o *operation, _ role) {
+		o.warn("deleting it revokes it from all users and groups, also from those that no resource manages")
 	},
 
 	read: func(o *operation, known role) (role, error) {
@@ -37,6 +48,24 @@ var roleKind = kind[role]{
 	},
 
 	remove: func(o *operation, prior role) error {
+		o.deletedRoles.Store(prior.Name, true)
 		return o.call(api.DeleteRole(prior.Name), nil)
 	},
+}
+
+// checkRole finds a misspelt permission before a replacement. A role has no dry run, but an API key has the same permissions.
+func checkRole(o *operation, change plannedChange[role]) error {
+	if !o.isSuccessor {
+		return nil
+	}
+
+	key := api.Object{"name": change.wanted.Name, "permissions": change.wanted.Permissions}
+	err := o.dryRun(api.CreatePlatformApiKey().WithBody(key), nil)
+	if problem, is := errors.AsType[*client.Problem](err); is && strings.HasPrefix(problem.Field, "permissions[") {
+		return err
+	}
+	if err != nil && !isRefusal(err) {
+		o.warnOfUncheckedSuccessor(err.Error())
+	}
+	return nil
 }

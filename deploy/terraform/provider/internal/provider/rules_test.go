@@ -1,6 +1,7 @@
 package provider
 
 import (
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -28,5 +29,42 @@ func TestSecretValuesHaveNoPartInAMarker(t *testing.T) {
 	}
 	if fingerprint("one", 1) != fingerprint("other", 1) || fingerprint("one", 1) == fingerprint("one", 2) {
 		t.Error("the fingerprint must depend on the version alone")
+	}
+}
+
+// A refresh by 0.4.0 put every secret into secret_pointers, and cleared the version if that changed the digest.
+func TestOnlyAStateWithAVersionOwnsItsSecrets(t *testing.T) {
+	read := func(version *int64) config {
+		current := config{Content: `{"password": "sealed"}`}
+		pointers := []string{"/password"}
+		known := config{Content: "{}", SecretPointers: pointers, SecretsVersion: version}
+		if err := errors.Join(current.extractSecrets(pointers), current.ignoreForeignSecrets(known)); err != nil {
+			t.Fatal(err)
+		}
+		return current
+	}
+
+	if own := read(new(int64(1))); len(own.foreignSecrets()) != 0 || *own.SecretsDigest != digest(`map["/password":"sealed"]`) {
+		t.Error(own)
+	}
+	if foreign := read(nil); len(foreign.SecretPointers) != 0 || foreign.SecretsDigest != nil {
+		t.Error(foreign)
+	}
+}
+
+func TestOnlyEqualStoredResourcesMayShareAnObject(t *testing.T) {
+	var all claims
+	stored := claim{isStored: true, fingerprint: "one"}
+	if isRepeated, err := all.add("it", stored); isRepeated || err != nil {
+		t.Error("the first claim:", err)
+	}
+	if isRepeated, err := all.add("it", stored); !isRepeated || err != nil {
+		t.Error("an equal claim:", err)
+	}
+	if _, err := all.add("it", claim{isStored: true, fingerprint: "other"}); err != errManagedTwice {
+		t.Error("another claim:", err)
+	}
+	if err := all.addRemoval("it"); err != errRemovedAndManaged {
+		t.Error("a removal:", err)
 	}
 }

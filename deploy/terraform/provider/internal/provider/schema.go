@@ -43,6 +43,10 @@ var schemaKind = kind[jsonSchema]{
 
 	checkReplacement: warnOfDeletingFirst[jsonSchema]("that fails while configs are bound to it"),
 
+	checkRemoval: func(o *operation, prior jsonSchema) {
+		o.checkDeletion(api.DeleteSchema(prior.Project, prior.Name))
+	},
+
 	read: func(o *operation, known jsonSchema) (jsonSchema, error) {
 		var body schemaBody
 		err := o.call(api.GetSchema(known.Project, known.Name), &body)
@@ -97,7 +101,7 @@ func checkSchema(o *operation, change plannedChange[jsonSchema]) error {
 		body.Mode = "ratchet"
 		planned.body = api.Object{"put_schema": body}
 	}
-	o.memory().steps.add(planned)
+	o.remember(planned)
 	return nil
 }
 

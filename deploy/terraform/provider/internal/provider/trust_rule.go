@@ -69,11 +69,22 @@ var trustRuleKind = kind[trustRule]{
 		"has_keys": {replaces: true, Attribute: schema.BoolAttribute{Computed: true, Description: "Whether the rule has `keys`."}},
 	},
 
-	derive: func(config, plan values) {
+	derive: func(_ *operation, config, plan, _ values) {
 		plan["has_keys"] = types.BoolValue(!config["keys"].IsNull())
 		if config["keys"].IsUnknown() {
 			plan["has_keys"] = types.BoolUnknown()
 		}
+	},
+
+	check: func(o *operation, change plannedChange[trustRule]) error {
+		if !change.isKnown || !change.isNew {
+			return nil
+		}
+		return o.checkWrite(change.wanted.creation(), change.wanted.Environments...)
+	},
+
+	checkRemoval: func(o *operation, prior trustRule) {
+		o.checkDeletion(api.DeleteTrustRule(prior.Project, prior.Name))
 	},
 
 	read: func(o *operation, known trustRule) (trustRule, error) {
@@ -91,13 +102,8 @@ var trustRuleKind = kind[trustRule]{
 	},
 
 	create: func(o *operation, wanted *trustRule) error {
-		body := trustRuleBody{trustRule: *wanted}
-		if wanted.Keys != nil {
-			body.KeySet = json.RawMessage(*wanted.Keys)
-		}
-
 		var created trustRuleBody
-		err := o.call(api.CreateTrustRule(wanted.Project).WithBody(body), &created)
+		err := o.call(wanted.creation(), &created)
 		if created.Warning != "" {
 			o.warn("%s", created.Warning)
 		}
@@ -108,4 +114,13 @@ var trustRuleKind = kind[trustRule]{
 	remove: func(o *operation, prior trustRule) error {
 		return o.call(api.DeleteTrustRule(prior.Project, prior.Name), nil)
 	},
+}
+
+func (r trustRule) creation() api.Request {
+	body := trustRuleBody{trustRule: r}
+	body.ID = ""
+	if r.Keys != nil {
+		body.KeySet = json.RawMessage(*r.Keys)
+	}
+	return api.CreateTrustRule(r.Project).WithBody(body)
 }

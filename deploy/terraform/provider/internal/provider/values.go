@@ -31,6 +31,12 @@ func textOf(value attr.Value) string {
 	return value.(types.String).ValueString()
 }
 
+// isFullyKnown also looks at the elements of a set or a map.
+func isFullyKnown(ctx context.Context, value attr.Value) bool {
+	converted, err := value.ToTerraformValue(ctx)
+	return err == nil && converted.IsFullyKnown()
+}
+
 func unknownLike(ctx context.Context, value attr.Value) attr.Value {
 	valueType := value.Type(ctx)
 	unknown, err := valueType.ValueFromTerraform(ctx, tftypes.NewValue(valueType.TerraformType(ctx), tftypes.UnknownValue))

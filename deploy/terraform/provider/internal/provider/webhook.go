@@ -38,6 +38,21 @@ var webhookKind = kind[webhook]{
 		"secret":       secretAttribute,
 	},
 
+	check: func(o *operation, change plannedChange[webhook]) error {
+		if !change.isKnown {
+			return nil
+		}
+		write := api.CreateWebhook(o.project)
+		if !change.isNew {
+			write = api.UpdateWebhook(o.project, change.prior.ID)
+		}
+		return o.checkWrite(write.WithBody(change.wanted), change.wanted.Environments...)
+	},
+
+	checkRemoval: func(o *operation, prior webhook) {
+		o.checkDeletion(api.DeleteWebhook(prior.Project, prior.ID))
+	},
+
 	read: func(o *operation, known webhook) (webhook, error) {
 		current := webhook{Project: known.Project, ID: known.ID, Secret: known.Secret}
 		err := o.call(api.GetWebhook(known.Project, known.ID), &current)
