@@ -382,6 +382,21 @@ tests:
               summary: a lost audit records of refused requests
               runbook: docs/alerts.md#guardianauditlost
 
+  - name: the audit stops, and is resumed
+    interval: 1m
+    input_series:
+      - {series: 'guardian_audit_stopped{job="guardian", instance="a"}', values: 0x1 1x7 0x10}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: GuardianAuditStopped, exp_alerts: []}
+      - eval_time: 5m
+        alertname: GuardianAuditStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, job: guardian}
+            exp_annotations:
+              summary: "The changes of guardian do not reach the audit: another cluster has used its database"
+              runbook: docs/alerts.md#guardianauditstopped
+      - {eval_time: 12m, alertname: GuardianAuditStopped, exp_alerts: []}
+
   - name: an audit chain is not pruned, another has no retention, and the audit has gaps
     interval: 5m
     input_series:

@@ -255,6 +255,13 @@ groups:
         annotations:
           summary: "{{ $value }} changes of {{ $labels.job }} are not in the audit yet"
           runbook: docs/alerts.md#guardianauditbehind
+      - alert: GuardianAuditStopped
+        expr: max by (job) (guardian_audit_stopped) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The changes of {{ $labels.job }} do not reach the audit: another cluster has used its database"
+          runbook: docs/alerts.md#guardianauditstopped
       - alert: GuardianAuditChainNotPruned
         expr: min by (job) (guardian_audit_chain_age_seconds - (guardian_audit_chain_retention_seconds > 0)) > 86400
         for: 12h

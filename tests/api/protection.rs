@@ -29,7 +29,7 @@ const HARMLESS: &[(&str, &str)] = &[
     ),
     (
         "they run the cluster, and touch no project; the audit chain is not the history of configs",
-        "activate_version add_member remove_member set_audit_retention set_log_filter set_read_only \
+        "activate_version add_member remove_member resume_audit set_audit_retention set_log_filter set_read_only \
          transfer_leadership update_member write_snapshot",
     ),
     ("nothing inherits from, or is bound to, what is new", "create_environment create_project create_schema"),

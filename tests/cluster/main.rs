@@ -36,6 +36,7 @@ mod rolling_restart;
 mod rollouts;
 mod schema_race;
 mod secret_keys;
+mod shared_database;
 mod snapshot;
 mod starvation;
 mod state_stream;

@@ -53,6 +53,7 @@ export function leadOf(project: string, alert: Schemas['Alert']): Lead | undefin
     instances_restarting: lead('Instances keep restarting', fleet(), 'Show the instances'),
     quota_nearly_used: lead('A quota is nearly used', page('access', { tab: 'quotas' }), 'Show the quotas'),
     api_key_expiring: lead('An API key in use expires soon', page('access', { tab: 'api-keys' }), 'Rotate the key'),
+    audit_stopped: lead('Changes do not reach the audit', page('audit'), 'Show the audit'),
     secrets_overdue: lead('Secret values are overdue', page('policies'), 'Show the secrets'),
   };
   return leads[kind];

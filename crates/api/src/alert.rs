@@ -16,7 +16,7 @@ pub struct AlertBody {
     /// `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
     /// `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
     /// `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue`, `api_key_expiring`,
-    /// `harm_after_change` or `shared_failure`. Later releases may add kinds.
+    /// `harm_after_change`, `shared_failure` or `audit_stopped`. Later releases may add kinds.
     pub kind: String,
     /// `open`, `acknowledged` or `resolved`.
     pub state: String,

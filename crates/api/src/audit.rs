@@ -84,3 +84,17 @@ pub struct AuditVerificationBody {
     /// The hash of the last valid record.
     pub head: String,
 }
+
+/// The result of resuming the audit.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[cfg_attr(feature = "openapi", derive(ToSchema), schema(example = json!({
+    "was_stopped": true, "after_revision": 1042, "foreign_scopes": 0
+})))]
+pub struct AuditResumptionBody {
+    /// Whether the audit had stopped. If not, nothing was changed.
+    pub was_stopped: bool,
+    /// The audit has the changes up to this revision, and gets all later ones.
+    pub after_revision: u64,
+    /// The number of projects and environments that had roles, but that this cluster lacks. Those roles were removed.
+    pub foreign_scopes: u64,
+}

@@ -79,7 +79,7 @@ pub use api_key::{
     ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, CreatedApiKeyBody, KEY_PREFIX_PATTERN, NewApiKeyBody,
     PERMISSIONS,
 };
-pub use audit::{AuditEventsBody, AuditRecordBody, AuditVerificationBody};
+pub use audit::{AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody};
 pub use audit_retention::{AuditRetentionBody, AuditRetentionChange, ChainAnchorBody};
 pub use auth::{
     BootstrapBody, EnrolmentBody, EnrolmentRequestBody, LoginBody, PasswordProofBody, ProviderBody,

@@ -151,6 +151,7 @@ impl IdentityGaugeSource for IdentityRuntime {
             hashes_running: hashing.running as u64,
             hashes_waiting: hashing.waiting as u64,
             audit_lag: revision.saturating_sub(self.services.projector.reached().0),
+            is_audit_stopped: self.services.projector.stop().is_some(),
         });
         metrics.database(DatabaseGauges {
             open: connections.open.into(),

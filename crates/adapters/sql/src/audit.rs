@@ -1,6 +1,7 @@
 //! The audit log: one chain of records. Writers lock the row that stores the end of the chain.
 
 use crate::audit_insert::{ROWS_MAX, insert};
+use crate::audit_source::with_free_indexes;
 use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::{for_update, int, values};
@@ -116,7 +117,8 @@ impl AuditLog for Database {
             return Ok(false);
         }
         let chain = Chain { projected: through, ..chain };
-        write(&mut transaction, chain, records).await?;
+        let records = with_free_indexes(&mut transaction, records).await?;
+        write(&mut transaction, chain, &records).await?;
         transaction.commit().await?;
         Ok(true)
     }

@@ -73,6 +73,20 @@ impl Database {
         }
     }
 
+    /// Opens the database for a command that only reads the users and the audit log. Such a command also meets the
+    /// database of the previous release, which it must not migrate.
+    pub async fn open_for_reading(settings: &DatabaseSettings) -> Result<Self, OpenError> {
+        let database = Self::open_later(settings, false)?;
+        let check = async || {
+            migrations::check_at_least(&mut database.any_writer().await?, migrations::READABLE_VERSION_MIN)
+                .await
+        };
+        if let Err(error) = database.prepared.get_or_try_init(check).await {
+            return Err(database.explain(error).await);
+        }
+        Ok(database)
+    }
+
     /// As [`Self::open`], for a node that starts while its database is unavailable: [`Self::ping`] opens the database
     /// later. Until then all calls fail with
     /// [`IdentityError::Unavailable`](application::ports::identity::IdentityError::Unavailable).

@@ -10,6 +10,7 @@ mod audit;
 mod audit_filters;
 mod audit_insert;
 mod audit_search;
+mod audit_source;
 mod connection;
 mod database;
 mod emails;

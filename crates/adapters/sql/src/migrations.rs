@@ -54,7 +54,18 @@ const MIGRATIONS: &[(i64, &str, Statement)] = &[
             sqlite: include_str!("../../../../migrations/sqlite/0005_format_4.sql"),
         },
     ),
+    (
+        6,
+        "format_6",
+        Statement {
+            postgres: include_str!("../../../../migrations/postgres/0006_format_6.sql"),
+            sqlite: include_str!("../../../../migrations/sqlite/0006_format_6.sql"),
+        },
+    ),
 ];
+
+/// The oldest schema version from which this release can read the users and the audit log.
+pub(crate) const READABLE_VERSION_MIN: i64 = 5;
 
 /// The application name of the connection that migrates a server.
 const MIGRATION_NAME: &str = "guardian migrate";
@@ -174,6 +185,11 @@ const HAS_TABLE: Statement = Statement {
 /// higher. A version that is one higher is safe, because no migration breaks the previous release
 /// (`migrations/README.md`).
 pub(crate) async fn check(connection: &mut PooledConnection) -> Result<(), OpenError> {
+    check_at_least(connection, schema_version()).await
+}
+
+/// As [`check`], but the migrations after the version `needed` may be missing.
+pub(crate) async fn check_at_least(connection: &mut PooledConnection, needed: i64) -> Result<(), OpenError> {
     let mut found = Vec::new();
     if connection.any(HAS_TABLE, &[]).await? {
         let applied = "SELECT version FROM _sqlx_migrations WHERE success ORDER BY version";
@@ -181,12 +197,11 @@ pub(crate) async fn check(connection: &mut PooledConnection) -> Result<(), OpenE
             found.push(row.get::<i64>("version")?);
         }
     }
-    let known: Vec<i64> = MIGRATIONS.iter().map(|(version, _, _)| *version).collect();
     let newest = found.last().copied().unwrap_or(0);
     if newest > schema_version() + 1 {
         return Err(OpenError::Newer { found: newest, known: schema_version() });
     }
-    if known.iter().any(|version| !found.contains(version)) {
+    if (1..=needed).any(|version| !found.contains(&version)) {
         return Err(OpenError::Older { found: newest, needed: schema_version() });
     }
     Ok(())

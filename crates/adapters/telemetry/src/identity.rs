@@ -14,6 +14,8 @@ pub struct IdentityGauges {
     pub hashes_waiting: u64,
     /// The number of revisions in this node's state that are not in the audit log yet.
     pub audit_lag: u64,
+    /// Whether the audit log follows another cluster.
+    pub is_audit_stopped: bool,
 }
 
 /// Metrics of sign-ins and of the audit.
@@ -24,6 +26,7 @@ pub(crate) struct IdentityMetrics {
     audit_dropped: IntCounter,
     audit_gaps: IntCounter,
     audit_lag: IntGauge,
+    audit_stopped: IntGauge,
     epochs_pending: IntGauge,
     users_locked: IntGauge,
     older_at: IntGauge,
@@ -62,6 +65,11 @@ impl IdentityMetrics {
                 registry,
                 "guardian_audit_lag_revisions",
                 "Revisions whose changes are not in the audit yet.",
+            )?,
+            audit_stopped: gauge(
+                registry,
+                "guardian_audit_stopped",
+                "1 if changes do not reach the audit, because another cluster has used the identity database.",
             )?,
             epochs_pending: gauge(
                 registry,
@@ -114,6 +122,7 @@ impl IdentityMetrics {
         set(&self.hashes.with_label_values(&["running"]), gauges.hashes_running);
         set(&self.hashes.with_label_values(&["waiting"]), gauges.hashes_waiting);
         set(&self.audit_lag, gauges.audit_lag);
+        self.audit_stopped.set(gauges.is_audit_stopped.into());
     }
 
     pub(crate) fn locks(&self, users: u64, older_at_seconds: i64) {

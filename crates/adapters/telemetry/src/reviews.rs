@@ -22,6 +22,7 @@ const ALERT_KINDS: &[&str] = &[
     "api_key_expiring",
     "harm_after_change",
     "shared_failure",
+    "audit_stopped",
 ];
 const WEBHOOK_STATES: &[&str] = &["enabled", "failing", "disabled"];
 /// Up to the time limit of an attempt, in seconds.

@@ -159,6 +159,8 @@ pub enum Error {
     AuditCursorPruned { through: u64 },
     #[error("the audit has no record with this cursor: its database was restored, or is another one")]
     AuditCursorUnknown,
+    #[error(transparent)]
+    AuditStopped(crate::identity::AuditStop),
     /// A merge patch, or the document that it would apply to, is not an object.
     #[error("config {0}: a merge patch and the document that it applies to must be objects")]
     MergeNeedsObject(ConfigId),

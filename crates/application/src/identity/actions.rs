@@ -28,6 +28,7 @@ audit_actions! {
     AuditExport = "audit.export",
     AuditGap = "audit.gap",
     AuditRead = "audit.read",
+    AuditResume = "audit.resume",
     AuthBootstrap = "auth.bootstrap",
     AuthCode = "auth.code",
     AuthExternal = "auth.external",

@@ -4,7 +4,7 @@ use super::audit_trail::{AuditTrail, AuditedAction, cut};
 use super::callers::{Callers, newest_view};
 use super::chain::{ChainVerification, verify_audit};
 use super::refusals::{RefusalKind, Refusals};
-use super::{AnonymousCaller, AuditAction, Emails, UnversionedPage};
+use super::{AnonymousCaller, AuditAction, Emails, Projector, UnversionedPage};
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::ports::identity::{AuditCursor, AuditOutcome, AuditQuery, AuditRecord, Observation};
@@ -22,6 +22,7 @@ const FLUSH_BATCH_MAX: usize = 500;
 pub struct Audit {
     pub(super) callers: Callers,
     pub(super) trail: AuditTrail,
+    pub(super) projector: Arc<Projector>,
     pub(super) refusals: Arc<Refusals>,
     pub(super) emails: Arc<Emails>,
 }
@@ -113,15 +114,18 @@ impl Audit {
     }
 
     /// Verifies the hash chain from its oldest record to its end. Requires `audit:record:read` on the
-    /// platform.
+    /// platform. Fails if the chain is intact but the audit has stopped, because changes are then missing at its end.
     pub async fn verify(&self, ctx: &RequestContext) -> Result<ChainVerification, Error> {
         let caller = self.callers.require(ctx, Permission::AuditRead, Resource::Platform).await?;
         let mut anchor = caller.view.state.header().audit_anchor;
         loop {
             let found = verify_audit(self.trail.log.as_ref(), anchor.as_ref()).await?;
             let newer = self.anchor().await?;
+            if found.first_bad.is_none() {
+                return self.require_following().await.map(|()| found);
+            }
             // If the anchor moved during the verification, a missing record may just have been pruned. Verify again.
-            if found.first_bad.is_none() || newer == anchor {
+            if newer == anchor {
                 return Ok(found);
             }
             anchor = newer;

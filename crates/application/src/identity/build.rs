@@ -2,6 +2,7 @@
 
 use super::access_tokens::AccessTokenIssuer;
 use super::audit_progress::AuditProgress;
+use super::audit_source::AuditSource;
 use super::audit_trail::AuditTrail;
 use super::callers::Callers;
 use super::challenge::Challenges;
@@ -14,6 +15,7 @@ use super::password::{Passwords, Reauthentication};
 use super::password_reset::PasswordResets;
 use super::pending_steps::PendingSteps;
 use super::personal_values::PersonalValues;
+use super::projector::StoppedAudit;
 use super::rights::Rights;
 use super::role_checks::RoleChecks;
 use super::sign_in::{SessionIssuer, SignInSteps};
@@ -27,7 +29,7 @@ use super::{
 use crate::commit::Committer;
 use crate::node_ports::Ports;
 use crate::replica::LocalReplica;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 /// The parts that several services use.
 struct Parts {
@@ -38,6 +40,7 @@ struct Parts {
     callers: Callers,
     guard: SignInGuard,
     changes: Changes,
+    stopped_audit: Arc<Mutex<Option<StoppedAudit>>>,
 }
 
 impl Parts {
@@ -86,7 +89,16 @@ impl Parts {
         );
         let guard = SignInGuard { throttling, audit: audit.clone() };
         let changes = Changes { epochs, audit };
-        Self { replica, committer, ports, rules: Arc::new(rules), callers, guard, changes }
+        Self {
+            replica,
+            committer,
+            ports,
+            rules: Arc::new(rules),
+            callers,
+            guard,
+            changes,
+            stopped_audit: Arc::default(),
+        }
     }
 
     fn role_checks(&self) -> RoleChecks {
@@ -100,6 +112,8 @@ impl Parts {
     fn projector(&self) -> Projector {
         Projector {
             replica: self.replica.clone(),
+            source: AuditSource { replica: self.replica.clone(), log: self.ports.audit.clone() },
+            stopped: self.stopped_audit.clone(),
             progress: self.callers.rights.progress.clone(),
             gaps: AuditGaps {
                 env: self.replica.env.clone(),
@@ -312,6 +326,7 @@ impl Identity {
             audit: Audit {
                 callers: callers.clone(),
                 trail: changes.audit.clone(),
+                projector: Arc::new(build.projector()),
                 refusals: Arc::default(),
                 emails: Arc::new(emails.clone()),
             },

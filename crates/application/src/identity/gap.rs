@@ -71,6 +71,18 @@ impl AuditGaps {
         Ok(deleted)
     }
 
+    /// The projects and environments that the database refers to.
+    pub(super) async fn named(&self) -> Result<Vec<DeletedResource>, Error> {
+        let mut named = Vec::new();
+        for (project, _) in self.organisations.named_projects().await? {
+            for name in self.named_environments(&project).await? {
+                named.push(DeletedResource::Environment(EnvironmentId { project: project.clone(), name }));
+            }
+            named.push(DeletedResource::Project(project));
+        }
+        Ok(named)
+    }
+
     /// The environments to which roles in a project are limited.
     async fn named_environments(&self, project: &ProjectName) -> Result<BTreeSet<EnvironmentName>, Error> {
         let scope = RoleScope::Project(project.clone());

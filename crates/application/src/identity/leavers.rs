@@ -33,7 +33,10 @@ impl Identity {
         for _ in 0..PROJECTION_BATCHES_MAX {
             if !self.projector.run().await? {
                 let is_pruned = self.audit.trail.log.chain(0, 0).await?.pruned.number > 0;
-                return Ok(!is_pruned && !self.has_audited(AuditAction::AuditGap, None).await?);
+                let is_stopped = self.projector.stop().is_some();
+                return Ok(!is_pruned
+                    && !is_stopped
+                    && !self.has_audited(AuditAction::AuditGap, None).await?);
             }
         }
         Err(Error::Overloaded(Overload::IdentityDatabase))

@@ -2,9 +2,10 @@
 //!
 //! The replicated state has its own audit chain. The projector copies entries from that chain to the audit log until
 //! the log is complete. Nothing is therefore lost while the database is unavailable, and an empty database is filled
-//! from the oldest retained entry.
+//! from the oldest retained entry. The projector stops if the log follows another cluster.
 
 use super::audit_progress::AuditProgress;
+use super::audit_source::{AuditSource, AuditStop, LogStanding};
 use super::callers::AuthorizedCaller;
 use super::epochs::Epochs;
 use super::gap::AuditGaps;
@@ -23,8 +24,8 @@ use domain::{
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Maximum number of revisions that are copied in one transaction.
 const PROJECTION_BATCH_MAX: usize = 500;
@@ -35,6 +36,9 @@ const PROJECTION_BATCHES_MAX: usize = 50;
 #[derive(Clone)]
 pub struct Projector {
     pub(super) replica: LocalReplica,
+    pub(super) source: AuditSource,
+    /// `None` unless the last comparison with the audit log found the audit stopped.
+    pub(super) stopped: Arc<Mutex<Option<StoppedAudit>>>,
     pub(super) progress: AuditProgress,
     pub(super) gaps: AuditGaps,
     pub(super) organisations: Arc<dyn OrganisationStore>,
@@ -42,6 +46,13 @@ pub struct Projector {
 }
 
 debug_by_name!(Projector);
+
+#[derive(Clone, Debug)]
+pub(super) struct StoppedAudit {
+    cause: AuditStop,
+    /// The audit log has the changes of this cluster up to this revision.
+    complete_through: Revision,
+}
 
 /// An entry of the replicated chain is missing or has an unknown form.
 #[derive(Debug, thiserror::Error)]
@@ -53,13 +64,51 @@ enum BadEntry {
 }
 
 impl Projector {
-    /// The revision up to which the audit log has the chain.
+    /// The revision up to which the audit log has the chain. Fails while the audit has stopped.
     pub(crate) async fn projected(&self) -> Result<Revision, Error> {
-        self.progress.read().await
+        match self.standing().await? {
+            LogStanding::Follows { after, .. } => Ok(after),
+            LogStanding::Stopped(stop) => Err(Error::AuditStopped(stop)),
+            LogStanding::Unknown => Err(Error::NoLeader),
+        }
+    }
+
+    /// Compares the audit log with this cluster, and records that the cluster uses the database unless the audit has
+    /// stopped. Must be called on some node about every second.
+    pub async fn watch(&self) -> Result<(), Error> {
+        if let LogStanding::Follows { .. } = self.standing().await? {
+            self.source.renew_use(&self.replica.view(Freshness::STALE).await?).await?;
+        }
+        Ok(())
+    }
+
+    /// Why the audit has stopped, as of this node's last comparison.
+    pub fn stop(&self) -> Option<AuditStop> {
+        self.stopped().as_ref().map(|stopped| stopped.cause.clone())
+    }
+
+    /// Compares the audit log with this cluster, and remembers a stop.
+    pub(super) async fn standing(&self) -> Result<LogStanding, Error> {
+        let standing = Box::pin(self.source.standing()).await?;
+        match &standing {
+            LogStanding::Follows { .. } => *self.stopped() = None,
+            LogStanding::Stopped(cause) if self.stop().as_ref() != Some(cause) => {
+                let view = self.replica.view(Freshness::STALE).await?;
+                let complete_through = Box::pin(self.source.complete_through(&view)).await?;
+                *self.stopped() = Some(StoppedAudit { cause: cause.clone(), complete_through });
+            }
+            LogStanding::Stopped(_) | LogStanding::Unknown => {}
+        }
+        Ok(standing)
+    }
+
+    fn stopped(&self) -> MutexGuard<'_, Option<StoppedAudit>> {
+        self.stopped.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Copies missing revisions, at most one batch of 500, and returns whether there may be more. Must be
-    /// called on some node after each commit or about every second; concurrent calls are harmless.
+    /// called on some node after each commit or about every second; concurrent calls are harmless. Copies
+    /// nothing while the audit has stopped, which [`Self::stop`] then shows.
     pub async fn run(&self) -> Result<bool, Error> {
         self.project().await
     }
@@ -72,19 +121,23 @@ impl Projector {
     /// The last completely copied revision, as of the last time the progress was read. Works even while the database is
     /// unavailable. The projector's lag is this node's revision minus this value.
     pub fn reached(&self) -> Revision {
-        Revision(self.progress.reached.load(Ordering::Relaxed))
+        let position = Revision(self.progress.reached.load(Ordering::Relaxed));
+        self.stopped().as_ref().map_or(position, |stopped| stopped.complete_through)
     }
 
     async fn project(&self) -> Result<bool, Error> {
-        let view = self.replica.view(Freshness::STALE).await?;
-        let from = self.progress.read().await?;
+        let LogStanding::Follows { view, position: from, after } = self.standing().await? else {
+            return Ok(false);
+        };
+        self.progress.reached.store(after.0, Ordering::Relaxed);
         if let Some(anchor) = view.state.header().chain_anchor.filter(|anchor| anchor.revision > from) {
             return self.skip_gap(from, anchor, &view.state).await.map(|()| true);
         }
-        let entries = view.archive.audit_entries(from, PROJECTION_BATCH_MAX)?;
+
+        let entries = view.archive.audit_entries(after, PROJECTION_BATCH_MAX)?;
         let Some(through) = entries.last().map(|entry| entry.revision) else { return Ok(false) };
         let mut records = Vec::new();
-        let mut before = from;
+        let mut before = after;
         let gaps = &view.state.header().gaps;
         for entry in &entries {
             if entry.revision.0 != gaps.after(before.0 + 1, 0) {
@@ -93,6 +146,7 @@ impl Projector {
             before = entry.revision;
             records.extend(rows(entry)?);
         }
+
         let mut deleted: Vec<DeletedResource> = records.iter().filter_map(gone).collect();
         if !gaps.has(from.0) {
             // The cluster was restored from a backup that is older than the audit log. The lost changes may have
@@ -102,6 +156,7 @@ impl Projector {
             deleted.extend(self.progress.log.created_or_deleted(backup).await?);
         }
         self.forget_deleted(from, &deleted).await?;
+
         if self.progress.log.project(from, through, &records).await? {
             self.progress.reached.store(through.0, Ordering::Relaxed);
         }
@@ -133,6 +188,10 @@ impl Projector {
         if deleted.is_empty() || self.progress.read().await? != from {
             return Ok(());
         }
+        self.forget(deleted).await
+    }
+
+    pub(super) async fn forget(&self, deleted: &[DeletedResource]) -> Result<(), Error> {
         for gone in deleted {
             self.organisations.forget(gone).await?;
         }
@@ -162,6 +221,9 @@ impl Projector {
                 return Ok(());
             }
             self.project().await?;
+            if let Some(stop) = self.stop() {
+                return Err(Error::IdentityUnavailable(Some(Box::new(stop))));
+            }
         }
         Err(Error::Overloaded(Overload::IdentityDatabase))
     }
@@ -191,7 +253,7 @@ struct ChainRecord {
 }
 
 /// One audit record for each change in an entry.
-fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
+pub(super) fn rows(entry: &AuditEntry) -> Result<Vec<NewAuditRecord>, Error> {
     let record: ChainRecord = serde_json::from_str(&entry.record)
         .map_err(|source| Error::Internal(Box::new(BadEntry::Form(entry.revision, source))))?;
     let rows = record.changes.into_iter().zip(0..).map(|(mut change, index)| {

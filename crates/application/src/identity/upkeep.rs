@@ -1,7 +1,7 @@
 //! The background job of the identity services: it invalidates the access tokens of users whose rights were revoked,
 //! writes audit records of changes and refusals, and removes expired records.
 
-use super::Identity;
+use super::{AuditStop, Identity};
 use crate::error::Error;
 use crate::jobs::{Job, JobError, JobFuture, JobHandle, JobPlan, JobTime, with_causes};
 use async_trait::async_trait;
@@ -99,6 +99,16 @@ impl Job for IdentityUpkeep {
             if !self.host.is_usable().await {
                 return Err("the identity database is not usable; the log has the cause".into());
             }
+
+            // The pending work in a database that another running cluster uses is that cluster's.
+            let projector = &self.identity.projector;
+            if acts || projector.stop().is_some() {
+                step("audit log not compared with the cluster", projector.watch().await)?;
+            }
+            if let Some(stop @ AuditStop::DatabaseInUse(_)) = projector.stop() {
+                return Err(stop.into());
+            }
+
             // Nothing is written to a database that is older than the cluster until its users are locked.
             step("identity database not compared with the cluster", self.identity.locks.watch().await)?;
             // A failed step does not hold up the others.
@@ -117,6 +127,10 @@ impl Job for IdentityUpkeep {
                 self.tidied = time.uptime;
                 steps.push(step("expired identity records not deleted", identity.pruner.prune().await));
             }
+
+            steps.extend(
+                identity.projector.stop().map(|stop| step("changes not audited", Err::<(), _>(stop))),
+            );
             let failed = steps.into_iter().filter_map(Result::err).map(|step| with_causes(&step));
             let failed: Vec<String> = failed.collect();
             if failed.is_empty() { Ok(None) } else { Err(failed.join("; ").into()) }

@@ -189,6 +189,7 @@ impl Application {
                 replica: replica.clone(),
                 committer: committer.clone(),
                 key_uses: identity.as_ref().map(|identity| identity.key_uses.clone()),
+                projector: identity.as_ref().map(|identity| identity.projector.clone()),
             }),
             contracts: Box::new(Contracts {
                 replica: replica.clone(),

@@ -2,7 +2,7 @@
 //! permissions than an alert. It is also part of the identity of its alert, so it never varies.
 
 use super::secret_dates::each_overdue;
-use crate::identity::KeyUses;
+use crate::identity::{KeyUses, Projector};
 use domain::{AlertCause, AlertKind, ApiKey, Project, State, Timestamp};
 use std::collections::BTreeMap;
 
@@ -18,8 +18,12 @@ const IN_USE_MS: i64 = EXPIRY_NOTICE_MS + 7 * DAY_MS;
 /// An API key that was made to last no longer than this is meant to expire.
 const SHORT_LIFE_MS: i64 = DAY_MS;
 
-pub(super) const KINDS: [AlertKind; 3] =
-    [AlertKind::QuotaNearlyUsed, AlertKind::SecretsOverdue, AlertKind::ApiKeyExpiring];
+pub(super) const KINDS: [AlertKind; 4] = [
+    AlertKind::QuotaNearlyUsed,
+    AlertKind::SecretsOverdue,
+    AlertKind::ApiKeyExpiring,
+    AlertKind::AuditStopped,
+];
 
 pub(super) struct PresentCause {
     pub(super) cause: AlertCause,
@@ -97,4 +101,12 @@ pub(super) async fn api_keys(
     let grew_at =
         busy.map(|(key, _)| before_expiry(key, EXPIRY_NOTICE_MS).max(Some(key.created_at))).max()?;
     Some(PresentCause { cause, grew_at })
+}
+
+/// A stopped audit concerns every project, because each one's changes are missing from it.
+pub(super) fn audit(state: &State, projector: Option<&Projector>) -> Option<PresentCause> {
+    projector?.stop().filter(|_| state.header().active_version >= AlertKind::AUDIT_FORMAT_VERSION)?;
+    let message = "Changes do not reach the audit, because another cluster has used the identity database. An \
+                   administrator of the platform can run: guardian audit resume";
+    Some(PresentCause { cause: AlertCause::new(AlertKind::AuditStopped, None, message), grew_at: None })
 }

@@ -68,6 +68,7 @@ impl ProjectWarnings {
         let mut present = causes::quotas(state, project);
         present.extend(causes::secrets(state, project, now).await);
         present.extend(causes::api_keys(state, project, self.key_uses.as_ref(), now).await);
+        present.extend(causes::audit(state, self.projector.as_ref()));
         let warn =
             |cause, is_present| AlertCommand::Warn { project: project.name.clone(), cause, is_present };
         let ended = state.alerts(&project.name).filter(|alert| {

@@ -1,4 +1,5 @@
-//! Warnings: alerts on a quota that is nearly used, on old secret values, and on an API key that soon expires.
+//! Warnings: alerts on a quota that is nearly used, on old secret values, on an API key that soon expires, and on a
+//! stopped audit.
 
 mod causes;
 mod job;
@@ -7,7 +8,7 @@ mod secret_dates;
 use crate::commit::{ChangeResult, Committer};
 use crate::debug::debug_by_name;
 use crate::error::Error;
-use crate::identity::KeyUses;
+use crate::identity::{KeyUses, Projector};
 use crate::ports::Freshness;
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, RequestContext};
@@ -23,6 +24,8 @@ pub struct ProjectWarnings {
     pub(crate) committer: Committer,
     /// `None` on a node without an identity database.
     pub(crate) key_uses: Option<KeyUses>,
+    /// `None` on a node without an identity database.
+    pub(crate) projector: Option<Projector>,
 }
 debug_by_name!(ProjectWarnings);
 

@@ -28,6 +28,7 @@ mod security_events;
 mod security_keys;
 mod sessions;
 mod spellings;
+mod two_clusters;
 mod world;
 
 use application::testing::identity::MemoryIdentityStore;

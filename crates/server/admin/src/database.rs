@@ -40,7 +40,7 @@ pub fn verify_audit(config: Option<&Path>, overrides: &[String]) -> anyhow::Resu
 }
 
 async fn verify(identity: &IdentitySettings, data_dir: &Path) -> anyhow::Result<()> {
-    let database = Database::open(&identity.database, false).await?;
+    let database = Database::open_for_reading(&identity.database).await?;
     let mut anchor = audit_anchor::read(data_dir)?;
     let verified = loop {
         let verified = identity::verify_audit(&database, anchor.as_ref()).await?;

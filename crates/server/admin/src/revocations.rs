@@ -49,7 +49,7 @@ impl RevocationSearch<'_> {
     }
 
     async fn read(&self, database: &DatabaseSettings) -> anyhow::Result<RevocationFindings> {
-        let database = Database::open(database, false).await?;
+        let database = Database::open_for_reading(database).await?;
         let changes = find_lost_changes(self.state, self.after, &database).await?;
         let is_admin_key_replaced = match &self.admin_key {
             Some(hash) => is_replaced_secret(self.state, hash, &database).await?,
@@ -179,6 +179,12 @@ fn describe_warning(warning: &LostChangeWarning, state: &State) -> String {
         LostChangeWarning::Pruned { until } => format!(
             "the audit log was pruned up to {}, so earlier revocations are not known",
             until.map_or_else(|| "its end".to_owned(), format_time)
+        ),
+        LostChangeWarning::OtherCluster { cluster, since } => format!(
+            "since {}, the audit log has followed the restored cluster {}. If the cluster of this data kept running \
+             after that, its later revocations are not known",
+            format_time(*since),
+            cluster.escape_debug()
         ),
         LostChangeWarning::Gap { revisions } => format!(
             "the audit log lacks the revisions {}, so their revocations are not known",

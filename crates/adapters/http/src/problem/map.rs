@@ -68,6 +68,7 @@ impl From<Error> for Problem {
             }
             Error::AuditCursorPruned { .. } => Self::new(Code::AuditCursorPruned, detail),
             Error::AuditCursorUnknown => Self::new(Code::AuditCursorUnknown, detail),
+            Error::AuditStopped(_) => Self::new(Code::AuditStopped, detail),
             Error::CandidatesChanged => Self::new(Code::HistoryPruned, detail),
             Error::CheckTooExpensive { steps_max } => {
                 Self::new(Code::SchemaCheckTooExpensive, detail).with("limit", steps_max)

@@ -19,7 +19,7 @@ use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use bytes::Bytes;
 use domain::ProjectName;
-use guardian_api::{AuditEventsBody, AuditRecordBody, AuditVerificationBody, List};
+use guardian_api::{AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody, List};
 use http::header::CONTENT_DISPOSITION;
 use http::{HeaderValue, StatusCode, Uri};
 use std::fmt::Write as _;
@@ -39,6 +39,7 @@ pub(super) fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(list_audit_events))
         .routes(routes!(list_project_audit_events))
         .routes(routes!(verify_audit))
+        .routes(routes!(resume_audit))
 }
 
 /// The refusals of the filter `actor`.
@@ -49,7 +50,8 @@ refusals! {
     ProjectSearchRefusals: COMMON, IDENTITY, ACTOR, LIST, IN_PROJECT, &[Code::NotAcceptable, Code::Overloaded];
     EventRefusals: COMMON, IDENTITY, ACTOR, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
     ProjectEventRefusals: COMMON, IDENTITY, ACTOR, IN_PROJECT, &[Code::AuditCursorPruned, Code::AuditCursorUnknown];
-    VerifyRefusals: COMMON, IDENTITY;
+    VerifyRefusals: COMMON, IDENTITY, &[Code::AuditStopped];
+    ResumeRefusals: COMMON, IDENTITY, &[Code::AuditStopped, Code::Overloaded];
 }
 
 /// Search the audit
@@ -148,12 +150,30 @@ async fn events(
 
 /// Verify the hash chain of the audit
 ///
-/// Starts at the oldest record. The `head` of each record is a hash of the record and the previous `head`.
+/// Starts at the oldest record. The `head` of each record is a hash of the record and the previous `head`. If the
+/// chain is intact but the audit has stopped, the response is `audit_stopped`.
 #[utoipa::path(get, path = "/api/v1/audit/verification", tag = "audit",
     responses((status = 200, description = "The result", body = AuditVerificationBody), VerifyRefusals))]
 async fn verify_audit(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let found = api.app.identity()?.audit.verify(&ctx).await?;
     Ok(Reply::json(StatusCode::OK, &verified_body(found))?.done())
+}
+
+/// Resume a stopped audit
+///
+/// The audit stops if another cluster has used the identity database. It continues after the last change that it has
+/// of this cluster. The roles in projects and environments that this cluster lacks are removed. Refused while the other
+/// cluster runs.
+#[utoipa::path(post, path = "/api/v1/audit/resume", tag = "audit",
+    responses((status = 200, description = "The result", body = AuditResumptionBody), ResumeRefusals))]
+async fn resume_audit(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
+    let resumed = api.app.identity()?.audit.resume(&ctx).await?;
+    let body = AuditResumptionBody {
+        was_stopped: resumed.was_stopped,
+        after_revision: resumed.after.0,
+        foreign_scopes: resumed.foreign_scopes,
+    };
+    Ok(Reply::json(StatusCode::OK, &body)?.done())
 }
 
 async fn answer(

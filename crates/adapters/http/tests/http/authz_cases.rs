@@ -108,7 +108,7 @@ pub fn case(operation: &str) -> Option<Case> {
         "list_project_members" | "get_project_member" | "remove_project_member" => PLAIN,
         "put_organisation_member" | "put_project_member" => body(r#"{"role":"viewer"}"#),
         "list_audit_events" | "list_project_audit_events" => PLAIN,
-        "search_audit" | "search_project_audit" | "verify_audit" => PLAIN,
+        "search_audit" | "search_project_audit" | "verify_audit" | "resume_audit" => PLAIN,
         // Cluster.
         "get_cluster"
         | "backup_cluster"

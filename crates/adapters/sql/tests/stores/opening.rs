@@ -133,6 +133,8 @@ pub async fn check_earlier_versions_are_upgraded(kind: DatabaseKind<'_>) {
                 migrator.run_direct(None, &mut connection, false).await.expect("an earlier version");
             }
         }
+        // A restore reads the revocations from the database of 0.3.0 or 0.4.0, without migrating it.
+        assert_eq!(Database::open_for_reading(&settings).await.is_ok(), version >= 5, "version {version}");
         let user = "INSERT INTO users
                 (id, email, name, password, active, second_factor_required, created_at, updated_at)
             VALUES ('ann', 'ann@example.org', 'Ann', NULL, TRUE, FALSE, 7, 7)";

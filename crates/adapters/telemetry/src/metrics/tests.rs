@@ -89,7 +89,13 @@ fn busy() -> Metrics {
         progress: 7,
     });
     metrics.limit("imports", 1, Some(4), 0);
-    metrics.identity(IdentityGauges { available: true, hashes_running: 1, hashes_waiting: 4, audit_lag: 5 });
+    metrics.identity(IdentityGauges {
+        available: true,
+        hashes_running: 1,
+        hashes_waiting: 4,
+        audit_lag: 5,
+        is_audit_stopped: true,
+    });
     metrics.database(DatabaseGauges { open: 5, idle: 3, max: 10 });
     metrics.database_query("select", 0.002);
     metrics
@@ -155,6 +161,7 @@ fn recorded_values_are_exported() {
     check(&metrics, "guardian_db_query_duration_seconds_count{operation=\"select\"}", "1");
     check(&metrics, "guardian_password_hashes{state=\"waiting\"}", "4");
     check(&metrics, "guardian_audit_lag_revisions", "5");
+    check(&metrics, "guardian_audit_stopped", "1");
 }
 
 #[test]

@@ -51,6 +51,7 @@ pub async fn find_lost_changes(
     if known_through > after {
         warnings.extend(pruned(state, after, log).await?);
         warnings.extend(gaps(after, log).await?);
+        warnings.extend(other_cluster(state, log).await?);
     }
     Ok(LostChangeReport { steps, warnings, known_through, newest_record_at })
 }
@@ -103,4 +104,24 @@ async fn gaps(after: Revision, log: &dyn AuditLog) -> Result<Vec<LostChangeWarni
         }
     }
     Ok(warnings)
+}
+
+/// A warning if a cluster that the state does not descend from was restored into this log, and the audit was not
+/// resumed afterwards.
+async fn other_cluster(
+    state: &State,
+    log: &dyn AuditLog,
+) -> Result<Option<LostChangeWarning>, IdentityError> {
+    let newest = async |action: &str| {
+        let query = AuditQuery { action: Some(action.to_owned()), ..AuditQuery::default() };
+        Ok::<_, IdentityError>(log.search(&query, None, 1).await?.pop())
+    };
+    let Some(restore) = newest(ChangeAction::ClusterRestore.as_str()).await? else { return Ok(None) };
+    let resume = newest(AuditAction::AuditResume.as_str()).await?;
+
+    let is_other = restore.record.revision.is_some_and(|(revision, _)| revision > state.revision());
+    let is_resumed = resume.is_some_and(|resume| resume.number > restore.number);
+    let record = restore.record;
+    Ok((is_other && !is_resumed)
+        .then_some(LostChangeWarning::OtherCluster { cluster: record.resource, since: record.at }))
 }

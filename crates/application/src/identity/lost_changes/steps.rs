@@ -53,6 +53,8 @@ pub enum LostChangeWarning {
     Pruned { until: Option<Timestamp> },
     /// These revisions, as `FIRST-LAST`, never reached the log.
     Gap { revisions: String },
+    /// The log has followed a cluster that was restored at this time, and not the cluster of the state.
+    OtherCluster { cluster: String, since: Timestamp },
 }
 
 /// Collects what the lost changes mean for one state.

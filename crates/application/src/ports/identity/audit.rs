@@ -4,7 +4,7 @@
 //! Sign-ins and other changes to users are recorded where they happen. All records form one hash chain in the order of
 //! their insertion.
 
-use super::{ActionName, ActorName, DeletedResource, IdentityError, PersonalDataStore};
+use super::{ActionName, ActorName, AuditSourceStore, DeletedResource, IdentityError, PersonalDataStore};
 use async_trait::async_trait;
 use domain::{AuditPosition, Digest, Revision, Timestamp};
 
@@ -114,12 +114,13 @@ pub struct ProjectionProgress {
 
 /// Stores the audit log. Its records have digests in place of the personal values of users.
 #[async_trait]
-pub trait AuditLog: PersonalDataStore {
+pub trait AuditLog: PersonalDataStore + AuditSourceStore {
     /// Appends records in order, in one transaction.
     async fn append(&self, records: &[NewAuditRecord]) -> Result<(), IdentityError>;
 
-    /// Appends the records of the revisions after `from` up to `through`, in one transaction. Appends nothing
-    /// and returns false if another node already copied them.
+    /// Moves the progress from `from` to `through` and appends the records, in one transaction. Does nothing and
+    /// returns false if the progress is not `from`, because another node was faster. If the log has records of one of
+    /// these revisions from another cluster, the new ones get the indexes after them.
     async fn project(
         &self,
         from: Revision,

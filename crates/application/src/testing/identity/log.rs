@@ -4,12 +4,13 @@ use super::MemoryIdentityStore;
 use super::tables::{Failure, Tables};
 use crate::identity::next_head;
 use crate::ports::identity::{
-    AuditCursor, AuditLog, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource, IdentityError,
-    KeyUseStore, NewAuditRecord, PENDING_MS_MAX, ProjectionProgress, ThrottleRule, ThrottleStanding,
-    ThrottleStore, ThrottledAttempt,
+    AuditCursor, AuditLog, AuditQuery, AuditRecord, AuditSourceStore, ChainPage, ChainPosition, CopiedChange,
+    DatabaseUse, DeletedResource, IdentityError, KeyUseStore, NewAuditRecord, PENDING_MS_MAX,
+    ProjectionProgress, ThrottleRule, ThrottleStanding, ThrottleStore, ThrottledAttempt,
 };
 use async_trait::async_trait;
 use domain::{ApiKeyId, ChangeAction, KeyRef, ProjectName, Revision, Timestamp};
+use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::task::Poll;
 
@@ -214,6 +215,37 @@ fn found(query: &AuditQuery, record: &NewAuditRecord) -> bool {
 }
 
 #[async_trait]
+impl AuditSourceStore for MemoryIdentityStore {
+    async fn last_use(&self) -> Result<Option<DatabaseUse>, IdentityError> {
+        self.read(|tables| tables.last_use.clone())
+    }
+
+    async fn record_use(&self, used: &DatabaseUse) -> Result<(), IdentityError> {
+        self.change(|tables| {
+            tables.last_use = Some(used.clone());
+            Ok(())
+        })
+    }
+
+    async fn newest_changes(&self, through: Revision) -> Result<Vec<CopiedChange>, IdentityError> {
+        self.read(|tables| {
+            let records = tables.audit.iter().map(|one| &one.record);
+            let revisions =
+                records.clone().filter_map(|record| record.revision).map(|(revision, _)| revision);
+            let Some(revision) = revisions.filter(|revision| *revision <= through).max() else {
+                return Vec::new();
+            };
+            let mut changes: Vec<CopiedChange> = records
+                .filter(|record| record.revision.is_some_and(|(own, _)| own == revision))
+                .map(|record| CopiedChange { revision, request_id: record.request_id.clone(), at: record.at })
+                .collect();
+            changes.dedup();
+            changes
+        })
+    }
+}
+
+#[async_trait]
 impl AuditLog for MemoryIdentityStore {
     async fn append(&self, records: &[NewAuditRecord]) -> Result<(), IdentityError> {
         self.audit_is_there()?;
@@ -232,7 +264,13 @@ impl AuditLog for MemoryIdentityStore {
         self.change(|tables| {
             let first = tables.projected.revision == from;
             if first {
-                tables.append(records);
+                let last_indexes: BTreeMap<Revision, u32> =
+                    tables.audit.iter().filter_map(|one| one.record.revision).collect();
+                let mut records = records.to_vec();
+                for (revision, index) in records.iter_mut().filter_map(|record| record.revision.as_mut()) {
+                    *index += last_indexes.get(revision).map_or(0, |last| last + 1);
+                }
+                tables.append(&records);
                 tables.projected = ProjectionProgress { revision: through };
             }
             Ok(first)

@@ -85,6 +85,7 @@ pub(super) struct Tables {
     pub(super) pruned: ChainPosition,
     pub(super) end: ChainPosition,
     pub(super) projected: ProjectionProgress,
+    pub(super) last_use: Option<crate::ports::identity::DatabaseUse>,
 }
 
 impl MemoryIdentityStore {

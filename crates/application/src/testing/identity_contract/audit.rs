@@ -14,6 +14,8 @@ pub async fn all(open: &impl AsyncFn() -> Stores) {
     check_many_records_keep_their_order(&open().await).await;
     check_concurrent_writers_form_one_chain(&open().await).await;
     check_one_projector_writes(&open().await).await;
+    check_two_clusters_copy_one_revision(&open().await).await;
+    check_last_use(&open().await).await;
     check_created_or_deleted(&open().await).await;
     check_search(&open().await).await;
     check_search_escapes_special_characters(&open().await).await;
@@ -111,6 +113,38 @@ async fn check_one_projector_writes(stores: &Stores) {
     assert!(empty, "revisions without records count too");
     assert_eq!(stores.audit.projected().await.expect("a read").revision, Revision(9));
     assert!(!stores.audit.project(Revision(5), Revision(9), &batch).await.expect("a result"));
+}
+
+async fn check_two_clusters_copy_one_revision(stores: &Stores) {
+    let audit = &stores.audit;
+    let first = [of_revision(1, 0), of_revision(1, 1), of_revision(3, 0)];
+    assert!(audit.project(Revision(0), Revision(5), &first).await.expect("a result"));
+    let second = [of_revision(1, 0), of_revision(2, 0)]
+        .map(|record| NewAuditRecord { request_id: "req-2".into(), ..record });
+    assert!(audit.project(Revision(5), Revision(2), &second).await.expect("a result"));
+
+    let places = whole(stores).await.into_iter().filter_map(|one| one.record.revision);
+    let places: Vec<_> = places.map(|(revision, index)| (revision.0, index)).collect();
+    assert_eq!(places, [(1, 0), (1, 1), (3, 0), (1, 2), (2, 0)]);
+
+    let newest = async |through: u64| {
+        let changes = audit.newest_changes(Revision(through)).await.expect("a read").into_iter();
+        let mut found: Vec<_> = changes.map(|one| format!("{} {}", one.revision, one.request_id)).collect();
+        found.sort();
+        found
+    };
+    assert!(newest(0).await.is_empty());
+    assert_eq!(newest(1).await, ["1 req-1", "1 req-2"]);
+    assert_eq!(newest(9).await, ["3 req-1"]);
+}
+
+async fn check_last_use(stores: &Stores) {
+    assert_eq!(stores.audit.last_use().await.expect("a read"), None);
+    for (cluster, ms) in [("prod/1", 5), ("copy", 3)] {
+        let used = crate::ports::identity::DatabaseUse { cluster: cluster.to_owned(), at: at(ms) };
+        stores.audit.record_use(&used).await.expect("written");
+        assert_eq!(stores.audit.last_use().await.expect("a read"), Some(used));
+    }
 }
 
 async fn check_created_or_deleted(stores: &Stores) {

@@ -20,8 +20,14 @@ const ROUTINE_AREAS: &[&str] = &[
     "secret",
 ];
 /// The actions of those areas that are sent nevertheless.
-const NOTABLE_ACTIONS: &[&str] =
-    &["audit.retention", "change.emergency", "project.delete", "project.resume", "project.suspend"];
+const NOTABLE_ACTIONS: &[&str] = &[
+    "audit.resume",
+    "audit.retention",
+    "change.emergency",
+    "project.delete",
+    "project.resume",
+    "project.suspend",
+];
 /// The actions of other areas that are not sent. A refused `security.undelivered` would cause the next one.
 const ROUTINE_ACTIONS: &[&str] = &["instance.enrol", "security.undelivered", "user.epoch"];
 

@@ -69,6 +69,8 @@ struct FailedPost {
 
 impl SecurityJob {
     async fn deliver(&mut self, time: JobTime) -> JobResult {
+        // The cursor belongs to the cluster that uses the database.
+        self.own.audit.require_own_database().await?;
         let stored = self.own.cursors.webhook_cursor().await?;
         let mut cursor = match stored {
             Some(cursor) => cursor,

@@ -68,6 +68,7 @@ pub enum AlertKind {
     ApiKeyExpiring,
     HarmAfterChange,
     SharedFailure,
+    AuditStopped,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, Eq, PartialEq, Serialize)]
@@ -93,7 +94,10 @@ impl AlertCause {
 }
 
 impl AlertKind {
-    pub const ALL: [Self; 18] = [
+    /// The format version that introduced [`Self::AuditStopped`].
+    pub const AUDIT_FORMAT_VERSION: u32 = 6;
+
+    pub const ALL: [Self; 19] = [
         Self::EmergencyChange,
         Self::WebhookDisabled,
         Self::RolloutAborted,
@@ -112,6 +116,7 @@ impl AlertKind {
         Self::ApiKeyExpiring,
         Self::HarmAfterChange,
         Self::SharedFailure,
+        Self::AuditStopped,
     ];
 
     /// The name in the API.
@@ -135,6 +140,7 @@ impl AlertKind {
             Self::ApiKeyExpiring => "api_key_expiring",
             Self::HarmAfterChange => "harm_after_change",
             Self::SharedFailure => "shared_failure",
+            Self::AuditStopped => "audit_stopped",
         }
     }
 }

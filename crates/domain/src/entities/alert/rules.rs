@@ -26,6 +26,9 @@ impl<'a> EntityCommand<'a> for &'a AlertCommand {
             {
                 upkeep(project, MEASURE_FORMAT_VERSION)
             }
+            AlertCommand::Warn { project, cause, .. } if cause.kind == AlertKind::AuditStopped => {
+                upkeep(project, AlertKind::AUDIT_FORMAT_VERSION)
+            }
             AlertCommand::Warn { project, .. } => upkeep(project, WARNING_FORMAT_VERSION),
             AlertCommand::DateSecrets { id, .. } => upkeep(&id.project, WARNING_FORMAT_VERSION),
             AlertCommand::SetSecretPolicy { project, .. } => {

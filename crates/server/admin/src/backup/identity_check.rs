@@ -21,7 +21,7 @@ pub(crate) fn report(database: &DatabaseSettings, state: &State) {
 fn compare(database: &DatabaseSettings, state: &State) -> anyhow::Result<IdentityMismatch> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.context("cannot start a thread")?.block_on(async {
-        let database = Database::open(database, false).await?;
+        let database = Database::open_for_reading(database).await?;
         Ok(compare_with_backup(state, &database, &database, &database, &database).await?)
     })
 }

@@ -1,6 +1,7 @@
 //! `guardian backup verify` checks a backup; `guardian restore` makes a new cluster from one.
 
 mod args;
+mod database_use;
 mod identity_check;
 mod root_keys;
 mod source;
@@ -116,6 +117,10 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     if settings.join {
         bail!("this member joins an existing cluster, but only an initial member can be restored");
     }
+    if let Some(identity) = &settings.identity {
+        database_use::refuse_if_in_use(&identity.database)?;
+    }
+
     // The data folder holds every document: files in it must be readable by the owner only.
     rustix::process::umask(rustix::fs::Mode::from_raw_mode(0o077));
     let work = work_folder(&settings.data_dir, "restore-")?;
@@ -165,8 +170,8 @@ pub fn restore(args: &RestoreArgs) -> anyhow::Result<()> {
     findings.print(backup.state(), RETRY);
     if findings.has_log_reached(revision) {
         terminal::print_error(format_args!(
-            "warning: the audit log is beyond the new revision, which derives from the time, so it would miss the \
-             changes of this cluster. Check this machine's clock and wait a minute. Then {RETRY}"
+            "warning: the audit log is beyond the new revision, which derives from the time, so the audit of this \
+             cluster would stop. Check this machine's clock and wait a minute. Then {RETRY}"
         ));
     }
     if let Some(identity) = &settings.identity {

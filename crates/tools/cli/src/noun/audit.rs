@@ -1,10 +1,10 @@
-//! `guardian audit`: lists and verifies audit records.
+//! `guardian audit`: lists and verifies audit records, and resumes a stopped audit.
 
 use crate::invocation::Invocation;
 use crate::output::{Format, ListTable, ago, inert, json_text, note};
 use clap::{Args, Subcommand};
 use futures_util::StreamExt as _;
-use guardian_client::api::{AuditEventsBody, AuditRecordBody, AuditVerificationBody};
+use guardian_client::api::{AuditEventsBody, AuditRecordBody, AuditResumptionBody, AuditVerificationBody};
 use guardian_client::{Call, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
@@ -28,6 +28,12 @@ pub enum AuditCommand {
     /// fails the check.
     #[command(after_help = "Example: guardian audit verify")]
     Verify(VerifyArgs),
+    /// Resume the audit after another cluster has used the identity database
+    ///
+    /// Stop the other cluster first. The audit then gets every change that it lacks and that this cluster still has.
+    /// The roles in projects and environments that this cluster lacks are removed. See docs/database.md.
+    #[command(after_help = "Example: guardian audit resume")]
+    Resume,
 }
 
 /// `guardian audit list`.
@@ -79,6 +85,11 @@ pub struct VerifyArgs {
 pub async fn run(invocation: &Invocation, command: AuditCommand) -> Result {
     match command {
         AuditCommand::List(args) => list(invocation, *args).await,
+        AuditCommand::Resume => {
+            let resumed: AuditResumptionBody =
+                invocation.call(Method::POST, &["audit", "resume"])?.json().await?;
+            invocation.out.value(&resumed, "", || describe_resumption(&resumed))
+        }
         AuditCommand::Verify(_) => {
             let verified: AuditVerificationBody =
                 invocation.call(Method::GET, &["audit", "verification"])?.json().await?;
@@ -89,6 +100,21 @@ pub async fn run(invocation: &Invocation, command: AuditCommand) -> Result {
             invocation.out.value(&verified, "", || text)?;
             if verified.intact { Ok(()) } else { Err(Failure::silent(exit::FAILED)) }
         }
+    }
+}
+
+fn describe_resumption(resumed: &AuditResumptionBody) -> String {
+    if !resumed.was_stopped {
+        return "The audit had not stopped. Nothing was changed.".to_owned();
+    }
+    let continues =
+        format!("The audit continues with the changes after revision {}.", resumed.after_revision);
+    match resumed.foreign_scopes {
+        0 => continues,
+        count => format!(
+            "{continues}\nProjects and environments that this cluster lacks, and whose roles were removed: {count}. The \
+             audit record audit.resume names them."
+        ),
     }
 }
 

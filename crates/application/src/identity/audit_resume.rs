@@ -1,0 +1,87 @@
+//! Makes the audit log follow this cluster again, after another cluster has written to it.
+
+use super::audit_source::{AuditStop, LogStanding};
+use super::audit_trail::AuditedAction;
+use super::{Audit, AuditAction};
+use crate::error::Error;
+use crate::ports::identity::DeletedResource;
+use crate::ports::{Freshness, Overload};
+use crate::request::RequestContext;
+use domain::{Permission, Resource, Revision};
+
+/// What resuming the audit has done.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub struct AuditResumption {
+    /// If false, nothing was changed.
+    pub was_stopped: bool,
+    /// The log has the changes up to this revision, and gets all later ones.
+    pub after: Revision,
+    /// The number of projects and environments that only the other cluster had. Their roles were removed.
+    pub foreign_scopes: u64,
+}
+
+impl Audit {
+    /// Moves the log's position back to the last change that it has of this cluster. The records of the other cluster
+    /// stay, because the hash chain covers them. Requires `cluster:member:write` on the platform, and fails while the
+    /// other cluster runs.
+    pub async fn resume(&self, ctx: &RequestContext) -> Result<AuditResumption, Error> {
+        self.callers.require_for_change(ctx, Permission::ClusterWrite, Resource::Platform).await?;
+        let projector = &self.projector;
+        let position = projector.progress.read().await?;
+        match projector.standing().await? {
+            LogStanding::Stopped(AuditStop::OtherHistory) => {}
+            LogStanding::Stopped(stop) => return Err(Error::AuditStopped(stop)),
+            LogStanding::Unknown => return Err(Error::NoLeader),
+            LogStanding::Follows { after, .. } => {
+                return Ok(AuditResumption { was_stopped: false, after, foreign_scopes: 0 });
+            }
+        }
+
+        // Nothing can be granted in a project before it exists, so the roles are listed before the state is read.
+        let named = projector.gaps.named().await?;
+        let view = self.callers.replica.view(Freshness::LINEARIZABLE).await?;
+        let is_foreign = |scope: &DeletedResource| match scope {
+            DeletedResource::Project(name) => view.state.project(name).is_none(),
+            DeletedResource::Environment(id) => {
+                view.state.project(&id.project).is_some() && view.state.environment(id).is_none()
+            }
+        };
+        let foreign: Vec<DeletedResource> = named.into_iter().filter(is_foreign).collect();
+
+        let after = projector.source.complete_through(&view).await?;
+        let resumed = AuditedAction::done(AuditAction::AuditResume, "platform")
+            .with("from_revision", position)
+            .with("to_revision", after)
+            .with("removed_roles_in", foreign.iter().map(name_of).collect::<Vec<_>>().join(" "));
+        if !self.trail.log.project(position, after, &[]).await? {
+            return Err(Error::Overloaded(Overload::IdentityDatabase));
+        }
+        self.trail.audit_action(ctx, resumed).await;
+        projector.source.record_use(&view.state).await?;
+
+        // These roles would apply to a later project or environment of the same name.
+        projector.forget(&foreign).await?;
+        projector.standing().await?;
+        Ok(AuditResumption { was_stopped: true, after, foreign_scopes: foreign.len() as u64 })
+    }
+
+    /// Fails if the changes of this cluster do not reach the audit log.
+    pub(super) async fn require_following(&self) -> Result<(), Error> {
+        match self.projector.standing().await? {
+            LogStanding::Stopped(stop) => Err(Error::AuditStopped(stop)),
+            LogStanding::Follows { .. } | LogStanding::Unknown => Ok(()),
+        }
+    }
+
+    /// Fails while another running cluster uses the database.
+    pub(crate) async fn require_own_database(&self) -> Result<(), Error> {
+        self.projector.source.running_other().await?.map_or(Ok(()), |stop| Err(Error::AuditStopped(stop)))
+    }
+}
+
+fn name_of(scope: &DeletedResource) -> String {
+    match scope {
+        DeletedResource::Project(name) => name.to_string(),
+        DeletedResource::Environment(id) => format!("{}/{}", id.project, id.name),
+    }
+}
