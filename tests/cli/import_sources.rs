@@ -155,3 +155,17 @@ async fn an_export_that_is_not_whole_is_refused() {
     filtered.ok();
     assert_eq!(documents(&shell), json!({"1": 1, "2": ""}));
 }
+
+#[tokio::test]
+async fn a_split_that_gets_another_key_is_named() {
+    let shell = Shell::new().await;
+    let flag = json!({"state": "ENABLED", "variants": {"on": true, "off": false}, "defaultVariant": "off",
+        "targeting": {"fractional": [["on", 1], ["off", 9]]}});
+    shell.write("flags.json", json!({"flags": {"shop.cart": flag}}).to_string());
+
+    let kept = shell.run_line("import --from flagd flags.json --yes");
+    assert!(!kept.err.contains("other users"), "{}", kept.err);
+    kept.ok();
+    let renamed = shell.run_line("import --from flagd flags.json --yes --strip-prefix shop.");
+    has(&renamed.err, &["under the key cart, the percentages of shop.cart may select other users"]);
+}

@@ -2,4 +2,5 @@
 
 mod oracle;
 mod rules;
+mod served;
 mod trees;

@@ -3,7 +3,7 @@
 use crate::shell::{CommandOutput, Shell};
 
 /// Writes the files into a folder and imports it.
-fn import(shell: &Shell, folder: &str, files: &[(&str, &str)], flags: &[&str]) -> CommandOutput {
+pub fn import(shell: &Shell, folder: &str, files: &[(&str, &str)], flags: &[&str]) -> CommandOutput {
     for (name, text) in files {
         shell.write(&format!("{folder}/{name}"), text);
     }
@@ -11,7 +11,7 @@ fn import(shell: &Shell, folder: &str, files: &[(&str, &str)], flags: &[&str]) -
 }
 
 #[track_caller]
-fn has(text: &str, parts: &[&str]) {
+pub fn has(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "no {part:?} in:\n{text}");
     }

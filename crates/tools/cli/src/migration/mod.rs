@@ -81,6 +81,12 @@ impl Migration {
                 note(&format!("warning: the prefix {prefix:?} ends inside a word of {}", inert(&name)));
             }
             let key = names.key(place, &name, &name[prefix.len()..])?;
+            if self.system == System::Flagd && key != name && content.as_str().contains(r#""fractional""#) {
+                let name = inert(&name);
+                note(&format!(
+                    "warning: under the key {key}, the percentages of {name} may select other users"
+                ));
+            }
             layers.empty_files.extend(empty_file.map(|file| ((place.to_owned(), key.clone()), file)));
             let suspects = if self.seal { suspect::find(&key, &content) } else { Vec::new() };
             let content = content.with_secrets(suspect::sealable(&suspects));

@@ -34,6 +34,15 @@ pub struct MigrationOptions {
     /// With --from spring: the profiles, such as qa,prod,prod+eu. Default: a guess
     #[arg(long, requires = "from", value_name = "NAMES", value_delimiter = ',')]
     pub profiles: Option<Vec<String>>,
+    /// With --from spring: the search-paths of the server, such as 'config/*' or '{application}'
+    #[arg(
+        long,
+        requires = "from",
+        conflicts_with = "strip_prefix",
+        value_name = "PATHS",
+        value_delimiter = ','
+    )]
+    pub search_paths: Vec<String>,
     /// With --from spring: copy the values of application.yml into every config
     #[arg(long, requires = "from")]
     pub merge_shared: bool,
@@ -59,6 +68,7 @@ impl MigrationOptions {
         let has_bytes = self.text || matches!(system, System::Etcd | System::Consul);
         let rules = [
             (self.profiles.is_some() && !is_spring, "--profiles needs --from spring"),
+            (!self.search_paths.is_empty() && !is_spring, "--search-paths needs --from spring"),
             (self.merge_shared && !is_spring, "--merge-shared needs --from spring"),
             (self.dotenv && !is_dir, "--dotenv needs --from dir"),
             (self.text && !is_dir, "--text needs --from dir"),

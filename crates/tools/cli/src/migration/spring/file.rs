@@ -1,5 +1,6 @@
 //! A file in the folder of a Spring Cloud Config server.
 
+use super::search::SearchPlace;
 use super::section::SpringSection;
 use super::source;
 use crate::migration::findings::Findings;
@@ -17,9 +18,11 @@ const EXTENSIONS: [&str; 3] = ["yaml", "yml", "properties"];
 #[derive(Debug)]
 pub struct SpringFile {
     pub path: PathBuf,
-    /// The application with its folder. Until the profiles are known, the name includes the profile.
+    /// The application, with its folder unless a search path finds that. Until the profiles are known, the name includes
+    /// the profile.
     pub application: String,
     pub profile: Option<String>,
+    pub place: SearchPlace,
     /// The position in [`EXTENSIONS`]; `None` for JSON and TOML.
     pub rank: Option<usize>,
     /// `None` if the file has no properties for Spring: it is JSON, TOML, or a list or scalar in YAML.
@@ -51,7 +54,8 @@ impl SpringFile {
         let extension = path.extension().unwrap_or_default();
         let rank = EXTENSIONS.iter().position(|known| extension.eq_ignore_ascii_case(known));
         let application = file.stem().to_owned();
-        Ok(Some(Self { path, application, profile: None, rank, sections: sections.transpose()? }))
+        let place = SearchPlace::default();
+        Ok(Some(Self { path, application, profile: None, place, rank, sections: sections.transpose()? }))
     }
 
     pub fn sections(&self) -> &[SpringSection] {

@@ -51,8 +51,9 @@ pub fn object(members: &[SpringMember]) -> String {
     braces(members.iter().map(|member| (member.name.as_str(), member.json())))
 }
 
-/// The merge patch from `base` to `wanted`. Names keep the spelling of the base. A value whose id is in `set` is in the
-/// patch even if the base has it too. The ids of the patch's values that no profile sets are added to `set`.
+/// The merge patch from `base` to `wanted`. A value that no profile sets keeps the spelling of the base. A value whose
+/// id is in `set` is in the patch even if the base has it too. The ids of the patch's values that no profile sets are
+/// added to `set`.
 pub fn layer(base: &[SpringMember], wanted: &[SpringMember], set: &mut BTreeSet<String>) -> String {
     patch(base, wanted, "", set)
 }
@@ -63,7 +64,9 @@ fn patch(base: &[SpringMember], wanted: &[SpringMember], parent: &str, set: &mut
         base.iter().map(|member| (&*member.name, member)).collect();
     let mut changes = Vec::new();
     for member in wanted {
-        let lower = unmatched.remove(&*member.name).or_else(|| unmatched.remove(names.get(&*member.id)?));
+        let is_inherited = matches!(member.content, MemberContent::Value { is_specific: false, .. });
+        let respelled = names.get(&*member.id).filter(|_| is_inherited);
+        let lower = unmatched.remove(&*member.name).or_else(|| unmatched.remove(respelled?));
         let id = format!("{parent}.{}", member.id);
         let json = match (lower.map(|lower| &lower.content), &member.content) {
             (Some(MemberContent::Object(base)), MemberContent::Object(wanted)) => {

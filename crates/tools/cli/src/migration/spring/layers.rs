@@ -99,6 +99,7 @@ impl SpringLayout {
             let shared = ApplicationFiles { own: &[], ..files }.sections(profiles)?;
             tree.remove_shared(&merged(&shared, below, findings)?, findings);
         }
+        tree.keep_spellings(findings);
         tree.members(findings)
     }
 }

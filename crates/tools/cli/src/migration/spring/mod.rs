@@ -12,6 +12,7 @@ mod name;
 mod order;
 mod profiles;
 mod scalar;
+mod search;
 mod section;
 mod source;
 mod tree;
@@ -44,16 +45,22 @@ pub fn read(folder: &Path, prefix: &str, base: &str, options: &MigrationOptions)
             Failure::usage(format!("the link {link} does not lead to a file in {}", folder.display()));
         return Err(failure.advise("replace it with a copy, or remove it"));
     }
+
+    search::locate(&mut files, &options.search_paths, &mut findings)?;
+    let environments = profiles::assign(&mut files, options.profiles.as_deref(), base, &mut findings)?;
+    search::assign_owners(&mut files, &mut findings);
     let layout = SpringLayout {
-        environments: profiles::assign(&mut files, options.profiles.as_deref(), base, &mut findings)?,
+        environments,
         base_profiles: if base == DEFAULT { vec![DEFAULT.to_owned()] } else { Vec::new() },
         merges_shared: options.merge_shared,
     };
     findings.environments = layout.environments.iter().map(|environment| environment.name.clone()).collect();
+
     let applications = by_application(files, &mut findings)?;
     let mut sections = Vec::new();
     let mut used = BTreeSet::new();
     for (name, own) in applications.iter().filter(|(name, _)| name.starts_with(prefix)) {
+        search::warn_of_folder(name[prefix.len()..].trim_start_matches('/'), &mut findings);
         if own.iter().any(|file| file.sections.is_none()) {
             add_unchanged(name, own, &layout, &mut findings)?;
             continue;
@@ -97,10 +104,12 @@ fn by_application(
                 findings.skip(file.path.display(), "Spring takes no properties from it");
             }
         }
-        files.sort_by_key(|file| (file.profile.clone(), file.rank));
+        files.sort_by_key(|file| (file.profile.clone(), file.place.clone(), file.rank));
         let can_merge = files.iter().all(|file| file.sections.is_some());
         for (one, other) in files.iter().zip(files.iter().skip(1)) {
-            if one.profile == other.profile && (one.rank == other.rank || !can_merge) {
+            if one.profile == other.profile
+                && ((one.place == other.place && one.rank == other.rank) || !can_merge)
+            {
                 let both =
                     format!("{} and {} are the same document", one.path.display(), other.path.display());
                 return Err(Failure::usage(both).advise("remove one of them"));

@@ -27,6 +27,12 @@ impl NameElement {
         Self { text: text.into(), form }
     }
 
+    /// Whether the Spring endpoint writes the element as it is, if it is a part of a member's name.
+    pub fn is_ordinary(&self) -> bool {
+        self.form == ElementForm::Plain
+            && self.text.chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c))
+    }
+
     /// The text that all spellings of the element have in common. Letter case and punctuation count only in brackets.
     ///
     /// The binder also ignores letters outside ASCII. Here they count, so that two such names do not become one.
@@ -77,6 +83,11 @@ pub fn spelling(elements: &[NameElement]) -> String {
             if *form == ElementForm::Plain { write!(name, "{dot}{text}") } else { write!(name, "[{text}]") };
     }
     name
+}
+
+/// Whether two names have the same texts, with or without brackets.
+pub fn is_same_text(one: &[NameElement], other: &[NameElement]) -> bool {
+    one.iter().map(|element| &element.text).eq(other.iter().map(|element| &element.text))
 }
 
 /// Whether a name is in the form that the binder looks for first: lower case with hyphens.

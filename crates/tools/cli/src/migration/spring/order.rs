@@ -24,7 +24,8 @@ pub struct ApplicationFiles<'a> {
 
 impl<'a> ApplicationFiles<'a> {
     /// The sections that apply; a later one overrides an earlier one. First come the files without a profile, then
-    /// those of each profile. Within each of these, the shared files come first.
+    /// those of each profile. Within each of these, the folders come in the order of the search, and in each
+    /// folder, the shared files come first.
     pub fn sections(self, requested: &[String]) -> Result<Vec<ActiveSection<'a>>> {
         let active = self.active(requested)?;
         let position = |profile: &String| active.iter().position(|active| active == profile);
@@ -33,12 +34,12 @@ impl<'a> ApplicationFiles<'a> {
             file.profile.as_ref().is_none_or(|profile| active.contains(profile))
                 && section.condition.as_ref().is_none_or(|condition| condition.holds(&active))
         });
-        sections.sort_by_key(|ActiveSection { file, section, is_own }| {
+        sections.sort_by_key(|&ActiveSection { file, section, .. }| {
             // The versions of Spring that accept `spring.profiles` load such a section together with its profile.
             let legacy =
                 section.condition.iter().filter(|_| section.is_legacy).flat_map(ProfileCondition::profiles);
             let profile = file.profile.iter().chain(legacy).filter_map(position).max();
-            (profile, *is_own, file.rank, file.profile.is_some())
+            (profile, &file.place, file.rank, file.profile.is_some())
         });
         Ok(sections)
     }

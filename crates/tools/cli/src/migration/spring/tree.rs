@@ -2,7 +2,7 @@
 //! lists as a whole. Unlike in JSON, a name can have both a value and names below it.
 
 use super::json::{self, SpringMember};
-use super::name::{self, ElementForm};
+use super::name::{self, ElementForm, NameElement};
 use super::scalar::{quoted, unquoted};
 use super::source::FlatProperty;
 use crate::migration::findings::Findings;
@@ -29,6 +29,8 @@ pub struct PropertyTree {
     /// The last element of the name, as it is written.
     name: String,
     id: String,
+    /// The whole name, as the source of the value first wrote it. Its elements may differ from the names in the tree.
+    written: Vec<NameElement>,
     is_index: bool,
     /// Whether the application's own files have this name.
     is_own: bool,
@@ -61,13 +63,19 @@ impl PropertyTree {
             let id = element.id();
             let position = node.position(&element.text, &id).unwrap_or_else(|| {
                 let label = format!("{place}: {}", name::spelling(&name[..=at]));
-                node.push(Self { name: element.text.clone(), id, label, ..Self::default() })
+                let written = name[..=at].to_vec();
+                node.push(Self { name: element.text.clone(), id, written, label, ..Self::default() })
             });
             node = &mut node.children[position];
             node.is_index |= element.form == ElementForm::Index;
         }
         let Some(json) = json else { return Ok(()) };
         let spelling = name::spelling(&name);
+        if node.value.is_none() {
+            node.written = name;
+        } else if !name::is_same_text(&node.written, &name) {
+            warn_of_spelling(&format!("{place}: {spelling}"), &node.written, findings);
+        }
         if let Some(earlier) = node.value.as_ref().filter(|earlier| earlier.json != json) {
             let both = format!("{place}: {spelling} repeats {} with another value", earlier.spelling);
             let is_canonical = name::is_canonical(&spelling);
@@ -101,6 +109,12 @@ impl PropertyTree {
         self.match_lists(&mut upper, findings)?;
         if let Some(mut value) = upper.value {
             let earlier = self.value.as_ref().map(|earlier| earlier.kind).unwrap_or_default();
+            // The shared config is served too, so a name of the shared files and one of the application's both stay.
+            if self.value.is_none() || (kind.is_own && !earlier.is_own) {
+                self.written = upper.written;
+            } else if kind.is_own == earlier.is_own && !name::is_same_text(&self.written, &upper.written) {
+                warn_of_spelling(&upper.label, &self.written, findings);
+            }
             value.overrides = self.value.as_ref().is_some_and(|it| it.overrides || it.json != EMPTY);
             value.kind.is_own = kind.is_own || earlier.is_own;
             value.is_shared = !kind.is_own || self.value.as_ref().is_some_and(|it| it.is_shared);
@@ -114,16 +128,13 @@ impl PropertyTree {
                 let name = child.name.clone();
                 let id = child.id.clone();
                 let label = child.label.clone();
-                self.push(Self { name, id, label, ..Self::default() })
+                let written = child.written.clone();
+                self.push(Self { name, id, written, label, ..Self::default() })
             });
             let lower = &mut self.children[position];
-            if lower.name != child.name {
-                if kind.is_own && !lower.is_own {
-                    lower.name.clone_from(&child.name);
-                    self.positions.insert(child.name.clone(), position);
-                } else if kind.is_own == lower.is_own {
-                    findings.warn(format_args!("{} is stored with the spelling {}", child.label, lower.name));
-                }
+            if kind.is_own && !lower.is_own && lower.name != child.name {
+                lower.name.clone_from(&child.name);
+                self.positions.insert(child.name.clone(), position);
             }
             lower.is_own |= kind.is_own;
             lower.merge(child, kind, findings)?;
@@ -163,6 +174,56 @@ impl PropertyTree {
         }
         let children = self.take_children().into_iter().zip(is_kept);
         self.extend(children.filter_map(|(child, is_kept)| is_kept.then_some(child)));
+    }
+
+    /// Gives each value the name with which it was written, because `getProperty` and placeholders find a name with
+    /// capitals or underscores only in that spelling. Beside `phone.max`, `PHONE.template` becomes one member with a dot.
+    /// Call it last: the tree can no longer be merged.
+    pub fn keep_spellings(&mut self, findings: &mut Findings) {
+        let depth = self.written.len();
+        for mut child in self.take_children() {
+            if let Some(own) = child.written.get(depth).filter(|_| child.value.is_some()) {
+                child.name.clone_from(&own.text);
+            }
+            let name = child.name.clone();
+            let mut respelled = Vec::new();
+            child.take_respelled(depth, &name, &mut respelled, findings);
+
+            if respelled.is_empty() || child.value.is_some() || !child.children.is_empty() {
+                child.keep_spellings(findings);
+                self.push(child);
+            }
+            self.extend(respelled.into_iter());
+        }
+    }
+
+    /// Takes out the values below this name whose element at `depth` is not `name`. Each is named from that element on.
+    fn take_respelled(&mut self, depth: usize, name: &str, taken: &mut Vec<Self>, findings: &mut Findings) {
+        for mut child in self.take_children() {
+            let count = taken.len();
+            let rest = child.written.get(depth..).unwrap_or_default();
+            if child.value.is_some() && rest.first().is_some_and(|own| own.text != name) {
+                if rest.iter().all(NameElement::is_ordinary) {
+                    taken.push(Self {
+                        name: name::spelling(rest),
+                        id: rest.iter().map(NameElement::id).collect::<Vec<_>>().join("."),
+                        label: child.label.clone(),
+                        value: child.value.take(),
+                        ..Self::default()
+                    });
+                } else {
+                    findings.warn(format_args!(
+                        "{} is stored with the spelling {name} for {}",
+                        child.label, rest[0].text
+                    ));
+                }
+            }
+            child.take_respelled(depth, name, taken, findings);
+
+            if taken.len() == count || child.value.is_some() || !child.children.is_empty() {
+                self.push(child);
+            }
+        }
     }
 
     /// The members of the JSON object. If `a` has both a value and the name `b` below it, they are `a` and `a.b`.
@@ -224,6 +285,11 @@ impl PropertyTree {
         if !items.keys().copied().eq(0..items.len()) {
             return Ok(false);
         }
+        for item in items.values() {
+            if item.written.split_last().is_some_and(|(_, list)| !name::is_same_text(list, &self.written)) {
+                warn_of_spelling(&item.label, &self.written, findings);
+            }
+        }
         let items = items.values().map(|item| item.item(findings)).collect::<Result<Vec<_>>>()?;
         self.value = Some(TreeValue { json: format!("[{}]", items.join(",")), ..TreeValue::default() });
         let children = self.take_children();
@@ -234,7 +300,11 @@ impl PropertyTree {
     /// The JSON of an item of a list.
     fn item(&self, findings: &mut Findings) -> Result<String> {
         match &self.value {
-            None => Ok(json::object(&self.members(findings)?)),
+            None => {
+                let mut object = self.clone();
+                object.keep_spellings(findings);
+                Ok(json::object(&object.members(findings)?))
+            }
             Some(value) if self.children.is_empty() => Ok(value.json.clone()),
             Some(_) => Err(Failure::usage(format!("{} is both a value and an object", self.label))),
         }
@@ -269,6 +339,10 @@ impl PropertyTree {
         self.positions.clear();
         mem::take(&mut self.children)
     }
+}
+
+fn warn_of_spelling(label: &str, stored: &[NameElement], findings: &mut Findings) {
+    findings.warn(format_args!("{label} is stored with the spelling {}", name::spelling(stored)));
 }
 
 /// The list that the binder makes of a scalar. A placeholder stays a string, because it may stand for several items.
