@@ -52,6 +52,26 @@ test('a tab that rotates its own API key stays signed in', async ({ page, demo }
   await expect(field(page, 'Table: API keys')).toContainText((await demo.api('GET', `/api-keys/${id}`)).prefix);
 });
 
+test('a rotation says that its response was lost, and names what outlives the secret', async ({ page, demo }) => {
+  const permissions = ['project:key:read', 'project:key:write'];
+  const { key } = await demo.api('POST', '/api-keys', { name: 'leaked', permissions });
+  const created = await page.request.post(`${demo.url}/api/v1/api-keys`, {
+    headers: { Authorization: `Bearer ${key}` },
+    data: { name: 'planted', permissions },
+  });
+  const { id } = (await created.json()) as { id: string };
+  await openAs(page, demo, ADMIN, '/access?tab=api-keys');
+  await button(page, 'Rotate leaked').click();
+  await field(page, 'The present secret stops working').selectOption('0');
+
+  await page.route('**/rotate?*', (route) => route.fulfill({ status: 504 }), { times: 1 });
+  await button(page, 'Rotate').click();
+  await expect(page.getByRole('dialog')).toContainText('The rotation may have happened');
+  await button(page, 'Rotate').click();
+  await expect(page.getByRole('dialog')).toContainText(`which stay valid: ${id}`);
+  await takeSecret(page);
+});
+
 test('an admin gives a role by address, and is offboarded with a key handed over', async ({ page, demo }) => {
   const { root, config } = await createProject(demo, 'left');
   const email = 'parting@example.com';

@@ -3,6 +3,7 @@ import { type ReactElement } from 'react';
 import { usePaged, useRefusals } from '../api/queries';
 import type { Schemas } from '../api/request';
 import { followRotation, send } from '../api/session';
+import { ApiError } from '../api/transport';
 import { Badge, Button, Select, When } from '../ui/controls';
 import { ask } from '../ui/dialogs';
 import { PagedTable, Section } from '../ui/layout';
@@ -13,6 +14,19 @@ import { createApiKey, showApiKey } from './createApiKey';
 import { scopeText } from './fields';
 import { PermissionFields, PermissionList, somePermissionsOf } from './PermissionFields';
 import { KEY_PERMISSIONS, PLATFORM_KEY_PERMISSIONS } from './permissions';
+
+/** The browser joins the headers with commas. Each warning of a rotation begins with the same words. */
+const warningsOf = (headers: Headers): string[] => headers.get('guardian-warning')?.split(/, (?=this API key )/) ?? [];
+
+/** Without a response of a node, the old secret may have ended all the same. */
+function explainLoss(error: unknown): never {
+  if (!(error instanceof ApiError) || ![0, 502, 504].includes(error.status)) throw error;
+  throw new Error(
+    'The rotation may have happened, and its new secret cannot be shown again. Another rotation then ends the secret ' +
+      'that your programs use at once. If no credential works any more, run guardian recover-access.',
+    { cause: error },
+  );
+}
 
 function rotate(project: string | undefined, { id, name }: Schemas['ApiKey']): void {
   ask({
@@ -31,9 +45,9 @@ function rotate(project: string | undefined, { id, name }: Schemas['ApiKey']): v
     ),
     action: async ({ text }) => {
       const call = apiKeyCalls(project).rotate(id, { overlap_seconds: Number(text('overlap')) });
-      const rotated = (await send(call)).body;
-      followRotation(rotated);
-      showApiKey(project, rotated);
+      const { body, headers } = await send(call).catch(explainLoss);
+      followRotation(body);
+      showApiKey(project, body, warningsOf(headers));
     },
   });
 }

@@ -6,7 +6,7 @@ import { send } from '../api/session';
 import { Connect } from '../start/Connect';
 import { Field, Select } from '../ui/controls';
 import { ask } from '../ui/dialogs';
-import { Notice } from '../ui/states';
+import { Notice, WarningNotices } from '../ui/states';
 import { apiKeyCalls } from './apiKeyCalls';
 import { NetworksField, networksOf } from './fields';
 import { PermissionChoice, PermissionFields, somePermissionsOf } from './PermissionFields';
@@ -25,13 +25,22 @@ const PRESETS = {
 
 type Preset = keyof typeof PRESETS;
 
-export function showApiKey(project: string | undefined, { key, ...apiKey }: Schemas['CreatedApiKey']): void {
+export function showApiKey(
+  project: string | undefined,
+  { key, ...apiKey }: Schemas['CreatedApiKey'],
+  warnings: string[] = [],
+): void {
   showOnce({
     title: `The secret of ${apiKey.name}`,
     label: 'Secret',
     text: key,
     kind: project ? 'wide' : undefined,
-    below: project && <Connect project={project} apiKey={apiKey} />,
+    below: (
+      <>
+        <WarningNotices texts={warnings} />
+        {project && <Connect project={project} apiKey={apiKey} />}
+      </>
+    ),
   });
 }
 

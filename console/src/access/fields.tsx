@@ -29,7 +29,7 @@ export const networksOf = ({ text }: FormValues): string[] | undefined => listed
 
 export function scopeText({ environments, key_prefixes, networks }: Limits): string {
   return [
-    environments?.join(', ') ?? 'All environments',
+    environments?.length === 0 ? 'No environment' : (environments?.join(', ') ?? 'All environments'),
     key_prefixes && `keys ${key_prefixes.map((one) => `${one}*`).join(', ')}`,
     networks && `from ${networks.join(', ')}`,
   ]

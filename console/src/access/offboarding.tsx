@@ -29,6 +29,7 @@ function ItemName(item: Item): ReactElement {
           <code>{item.id}</code>
         </small>
       )}
+      {item.reason && <small>{sentence(item.reason)}</small>}
     </>
   );
 }
