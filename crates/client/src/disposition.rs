@@ -75,6 +75,14 @@ impl AttemptFailure {
         }
     }
 
+    /// Whether the failure shows what became of the earlier attempts of a change. A proxy cannot know that, and a node
+    /// checks the credential before the idempotency key: the change itself may have ended that credential.
+    pub(crate) fn settles_earlier_attempts(&self) -> bool {
+        matches!(self, Self::Refused { .. })
+            && self.disposition() == Disposition::Final
+            && self.code() != Some(Code::Unauthenticated)
+    }
+
     /// Whether the node lacks a setting for the request. Another node may have it, but waiting does not help.
     pub(crate) fn is_unconfigured(&self) -> bool {
         matches!(self, Self::Refused { problem, .. } if problem.other.get("configured") == Some(&false.into()))

@@ -63,7 +63,8 @@ impl Transport {
         request.check_head()?;
         let mut attempts = RetryState::new(self, request);
         loop {
-            let token = self.credential.token(&self.nodes).await?;
+            let token =
+                self.credential.token(&self.nodes).await.map_err(|error| attempts.credential_error(error))?;
             let (at, _) = self.nodes.endpoints.current();
             let request_id = attempts.request_id.as_str();
             let limit = attempts.limit();
@@ -81,7 +82,11 @@ impl Transport {
             if failure.code() == Some(Code::Unauthenticated)
                 && !attempts.renewed
                 && let Some(token) = &token
-                && self.credential.renew(&self.nodes, token).await?
+                && self
+                    .credential
+                    .renew(&self.nodes, token)
+                    .await
+                    .map_err(|error| attempts.credential_error(error))?
             {
                 attempts.renewed = true;
                 continue;
@@ -198,9 +203,18 @@ impl<'a> RetryState<'a> {
     /// The error of the call after its last failure.
     fn error(&self, failure: AttemptFailure) -> Error {
         let request_id = self.request_id.clone();
-        if self.unsettled && failure.disposition() != Disposition::Final {
+        if self.unsettled && !failure.settles_earlier_attempts() {
             return failure.into_unknown(request_id);
         }
         failure.into_error(self.transport.nodes.endpoints.list(), request_id)
+    }
+
+    /// The error of a call that gets no token. An earlier attempt may be the change that has ended the credential.
+    fn credential_error(&self, error: Error) -> Error {
+        if self.unsettled {
+            Error::OutcomeUnknown { request_id: self.request_id.clone(), source: Box::new(error) }
+        } else {
+            error
+        }
     }
 }

@@ -186,6 +186,20 @@ async fn a_change_with_an_unknown_outcome_is_repeated_with_its_idempotency_key()
 }
 
 #[tokio::test]
+async fn a_retry_that_is_turned_away_leaves_the_outcome_unknown() {
+    let unknown: fn(&Error) -> bool = |error| matches!(error, Error::OutcomeUnknown { .. });
+    for second in [refusal(Code::Unauthenticated), (403, None, "<h1>Forbidden</h1>".to_owned())] {
+        check(Operation::Config, [(504, None, String::new()), second], Err(unknown), 2).await;
+    }
+
+    let refused: fn(&Error) -> bool = |error| error.code().is_some();
+    check(Operation::Config, [(504, None, String::new()), refusal(Code::VersionConflict)], Err(refused), 2)
+        .await;
+    check(Operation::Config, [refusal(Code::NoLeader), refusal(Code::Unauthenticated)], Err(refused), 2)
+        .await;
+}
+
+#[tokio::test]
 async fn a_refused_request_is_not_repeated() {
     for code in [Code::VersionConflict, Code::ValidationFailed, Code::Forbidden, Code::DiskFull] {
         let (client, node) = client([refusal(code)]).await;
