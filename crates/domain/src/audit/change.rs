@@ -50,6 +50,9 @@ pub(crate) struct AuditChange<'a> {
     pub(crate) message: Option<&'a str>,
     #[serde(skip_serializing_if = "LayerMode::is_replace")]
     pub(crate) mode: LayerMode,
+    /// How long the previous secret of a rotated API key stays valid.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) overlap_ms: Option<i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) policy: Option<Box<crate::PolicyRules>>,
     /// How long after its deletion a config is purged; absent for never.
@@ -102,6 +105,7 @@ impl AuditChange<'_> {
             kind: None,
             message: None,
             mode: LayerMode::Replace,
+            overlap_ms: None,
             policy: None,
             purge_after_ms: None,
             reason: None,

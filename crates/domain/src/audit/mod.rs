@@ -19,6 +19,9 @@ const CHAIN_DOMAIN: &[u8] = &[0x01];
 /// The size of the record of one write.
 const RECORD_BYTES_EXPECTED: usize = 640;
 
+/// The format version from which the record of a rotated API key has the overlap.
+const OVERLAP_FORMAT_VERSION: u32 = 6;
+
 /// One entry of the chain.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
 pub struct AuditEntry {
@@ -31,9 +34,9 @@ pub struct AuditEntry {
 }
 
 impl AuditEntry {
-    /// Creates the entry for `committed`, chained to the head `previous`.
-    pub fn seal(previous: Digest, committed: &Commit) -> Self {
-        let record = canonical(committed);
+    /// Creates the entry for `committed`, chained to the head `previous`, as this format version records it.
+    pub fn seal(previous: Digest, committed: &Commit, format_version: u32) -> Self {
+        let record = canonical(committed, format_version);
         let head = link(previous, &record);
         Self { revision: committed.revision, record, head }
     }
@@ -65,6 +68,17 @@ fn change(event: &Event) -> Option<AuditChange<'_>> {
     event.rules(|rules| rules.audit())
 }
 
+/// The change of an event, with only what every member of this format version records.
+fn recorded_change<'a>(event: &'a Event, committed: &Commit, format_version: u32) -> Option<AuditChange<'a>> {
+    let mut change = change(event)?.under(committed.rules);
+    if let Event::ApiKeyRotated(secret) = event
+        && format_version >= OVERLAP_FORMAT_VERSION
+    {
+        change.overlap_ms = Some(secret.previous_until.map_or(0, |end| end.0.saturating_sub(committed.at.0)));
+    }
+    Some(change)
+}
+
 fn link(previous: Digest, record: &str) -> Digest {
     Digest::of(&[CHAIN_DOMAIN, &previous.0, record.as_bytes()])
 }
@@ -87,13 +101,15 @@ struct EntryContent<'a> {
     trace_id: Option<&'a TraceId>,
 }
 
-fn canonical(committed: &Commit) -> String {
+fn canonical(committed: &Commit, format_version: u32) -> String {
+    let changes =
+        committed.events.iter().filter_map(|event| recorded_change(event, committed, format_version));
     let record = EntryContent {
         actor: committed.actor.to_string(),
         address: committed.provenance.address,
         address_digest: committed.provenance.address_digest,
         at: committed.at.0,
-        changes: committed.events.iter().filter_map(change).map(|one| one.under(committed.rules)).collect(),
+        changes: changes.collect(),
         message: committed.provenance.message.as_ref().map(crate::Message::as_str),
         request_id: committed.request_id.as_str(),
         revision: committed.revision.0,

@@ -8,7 +8,7 @@ pub fn evolve(state: &mut State, committed: &mut Commit) -> AuditEntry {
     for event in &committed.events {
         event.rules(|rules| rules.evolve(state, committed));
     }
-    let audit = AuditEntry::seal(state.header.audit_head, committed);
+    let audit = AuditEntry::seal(state.header.audit_head, committed, state.header.active_version);
     state.header.revision = committed.revision;
     state.header.audit_head = audit.head;
     state.header.name_incarnation(committed);
