@@ -158,8 +158,9 @@ impl Account {
         self.changes.epochs.flush_epochs().await;
         guard
             .audit
-            .audit_sign_in(caller, &user.id, AuditedAction::done(AuditAction::AuthReset, &user.id))
-            .await
+            .audit_token_use(caller, &user.id, AuditedAction::done(AuditAction::AuthReset, &user.id))
+            .await;
+        Ok(())
     }
 
     async fn has_factor(&self, user: &User) -> Result<bool, Error> {

@@ -6,7 +6,8 @@ use super::{AnonymousCaller, AuditAction, CLIENT_TEXT_BYTES_MAX};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::identity::{
-    ActorName, AuditLog, AuditOutcome, IdentityError, IdentityObserver, NewAuditRecord, Observation,
+    ActorName, AuditLog, AuditOutcome, AuditQuery, AuditRecord, IdentityError, IdentityObserver,
+    NewAuditRecord, Observation,
 };
 use crate::request::{Env, RequestContext};
 use domain::{Actor, ProjectName, UserId};
@@ -71,6 +72,12 @@ impl AuditTrail {
         self.append_or_enqueue(self.record(&caller, Some(&ctx.actor), act)).await;
     }
 
+    /// Audits what a user has changed with a token. A record that cannot be written is queued: the change has used up
+    /// the token, so a failure would report as not made what cannot be repeated.
+    pub(super) async fn audit_token_use(&self, caller: &AnonymousCaller, user: &UserId, act: AuditedAction) {
+        self.append_or_enqueue(self.record(caller, Some(&Actor::User(user.clone())), act)).await;
+    }
+
     /// Audits an action of a user who has just authenticated. Fails if the record cannot be written, so that
     /// no sign-in goes unrecorded.
     pub(super) async fn audit_sign_in(
@@ -81,6 +88,24 @@ impl AuditTrail {
     ) -> Result<(), Error> {
         let record = self.record(caller, Some(&Actor::User(user.clone())), act);
         Ok(self.append(&[record]).await?)
+    }
+
+    /// All records of a successful action that match the rest of the query, the newest first.
+    pub(super) async fn successes(&self, action: &str, query: AuditQuery) -> Result<Vec<AuditRecord>, Error> {
+        /// Audit records that are read at a time.
+        const PAGE: u32 = 1000;
+        let query = AuditQuery { action: Some(action.to_owned()), ..query };
+        let mut all: Vec<AuditRecord> = Vec::new();
+        loop {
+            let before = all.last().map(|last| last.number);
+            let page = self.log.search(&query, before, PAGE).await?;
+            let is_last = page.len() < PAGE as usize;
+            all.extend(page);
+            if is_last {
+                all.retain(|one| one.record.outcome == AuditOutcome::Success);
+                return Ok(all);
+            }
+        }
     }
 
     /// Writes a record. If it cannot be written, it is queued. Returns whether it was written.

@@ -93,6 +93,9 @@ impl Factors {
             self.changes.audit.audit_action(ctx, act).await;
             return Err(Error::Invalid { field: "code", message: "the code is wrong".to_owned() });
         };
+        // Nothing may fail after the confirmation, because only its response has the recovery codes.
+        throttling.succeed_attempt(&attempt).await?;
+
         let (codes, digests) = self.recovery();
         let is_confirmed = if has_only_keys {
             self.checks.keys.add_totp(&id, &sealed, step, &digests).await?
@@ -104,7 +107,6 @@ impl Factors {
         if !is_confirmed {
             return Err(Error::not_found(ResourceKind::SecondFactor, "to confirm"));
         }
-        throttling.succeed_attempt(&attempt).await?;
         self.changes.record(ctx, AuditedAction::done(AuditAction::FactorConfirm, &id)).await;
         Ok(RecoveryCodes { recovery_codes: codes })
     }

@@ -65,6 +65,24 @@ async fn equal_refusals_are_folded_into_one_record_with_a_count() {
 }
 
 #[tokio::test]
+async fn a_token_that_is_used_up_reports_its_change_although_the_record_must_wait() {
+    let world = World::new().await;
+    let identity = world.identity();
+    let ann = world.new_user("ann").await;
+    let reset = identity.users.reset_password(&world.test.admin, &ann.id).await.expect("permitted");
+    let new = "another password, just as long";
+
+    world.id.store.set_audit_away(true);
+    let request = application::identity::ResetPassword { token: reset.token, new: new.into() };
+    identity.account.reset_password(&caller(), request).await.expect("the password is set");
+    world.id.store.set_audit_away(false);
+
+    identity.audit.flush().await.expect("written");
+    assert_eq!(world.audited(application::identity::AuditAction::AuthReset.as_str()).await.len(), 1);
+    identity.sign_in.login(&caller(), login("ann", new)).await.expect("the new password");
+}
+
+#[tokio::test]
 async fn a_record_that_cannot_be_written_is_written_later() {
     let world = World::new().await;
     let ann = world.new_user("ann").await;

@@ -103,6 +103,7 @@ impl SignIn {
         self.steps.sessions.store.end(&session.user, &session.id).await?;
         self.steps.sessions.epochs.flush_epochs().await;
         let act = AuditedAction::done(AuditAction::AuthLogout, &session.user).with("session", &session.id);
-        self.guard.audit.audit_sign_in(caller, &session.user, act).await
+        self.guard.audit.audit_token_use(caller, &session.user, act).await;
+        Ok(())
     }
 }

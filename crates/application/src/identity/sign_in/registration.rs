@@ -28,8 +28,8 @@ impl SignIn {
         let user = self.registrations.register_first(&new).await?;
         self.guard
             .audit
-            .audit_sign_in(caller, &user.id, AuditedAction::done(AuditAction::AuthBootstrap, &user.id))
-            .await?;
+            .audit_token_use(caller, &user.id, AuditedAction::done(AuditAction::AuthBootstrap, &user.id))
+            .await;
         Ok(user)
     }
 
@@ -100,8 +100,8 @@ impl SignIn {
         };
         self.guard
             .audit
-            .audit_sign_in(caller, &user.id, AuditedAction::done(AuditAction::AuthRegister, &user.id))
-            .await?;
+            .audit_token_use(caller, &user.id, AuditedAction::done(AuditAction::AuthRegister, &user.id))
+            .await;
         Ok(user)
     }
 }
