@@ -42,6 +42,10 @@ pub struct OffboardingItemBody {
     pub kind: String,
     /// A text by which a person recognises it.
     pub name: String,
+    /// Why it counts as the user's. Absent for the account, and for its sessions, roles, groups and approvals.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(nullable = false))]
+    pub reason: Option<String>,
     /// Whether `hand_over` may name it.
     pub can_hand_over: bool,
     /// `revoke` or `hand_over`.

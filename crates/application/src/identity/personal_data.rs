@@ -57,7 +57,7 @@ impl Users {
         let facts = log.facts(&user.id).await?;
         // Every page has the facts, so every page is audited.
         self.changes.audit.audit_action(ctx, AuditedAction::done(AuditAction::UserExport, &user.id)).await;
-        Ok(PersonalData { keys: self.valid_keys(&caller, &user.id), user, facts, audit })
+        Ok(PersonalData { keys: self.valid_keys(&caller, &user.id).await?, user, facts, audit })
     }
 
     /// Removes what describes another actor, or a project whose audit the caller may not read.

@@ -28,6 +28,8 @@ pub struct OffboardingItem {
     pub holding: Holding,
     /// A text by which a person recognises it.
     pub name: String,
+    /// Why it counts as the user's, unless it is a part of the account.
+    pub reason: Option<String>,
     /// The instances that a join token has enrolled.
     pub instances: Vec<InstanceName>,
     /// Whether it is handed over, instead of revoked.
@@ -87,12 +89,18 @@ impl OffboardingItem {
         Self {
             holding,
             name,
+            reason: None,
             instances: Vec::new(),
             is_kept: false,
             is_done: false,
             obstacle: None,
             secret: None,
         }
+    }
+
+    #[must_use]
+    pub(super) fn because(self, reason: String) -> Self {
+        Self { reason: Some(reason), ..self }
     }
 
     /// What its step stops or changes.

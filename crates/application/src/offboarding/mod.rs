@@ -29,7 +29,7 @@ const HAND_OVERS_MAX: usize = 1000;
 const ROUNDS_MAX: usize = 3;
 /// Once a request has made a secret, it starts steps only for this long, so that no timeout swallows its response.
 const STEPS_MS_MAX: i64 = 4000;
-const OWN_CREDENTIAL: &str = "this request uses the user's account, or an API key that the user may know; sign in as another administrator";
+const OWN_CREDENTIAL: &str = "this request uses the user's account, or an API key that the user has held; sign in as another administrator";
 
 type ReportFuture<'a> = Pin<Box<dyn Future<Output = Result<OffboardingReport, Error>> + Send + 'a>>;
 
@@ -62,7 +62,7 @@ impl<'a> Offboarding<'a> {
     pub fn preview(self, ctx: &'a RequestContext, request: OffboardUser) -> ReportFuture<'a> {
         Box::pin(async move {
             let (leaver, mut report) = self.plan(ctx, request).await?;
-            if leaver.actors.contains(&ctx.actor.to_string()) {
+            if leaver.may_be_behind(&ctx.actor) {
                 report.warnings.push(OWN_CREDENTIAL.to_owned());
             }
 
@@ -84,7 +84,7 @@ impl<'a> Offboarding<'a> {
         Box::pin(async move {
             let deadline = Timestamp(self.access.replica.now().0.saturating_add(STEPS_MS_MAX));
             let (mut leaver, mut report) = self.plan(ctx, request).await?;
-            if leaver.actors.contains(&ctx.actor.to_string()) {
+            if leaver.may_be_behind(&ctx.actor) {
                 return Err(Error::Invalid { field: "user", message: OWN_CREDENTIAL.to_owned() });
             }
 
@@ -124,7 +124,13 @@ impl<'a> Offboarding<'a> {
         }
 
         let actors = BTreeSet::from([Actor::User(user.clone()).to_string()]);
-        let mut leaver = Leaver { id: user, history: LeaverHistory::default(), kept: hand_over, actors };
+        let mut leaver = Leaver {
+            id: user,
+            history: LeaverHistory::default(),
+            kept: hand_over,
+            ever_held: actors.clone(),
+            actors,
+        };
         let items = Box::pin(self.search(ctx, &mut leaver)).await?;
         let mut warnings = leaver.history.warnings.clone();
 

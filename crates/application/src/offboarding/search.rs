@@ -19,6 +19,8 @@ pub(super) struct Leaver {
     pub(super) kept: BTreeSet<String>,
     /// The user and every key that a search has found. A key may still act between the search and its step.
     pub(super) actors: BTreeSet<String>,
+    /// The `actors`, and the keys that the state attributes to the user, although the user knows no valid secret.
+    pub(super) ever_held: BTreeSet<String>,
 }
 
 impl Offboarding<'_> {
@@ -34,10 +36,28 @@ impl Offboarding<'_> {
         let now = self.access.replica.now();
         leaver.history = Box::pin(LeaverHistory::read(self.identity, &state, &user.id)).await?;
 
-        let mut keys = leaver.keys(&state);
-        leaver.actors.extend(keys.iter().map(|key| actor_of(key)));
-        keys.retain(|key| key.expires_at.is_none_or(|expiry| now < expiry) || has_requests(&state, key));
-        let mut issuers: BTreeSet<String> = keys.iter().map(|key| actor_of(key)).collect();
+        // The state never forgets a holder, so the audit decides which of its keys and webhooks are still the user's.
+        let held_keys = leaver.keys(&state);
+        leaver.ever_held.extend(held_keys.iter().map(|key| actor_of(key)));
+        let held_webhooks: Vec<&Webhook> =
+            state.all_webhooks().filter(|webhook| leaver.holds(webhook)).collect();
+        let known = Box::pin(self.identity.users.known_secrets(&state, &user.id)).await?;
+
+        let mut issuers = BTreeSet::new();
+        let mut key_items = Vec::new();
+        for key in held_keys {
+            let Some(reason) =
+                known.reason_for_key(key, now).or_else(|| known.reason_for_author(&state, key, now))
+            else {
+                continue;
+            };
+            leaver.actors.insert(actor_of(key));
+            if key.expires_at.is_none_or(|expiry| now < expiry) || has_requests(&state, key) {
+                issuers.insert(actor_of(key));
+                key_items.push(key_item(&state, key).because(reason));
+            }
+        }
+
         let mut items = Vec::new();
 
         if user.status == UserStatus::Active {
@@ -51,29 +71,32 @@ impl Offboarding<'_> {
             ));
         }
         for invitation in self.identity.invitations.list(ctx).await? {
-            if leaver.actors.contains(&invitation.invited_by.to_string()) {
-                items.push(OffboardingItem::new(
-                    Holding::Invitation(invitation.token),
-                    invitation.email.as_str(),
-                ));
+            let sender = invitation.invited_by.to_string();
+            let was_held = leaver.ever_held.contains(&sender)
+                && known.had_secret_until(&invitation.invited_by, invitation.created_at);
+            if was_held || leaver.actors.contains(&sender) {
+                let item =
+                    OffboardingItem::new(Holding::Invitation(invitation.token), invitation.email.as_str());
+                items.push(item.because(made_by(&sender)));
             }
         }
         for reset in self.identity.recent_resets().await? {
             if issuers.contains(&*reset.record.actor) {
                 let name = format!("for user {}", reset.record.resource);
-                items.push(OffboardingItem::new(Holding::PasswordReset(reset.number), name));
+                let item = OffboardingItem::new(Holding::PasswordReset(reset.number), name);
+                items.push(item.because(made_by(&reset.record.actor)));
             }
         }
 
-        let held: Vec<&Webhook> = state.all_webhooks().filter(|webhook| leaver.holds(webhook)).collect();
-        for webhook in held {
+        for webhook in held_webhooks {
+            let Some(reason) = known.reason_for_webhook(webhook) else { continue };
             let host = match self.webhooks {
                 Some(webhooks) => webhooks.host_of(&state, webhook).await,
                 None => String::new(),
             };
-            items.push(OffboardingItem::new(Holding::Webhook(webhook.id.clone()), host));
+            items.push(OffboardingItem::new(Holding::Webhook(webhook.id.clone()), host).because(reason));
         }
-        items.extend(keys.iter().map(|key| key_item(&state, key)));
+        items.extend(key_items);
         items.extend(leaver.requests(&state, &issuers, now));
 
         let rights = self.identity.direct_rights(&user.id).await?;
@@ -92,6 +115,12 @@ impl Offboarding<'_> {
 }
 
 impl Leaver {
+    /// Whether this actor cannot offboard the user. The state refuses a hand-over to any key that the user has held.
+    pub(super) fn may_be_behind(&self, actor: &Actor) -> bool {
+        let unfit = if self.kept.is_empty() { &self.actors } else { &self.ever_held };
+        unfit.contains(&actor.to_string())
+    }
+
     fn keys<'a>(&self, state: &'a State) -> Vec<&'a ApiKey> {
         let mut keys = state.api_keys_held_by(&self.id);
         let owners = state.projects_after(None).map(|project| Some(&project.name)).chain([None]);
@@ -106,7 +135,7 @@ impl Leaver {
 
     fn holds(&self, webhook: &Webhook) -> bool {
         let creation =
-            self.actors.contains(&webhook.created_by.to_string()).then_some(webhook.created_revision);
+            self.ever_held.contains(&webhook.created_by.to_string()).then_some(webhook.created_revision);
         let mut changes = self.history.changes_of(&webhook.id.path()).iter().copied().chain(creation);
         webhook.has_holder(&self.id) || changes.any(|revision| webhook.misses_change(&self.id, revision))
     }
@@ -130,7 +159,9 @@ impl Leaver {
             };
             let message = request.message.as_str();
             let name = if message.is_empty() { phase } else { format!("{phase}: {message}") };
-            items.push(OffboardingItem::new(holding, name));
+            let reason =
+                matches!(holding, Holding::ChangeRequest(_)).then(|| made_by(&request.author.to_string()));
+            items.push(OffboardingItem { reason, ..OffboardingItem::new(holding, name) });
         }
         items
     }
@@ -138,6 +169,14 @@ impl Leaver {
 
 fn actor_of(key: &ApiKey) -> String {
     Actor::ApiKey(key.key.clone()).to_string()
+}
+
+/// The reason for an item that this actor has made.
+fn made_by(actor: &str) -> String {
+    match actor.strip_prefix("api-key:") {
+        Some(id) => format!("the API key {id} made it, and the user may have known that key's secret"),
+        None => "the user made it".to_owned(),
+    }
 }
 
 /// The requests of a key outlive its expiry, but not its revocation.

@@ -25,6 +25,7 @@ fn item_body(item: OffboardingItem) -> OffboardingItemBody {
         effect: item.effect().to_owned(),
         instances: item.instances.iter().map(ToString::to_string).collect(),
         name: item.name,
+        reason: item.reason,
         done: item.is_done,
         obstacle: item.obstacle,
         secret: item.secret.map(Into::into),

@@ -1,11 +1,13 @@
 //! API keys created by a user. They stay valid after the user is deactivated, unless they are revoked.
 
+mod known_secrets;
+
 use super::audit_trail::AuditedAction;
 use super::callers::AuthorizedCaller;
 use super::{AuditAction, Users};
 use crate::error::Error;
 use crate::request::RequestContext;
-use domain::{ApiKey, Command, KeyRef, Permission, Resource, UserId};
+use domain::{Actor, ApiKey, Command, KeyRef, Permission, Resource, State, UserId};
 
 /// Maximum number of API keys that one request lists or revokes.
 pub const CREATED_KEYS_MAX: usize = 1000;
@@ -26,7 +28,7 @@ impl Users {
     pub async fn created_keys(&self, ctx: &RequestContext, user: &UserId) -> Result<CreatedKeys, Error> {
         let caller = self.callers.require(ctx, Permission::UserRead, Resource::Platform).await?;
         self.callers.user(user).await?;
-        Ok(self.valid_keys(&caller, user))
+        self.valid_keys(&caller, user).await
     }
 
     /// Handles the API keys that a deactivated user created. With `revoke`, revokes the keys that the caller may
@@ -42,7 +44,7 @@ impl Users {
         if revoke {
             // A key without an origin is found through the key that created it. So revoke it first, or a retry would
             // not find it.
-            let made = caller.view.state.api_keys_made_by(user).into_iter().rev();
+            let made = self.keys_made_by(&caller.view.state, user).await?.into_iter().rev();
             let keys: Vec<KeyRef> = made.map(|key| key.key.clone()).take(CREATED_KEYS_MAX).collect();
             for key in keys {
                 match self.callers.committer.commit(ctx, Command::RevokeApiKey { key }).await {
@@ -54,7 +56,7 @@ impl Users {
             }
         }
         let after = self.callers.authenticate(ctx).await?;
-        let left = CreatedKeys { revoked, ..self.valid_keys(&after, user) };
+        let left = CreatedKeys { revoked, ..self.valid_keys(&after, user).await? };
         let remaining = left.left.len() as u64 + left.more;
         let act =
             AuditedAction::done(AuditAction::UserKeys, user).with("revoked", revoked).with("left", remaining);
@@ -63,10 +65,14 @@ impl Users {
     }
 
     /// The valid keys that a user created. Lists only the keys that the caller may read.
-    pub(super) fn valid_keys(&self, caller: &AuthorizedCaller, user: &UserId) -> CreatedKeys {
+    pub(super) async fn valid_keys(
+        &self,
+        caller: &AuthorizedCaller,
+        user: &UserId,
+    ) -> Result<CreatedKeys, Error> {
         let now = self.callers.now();
         let mut found = CreatedKeys::default();
-        for key in caller.view.state.api_keys_made_by(user) {
+        for key in self.keys_made_by(&caller.view.state, user).await? {
             if key.expires_at.is_some_and(|expiry| expiry <= now) {
                 continue;
             }
@@ -78,6 +84,18 @@ impl Users {
                 found.more += 1;
             }
         }
-        found
+        Ok(found)
+    }
+
+    /// Leaves out what a key of the user has created after the user's secret had ended.
+    async fn keys_made_by<'a>(&self, state: &'a State, user: &UserId) -> Result<Vec<&'a ApiKey>, Error> {
+        let creator = Actor::User(user.clone());
+        let mut keys = state.api_keys_made_by(user);
+        if keys.iter().any(|key| key.created_by != creator) {
+            let known = Box::pin(self.known_secrets(state, user)).await?;
+            let now = self.callers.now();
+            keys.retain(|key| key.created_by == creator || known.reason_for_key(key, now).is_some());
+        }
+        Ok(keys)
     }
 }
