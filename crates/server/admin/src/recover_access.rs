@@ -53,7 +53,8 @@ pub fn run(args: &SettingsArgs) -> anyhow::Result<()> {
         bail!("the cluster refused the key: {rejection}");
     }
 
-    terminal::print_secret(&minted.secret)?;
+    terminal::print_secret(&minted.secret)
+        .context("cannot write the key to standard output; it is safe to repeat the command")?;
     terminal::print_error(format_args!(
         "created the platform API key {id}, which is valid for {} minutes. The audit records this.\n\
          With its secret in GUARDIAN_TOKEN, give the administrator key a new secret, and then revoke this key:\n  \

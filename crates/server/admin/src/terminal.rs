@@ -1,4 +1,5 @@
-//! Terminal output of commands. No other module writes to the terminal. A closed pipe, as with `head`, is ignored.
+//! Terminal output of commands. No other module writes to the terminal. A closed pipe, as with `head`, is ignored,
+//! unless a secret would be lost.
 
 use rustix::fs::{FileType, Mode, fchmod, fstat};
 use std::fmt::Display;
@@ -15,8 +16,14 @@ pub fn print_secret(secret: &str) -> io::Result<()> {
     if FileType::from_raw_mode(fstat(&output)?.st_mode) == FileType::RegularFile {
         fchmod(&output, Mode::RUSR | Mode::WUSR)?;
     }
-    print(secret);
-    Ok(())
+    print_once(secret)
+}
+
+/// Writes a line that cannot be shown again to standard output. Unlike [`print()`], fails if it is not written.
+pub fn print_once(text: impl Display) -> io::Result<()> {
+    let mut output = stdout();
+    writeln!(output, "{text}")?;
+    output.flush()
 }
 
 /// Writes an error to standard error.

@@ -89,9 +89,9 @@ pub fn run(args: &InitArgs) -> anyhow::Result<()> {
         terminal::print("Bootstrap token, for guardian account bootstrap (shown only once):");
         terminal::print(token);
     }
-    terminal::print("Administrator key (shown only once):");
-    terminal::print(admin_key);
-    Ok(())
+    terminal::print_once(format_args!("Administrator key (shown only once):\n{admin_key}")).map_err(|error| {
+        anyhow::anyhow!("cannot write the administrator key to standard output: {error}; remove {dir}, and repeat the command")
+    })
 }
 
 /// Creates the folder of a new member, and prints the request that adds it.
