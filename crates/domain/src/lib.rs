@@ -86,8 +86,8 @@ pub use entities::member::{
     Admission, AdmissionRequest, MemberChanges, MemberId, MemberIdError, NewMember, peer_dns_name,
 };
 pub use entities::policy::{
-    Freeze, Policy, PolicyCommand, PolicyEvent, PolicyException, PolicyRules, ShadowedException, WeekTime,
-    WeeklyFreeze, ZoneOffset,
+    Freeze, Policy, PolicyClause, PolicyCommand, PolicyEvent, PolicyException, PolicyRules,
+    ShadowedException, WeekTime, WeeklyFreeze, ZoneOffset,
 };
 pub use entities::project::{Project, ProjectBounds, ProjectUpdate, Suspension, SuspensionChange};
 pub use entities::receipt::NewReceipt;

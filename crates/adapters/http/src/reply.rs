@@ -102,7 +102,7 @@ impl Reply {
     }
 
     /// Adds a header for each of the first warnings, and one with their codes in the same order.
-    fn warnings(mut self, warnings: &[ChangeWarning]) -> Self {
+    pub(crate) fn warnings(mut self, warnings: &[ChangeWarning]) -> Self {
         let mut codes = Vec::new();
         for warning in header_warnings(warnings) {
             if let Ok(message) = HeaderValue::try_from(warning.message) {

@@ -14,3 +14,4 @@ mod words;
 pub(crate) use edits::{EditedLayer, LayerEdits};
 pub(crate) use examination::{WarningOccasion, document_warnings};
 pub(crate) use freezes::freeze_warnings;
+pub(crate) use words::{ShortList, place_name};

@@ -5,8 +5,8 @@ use crate::error::Error;
 use crate::identity::Emails;
 use crate::ports::Freshness;
 use crate::replica::{LocalReplica, require_environment};
-use crate::request::{AtRevision, RequestContext, yield_now};
-use crate::write::{Attempts, WriteOutcome, Writer, unreachable_exceptions};
+use crate::request::{AtRevision, RequestContext};
+use crate::write::{Attempts, WriteOutcome, Writer, unmatched_exceptions, unreachable_exceptions};
 use domain::limits::COHORT_FORMAT_VERSION;
 use domain::{
     Command, EnvironmentId, Permission, Policy, PolicyCommand, PolicyRules, ProjectName, Receipt, Rejection,
@@ -49,26 +49,17 @@ impl Policies {
     }
 
     /// The warnings about exceptions that an earlier one keeps from applying.
-    pub fn order_warnings(policy: &Policy) -> Vec<String> {
-        unreachable_exceptions(&policy.id, &policy.rules).into_iter().map(|warning| warning.message).collect()
+    pub async fn order_warnings(&self, ctx: &RequestContext, policy: &Policy) -> Vec<String> {
+        let Ok(view) = self.replica.view(Freshness::STALE).await else { return Vec::new() };
+        let found = unreachable_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
+        found.into_iter().map(|warning| warning.message).collect()
     }
 
-    /// The numbers, from 1, of the exceptions that match no config. Empty unless the caller may read all configs there.
-    pub async fn unmatched_exceptions(&self, ctx: &RequestContext, policy: &Policy) -> Vec<usize> {
-        let configs = Resource::Configs(&policy.id, "");
-        let Ok(view) =
-            self.replica.authorized_view(ctx, Freshness::STALE, Permission::DocumentRead, configs).await
-        else {
-            return Vec::new();
-        };
-        let mut unmatched = Vec::new();
-        for (exception, number) in policy.rules.exceptions().iter().zip(1..) {
-            if !exception.matches_any(&view.state, &policy.id) {
-                unmatched.push(number);
-            }
-            yield_now().await;
-        }
-        unmatched
+    /// The warnings about exceptions that match no config. Empty unless the caller may read all configs there.
+    pub async fn unmatched_warnings(&self, ctx: &RequestContext, policy: &Policy) -> Vec<String> {
+        let Ok(view) = self.replica.view(Freshness::STALE).await else { return Vec::new() };
+        let found = unmatched_exceptions(ctx, &view, &policy.id, &policy.rules, self.replica.now()).await;
+        found.into_iter().map(|warning| warning.message).collect()
     }
 
     /// The warning that too few users may approve. Only for a caller who may set the policy, and only while the identity

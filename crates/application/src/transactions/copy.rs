@@ -10,9 +10,10 @@ use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{RequestContext, yield_now};
 use crate::write::{Attempts, WriteOutcome, buckets_depend_on_key};
+use domain::limits::COPIED_SEALS_FORMAT_VERSION;
 use domain::{
     BindingChange, ChangeKind, Config, ConfigId, ConfigKey, Content, EnvironmentId, Message, Permission,
-    Precondition, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, Version,
+    Precondition, ProjectName, Receipt, Rejection, Resource, ResourceKind, Revision, State, Version,
 };
 
 /// The environment has no layer of its own.
@@ -66,7 +67,8 @@ impl Transactions {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             let steps = self.copy_steps(ctx, &view, &request).await?;
             let transaction = Transact { steps: steps.clone(), message: request.message_or_default() };
-            Box::pin(self.transact(ctx, transaction)).await.map_err(|error| named(error, &steps))
+            let copied = Box::pin(self.transact_from(ctx, &transaction, Some(&request.from))).await;
+            copied.map_err(|error| named(error, &steps))
         };
         // A key that is taken stays taken, so only a concurrent change to the old key is worth another attempt.
         let is_outdated = |rejection: &Rejection| {
@@ -205,6 +207,15 @@ fn require_free(view: &View, id: &ConfigId) -> Result<(), Error> {
         updated_by: Some(taken.updated_by.clone()),
         updated_at: Some(taken.updated_at),
     }))
+}
+
+/// The seals of the old key that its document does not bring along. Members of an older release would ignore them, so
+/// until all can keep them, the copy gets a warning instead.
+pub(super) fn copied_marks(state: &State, from: &ConfigKey, to: &ConfigId, content: &Content) -> Vec<String> {
+    if state.header().active_version < COPIED_SEALS_FORMAT_VERSION {
+        return Vec::new();
+    }
+    state.marks_without_value(&to.environment_id().config(from), content)
 }
 
 /// Creates a layer with the mode and the binding of another.

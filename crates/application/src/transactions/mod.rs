@@ -30,7 +30,7 @@ use crate::secrets::SealOutcome;
 use crate::write::{Attempts, Preparation, WriteOutcome, Writer};
 use domain::limits::{SMALL_TRANSACTION_OPERATIONS_MAX, TRANSACTION_OPERATIONS_MAX};
 use domain::{
-    Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigRevision, ConfigWrite, Content,
+    Binding, BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigRevision, ConfigWrite, Content,
     EnvironmentId, LARGE_TRANSACTIONS_VERSION, LayerMode, Message, Operation, Permission, Precondition,
     Receipt, Rejection, Resource, Revision, SealTerms, State, Version, WriteReceipt,
 };
@@ -130,6 +130,16 @@ impl Transactions {
         ctx: &RequestContext,
         request: Transact,
     ) -> Result<WriteOutcome<TransactionResult>, Error> {
+        self.transact_from(ctx, &request, None).await
+    }
+
+    /// As [`Self::transact`]. In a copy, `source` is the key whose seals the written layers get.
+    async fn transact_from(
+        &self,
+        ctx: &RequestContext,
+        request: &Transact,
+        source: Option<&ConfigKey>,
+    ) -> Result<WriteOutcome<TransactionResult>, Error> {
         shape(&request.steps)?;
         if request.steps.len() > SMALL_TRANSACTION_OPERATIONS_MAX {
             self.replica.require_version(LARGE_TRANSACTIONS_VERSION).await?;
@@ -141,7 +151,7 @@ impl Transactions {
         // A transaction that has only checks changes nothing, so it is not committed.
         let asked = ctx;
         let ctx = RequestContext { dry_run: asked.dry_run || !writes, ..asked.clone() };
-        let prepare = |freshness| self.prepare(&ctx, &request, freshness);
+        let prepare = |freshness| self.prepare(&ctx, request, source, freshness);
         let attempts = Attempts::stale_first(&self.writer, &ctx);
         let (checked, mut outcome) = attempts.commit(prepare, |checked| &checked.command, |_| false).await?;
         if !writes
@@ -178,6 +188,7 @@ impl Transactions {
         &self,
         ctx: &RequestContext,
         request: &Transact,
+        source: Option<&ConfigKey>,
         freshness: Freshness,
     ) -> Result<Preparation<CheckedChange>, Error> {
         let view = self.replica.view(freshness).await?;
@@ -214,6 +225,7 @@ impl Transactions {
                     Operation::Delete { expected: ahead.expected(&id, expected), id }
                 }
                 Step::Put { id, content, mode, binding, expected, kind } => {
+                    let marked = source.map(|key| copy::copied_marks(&view.state, key, &id, &content));
                     let mut write = ConfigWrite {
                         mode: layer_mode(&view, &id, mode).map_err(failed)?,
                         keep_same: !ahead.changes(&id) && keeps_same(ctx, &view, &id, &kind, now),
@@ -224,7 +236,7 @@ impl Transactions {
                         checked: None,
                         kind,
                         digest: None,
-                        sealing: SealTerms::default(),
+                        sealing: SealTerms { marked: marked.unwrap_or_default(), ..SealTerms::default() },
                     };
                     match self.seal_and_check(ctx, &view, &mut write, &request.steps).await {
                         Ok(Preparation::Ready(())) => Operation::Put(write),

@@ -2,6 +2,8 @@
 
 use super::{ConfigRecord, EnvironmentRecord, ExportHeader, ExportRecord, SchemaRecord, Totals};
 use crate::candidates::StagedConfigs;
+use crate::change_warnings::{ShortList, place_name};
+use crate::commit::{ChangeWarning, WarningCode};
 use crate::error::{Error, SecretError};
 use crate::layers::{is_based, present};
 use crate::ports::{Freshness, View};
@@ -120,6 +122,35 @@ impl Export {
             ctx.require(&view, Permission::SecretRead, resource, now)?;
         }
         ctx.require(&view, Permission::DocumentRead, resource, now)
+    }
+
+    /// Names the seals that the export lacks: a record lists only the secrets that its document has. Must be called before
+    /// the first item.
+    pub async fn seal_warning(&self) -> Result<Option<ChangeWarning>, Error> {
+        let state = &self.view.state;
+        let mut lost = ShortList::default();
+        for environment in self.trees.iter().flatten() {
+            let sources =
+                if self.is_effective { state.chain(environment) } else { vec![environment.clone()] };
+            let marked: Vec<_> = sources.iter().flat_map(|source| state.marked_in(source)).collect();
+            for id in marked {
+                let is_exported = if self.is_effective {
+                    state.stack(&environment.config(&id.key)).layers.iter().any(|layer| layer.id == *id)
+                } else {
+                    state.config(id).is_some()
+                };
+                if is_exported {
+                    yield_now().await;
+                    for pointer in state.marks_without_value(id, &self.layer(id)?.content) {
+                        lost.push(format!("{} of {}/{}", place_name(&pointer), environment.name, id.key));
+                    }
+                }
+            }
+        }
+
+        let message =
+            |lost| format!("an import elsewhere will not seal these pointers, which have no value: {lost}");
+        Ok(lost.text().map(|lost| ChangeWarning::new(WarningCode::SealLost, message(lost))))
     }
 
     /// The revision of the view.

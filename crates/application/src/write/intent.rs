@@ -1,14 +1,15 @@
 //! The warnings that a request or a policy may not be what its author meant.
 
 use super::duplicate::duplicate_warning;
+use super::exceptions::{unmatched_exceptions, unreachable_exceptions};
 use super::writer::Writer;
 use crate::commit::{ChangeWarning, WarningCode};
 use crate::error::Error;
 use crate::ports::Freshness;
 use crate::request::{ChangeRoute, RequestContext};
 use domain::{
-    ChangeRequest, ChangeRequestId, Command, EnvironmentId, PolicyCommand, PolicyRules, RequestTerms,
-    ShadowedException, State, Timestamp, WeeklyFreeze,
+    ChangeRequest, ChangeRequestId, Command, EnvironmentId, PolicyCommand, PolicyRules, RequestTerms, State,
+    Timestamp, WeeklyFreeze,
 };
 
 /// A weekly freeze of more hours than this likely has a wrong day.
@@ -33,7 +34,13 @@ impl Writer {
 
         let mut warnings = Vec::new();
         if let Command::Policy(PolicyCommand { id, rules: Some(rules), .. }) = command {
-            warnings.extend(unreachable_exceptions(id, rules));
+            warnings.extend(unreachable_exceptions(ctx, &view, id, rules, now).await);
+            // The other responses have the policy, which names these itself.
+            if matches!(ctx.route, ChangeRoute::Review(_))
+                || (self.becomes_request(ctx, command) && !ctx.dry_run)
+            {
+                warnings.extend(unmatched_exceptions(ctx, &view, id, rules, now).await);
+            }
             warnings.extend(long_freezes(&view.state, id, rules, now));
         }
 
@@ -81,17 +88,6 @@ fn dropped_terms(
     }
     let message = format!("this request lacks {} of change request {}", dropped.join(" and "), old.id.number);
     Some(ChangeWarning::new(WarningCode::TermsDropped, message))
-}
-
-pub(crate) fn unreachable_exceptions(id: &EnvironmentId, rules: &PolicyRules) -> Vec<ChangeWarning> {
-    let warning = |ShadowedException { number, earlier, scope }| {
-        let message = format!(
-            "exception {number} of {} never applies to {scope}, because exception {earlier} matches first",
-            id.name
-        );
-        ChangeWarning::new(WarningCode::UnreachableException, message).in_environment(&id.name)
-    };
-    rules.shadowed_exceptions().into_iter().map(warning).collect()
 }
 
 /// Only for the weekly freezes that the present policy lacks.

@@ -1,17 +1,15 @@
-//! Warns of what does not follow a document to a new key: its readers, and the buckets of a flag.
+//! Warns of what does not follow a document to a new key: its readers, its protection, and the buckets of a flag.
 //!
 //! Copies and moves are recognised in the command. So the approver of a request gets the same warnings as its author,
 //! and a renamed file gets them too.
 
+use super::protection::ProtectionCheck;
 use super::writer::Writer;
 use crate::commit::{ChangeWarning, WarningCode};
 use crate::error::Error;
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
-use domain::{
-    Command, ConfigId, ConfigWrite, Content, EnvironmentId, FLAG_SCHEMA, Operation, Permission, Resource,
-    State,
-};
+use domain::{Command, ConfigId, ConfigWrite, Content, EnvironmentId, FLAG_SCHEMA, Operation, State};
 use exact_json::{JsonNode, parse};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,35 +17,38 @@ use std::collections::{BTreeMap, BTreeSet};
 const INSTANCES_NAMED_MAX: usize = 5;
 
 /// A layer whose document a transaction writes under a new key.
-struct CopiedLayer<'a> {
-    from: &'a ConfigId,
-    write: &'a ConfigWrite,
+pub(super) struct CopiedLayer<'a> {
+    pub(super) from: &'a ConfigId,
+    pub(super) write: &'a ConfigWrite,
     is_move: bool,
+    /// Whether the documents are equal. Otherwise it is only likely that one replaces the other.
+    is_equal: bool,
 }
 
 impl Writer {
-    /// The warnings about the copies and moves in a command. The view is from before the command.
+    /// The warnings about what stays behind when a command gives a config another key, environment or schema. The view
+    /// is from before the command.
     pub(super) async fn new_key_warnings(
         &self,
         ctx: &RequestContext,
         view: &View,
         command: &Command,
     ) -> Result<Vec<ChangeWarning>, Error> {
-        let Command::Transact { operations, .. } = command.unlayered() else { return Ok(Vec::new()) };
+        let check = ProtectionCheck { ctx, view, now: self.replica.now() };
+        let mut warnings = check.of_writes(command).await;
+        let Command::Transact { operations, .. } = command.unlayered() else { return Ok(warnings) };
         if operations.iter().all(|operation| matches!(operation, Operation::Put(_))) {
-            return Ok(Vec::new());
+            return Ok(warnings);
         }
-        let now = self.replica.now();
-        let may_read =
-            |id: &ConfigId| ctx.require(view, Permission::DocumentRead, Resource::Config(id), now).is_ok();
 
-        let mut warnings = Vec::new();
+        let mut copies = copied_layers(&view.state, operations);
+        copies.retain(|copy| check.may_read(copy.from) && check.may_read(&copy.write.id));
+        warnings.extend(check.of_copies(&copies).await);
+
+        copies.retain(|copy| copy.is_equal);
         let mut left = BTreeMap::<EnvironmentId, BTreeSet<ConfigId>>::new();
-        for CopiedLayer { from, write, is_move } in copied_layers(&view.state, operations) {
+        for CopiedLayer { from, write, is_move, .. } in copies {
             yield_now().await;
-            if !may_read(from) || !may_read(&write.id) {
-                continue;
-            }
             if buckets_depend_on_key(ctx, &view.state, from, &write.content).await? {
                 let message = format!(
                     "in {}, the percentages of {} select other users than those of {}, because they depend on the key",
@@ -58,7 +59,7 @@ impl Writer {
             for environment in view.state.subtree(&from.environment_id()) {
                 let id = environment.config(&from.key);
                 if is_move
-                    && may_read(&id)
+                    && check.may_read(&id)
                     && view.state.stack(&id).layers.iter().any(|layer| layer.id == *from)
                 {
                     left.entry(environment).or_default().insert(id);
@@ -111,13 +112,19 @@ impl Writer {
 /// each key, so documents with secrets count as equal if they have the same size.
 fn copied_layers<'a>(state: &State, operations: &'a [Operation]) -> Vec<CopiedLayer<'a>> {
     let mut created = BTreeMap::new();
+    let mut created_in = BTreeMap::<_, Vec<_>>::new();
+    let mut deleted_in = BTreeMap::<_, usize>::new();
     for operation in operations {
-        if let Operation::Put(write) = operation
-            && state.config(&write.id).is_none()
-        {
-            let content = &write.content;
-            let digest = (!content.has_secrets()).then(|| write.digest.unwrap_or_else(|| content.digest()));
-            created.insert((&write.id.environment, content.as_str().len(), digest), write);
+        match operation {
+            Operation::Put(write) if state.config(&write.id).is_none() => {
+                let content = &write.content;
+                let digest =
+                    (!content.has_secrets()).then(|| write.digest.unwrap_or_else(|| content.digest()));
+                created.insert((&write.id.environment, content.as_str().len(), digest), write);
+                created_in.entry(&write.id.environment).or_default().push(write);
+            }
+            Operation::Delete { id, .. } => *deleted_in.entry(&id.environment).or_default() += 1,
+            Operation::Put(_) | Operation::Check { .. } => {}
         }
     }
 
@@ -125,9 +132,16 @@ fn copied_layers<'a>(state: &State, operations: &'a [Operation]) -> Vec<CopiedLa
     let pair = |operation: &'a Operation| {
         let from = operation.id();
         let layer = state.config(from)?;
+        let is_move = matches!(operation, Operation::Delete { .. });
         let find = |digest| created.get(&(&from.environment, layer.bytes as usize, digest)).copied();
-        let write = find(Some(layer.digest)).or_else(|| state.marks(from).and(find(None)))?;
-        Some(CopiedLayer { from, write, is_move: matches!(operation, Operation::Delete { .. }) })
+        if let Some(write) = find(Some(layer.digest)).or_else(|| state.marks(from).and(find(None))) {
+            return Some(CopiedLayer { from, write, is_move, is_equal: true });
+        }
+
+        // A file that is renamed and edited at once leaves one deleted layer and one new layer.
+        let [write] = created_in.get(&from.environment)?[..] else { return None };
+        let is_alone = is_move && deleted_in.get(&from.environment) == Some(&1);
+        is_alone.then_some(CopiedLayer { from, write, is_move, is_equal: false })
     };
     sources.filter_map(pair).collect()
 }

@@ -26,6 +26,7 @@ mod past;
 mod patches;
 mod promise;
 mod promotions;
+mod protection;
 mod purges;
 mod ratchet;
 mod references;

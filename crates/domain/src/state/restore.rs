@@ -156,6 +156,7 @@ impl State {
         let content = Content::empty();
         Some(Event::ConfigPut(NewConfigVersion {
             unsealed: Vec::new(),
+            marked: Vec::new(),
             id,
             version,
             kind: if created_at.is_some() { ChangeKind::Update } else { ChangeKind::Create },

@@ -54,7 +54,7 @@ async fn export_project(
     let export = api.app.transfer.export_project(&ctx, &path.project, read.freshness()).await?;
     let slot = api.transfer_slots.export(&ctx.actor, Some(&path.project))?;
     noted(&api, &ctx, BulkRead::Project(path.project.clone()), &path.project).await;
-    Ok(sent(export, slot, &read, coding))
+    sent(export, slot, &read, coding).await
 }
 
 /// Export an environment
@@ -79,7 +79,7 @@ async fn export_environment(
     let export = api.app.transfer.export_environment(&ctx, &id, which.layer, read.freshness()).await?;
     let slot = api.transfer_slots.export(&ctx.actor, Some(&id.project))?;
     noted(&api, &ctx, BulkRead::Environment(id.clone()), &id.project).await;
-    Ok(sent(export, slot, &read, coding))
+    sent(export, slot, &read, coding).await
 }
 
 /// Records the read in the audit log, if the node has an audit log.
@@ -90,7 +90,13 @@ async fn noted(api: &Api, ctx: &RequestContext, what: BulkRead, project: &Projec
 }
 
 /// The response with the file. The stream is aborted when the caller loses the permission.
-fn sent(export: Export, slot: ExportSlot, read: &ReadQuery, coding: Option<Coding>) -> Response {
+async fn sent(
+    export: Export,
+    slot: ExportSlot,
+    read: &ReadQuery,
+    coding: Option<Coding>,
+) -> Result<Response, Problem> {
+    let warning = export.seal_warning().await?;
     let revision = export.revision();
     let stale_for_ms = export.stale_for_ms();
     let chunks = futures::stream::try_unfold(export, async |mut export| {
@@ -105,7 +111,8 @@ fn sent(export: Export, slot: ExportSlot, read: &ReadQuery, coding: Option<Codin
     let kind = HeaderValue::from_static("application/x-ndjson");
     let reply =
         Reply::body(StatusCode::OK, kind, export_stream::body(slot, compress::stream(chunks, coding)));
-    let mut response = reply.seen(revision, read.freshness(), stale_for_ms).done();
+    let mut response =
+        reply.warnings(warning.as_slice()).seen(revision, read.freshness(), stale_for_ms).done();
     compress::mark(response.headers_mut(), coding);
-    response
+    Ok(response)
 }

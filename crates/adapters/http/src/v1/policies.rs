@@ -42,11 +42,10 @@ refusals! {
 }
 
 async fn with_warnings(api: &Api, ctx: &RequestContext, policy: &domain::Policy) -> PolicyBody {
-    let unmatched = api.app.policies.unmatched_exceptions(ctx, policy).await;
-    let warning = |number| format!("exception {number} matches no config of {}", policy.id.name);
+    let unmatched = api.app.policies.unmatched_warnings(ctx, policy).await;
     let too_few = optional(api, api.app.policies.approver_warning(ctx, policy)).await.flatten();
     PolicyBody {
-        warnings: unmatched.into_iter().map(warning).chain(too_few).collect(),
+        warnings: unmatched.into_iter().chain(too_few).collect(),
         ..policy_body(policy, &api.app.policies)
     }
 }
@@ -86,7 +85,7 @@ async fn get_policy(
     let id = path.id();
     let found = api.app.policies.get(&ctx, &id, freshness).await?;
     let mut body = [with_warnings(&api, &ctx, &found.item).await];
-    body[0].warnings.extend(application::Policies::order_warnings(&found.item));
+    body[0].warnings.extend(api.app.policies.order_warnings(&ctx, &found.item).await);
     add_names(&api, &ctx, Some(&id.project), freshness, &mut body).await;
     let reply = Reply::json(StatusCode::OK, &body[0])?.etag(found.item.revision);
     Ok(reply.seen(found.revision, freshness, found.stale_for_ms).done())

@@ -76,6 +76,9 @@ fn transaction_properties(operations: &[Operation]) -> CommandProperties<'_> {
 
 /// The features for environments with a base need format version 2.
 fn write_version(write: &ConfigWrite) -> u32 {
+    if !write.sealing.marked.is_empty() {
+        return crate::limits::COPIED_SEALS_FORMAT_VERSION;
+    }
     if write.sealing.deferred.is_some() {
         return crate::limits::COHORT_FORMAT_VERSION;
     }
@@ -204,9 +207,8 @@ impl Decision<'_> {
             (config.digest, &config.binding) == (digest, &binding)
                 && (config.mode, config.inherits_binding) == (write.mode, inherits_binding)
         };
-        if let Some(config) =
-            current.filter(same).filter(|_| write.keep_same && write.sealing.unsealed.is_empty())
-        {
+        let keeps_marks = write.sealing.unsealed.is_empty() && write.sealing.marked.is_empty();
+        if let Some(config) = current.filter(same).filter(|_| write.keep_same && keeps_marks) {
             return Ok(Event::ConfigUnchanged { id: id.clone(), version: config.version });
         }
         Ok(Event::ConfigPut(NewConfigVersion {
@@ -230,6 +232,7 @@ impl Decision<'_> {
             inherits_binding,
             near,
             unsealed: write.sealing.unsealed.clone(),
+            marked: write.sealing.marked.clone(),
         }))
     }
 

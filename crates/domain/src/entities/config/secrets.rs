@@ -6,15 +6,23 @@ use crate::entities::rules::Decision;
 use crate::limits::SECRETS_PER_CONFIG_MAX;
 use crate::planted::planted;
 use crate::{
-    Authority, Binding, BindingChange, Command, ConfigId, ConfigKey, ConfigWrite, Environment, EnvironmentId,
-    EnvironmentName, LayerMode, NewConfigVersion, Permission, Rejection, Resource, Revision, SchemaId,
-    SecretDates, SecretMarks, State,
+    Authority, Binding, BindingChange, Command, ConfigId, ConfigKey, ConfigWrite, Content, Environment,
+    EnvironmentId, EnvironmentName, LayerMode, NewConfigVersion, Permission, Rejection, Resource, Revision,
+    SchemaId, SecretDates, SecretMarks, State,
 };
 use std::collections::BTreeSet;
 
 impl State {
     pub fn marks(&self, id: &ConfigId) -> Option<&SecretMarks> {
         self.secret_marks.get(id)
+    }
+
+    /// The marked pointers of a layer at which this document of it has no secret.
+    pub fn marks_without_value(&self, id: &ConfigId, content: &Content) -> Vec<String> {
+        let pointers = self.marks(id).into_iter().flat_map(|marks| &marks.pointers);
+        let has_no_value =
+            |pointer: &&String| content.secrets().iter().all(|place| place.pointer != **pointer);
+        pointers.filter(has_no_value).cloned().collect()
     }
 
     /// The marked layers of an environment, sorted by key.
@@ -158,13 +166,13 @@ impl State {
 
     /// Updates the marks of a layer. Beyond the limit, only the pointers that have a value stay.
     pub(super) fn mark(&mut self, new: &NewConfigVersion, revision: Revision, is_created: bool) {
-        if !new.content.has_secrets() && new.unsealed.is_empty() && !is_created {
+        if !new.content.has_secrets() && new.unsealed.is_empty() && new.marked.is_empty() && !is_created {
             return;
         }
         let before = self.marks(&new.id).map(|marks| marks.pointers.clone()).unwrap_or_default();
         let sealed = || new.content.secrets().iter().map(|place| place.pointer.clone());
         let kept = before.iter().filter(|pointer| !new.unsealed.contains(pointer)).cloned();
-        let mut pointers: BTreeSet<String> = kept.chain(sealed()).collect();
+        let mut pointers: BTreeSet<String> = kept.chain(sealed()).chain(new.marked.iter().cloned()).collect();
         if pointers.len() > SECRETS_PER_CONFIG_MAX {
             pointers = sealed().collect();
         }

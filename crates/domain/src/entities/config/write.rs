@@ -105,6 +105,7 @@ impl ConfigWrite {
         let pointers =
             self.content.secrets().iter().map(|place| &place.pointer).chain(&self.sealing.unsealed);
         let pointers = pointers
+            .chain(&self.sealing.marked)
             .chain(self.sealing.deferred.iter().flat_map(|one| one.secrets.iter().chain(&one.rewritten)));
         self.content.as_str().len() + pointers.map(|pointer| pointer.len() + PLACE_BYTES).sum::<usize>()
     }
@@ -121,6 +122,9 @@ pub struct SealTerms {
     /// In a change request, these pointers keep ciphertext until the request is applied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deferred: Option<Box<DeferredUnseal>>,
+    /// The pointers that become secret although the document has no secret there.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub marked: Vec<String>,
 }
 
 /// What the proposer needs to unseal the values of a change request when it is applied.
@@ -141,7 +145,7 @@ impl SealTerms {
     }
 
     pub fn is_empty(&self) -> bool {
-        self.stamp == 0 && self.unsealed.is_empty() && self.deferred.is_none()
+        self.stamp == 0 && self.unsealed.is_empty() && self.deferred.is_none() && self.marked.is_empty()
     }
 }
 
@@ -181,6 +185,9 @@ pub struct NewConfigVersion {
     /// The pointers that stop being secret.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unsealed: Vec<String>,
+    /// The pointers that become secret although the document has no secret there.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub marked: Vec<String>,
 }
 
 /// The version of a config that records its deletion.

@@ -32,11 +32,19 @@ impl PolicyException {
 
     /// Whether it matches the config with its present binding.
     pub(crate) fn matches(&self, state: &State, id: &ConfigId) -> bool {
-        let has_key = !self.names_keys()
-            || self.keys.contains(&id.key)
-            || self.prefixes.iter().any(|prefix| id.key.as_str().starts_with(prefix));
         let is_bound = |name| state.stack(id).binding().map(|binding| &binding.schema) == Some(name);
-        has_key && self.schema.as_ref().is_none_or(is_bound)
+        self.has_key(&id.key) && self.schema.as_ref().is_none_or(is_bound)
+    }
+
+    /// Whether it would match a config with this key and this schema.
+    pub(super) fn covers(&self, key: &ConfigKey, schema: Option<&SchemaName>) -> bool {
+        self.has_key(key) && self.schema.as_ref().is_none_or(|own| schema == Some(own))
+    }
+
+    fn has_key(&self, key: &ConfigKey) -> bool {
+        !self.names_keys()
+            || self.keys.contains(key)
+            || self.prefixes.iter().any(|prefix| key.as_str().starts_with(prefix))
     }
 
     /// Whether it matches a config that the environment has.
@@ -83,8 +91,21 @@ impl PolicyException {
 }
 
 impl PolicyRules {
+    /// The keys of the environment and its bases that have a layer with the schema of an exception.
+    pub fn keys_with_schemas<'a>(
+        &self,
+        state: &'a State,
+        environment: &EnvironmentId,
+    ) -> BTreeSet<&'a ConfigKey> {
+        let chain = state.chain(environment);
+        let schemas: BTreeSet<_> = self.exceptions().iter().filter_map(|one| one.schema.clone()).collect();
+        let bound = |name| state.bound.get(&SchemaId { project: environment.project.clone(), name });
+        let is_in_chain = |layer: &&ConfigId| chain.iter().any(|below| below.name == layer.environment);
+        schemas.into_iter().filter_map(bound).flatten().filter(is_in_chain).map(|layer| &layer.key).collect()
+    }
+
     /// Why the exceptions cannot be used; `None` if they can.
-    pub(super) fn exception_fault(&self) -> Option<String> {
+    pub fn exception_fault(&self) -> Option<String> {
         if self.exceptions().len() > EXCEPTIONS_PER_POLICY_MAX {
             return Some(format!("a policy has at most {EXCEPTIONS_PER_POLICY_MAX} exceptions"));
         }

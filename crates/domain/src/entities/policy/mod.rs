@@ -1,11 +1,13 @@
 //! Policies: what an environment demands of every change that reaches it. The gate enforces
 //! them.
 
+mod clause;
 mod exception;
 mod rules;
 mod shadow;
 mod weekly;
 
+pub use clause::PolicyClause;
 pub use exception::PolicyException;
 pub use shadow::ShadowedException;
 pub use weekly::{WeekTime, WeeklyFreeze, ZoneOffset};

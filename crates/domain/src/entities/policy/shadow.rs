@@ -1,6 +1,7 @@
-//! Finds what an exception names in vain, because an earlier exception always matches first.
+//! Finds what an exception names in vain, because an earlier exception matches first.
 
 use super::{PolicyException, PolicyRules};
+use crate::{ConfigKey, EnvironmentName, SchemaName};
 
 /// An exception that never applies to something that it names.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -26,6 +27,32 @@ impl PolicyRules {
             })
         };
         all.iter().enumerate().filter_map(shadowed).collect()
+    }
+
+    /// The exceptions that seem meant for a config with this key and this schema, but come too late: those that name
+    /// the key, and those that demand more than the first match. A first match that names the key itself, or only a
+    /// part of what the later one matches, is taken as intended.
+    pub fn shadowed_for(
+        &self,
+        environment: &EnvironmentName,
+        key: &ConfigKey,
+        schema: Option<&SchemaName>,
+    ) -> Vec<ShadowedException> {
+        let mut matching = self.exceptions().iter().enumerate().filter(|(_, one)| one.covers(key, schema));
+        let Some((first_index, first)) = matching.next() else { return Vec::new() };
+        let applied = self.exception_clause(first_index);
+
+        let is_meant = |(index, later): &(usize, &PolicyException)| {
+            let is_stricter = || applied.demands_less_than(self.exception_clause(*index), environment);
+            (later.keys.contains(key) || (!first.keys.contains(key) && is_stricter()))
+                && later.shadow_on(first).is_none()
+        };
+        let shadowed = |(index, _): (usize, _)| ShadowedException {
+            number: index + 1,
+            earlier: first_index + 1,
+            scope: format!("the key {key}"),
+        };
+        matching.filter(is_meant).map(shadowed).collect()
     }
 }
 

@@ -265,7 +265,8 @@ fn has_format_4(plan: &RolloutPlanBody) -> bool {
 
 fn print_warnings(policy: &PolicyBody) {
     for warning in &policy.warnings {
-        note(&format!("warning: {}", inert(warning)));
+        // The response to the change may repeat it.
+        guardian_toolkit::warnings::print("", &inert(warning));
     }
 }
 

@@ -1,0 +1,58 @@
+//! Warns if a change ends what protects a config: its seals, the exception of a policy, the scopes of API keys.
+
+use super::new_keys::CopiedLayer;
+use crate::commit::ChangeWarning;
+use crate::ports::View;
+use crate::request::{RequestContext, yield_now};
+use domain::{Command, ConfigId, ConfigKey, ConfigWrite, Operation, Permission, Resource, Timestamp};
+use std::collections::BTreeMap;
+
+/// Examines one command for one caller. The view is from before the command.
+#[derive(Clone, Copy)]
+pub(super) struct ProtectionCheck<'a> {
+    pub(super) ctx: &'a RequestContext,
+    pub(super) view: &'a View,
+    pub(super) now: Timestamp,
+}
+
+impl ProtectionCheck<'_> {
+    /// The warnings about layers that get a new key. The caller must be allowed to read both keys of each.
+    pub(super) async fn of_copies(self, copies: &[CopiedLayer<'_>]) -> Vec<ChangeWarning> {
+        let mut by_keys = BTreeMap::<(&ConfigKey, &ConfigKey), Vec<&CopiedLayer<'_>>>::new();
+        for copy in copies {
+            by_keys.entry((&copy.from.key, &copy.write.id.key)).or_default().push(copy);
+        }
+
+        let mut warnings = Vec::new();
+        for layers in by_keys.values() {
+            yield_now().await;
+            warnings.extend(self.seals_left(layers));
+            warnings.extend(self.access_changed(layers));
+            warnings.extend(layers.iter().flat_map(|copy| self.exceptions_left(copy)));
+        }
+        warnings
+    }
+
+    /// The warnings about writes that take a document to another environment, or give it another schema.
+    pub(super) async fn of_writes(self, command: &Command) -> Vec<ChangeWarning> {
+        let writes: Vec<&ConfigWrite> = match command.unlayered() {
+            Command::PutConfig { write, .. } => vec![write],
+            Command::Transact { operations, .. } => operations
+                .iter()
+                .filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None })
+                .collect(),
+            _ => return Vec::new(),
+        };
+        let mut warnings = self.rebinding_warnings(&writes).await;
+        warnings.extend(writes.iter().filter_map(|write| self.seals_not_promoted(write)));
+        warnings
+    }
+
+    pub(super) fn may(self, permission: Permission, resource: Resource<'_>) -> bool {
+        self.ctx.require(self.view, permission, resource, self.now).is_ok()
+    }
+
+    pub(super) fn may_read(self, id: &ConfigId) -> bool {
+        self.may(Permission::DocumentRead, Resource::Config(id))
+    }
+}
