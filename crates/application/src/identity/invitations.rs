@@ -11,7 +11,7 @@ use crate::error::Error;
 use crate::ports::identity::{AdmissionStore, Invitation, OpaqueTokens, RoleScope, TokenKind, UniqueField};
 use crate::request::RequestContext;
 use domain::access::Scope;
-use domain::{Digest, Email, Permission, Resource, ResourceKind, RoleName};
+use domain::{Actor, Digest, Email, Permission, Resource, ResourceKind, RoleName};
 use secrecy::SecretString;
 use std::sync::Arc;
 
@@ -99,6 +99,16 @@ impl Invitations {
         self.checks.callers.require(ctx, Permission::UserRead, Resource::Platform).await?;
         let limit = u32::try_from(INVITATIONS_MAX).unwrap_or(u32::MAX);
         Ok(self.admissions.invitations(self.checks.callers.now(), limit).await?)
+    }
+
+    /// The open invitations of an actor, for a use case that checks the caller itself. They are compared as text,
+    /// because the release of format 1 stored an API key without its project.
+    pub(crate) async fn sent_by(&self, actor: &Actor) -> Result<Vec<Invitation>, Error> {
+        let limit = u32::try_from(INVITATIONS_MAX).unwrap_or(u32::MAX);
+        let mut open = self.admissions.invitations(self.checks.callers.now(), limit).await?;
+        let sender = actor.to_string();
+        open.retain(|invitation| invitation.invited_by.to_string() == sender);
+        Ok(open)
     }
 
     /// Revokes an invitation. The caller must have all rights that the invitation grants.

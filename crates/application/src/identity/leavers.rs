@@ -5,12 +5,10 @@ use super::password_reset::RESET_VALIDITY;
 use super::{AuditAction, Identity};
 use crate::error::Error;
 use crate::ports::Overload;
-use crate::ports::identity::{AuditOutcome, AuditQuery, AuditRecord, DirectRights, User};
+use crate::ports::identity::{AuditQuery, AuditRecord, DirectRights, User};
 use crate::request::RequestContext;
 use domain::{Permission, Resource, Timestamp, UserId};
 
-/// Audit records that are read at a time.
-const PAGE: u32 = 1000;
 /// Maximum number of batches of the audit chain that one request copies to the audit log.
 const PROJECTION_BATCHES_MAX: usize = 50;
 
@@ -53,18 +51,7 @@ impl Identity {
 
     /// All records of a successful action that match the rest of the query, the newest first.
     pub(crate) async fn audited(&self, action: &str, query: AuditQuery) -> Result<Vec<AuditRecord>, Error> {
-        let query = AuditQuery { action: Some(action.to_owned()), ..query };
-        let mut all: Vec<AuditRecord> = Vec::new();
-        loop {
-            let before = all.last().map(|last| last.number);
-            let page = self.audit.trail.log.search(&query, before, PAGE).await?;
-            let is_last = page.len() < PAGE as usize;
-            all.extend(page);
-            if is_last {
-                all.retain(|one| one.record.outcome == AuditOutcome::Success);
-                return Ok(all);
-            }
-        }
+        self.audit.trail.successes(action, query).await
     }
 
     /// The records of the reset tokens that have not expired. The tokens themselves are not stored.

@@ -5,8 +5,8 @@ use application::identity::{CreateInvitation, ResetPassword};
 use application::ports::identity::RoleScope;
 use application::testing::FakeEndpoints;
 use application::{
-    Application, CreateApiKey, CreatedApiKey, Error, OffboardUser, OffboardingReport, OptionalPorts,
-    RequestContext, Webhooks,
+    Application, ChangeResult, CreateApiKey, CreatedApiKey, Error, OffboardUser, OffboardingReport,
+    OptionalPorts, RequestContext, Webhooks,
 };
 use domain::{
     Actor, ApiKeyId, BuiltInRole, ChangeCommand, ChangeWindow, Command, Digest, EnrolmentCommand,
@@ -59,8 +59,29 @@ impl Firm {
     }
 
     async fn rotate(&self, ctx: &RequestContext, key: &KeyRef) -> String {
-        let rotated = self.app.access.rotate(ctx, key.project.clone(), key.id.clone(), 60_000).await;
-        rotated.expect("permitted").item.secret
+        self.rotate_with(ctx, key, 60_000).await.item.secret
+    }
+
+    async fn rotate_with(
+        &self,
+        ctx: &RequestContext,
+        key: &KeyRef,
+        overlap_ms: u64,
+    ) -> ChangeResult<CreatedApiKey> {
+        self.app.access.rotate(ctx, key.project.clone(), key.id.clone(), overlap_ms).await.expect("permitted")
+    }
+
+    /// Rotates a key without an overlap, and returns the context of its new secret a second later.
+    async fn replace(&self, ctx: &RequestContext, key: &KeyRef) -> RequestContext {
+        let secret = self.rotate_with(ctx, key, 0).await.item.secret;
+        self.world.test.clock.advance(1000);
+        self.using(&secret).await.expect("valid")
+    }
+
+    /// The ids of the API keys that an offboarding would revoke.
+    async fn listed_keys(&self) -> BTreeSet<String> {
+        let items = self.preview().await.items;
+        items.iter().filter(|item| item.holding.kind() == "api_key").map(|item| item.holding.id()).collect()
     }
 
     async fn using(&self, secret: &str) -> Option<RequestContext> {
@@ -315,4 +336,148 @@ async fn a_key_that_is_created_during_the_offboarding_ends_too() {
     firm.world.test.node.inject_before_next_proposal(firm.world.test.ports.env.proposal(&through_key, late));
 
     assert_eq!(kinds(&firm.complete(&[]).await), "account api_key api_key role session");
+}
+
+fn ids<const N: usize>(keys: [&CreatedApiKey; N]) -> BTreeSet<String> {
+    keys.iter().map(|created| created.key.key.to_string()).collect()
+}
+
+#[tokio::test]
+async fn what_a_key_makes_after_the_secret_of_the_user_has_ended_stays() {
+    let firm = Firm::new().await;
+    let shared = firm.key(&firm.root).await.key.key;
+    let eds = firm.replace(&firm.ed, &shared).await;
+    let during = firm.key(&eds).await;
+    firm.invite(&eds).await;
+
+    // Later rotations, also by the key itself, do not bring the user back.
+    let roots = firm.replace(&firm.root, &shared).await;
+    let after = firm.key(&roots).await;
+    let grandchild = firm.key(&firm.using(&after.secret).await.expect("valid")).await;
+    let latest = firm.replace(&roots, &shared).await;
+    firm.webhook(&latest).await;
+    firm.propose(&latest);
+    let request =
+        CreateInvitation { email: email("colleague"), role: Some((role("viewer"), in_project("a"))) };
+    firm.world.identity().invitations.create(&latest, request).await.expect("permitted");
+
+    let plan = firm.preview().await;
+    assert_eq!(kinds(&plan), "account api_key invitation role session");
+    let item =
+        plan.items.iter().find(|item| item.holding.id() == during.key.key.to_string()).expect("listed");
+    let reason = item.reason.as_deref().expect("a reason");
+    assert!(reason.starts_with(&format!("the API key {} created it at ", shared.id)), "{reason}");
+
+    firm.complete(&[]).await;
+    assert!(firm.using(&during.secret).await.is_none());
+    assert!(firm.using(&after.secret).await.is_some() && firm.using(&grandchild.secret).await.is_some());
+    let open = firm.world.identity().invitations.list(&firm.root).await.expect("permitted");
+    assert_eq!(open.iter().map(|one| one.email.clone()).collect::<Vec<_>>(), [email("colleague")]);
+}
+
+#[tokio::test]
+async fn the_secret_of_the_user_counts_until_its_overlap_ends() {
+    let firm = Firm::new().await;
+    let shared = firm.key(&firm.root).await;
+    firm.replace(&firm.ed, &shared.key.key).await;
+    let roots = firm.using(&firm.rotate(&firm.root, &shared.key.key).await).await.expect("valid");
+    let during = firm.key(&roots).await;
+    assert_eq!(firm.listed_keys().await, ids([&shared, &during]));
+
+    firm.world.test.clock.advance(60_000);
+    firm.key(&roots).await;
+    assert_eq!(firm.listed_keys().await, ids([&during]));
+    firm.replace(&firm.root, &shared.key.key).await;
+    assert_eq!(firm.listed_keys().await, ids([&during]));
+}
+
+#[tokio::test]
+async fn a_key_stays_listed_while_the_user_may_have_rotated_it_or_has_left_a_request() {
+    let firm = Firm::new().await;
+    let shared = firm.key(&firm.root).await;
+    let eds = firm.replace(&firm.ed, &shared.key.key).await;
+    let next = firm.replace(&eds, &shared.key.key).await;
+    assert_eq!(firm.listed_keys().await, ids([&shared]));
+
+    firm.propose(&next);
+    firm.replace(&firm.root, &shared.key.key).await;
+    assert_eq!(
+        kinds(&firm.complete(&[&shared.key.key.to_string()]).await),
+        "account api_key change_request role session"
+    );
+}
+
+#[tokio::test]
+async fn an_audit_that_lacks_records_clears_nothing_that_they_could_explain() {
+    let firm = Firm::new().await;
+    let system = RequestContext::new(Actor::System, request_id());
+    firm.world.test.node.lower_version();
+    for version in 2..=5 {
+        firm.apply(&system, Command::ActivateVersion { version });
+    }
+    let shared = firm.key(&firm.root).await;
+    firm.replace(&firm.ed, &shared.key.key).await;
+    let after = firm.key(&firm.replace(&firm.root, &shared.key.key).await).await;
+    assert_eq!(firm.listed_keys().await, ids([]));
+
+    // Format 5 does not record an overlap, and the state has only that of the last rotation.
+    firm.replace(&firm.root, &shared.key.key).await;
+    assert_eq!(firm.listed_keys().await, ids([&after]));
+    let rotations = firm.world.audited("api_key.rotate").await;
+    assert!(rotations.iter().all(|one| !one.record.detail.contains("overlap_ms")), "{rotations:?}");
+
+    firm.world.id.store.tamper(|records| records.retain(|one| !one.record.action.starts_with("api_key.")));
+    assert_eq!(firm.listed_keys().await, ids([&shared, &after]));
+}
+
+#[tokio::test]
+async fn a_deactivation_spares_what_a_key_of_the_user_made_with_a_later_secret() {
+    let firm = Firm::new().await;
+    let own = firm.key(&firm.ed).await;
+    let during = firm.key(&firm.using(&own.secret).await.expect("valid")).await;
+    let after = firm.key(&firm.replace(&firm.root, &own.key.key).await).await;
+
+    while firm.world.identity().projector.run().await.expect("copied") {}
+    let changed =
+        firm.world.identity().users.deactivate(&firm.root, &firm.id, true).await.expect("permitted");
+    let keys = changed.keys.expect("the user is deactivated");
+    assert_eq!((keys.revoked, keys.left.len()), (2, 0));
+    assert!(firm.using(&during.secret).await.is_none() && firm.using(&after.secret).await.is_some());
+}
+
+#[tokio::test]
+async fn the_end_of_a_secret_names_what_outlives_it() {
+    let firm = Firm::new().await;
+    let access = &firm.app.access;
+    let leaked = firm.key(&firm.root).await;
+    let key = &leaked.key.key;
+    assert_eq!(firm.rotate_with(&firm.root, &firm.key(&firm.root).await.key.key, 0).await.warnings, []);
+
+    let intruder = firm.using(&leaked.secret).await.expect("valid");
+    firm.propose(&intruder);
+    firm.invite(&intruder).await;
+    firm.webhook(&intruder).await;
+    let child = firm.key(&intruder).await.key.key.to_string();
+    assert_eq!(firm.rotate_with(&firm.root, key, 60_000).await.warnings, []);
+
+    let invitations = async |ctx| {
+        access.invitation_warning(firm.world.identity(), ctx, key).await.expect("a warning").message
+    };
+    assert!(invitations(&firm.root).await.contains(&format!("{} as admin", email("friend"))));
+    assert!(invitations(&firm.ed).await.contains("still work: 1 that you may not read."));
+    firm.world.id.store.set_unavailable(true);
+    assert!(invitations(&firm.root).await.contains("could not be read"));
+    firm.world.id.store.set_unavailable(false);
+
+    // The key rotates itself, and so reads the names without a valid secret.
+    let warnings = firm.rotate_with(&intruder, key, 0).await.warnings;
+    let [requests, credentials] = &warnings[..] else { panic!("{warnings:?}") };
+    assert!(requests.message.contains("can still be applied: a/changes/1."), "{requests:?}");
+    assert!(
+        credentials.message.contains(&child) && credentials.message.contains("a/webhooks/1"),
+        "{credentials:?}"
+    );
+
+    let revoked = access.revoke(&firm.root, project("a"), key.id.clone()).await.expect("permitted");
+    assert_eq!(revoked.warnings, warnings[1..]);
 }

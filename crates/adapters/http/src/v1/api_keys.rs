@@ -14,8 +14,8 @@ use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
-use application::RequestContext;
 use application::ports::Freshness;
+use application::{Access, RequestContext};
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
 use domain::{ApiKey, ApiKeyId, KeyExtension, KeyRef, ProjectName, Timestamp};
@@ -209,7 +209,20 @@ pub(super) async fn rotate(
     key: KeyRef,
     overlap_ms: u64,
 ) -> Result<Response, Problem> {
-    let changed = api.app.access.rotate(&change.alone(), key.project, key.id, overlap_ms).await?;
+    let ctx = change.alone();
+    let access = &api.app.access;
+    // The invitations are read first, so that no wait for the database comes between the new secret and its response.
+    let invitations = match &api.app.identity {
+        Some(identity) if overlap_ms == 0 => {
+            optional(api, Box::pin(access.invitation_warning(identity, &ctx, &key)))
+                .await
+                .unwrap_or_else(|| Some(Access::unexamined_invitations()))
+        }
+        _ => None,
+    };
+    let mut changed = access.rotate(&ctx, key.project, key.id, overlap_ms).await?;
+    changed.warnings.extend(invitations);
+
     let key = created_api_key_body(&changed.item);
     if !changed.item.is_readable {
         return Ok(Reply::changed(StatusCode::OK, &reduced_api_key(key), &changed)?.done());

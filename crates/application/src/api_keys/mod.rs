@@ -1,5 +1,7 @@
 //! API keys: authentication, creation, rotation and revocation.
 
+mod leftovers;
+
 use crate::commit::{ChangeResult, ChangeWarning, CommitMode, Committer, WarningCode};
 use crate::debug::debug_by_name;
 use crate::error::Error;
@@ -12,6 +14,7 @@ use domain::{
     Actor, ApiKey, ApiKeyId, Command, Digest, EnvironmentName, KeyExtension, KeyLabel, KeyRef, KeyRotation,
     Networks, NewApiKey, Permission, ProjectName, Receipt, Resource, ResourceKind, Timestamp,
 };
+use leftovers::KeyEnd;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::net::IpAddr;
@@ -132,7 +135,8 @@ impl Access {
         with_secret(created, minted.secret)
     }
 
-    /// Rotates the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds.
+    /// Rotates the secret of an API key. The previous secret stays valid for `overlap_ms` milliseconds. A rotation
+    /// without an overlap is the answer to a leak, so it warns of what the key has left behind.
     pub async fn rotate(
         &self,
         ctx: &RequestContext,
@@ -148,9 +152,13 @@ impl Access {
         let minted = self.mint.mint();
         let hash = minted.hash;
         let prefix = minted.prefix;
-        let command = Command::RotateApiKey(KeyRotation { key, hash, prefix, overlap_ms });
-        with_secret(self.commit(ctx, command).await?, minted.secret)?
-            .map(|rotated| Ok(CreatedApiKey { is_readable, ..rotated }))
+        let command = Command::RotateApiKey(KeyRotation { key: key.clone(), hash, prefix, overlap_ms });
+        let mut rotated = with_secret(self.commit(ctx, command).await?, minted.secret)?;
+
+        if overlap_ms == 0 {
+            rotated.warnings.extend(self.leftovers(ctx, &key, KeyEnd::Rotation).await);
+        }
+        rotated.map(|rotated| Ok(CreatedApiKey { is_readable, ..rotated }))
     }
 
     /// Adds permissions to an API key. Its secret and its scope stay as they are.
@@ -174,7 +182,7 @@ impl Access {
         Ok(extended)
     }
 
-    /// Permanently revokes an API key.
+    /// Permanently revokes an API key, and warns of the credentials that it has created.
     pub async fn revoke(
         &self,
         ctx: &RequestContext,
@@ -182,7 +190,9 @@ impl Access {
         id: ApiKeyId,
     ) -> Result<ChangeResult<()>, Error> {
         let key = KeyRef { project: project.into(), id };
-        Ok(self.commit(ctx, Command::RevokeApiKey { key }).await?.done())
+        let mut revoked = self.commit(ctx, Command::RevokeApiKey { key: key.clone() }).await?.done();
+        revoked.warnings.extend(self.leftovers(ctx, &key, KeyEnd::Revocation).await);
+        Ok(revoked)
     }
 
     /// Commits a change of keys if the caller's secret is still valid. The command names only the caller's key, which
