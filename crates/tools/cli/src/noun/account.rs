@@ -1,5 +1,7 @@
 //! `guardian account`: users manage their own accounts.
 
+use super::scope;
+use super::shown_once::{if_lost, rescue};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago, note};
 use crate::prompt;
@@ -115,6 +117,7 @@ pub async fn run(invocation: &Invocation, command: AccountCommand) -> Result {
         }
         AccountCommand::SecurityKey(command) => security_key(invocation, command).await,
         AccountCommand::SignInCode => {
+            scope::warn_of_ignored_target(invocation, "the code gives all the access that you have");
             let made: SignInCodeBody = invocation.call(Method::POST, &["auth", "codes"])?.json().await?;
             if invocation.out.format() == Some(crate::output::Format::Raw) {
                 return invocation.out.text(made.code.expose());
@@ -164,6 +167,9 @@ fn new_password() -> Result<Secret> {
 
 async fn second_factor(invocation: &Invocation, client: &Client, command: SecondFactorCommand) -> Result {
     let call = |name: &str| client.call(Method::POST, &["auth", "second-factor", name]);
+    let advice = |_: &str| {
+        "there may be recovery codes that you did not get; replace them: guardian account second-factor recovery-codes".to_owned()
+    };
     let password = prompt::secret("Password")?;
     match command {
         SecondFactorCommand::Enable => {
@@ -175,13 +181,19 @@ async fn second_factor(invocation: &Invocation, client: &Client, command: Second
                 uri.expose()
             ));
             let code = prompt::secret("Code from the device")?;
-            let codes: RecoveryCodesBody =
-                call("confirmation").body(&SecondFactorCodeBody { code }).json().await?;
+            let codes: RecoveryCodesBody = call("confirmation")
+                .body(&SecondFactorCodeBody { code })
+                .json()
+                .await
+                .map_err(|error| if_lost(error, advice))?;
             print(invocation, &codes)
         }
         SecondFactorCommand::RecoveryCodes => {
-            let codes: RecoveryCodesBody =
-                call("recovery-codes").body(&PasswordProofBody { password }).json().await?;
+            let codes: RecoveryCodesBody = call("recovery-codes")
+                .body(&PasswordProofBody { password })
+                .json()
+                .await
+                .map_err(|error| if_lost(error, advice))?;
             print(invocation, &codes)
         }
         SecondFactorCommand::Disable => {
@@ -192,11 +204,8 @@ async fn second_factor(invocation: &Invocation, client: &Client, command: Second
 }
 
 fn print(invocation: &Invocation, codes: &RecoveryCodesBody) -> Result {
-    let lines: Vec<&str> = codes.recovery_codes.iter().map(Secret::expose).collect();
-    invocation.out.value(codes, &lines.join("\n"), || {
-        format!(
-            "Recovery codes, each for one sign-in without the device. They are shown only now:\n{}",
-            lines.join("\n")
-        )
-    })
+    let lines = codes.recovery_codes.iter().map(Secret::expose).collect::<Vec<_>>().join("\n");
+    let text =
+        format!("Recovery codes, each for one sign-in without the device. They are shown only now:\n{lines}");
+    rescue(invocation.out.value(codes, &lines, || text.clone()), &text)
 }

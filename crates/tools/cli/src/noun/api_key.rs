@@ -1,10 +1,11 @@
 //! `guardian api-key`.
 
+use super::shown_once::{ShownOnce, if_lost};
 use super::{scope, whole};
-use crate::change::{ChangeArgs, DirectChangeArgs};
+use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
-use crate::output::{Format, ListTable, ago, note};
+use crate::output::{ListTable, ago, note};
 use clap::{Args, Subcommand};
 use guardian_client::api::{
     ApiKeyBody, ApiKeyGrantBody, ApiKeyRequestBody, Code, CreatedApiKeyBody, NoBody, PERMISSIONS,
@@ -15,6 +16,8 @@ use guardian_toolkit::given_time::{GivenTime, seconds};
 
 /// Stands for every permission.
 const ALL: &str = "all";
+const ALL_PROJECTS: &str =
+    "this gives access to all projects; for an API key of one project, leave out --platform";
 /// What an instance needs to take part in rollouts.
 const INSTANCE_PERMISSIONS: [&str; 2] = ["config:document:read", "fleet:instance:report"];
 
@@ -181,61 +184,29 @@ async fn execute(invocation: &Invocation, command: ApiKeyCommand) -> Result {
                 .await?;
             let table = ListTable::new("API keys", "ID", |key: &ApiKeyBody| key.id.clone())
                 .column("NAME", |key| key.name.clone())
-                .column("USED", |key| key.last_used_at.as_deref().map(ago).unwrap_or_default())
-                .column("EXPIRES", |key| key.expires_at.as_deref().map(ago).unwrap_or_default())
-                .column_if_used(&keys, "NETWORKS", |key| {
-                    key.networks.as_deref().unwrap_or_default().join(" ")
-                })
-                .column("PERMISSIONS", permissions);
+                .minor_column("USED", |key| key.last_used_at.as_deref().map(ago).unwrap_or_default())
+                .column("EXPIRES", |key| key.expires_at.as_deref().map(ago).unwrap_or_default());
+            let table = with_limits(table, &keys).column("PERMISSIONS", permissions);
             invocation.out.list(&keys, &table)
         }
         ApiKeyCommand::Get(IdArg { id, owner }) => {
             let key: ApiKeyBody = owner.call(invocation, Method::GET, &["api-keys", &id])?.json().await?;
             invocation.out.details(&key, &id)
         }
-        ApiKeyCommand::Create(mut args) => {
-            let owner = KeyOwnerArg { platform: args.platform };
-            scope::warn_of_ignored_option(invocation, &args.environments);
-            if !owner.platform {
-                scope::warn_of_unknown(&invocation.project()?, &args.environments).await;
-            } else if args.permissions == [ALL] {
-                args.permissions = PERMISSIONS.iter().map(|&name| name.to_owned()).collect();
-            }
-            for needed in INSTANCE_PERMISSIONS.iter().filter(|_| args.for_instance) {
-                if !args.permissions.iter().any(|given| given == needed) {
-                    args.permissions.push((*needed).to_owned());
-                }
-            }
-            let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
-            let mut body = ApiKeyRequestBody::new(args.name, args.permissions);
-            body.environments = some(args.environments);
-            body.key_prefixes = some(args.key_prefixes);
-            body.networks = some(args.networks);
-            body.expires_at = args.expires_at.map(|time| time.announce().to_owned());
-            issue(
-                invocation,
-                owner.call(invocation, Method::POST, &["api-keys"])?.body(&body),
-                &args.change.into(),
-            )
-            .await
-        }
+        ApiKeyCommand::Create(args) => create(invocation, args).await,
         ApiKeyCommand::Grant(KeyGrantArgs { id, owner, permissions, change }) => {
+            let reach = "the permissions apply wherever the API key does";
+            scope::warn_of_ignored_environment(invocation, reach);
+            if owner.platform {
+                scope::warn_of_ignored_project(invocation, None, ALL_PROJECTS);
+            }
+
             let text = format!("Granted {} to the API key {id}.", permissions.join(", "));
             let call = owner.call(invocation, Method::POST, &["api-keys", &id, "permissions"])?;
             let done = |_: &NoBody| Confirmation::new(&id, text);
             invocation.change(call.body(&ApiKeyGrantBody::new(permissions)), &change.into(), done).await
         }
-        ApiKeyCommand::Rotate(RotateArgs { id, owner, overlap, change }) => {
-            let call = owner.call(invocation, Method::POST, &["api-keys", &id, "rotate"])?;
-            let change: ChangeArgs = change.into();
-            issue(invocation, call.query_if("overlap_seconds", overlap), &change).await?;
-            if owner.platform && overlap.is_none() && !change.dry_run {
-                note(
-                    "The old secret stays valid for a day. If it has leaked, rotate again with --overlap 0.",
-                );
-            }
-            Ok(())
-        }
+        ApiKeyCommand::Rotate(args) => rotate(invocation, args).await,
         ApiKeyCommand::Revoke(RevokeArgs { id, owner, change }) => {
             let call = owner.call(invocation, Method::DELETE, &["api-keys", &id])?;
             let done = |_: &NoBody| Confirmation::new(&id, format!("Revoked the API key {id}."));
@@ -249,17 +220,87 @@ fn permissions(key: &ApiKeyBody) -> String {
     if has_all { ALL.to_owned() } else { key.permissions.join(" ") }
 }
 
-/// Makes a call whose response contains a secret, and prints the secret.
-async fn issue(invocation: &Invocation, call: Call, change: &ChangeArgs) -> Result {
-    if invocation.out.format() == Some(Format::Raw) && !change.dry_run {
-        let call = call.query_if("message", change.message.as_ref());
-        let key: CreatedApiKeyBody = call.json().await?;
-        return invocation.out.text(key.key.expose());
+/// Adds the columns that show how far each key reaches.
+pub fn with_limits(table: ListTable<ApiKeyBody>, keys: &[ApiKeyBody]) -> ListTable<ApiKeyBody> {
+    table
+        .column("ENVIRONMENTS", |key| scope::environments(key.environments.as_deref()))
+        .column_if_used(keys, "PREFIXES", |key| scope::limit(key.key_prefixes.as_deref()))
+        .column_if_used(keys, "NETWORKS", |key| scope::limit(key.networks.as_deref()))
+}
+
+async fn create(invocation: &Invocation, mut args: CreateArgs) -> Result {
+    let owner = KeyOwnerArg { platform: args.platform };
+    scope::warn_of_ignored_option(invocation, &args.environments);
+    if owner.platform {
+        scope::warn_of_ignored_project(invocation, None, ALL_PROJECTS);
+    } else {
+        scope::warn_of_unknown(&invocation.project()?, &args.environments).await;
     }
-    let done = |key: &CreatedApiKeyBody| {
-        let id = &key.item.id;
-        let secret = key.key.expose();
-        Confirmation::new(id, format!("API key {id}. Its secret is shown only now:\n{secret}"))
+
+    if owner.platform && args.permissions == [ALL] {
+        args.permissions = PERMISSIONS.iter().map(|&name| name.to_owned()).collect();
+    }
+    for needed in INSTANCE_PERMISSIONS.iter().filter(|_| args.for_instance) {
+        if !args.permissions.iter().any(|given| given == needed) {
+            args.permissions.push((*needed).to_owned());
+        }
+    }
+    let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
+    let mut body = ApiKeyRequestBody::new(args.name, args.permissions);
+    body.environments = some(args.environments);
+    body.key_prefixes = some(args.key_prefixes);
+    body.networks = some(args.networks);
+    body.expires_at = args.expires_at.map(|time| time.announce().to_owned());
+
+    let call = owner.call(invocation, Method::POST, &["api-keys"])?.body(&body);
+    let platform = if owner.platform { " --platform" } else { "" };
+    let advice = |id: &str| {
+        format!(
+            "if `guardian api-key list{platform}` shows the key, get a new secret: guardian api-key rotate {id}{platform} \
+             --overlap 0"
+        )
     };
-    invocation.change(call, change, done).await
+    let made =
+        invocation.make(call, &args.change.into()).await.map_err(|failure| if_lost(failure, advice))?;
+    let Some(answer) = made else { return Ok(()) };
+    let key: CreatedApiKeyBody = answer.json()?;
+    ShownOnce { name: &key.item.id, raw: key.key.expose(), text: &secret_text(&key) }
+        .print(&invocation.out, &key)
+}
+
+async fn rotate(invocation: &Invocation, args: RotateArgs) -> Result {
+    let RotateArgs { id, owner, overlap, change } = args;
+    let call = owner.call(invocation, Method::POST, &["api-keys", &id, "rotate"])?;
+    let made = invocation.make(call.query_if("overlap_seconds", overlap), &change.into()).await;
+    let made = made.map_err(|failure| if_lost(failure, |_| lost_rotation(&owner, overlap)))?;
+    let Some(answer) = made else { return Ok(()) };
+
+    let key: CreatedApiKeyBody = answer.json()?;
+    ShownOnce { name: &key.item.id, raw: key.key.expose(), text: &secret_text(&key) }
+        .print_replacement(&invocation.out, &key)?;
+    if owner.platform && overlap.is_none() {
+        note("The old secret stays valid for a day. If it has leaked, rotate again with --overlap 0.");
+    }
+    Ok(())
+}
+
+/// The advice after a rotation whose response was lost.
+fn lost_rotation(owner: &KeyOwnerArg, overlap: Option<u64>) -> String {
+    let next = match overlap {
+        Some(0) if owner.platform => {
+            "Rotate the key again with a credential that still works. If there is none, run `guardian recover-access` \
+             on a member's machine (docs/incidents/locked-out.md)"
+        }
+        Some(0) => "Rotate the key again with a credential that still works",
+        // A key has at most two secrets, and the unseen one would be the second.
+        _ => {
+            "Another rotation gives you one, but then ends the secret that your programs use at once. To avoid that, \
+             give them a new API key before the overlap ends"
+        }
+    };
+    format!("the rotation may have happened, and its new secret cannot be shown again. {next}")
+}
+
+fn secret_text(key: &CreatedApiKeyBody) -> String {
+    format!("API key {}. Its secret is shown only now:\n{}", key.item.id, key.key.expose())
 }

@@ -1,6 +1,6 @@
 //! `guardian group`.
 
-use super::{NameArg, creating, keeping, whole};
+use super::{NameArg, creating, keeping, scope, whole};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
@@ -74,6 +74,12 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
             out.list(&whole(call(Method::GET, &[])).pages().all().await?, &table)
         }
         GroupCommand::Set(SetArgs { name, display_name, parent, no_parent, create }) => {
+            if parent.is_some() {
+                scope::warn_of_ignored_target(
+                    invocation,
+                    "the users get all roles of the parent, wherever they apply",
+                );
+            }
             let groups: Vec<GroupBody> = whole(call(Method::GET, &[])).pages().all().await?;
             let present = groups.into_iter().find(|group| group.name == name);
             let (old_name, old_parent) = present.map(|group| (group.display_name, group.parent)).unzip();
@@ -96,6 +102,10 @@ pub async fn run(invocation: &Invocation, command: GroupCommand) -> Result {
             out.list(&whole(call(Method::GET, &[&name, USERS])).pages().all().await?, &table)
         }
         GroupCommand::Add(UserArgs { group, user }) => {
+            scope::warn_of_ignored_target(
+                invocation,
+                "the user gets all roles of the group, wherever they apply",
+            );
             let id = super::user::id(invocation, &user).await?;
             call(Method::PUT, &[&group, USERS, &id]).send().await?;
             out.text(&format!("{user} is in the group {group}."))

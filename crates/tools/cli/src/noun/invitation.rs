@@ -1,5 +1,7 @@
 //! `guardian invitation`.
 
+use super::scope;
+use super::shown_once::{ShownOnce, if_lost};
 use crate::invocation::Invocation;
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
@@ -51,27 +53,54 @@ pub async fn run(invocation: &Invocation, command: InvitationCommand) -> Result 
             let table = ListTable::new("open invitations", "ID", |item: &InvitationBody| item.id.clone())
                 .column("EMAIL", |item| item.email.clone())
                 .column("EXPIRES", |item| ago(&item.expires_at))
-                .column("ROLE", |item| item.role.as_ref().map(|role| role.role.clone()).unwrap_or_default());
+                .column("ROLE", |item| item.role.as_ref().map(|role| role.role.clone()).unwrap_or_default())
+                .column("IN", |item| {
+                    let role = item.role.as_ref();
+                    role.map(|role| place(role.project.as_deref(), role.organisation.as_deref()))
+                        .unwrap_or_default()
+                });
             out.list(&open.items, &table)
         }
         InvitationCommand::Create(CreateArgs { email, role, in_project, in_org }) => {
             let role = role.map(|role| InvitationRole { role, project: in_project, organisation: in_org });
-            let call = client.call(Method::POST, &["invitations"]).body(&NewInvitationBody { email, role });
-            let made: CreatedInvitationBody = call.json().await?;
-            if out.format() == Some(crate::output::Format::Raw) {
-                return out.text(made.token.expose());
+            if let Some(role) = &role {
+                warn_of_ignored_options(invocation, role);
             }
-            out.value(&made, &made.invitation.id, || {
-                let email = &made.invitation.email;
-                format!(
-                    "Give this token to {email}, for `guardian account register`:\n{}",
-                    made.token.expose()
-                )
-            })
+
+            let call = client.call(Method::POST, &["invitations"]).body(&NewInvitationBody { email, role });
+            let advice =
+                |_: &str| "repeat the command: the new invitation replaces any earlier one".to_owned();
+            let made: CreatedInvitationBody = call.json().await.map_err(|error| if_lost(error, advice))?;
+            let raw = made.token.expose();
+            let text = format!(
+                "Give this token to {}, for `guardian account register`:\n{raw}",
+                made.invitation.email
+            );
+            ShownOnce { name: &made.invitation.id, raw, text: &text }.print(out, &made)
         }
         InvitationCommand::Revoke { id } => {
             client.call(Method::DELETE, &["invitations", &id]).send().await?;
             out.text("The invitation is revoked.")
         }
+    }
+}
+
+fn warn_of_ignored_options(invocation: &Invocation, role: &InvitationRole) {
+    let project = role.project.as_deref();
+    let place = place(project, role.organisation.as_deref());
+    let reach = format!("this gives the role in {place}; only --in-project limits it to a project");
+    scope::warn_of_ignored_project(invocation, project, &reach);
+    scope::warn_of_ignored_environment(
+        invocation,
+        "this gives access to all environments; invite without --role, and then use `guardian member grant` with --only-env",
+    );
+}
+
+/// Where a role applies.
+fn place(project: Option<&str>, organisation: Option<&str>) -> String {
+    match (project, organisation) {
+        (Some(project), _) => format!("project {project}"),
+        (None, Some(organisation)) => format!("organisation {organisation}"),
+        (None, None) => "all projects".to_owned(),
     }
 }

@@ -1,8 +1,8 @@
 //! `guardian member`: role grants in a project, in an organisation, or on the platform.
 
-use super::whole;
+use super::{scope, whole};
 use crate::invocation::Invocation;
-use crate::output::{ListTable, ago};
+use crate::output::{ListTable, ago, note};
 use clap::{Args, Subcommand};
 use guardian_client::api::{MemberPut, RoleMemberBody};
 use guardian_client::{Call, Method};
@@ -70,9 +70,8 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
                 member.email.clone().unwrap_or_else(|| member.subject.clone())
             })
             .column("ROLE", |member| member.role.clone())
-            .column("ENVIRONMENTS", |member| {
-                member.environments.as_ref().map_or("all".to_owned(), |all| all.join(" "))
-            })
+            .column("ENVIRONMENTS", |member| scope::environments(member.environments.as_deref()))
+            .column_if_used(&members, "PREFIXES", |member| scope::limit(member.key_prefixes.as_deref()))
             .column("SINCE", |member| ago(&member.created_at));
             invocation.out.list(&members, &table)
         }
@@ -92,15 +91,44 @@ pub async fn run(invocation: &Invocation, command: MemberCommand) -> Result {
 
 async fn grant(invocation: &Invocation, args: GrantArgs) -> Result {
     let GrantArgs { subject: SubjectArgs { subject, scope }, role, environments, key_prefixes } = args;
-    super::scope::warn_of_ignored_option(invocation, &environments);
-    if scope.org.is_none() && !scope.platform {
-        super::scope::warn_of_unknown(&invocation.project()?, &environments).await;
+    scope::warn_of_ignored_option(invocation, &environments);
+    if let Some(organisation) = &scope.org {
+        let reach =
+            format!("this gives access to all projects of {organisation}; for one project, leave out --org");
+        scope::warn_of_ignored_project(invocation, None, &reach);
+    } else if scope.platform {
+        let reach = "this gives access to all projects; for one project, leave out --platform";
+        scope::warn_of_ignored_project(invocation, None, reach);
+    } else {
+        scope::warn_of_unknown(&invocation.project()?, &environments).await;
     }
+
     let some = |list: Vec<String>| if list.is_empty() { None } else { Some(list) };
     let body = MemberPut { role, environments: some(environments), key_prefixes: some(key_prefixes) };
     let id = super::user::id(invocation, &subject).await?;
+    // A caller who may grant roles may lack the permission to read them.
+    let before = call(invocation, Method::GET, &scope, &[&id])?.json::<RoleMemberBody>().await.ok();
     let member: RoleMemberBody = call(invocation, Method::PUT, &scope, &[&id])?.body(&body).json().await?;
+    if let Some(before) = before {
+        warn_of_lost_limits(&before, &member);
+    }
     invocation.out.value(&member, &subject, || format!("{subject} has the role {}.", member.role))
+}
+
+/// A grant replaces the limits together with the role.
+fn warn_of_lost_limits(before: &RoleMemberBody, after: &RoleMemberBody) {
+    for (option, old, new) in [
+        ("--only-env", &before.environments, &after.environments),
+        ("--only-prefix", &before.key_prefixes, &after.key_prefixes),
+    ] {
+        if let (Some(values), None) = (old, new) {
+            note(&format!(
+                "warning: the earlier role was limited to {}, and this one is not; to keep the limit, repeat the command \
+                 with {option}",
+                values.join(", ")
+            ));
+        }
+    }
 }
 
 fn call(invocation: &Invocation, method: Method, scope: &ScopeArgs, rest: &[&str]) -> Result<Call> {

@@ -39,6 +39,7 @@ mod scope;
 mod secret_key;
 mod secret_policy;
 pub mod session;
+mod shown_once;
 mod state_advice;
 pub mod transfer;
 mod undo;

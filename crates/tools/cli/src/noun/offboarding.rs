@@ -1,5 +1,6 @@
 //! `guardian user offboard`, and the notes of the commands that do only a part of it.
 
+use super::shown_once::{if_lost, rescue};
 use crate::invocation::Invocation;
 use crate::output::{inert, note};
 use crate::prompt;
@@ -32,17 +33,21 @@ pub async fn offboard(invocation: &Invocation, id: &str, args: OffboardArgs) -> 
         let plan = preview(invocation, id, &request).await?;
         let text = plan_text(&plan, &user);
         if dry_run {
-            return print(invocation, &plan, format!("{text}\nNothing was changed."));
+            return print(invocation, &plan, &format!("{text}\nNothing was changed."));
         }
         invocation.out.remark(&text)?;
         prompt::confirm(&format!("Offboard {user}?"), false)?;
     }
 
     let call = invocation.call(Method::POST, &["users", id, "offboarding"])?;
-    let report: OffboardingBody = call.body(&request).json().await?;
+    let advice = |_: &str| {
+        "repeat the command, and rotate each API key and webhook that it reports as handed over earlier"
+            .to_owned()
+    };
+    let report: OffboardingBody = call.body(&request).json().await.map_err(|error| if_lost(error, advice))?;
     let mut lines: Vec<String> = report.items.iter().map(result_paragraph).collect();
     lines.extend(report.complete.then(|| format!("{user} is offboarded.")));
-    print(invocation, &report, lines.join("\n"))?;
+    print(invocation, &report, &lines.join("\n"))?;
 
     if report.complete {
         return Ok(());
@@ -61,18 +66,21 @@ async fn preview(
     Ok(call.body(request).json().await?)
 }
 
-fn print(invocation: &Invocation, report: &OffboardingBody, text: String) -> Result {
+fn print(invocation: &Invocation, report: &OffboardingBody, text: &str) -> Result {
     // No format may swallow a secret that is shown only once.
     let name = |item: &OffboardingItemBody| match &item.secret {
         Some(secret) => format!("{} {}", item.id, secret.expose()),
         None => item.id.clone(),
     };
     let names: Vec<String> = report.items.iter().map(name).collect();
-    invocation.out.value(report, &names.join("\n"), || text)?;
+    let printed = invocation.out.value(report, &names.join("\n"), || text.to_owned());
+    let has_secret = report.items.iter().any(|item| item.secret.is_some());
+    let printed = if has_secret { rescue(printed, text) } else { printed };
+
     for warning in &report.warnings {
         note(&format!("warning: {}", inert(warning)));
     }
-    Ok(())
+    printed
 }
 
 fn plan_text(plan: &OffboardingBody, user: &str) -> String {
@@ -99,6 +107,7 @@ fn result_paragraph(item: &OffboardingItemBody) -> String {
 fn paragraph(verb: &str, item: &OffboardingItemBody, has_effect: bool) -> String {
     let effect = if has_effect { format!(": {}", item.effect) } else { String::new() };
     let mut lines = vec![format!("{verb} {}{effect}", title(item))];
+    lines.extend(item.reason.as_ref().map(|reason| format!("reason: {}", inert(reason))));
     if !item.instances.is_empty() {
         lines.push(instances(item));
     }

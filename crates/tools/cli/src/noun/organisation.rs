@@ -1,6 +1,6 @@
 //! `guardian org`.
 
-use super::{NameArg, creating, keeping, whole};
+use super::{NameArg, creating, keeping, scope, whole};
 use crate::invocation::Invocation;
 use crate::output::ListTable;
 use clap::{Args, Subcommand};
@@ -97,6 +97,9 @@ pub async fn run(invocation: &Invocation, command: OrganisationCommand) -> Resul
             out.list(&projects.items, &table)
         }
         OrganisationCommand::AddProject(ProjectArgs { organisation, project }) => {
+            let reach = "the roles in the organisation apply to the whole project that you add";
+            scope::warn_of_ignored_project(invocation, Some(&project), reach);
+            scope::warn_of_ignored_environment(invocation, reach);
             call(Method::PUT, &[&organisation, "projects", &project]).send().await?;
             out.text(&format!("{project} belongs to {organisation}."))
         }

@@ -1,6 +1,6 @@
 //! `guardian role`.
 
-use super::{NameArg, creating, keeping};
+use super::{NameArg, creating, keeping, scope};
 use crate::complete;
 use crate::invocation::Invocation;
 use crate::output::ListTable;
@@ -59,6 +59,10 @@ pub async fn run(invocation: &Invocation, command: RoleCommand) -> Result {
             invocation.out.details(&role, &name)
         }
         RoleCommand::Set(SetArgs { name, description, permissions, create }) => {
+            scope::warn_of_ignored_target(
+                invocation,
+                "the role has these permissions wherever it is granted",
+            );
             let call = keeping(
                 client.call(Method::PUT, &["roles", &name]),
                 [("description", description.is_none())],

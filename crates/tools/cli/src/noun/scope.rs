@@ -1,4 +1,4 @@
-//! Checks the environments of `--only-env`. The server accepts any name, because a pipeline may create it later.
+//! How far an access reaches: the warnings about options that seem to limit it, and the cells that show its limits.
 
 use crate::invocation::Invocation;
 use crate::output::{inert, note};
@@ -20,7 +20,28 @@ pub fn warn_of_ignored_option(invocation: &Invocation, environments: &[String]) 
     }
 }
 
-/// Warns of each environment that does not exist. A caller who may not read environments gets no warning.
+/// Warns if `--env` is given to a command that cannot limit its access to environments. `reach` says what applies.
+pub fn warn_of_ignored_environment(invocation: &Invocation, reach: &str) {
+    if let Some(name) = invocation.target.explicit_environment() {
+        note(&format!("warning: --env {} is ignored, and {reach}", inert(name)));
+    }
+}
+
+/// Warns if `--project` is given, unless it names the only `project` that the access reaches.
+pub fn warn_of_ignored_project(invocation: &Invocation, project: Option<&str>, reach: &str) {
+    if let Some(name) = invocation.hints.project().filter(|name| Some(*name) != project) {
+        note(&format!("warning: --project {} is ignored, and {}", inert(name), inert(reach)));
+    }
+}
+
+/// Warns of `--project` and of `--env`, for a command whose access neither of them limits.
+pub fn warn_of_ignored_target(invocation: &Invocation, reach: &str) {
+    warn_of_ignored_project(invocation, None, reach);
+    warn_of_ignored_environment(invocation, reach);
+}
+
+/// Warns of each environment that does not exist. The server accepts any name, because a pipeline may create it later.
+/// A caller who may not read environments gets no warning.
 pub async fn warn_of_unknown(project: &ProjectClient, environments: &[String]) {
     for name in environments {
         let answer = project.call(Method::GET, &["environments", name]).send().await;
@@ -32,4 +53,18 @@ pub async fn warn_of_unknown(project: &ProjectClient, environments: &[String]) {
             ));
         }
     }
+}
+
+/// The cell of a table with the environments of an access. It has none once all of them are deleted.
+pub fn environments(names: Option<&[String]>) -> String {
+    match names {
+        None => "all".to_owned(),
+        Some([]) => "none".to_owned(),
+        Some(names) => names.join(" "),
+    }
+}
+
+/// The cell of a table with key prefixes or networks. It is empty without such a limit.
+pub fn limit(values: Option<&[String]>) -> String {
+    values.unwrap_or_default().join(" ")
 }

@@ -2,9 +2,10 @@
 
 use super::offboarding::{self, OffboardArgs};
 use super::personal_data::{self, EraseArgs};
-use super::whole;
+use super::shown_once::{ShownOnce, if_lost};
+use super::{api_key, scope, whole};
 use crate::invocation::Invocation;
-use crate::output::{ListTable, ago};
+use crate::output::{ListTable, ago, json_text};
 use crate::prompt;
 use clap::{Args, Subcommand};
 use guardian_client::Method;
@@ -212,16 +213,7 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
             personal_data::erase(invocation, &id(invocation, &args.user).await?, &args).await
         }
         UserCommand::ApiKeys(UserArg { user }) => made_keys(invocation, &id(invocation, &user).await?).await,
-        UserCommand::ResetPassword(UserArg { user }) => {
-            let call = call(Method::POST, &[&id(invocation, &user).await?, "password-reset"]);
-            let reset: PasswordResetTokenBody = call.json().await?;
-            out.value(&reset, &user, || {
-                format!(
-                    "Give this token to {user}, for `guardian account reset-password`:\n{}",
-                    reset.token.expose()
-                )
-            })
-        }
+        UserCommand::ResetPassword(UserArg { user }) => reset_password(invocation, &user).await,
         UserCommand::SignInDelay { user, lift } => {
             super::limited::sign_in_delay(invocation, &user, &id(invocation, &user).await?, lift).await
         }
@@ -230,6 +222,20 @@ pub async fn run(invocation: &Invocation, command: UserCommand) -> Result {
             out.text(&format!("{user} no longer has a second factor."))
         }
     }
+}
+
+async fn reset_password(invocation: &Invocation, user: &str) -> Result {
+    scope::warn_of_ignored_target(invocation, "the token gives all the access that the user has");
+    let call = invocation.call(Method::POST, &["users", &id(invocation, user).await?, "password-reset"])?;
+    let advice = |_: &str| "repeat the command to get another token".to_owned();
+    let reset: PasswordResetTokenBody = call.json().await.map_err(|error| if_lost(error, advice))?;
+
+    let text = format!(
+        "Give this token to {user}, for `guardian account reset-password`:\n{}",
+        reset.token.expose()
+    );
+    // Released scripts read the whole response from `-o raw`.
+    ShownOnce { name: user, raw: &json_text(&reset)?, text: &text }.print(&invocation.out, &reset)
 }
 
 async fn deactivate(invocation: &Invocation, args: DeactivateArgs) -> Result {
@@ -258,7 +264,7 @@ async fn made_keys(invocation: &Invocation, id: &str) -> Result {
         })
         .column("PROJECT", |key| key.project.clone().unwrap_or_default())
         .column("NAME", |key| key.name.clone());
-    invocation.out.list(&keys.active, &table)?;
+    invocation.out.list(&keys.active, &api_key::with_limits(table, &keys.active))?;
 
     if keys.more > 0 {
         crate::output::note(&format!("warning: valid API keys that are not listed: {}", keys.more));

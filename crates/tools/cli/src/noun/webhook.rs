@@ -1,13 +1,14 @@
 //! `guardian webhook`.
 
 use super::first;
+use super::shown_once::{ShownOnce, if_lost};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
-use crate::output::{Format, ListTable, ago, inert};
+use crate::output::{ListTable, ago, inert};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use guardian_client::api::{
-    Code, NewWebhookBody, NoBody, RedeliveryBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody,
+    NewWebhookBody, NoBody, RedeliveryBody, WebhookAttemptBody, WebhookBody, WebhookChangeBody,
     WebhookFormatBody,
 };
 use guardian_client::{Call, Method};
@@ -202,7 +203,7 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
             body.events = messages.events;
             body.environments = messages.environments;
             body.format = messages.format.map(Into::into);
-            issue(invocation, project.call(Method::POST, &["webhooks"]).body(&body), change).await
+            issue(invocation, project.call(Method::POST, &["webhooks"]).body(&body), change, None).await
         }
         WebhookVerb::Update(args) => {
             invocation.target.refuse_environment("--only-env")?;
@@ -222,7 +223,7 @@ pub async fn run(invocation: &Invocation, command: WebhookVerb) -> Result {
         }
         WebhookVerb::Rotate(RotateArgs { webhook, overlap, change }) => {
             let call = call(Method::POST, webhook, &["rotate"]).query_if("overlap_seconds", overlap);
-            issue(invocation, call, change).await
+            issue(invocation, call, change, Some(webhook)).await
         }
         WebhookVerb::Skip(SkipArgs { event: RedeliverArgs { webhook, event }, change }) => {
             let call = call(Method::POST, webhook, &["skip"]).body(&RedeliveryBody::new(event.clone()));
@@ -258,25 +259,36 @@ fn changes(args: UpdateArgs) -> WebhookChangeBody {
     body
 }
 
-/// Makes a call whose response contains a secret, and prints the secret.
-async fn issue(invocation: &Invocation, call: Call, change: DirectChangeArgs) -> Result {
+/// Makes a call whose response contains a secret, and prints the secret. `rotated` is absent for a new webhook.
+async fn issue(
+    invocation: &Invocation,
+    call: Call,
+    change: DirectChangeArgs,
+    rotated: Option<IdArg>,
+) -> Result {
     let call = call.query_if("message", change.message);
     if change.dry_run {
         return invocation.out.dry_run(&call.query("dry_run", true).json().await?, None);
     }
-    let again = "get a new secret: guardian webhook rotate ID";
-    let webhook: WebhookBody =
-        call.json().await.map_err(Failure::from).map_err(|failure| match failure.code {
-            Some(Code::SecretShownOnce) => failure.advise(again),
-            _ => failure,
-        })?;
-    let missing = || Failure::new(exit::FAILED, "the server sent no secret").advise(again);
-    let id = webhook.id.to_string();
+
+    let again = |id| format!("get a new secret: guardian webhook rotate {id}");
+    let advice = |_: &str| match rotated {
+        Some(IdArg { id }) => format!("the rotation may have happened, so {}", again(id)),
+        None => "if `guardian webhook list` shows the webhook, get a new secret: guardian webhook rotate ID"
+            .to_owned(),
+    };
+    let webhook: WebhookBody = call.json().await.map_err(|error| if_lost(error, advice))?;
+    let missing = || Failure::new(exit::FAILED, "the server sent no secret").advise(again(webhook.id));
     let secret = webhook.secret.as_ref().ok_or_else(missing)?.expose();
-    if invocation.out.format() == Some(Format::Raw) {
-        return invocation.out.data(secret);
+
+    let id = webhook.id.to_string();
+    let text = format!("Webhook {id}. Its secret is shown only now:\n{secret}");
+    let shown = ShownOnce { name: &id, raw: secret, text: &text };
+    if rotated.is_some() {
+        shown.print_replacement(&invocation.out, &webhook)
+    } else {
+        shown.print(&invocation.out, &webhook)
     }
-    invocation.out.value(&webhook, &id, || format!("Webhook {id}. Its secret is shown only now:\n{secret}"))
 }
 
 /// Makes a call that delivers an event. Fails unless the endpoint accepted the event.

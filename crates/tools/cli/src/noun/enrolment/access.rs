@@ -1,6 +1,7 @@
 //! The options that join tokens and trust rules share.
 
 use crate::complete;
+use crate::noun::scope;
 use crate::output::{inert, label_terms};
 use clap::Args;
 use guardian_client::api::EntryAccessBody;
@@ -53,5 +54,10 @@ pub fn labels(access: &EntryAccessBody) -> String {
 
 /// The cell of a table with the environments.
 pub fn environments(access: &EntryAccessBody) -> String {
-    access.environments.as_ref().map_or_else(|| "all".to_owned(), |names| names.join(" "))
+    scope::environments(access.environments.as_deref())
+}
+
+/// The cell of a table with the key prefixes.
+pub fn prefixes(access: &EntryAccessBody) -> String {
+    scope::limit(access.key_prefixes.as_deref())
 }

@@ -1,9 +1,9 @@
 //! `guardian enrolment`: the enrolled instances of a project, and the enrolment of this host.
 
-use super::access::{environments, labels};
+use super::access::{environments, labels, prefixes};
 use crate::change::DirectChangeArgs;
 use crate::invocation::{Confirmation, Invocation};
-use crate::noun::whole;
+use crate::noun::{scope, whole};
 use crate::output::{ListTable, ago};
 use clap::{Args, Subcommand};
 use guardian_client::api::{
@@ -73,6 +73,7 @@ pub async fn run(invocation: &Invocation, command: EnrolmentVerb) -> Result {
                     .column("ENROLLED", |one| ago(&one.enrolled_at))
                     .column("JOIN TOKEN", |one| one.join_token.clone())
                     .minor_column("ENVIRONMENTS", |one| environments(&one.access))
+                    .column_if_used(&all, "PREFIXES", |one| prefixes(&one.access))
                     .minor_column("LABELS", |one| labels(&one.access));
             out.list(&all, &table)
         }
@@ -111,6 +112,7 @@ async fn prove<T: DeserializeOwned>(
     folder: EnrolmentFolderArg,
     operation: &str,
 ) -> Result<T> {
+    scope::warn_of_ignored_target(invocation, "this gives all the access that this host has");
     let folder = EnrolmentFolder::new(folder.folder);
     let body = InstanceAssertionBody::new(folder.assertion()?);
     // The credential brings the pinned certificate authority.

@@ -1,12 +1,13 @@
 //! `guardian join-token`.
 
-use super::access::{EntryAccessArgs, environments, labels, unless_empty};
+use super::access::{EntryAccessArgs, environments, labels, prefixes, unless_empty};
 use crate::change::{ChangeArgs, DirectChangeArgs};
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
 use crate::noun::scope;
+use crate::noun::shown_once::{ShownOnce, if_lost};
 use crate::noun::whole;
-use crate::output::{Format, ListTable, ago, counted, inert};
+use crate::output::{ListTable, ago, counted, inert};
 use clap::{Args, Subcommand};
 use guardian_client::api::{CreatedJoinTokenBody, JoinTokenBody, NewJoinTokenBody, NoBody};
 use guardian_client::{JoinToken, Method};
@@ -80,6 +81,7 @@ pub async fn run(invocation: &Invocation, command: JoinTokenVerb) -> Result {
                     token.access.networks.as_deref().unwrap_or_default().join(" ")
                 })
                 .minor_column("ENVIRONMENTS", |token| environments(&token.access))
+                .column_if_used(&tokens, "PREFIXES", |token| prefixes(&token.access))
                 .minor_column("LABELS", |token| labels(&token.access));
             invocation.out.list(&tokens, &table)
         }
@@ -115,22 +117,24 @@ async fn create(invocation: &Invocation, args: NewJoinTokenArgs) -> Result {
         return invocation.change(call, &change, done).await;
     }
     let ca = invocation.target.ca()?.filter(|ca| ca.len() <= PINNED_BYTES_MAX);
-    let mut created: CreatedJoinTokenBody = call.query_if("message", change.message.as_ref()).json().await?;
+    let advice = |id: &str| {
+        format!(
+            "repeat the command; if `guardian join-token list` shows a token that you did not get: guardian join-token delete {id}"
+        )
+    };
+    let call = call.query_if("message", change.message.as_ref());
+    let mut created: CreatedJoinTokenBody = call.json().await.map_err(|error| if_lost(error, advice))?;
     // What this command has verified the servers with is also right behind a proxy, which a node cannot know about.
     if let Some(ca) = ca {
         created.token =
             JoinToken::parse(created.token.expose())?.pinning(&String::from_utf8_lossy(&ca)).into_secret();
     }
     let token = &created.item;
-    let text = created.token.expose();
-    if invocation.out.format() == Some(Format::Raw) {
-        return invocation.out.text(text);
-    }
-    invocation.out.value(&created, &token.id, || {
-        let uses = counted(&token.uses, "instance");
-        format!(
-            "Join token {} for {uses}, until {}. It is shown only now:\n{text}",
-            token.id, token.expires_at
-        )
-    })
+    let raw = created.token.expose();
+    let uses = counted(&token.uses, "instance");
+    let text = format!(
+        "Join token {} for {uses}, until {}. It is shown only now:\n{raw}",
+        token.id, token.expires_at
+    );
+    ShownOnce { name: &token.id, raw, text: &text }.print(&invocation.out, &created)
 }

@@ -1,6 +1,6 @@
 //! `guardian trust-rule`.
 
-use super::access::{EntryAccessArgs, environments, pair, unless_empty};
+use super::access::{EntryAccessArgs, environments, pair, prefixes, unless_empty};
 use crate::change::DirectChangeArgs;
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
@@ -82,6 +82,7 @@ pub async fn run(invocation: &Invocation, command: TrustRuleVerb) -> Result {
                     rule.access.networks.as_deref().unwrap_or_default().join(" ")
                 })
                 .minor_column("ENVIRONMENTS", |rule| environments(&rule.access))
+                .column_if_used(&rules, "PREFIXES", |rule| prefixes(&rule.access))
                 .minor_column("PERMISSIONS", |rule| rule.access.permissions.join(" "));
             for rule in &rules {
                 warn(&rule.name, &rule.issuer, &rule.claims);
