@@ -39,6 +39,7 @@ mod schema_bundles;
 mod schema_warnings;
 mod secret_files;
 mod secret_values;
+mod segments;
 mod sessions;
 mod shell;
 mod slips;

@@ -44,7 +44,8 @@ function Differences({ place, revision }: { place: ConfigPlace; revision: number
   );
 }
 
-function kindOf({ kind, mode, from_environment, from_version }: Schemas['HistoryItem']): string {
+function kindOf({ kind, mode, from_environment, from_version, refreshed_segments }: Schemas['HistoryItem']): string {
+  if (refreshed_segments?.length) return `changed with segment ${refreshed_segments.join(', ')}`;
   if (mode === 'hide') return 'hidden';
   if (kind === 'promote') return `promoted from ${from_environment}`;
   if (kind === 'rollback') return `rolled back to v${from_version}`;

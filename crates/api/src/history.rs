@@ -52,6 +52,10 @@ pub struct HistoryItem {
     /// changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
+    /// For a flag: the segments that changed, if their copies are all that this version changed. Absent otherwise, and
+    /// in the origins of values.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refreshed_segments: Vec<String>,
 }
 
 /// One version of a config.

@@ -1,11 +1,12 @@
 //! The warnings that follow from one effective document before and after a change. None of them quotes a value.
 
 use super::stack::EditedStack;
+use super::targeting::{flag_warnings, segment_warnings};
 use super::words::{ShortList, place_name};
 use crate::commit::{ChangeWarning, WarningCode};
 use domain::{CIPHERTEXT_PREFIX, ConfigId, Content, SecretPlace, is_within};
 use exact_json::{JsonNode, parse, suspicion, visit};
-use flag_rules::{has_equal_branches, has_flag_shape, is_killed, unreachable_rules};
+use flag_rules::{has_flag_shape, is_killed};
 
 /// A shorter list may double without a warning.
 const DOUBLED_ITEMS_MIN: usize = 20;
@@ -16,13 +17,20 @@ pub(super) struct ExaminedDocument<'a> {
     secrets: &'a [SecretPlace],
     is_bound: bool,
     is_flag: bool,
+    is_segment: bool,
 }
 
 impl<'a> ExaminedDocument<'a> {
     pub(super) fn new(content: Option<&'a Content>, stack: &EditedStack<'_>) -> Option<Self> {
         let content = content?;
         let root = parse(content.as_str())?;
-        Some(Self { root, secrets: content.secrets(), is_bound: stack.is_bound, is_flag: stack.is_flag })
+        Some(Self {
+            root,
+            secrets: content.secrets(),
+            is_bound: stack.is_bound,
+            is_flag: stack.is_flag,
+            is_segment: stack.is_segment,
+        })
     }
 
     pub(super) fn is_killed(&self) -> bool {
@@ -31,7 +39,8 @@ impl<'a> ExaminedDocument<'a> {
 
     /// Whether no earlier document could lead to a warning about this one, so that none needs to be read.
     pub(super) fn is_unremarkable(&self, id: &ConfigId) -> bool {
-        !is_blank(&self.root)
+        !self.is_segment
+            && !is_blank(&self.root)
             && !has_notable_size(&self.root)
             && !has_flag_shape(&self.root)
             && self.plaintext_secrets(id, None).is_none()
@@ -45,10 +54,18 @@ impl<'a> ExaminedDocument<'a> {
         is_written: bool,
     ) -> Vec<ChangeWarning> {
         let mut found = match before {
-            _ if self.is_flag => self.rule_warnings(before.filter(|before| before.is_flag)),
+            _ if self.is_flag => {
+                flag_warnings(&id.key, &self.root, before.filter(|one| one.is_flag).map(|one| &one.root))
+            }
             Some(before) => size_warnings(&before.root, &self.root),
             None => Vec::new(),
         };
+        if self.is_segment {
+            found.extend(segment_warnings(
+                &self.root,
+                before.filter(|one| one.is_segment).map(|one| &one.root),
+            ));
+        }
         if is_written && let Some(places) = self.plaintext_secrets(id, before) {
             let text = format!("{places}; every reader sees a value that is not stored as a secret");
             found.push((WarningCode::PlaintextSecret, text));
@@ -68,27 +85,6 @@ impl<'a> ExaminedDocument<'a> {
 
     fn is_unbound_flag(&self) -> bool {
         !self.is_bound && has_flag_shape(&self.root)
-    }
-
-    fn rule_warnings(&self, before: Option<&Self>) -> Vec<(WarningCode, String)> {
-        let mut found = Vec::new();
-        if has_equal_branches(&self.root) && !before.is_some_and(|before| has_equal_branches(&before.root)) {
-            let text = "the flag serves the same to everyone, whether its rules match or not";
-            found.push((WarningCode::EqualBranches, text.to_owned()));
-        }
-
-        let unreachable = unreachable_rules(&self.root);
-        if before.is_none_or(|before| unreachable_rules(&before.root) != unreachable) {
-            let mut rules = ShortList::default();
-            for number in unreachable {
-                rules.push(format!("rule {number}"));
-            }
-            let reason = "can never apply: it matches nobody, or only those whom earlier rules match";
-            found.extend(
-                rules.text().map(|rules| (WarningCode::UnreachableRule, format!("{rules} {reason}"))),
-            );
-        }
-        found
     }
 
     /// The new values that look like secrets. A place that was secret stays so, unless it is unsealed on purpose.

@@ -2,8 +2,8 @@
 
 use domain::limits::DOCUMENT_BYTES_MAX;
 use domain::{
-    BindingChange, Command, ConfigId, ConfigKey, ConfigWrite, Content, EnvironmentId, LayerMode, Operation,
-    State,
+    BindingChange, ChangeKind, Command, ConfigId, ConfigKey, ConfigWrite, Content, EnvironmentId, LayerMode,
+    Operation, State, Version,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -22,6 +22,8 @@ pub(crate) struct EditedLayer {
 pub(crate) struct LayerEdits {
     /// `None` stands for a deletion.
     pub(super) layers: BTreeMap<ConfigId, Option<EditedLayer>>,
+    /// The layers that a rollback or an undo writes, each with the version that it returns to.
+    pub(super) restored: BTreeMap<ConfigId, Version>,
     /// An environment that gets another base, with the chain of that base.
     rebased: Option<(EnvironmentId, Vec<EnvironmentId>)>,
 }
@@ -60,6 +62,9 @@ impl LayerEdits {
         let layer =
             EditedLayer { content: write.content.clone(), mode: write.mode, binding: write.binding.clone() };
         self.put(write.id.clone(), layer);
+        if let ChangeKind::Rollback { from } = write.kind {
+            self.restored.insert(write.id.clone(), from);
+        }
     }
 
     fn delete(&mut self, id: &ConfigId) {

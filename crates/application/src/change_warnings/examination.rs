@@ -3,6 +3,7 @@
 use super::documents::ExaminedDocument;
 use super::edits::{CONFIG_COST_BYTES, LayerEdits};
 use super::inheritance::{change_summary, renamed_layers};
+use super::rollbacks::idle_rollback;
 use super::stack::{EditedStack, UnreadableStack};
 use super::words::ShortList;
 use crate::commit::{COMPARED_BYTES_MAX, ChangeWarning, WarningCode};
@@ -124,6 +125,7 @@ impl ChangeExamination<'_> {
                 }),
             };
             self.examine_rename(&id, bases);
+            self.warnings.extend(idle_rollback(self.view, self.edits, &id));
             if let Some(summary) = finding.summary.as_ref().filter(|_| !is_edited) {
                 self.inherited.entry(id.environment).or_default().push(format!("{key} {summary}"));
             }

@@ -8,7 +8,9 @@ mod edits;
 mod examination;
 mod freezes;
 mod inheritance;
+mod rollbacks;
 mod stack;
+mod targeting;
 mod words;
 
 pub(crate) use edits::{EditedLayer, LayerEdits};

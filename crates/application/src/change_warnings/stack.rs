@@ -3,7 +3,9 @@
 use super::edits::LayerEdits;
 use crate::layers::merged_contents;
 use crate::ports::View;
-use domain::{Binding, BindingChange, Config, ConfigId, Content, FLAG_SCHEMA, LayerMode, State};
+use domain::{
+    Binding, BindingChange, Config, ConfigId, Content, FLAG_SCHEMA, LayerMode, SEGMENT_SCHEMA, State,
+};
 
 /// A stored layer is gone or unreadable, or the layers do not merge.
 pub(super) struct UnreadableStack;
@@ -18,6 +20,7 @@ pub(super) struct EditedStack<'a> {
     layers: Vec<(LayerMode, LayerSource<'a>)>,
     pub(super) is_bound: bool,
     pub(super) is_flag: bool,
+    pub(super) is_segment: bool,
 }
 
 impl<'a> EditedStack<'a> {
@@ -72,10 +75,9 @@ impl<'a> EditedStack<'a> {
         layers: Vec<(LayerMode, LayerSource<'a>)>,
         binding: Option<&Binding>,
     ) -> Self {
-        let is_flag = binding.is_some_and(|binding| {
-            binding.schema.as_str() == FLAG_SCHEMA && state.is_built_in(&id.schema_id(&binding.schema))
-        });
-        Self { layers, is_bound: binding.is_some(), is_flag }
+        let is_flag = state.binds_built_in(id, binding, FLAG_SCHEMA);
+        let is_segment = state.binds_built_in(id, binding, SEGMENT_SCHEMA);
+        Self { layers, is_bound: binding.is_some(), is_flag, is_segment }
     }
 
     /// Whether the lowest layer is a merge patch, with no document to apply to.

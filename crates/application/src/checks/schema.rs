@@ -7,7 +7,8 @@ use crate::replica::LocalReplica;
 use crate::request::RequestContext;
 use crate::secrets::{SecretValues, redacted};
 use domain::{
-    Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Permission, Resource, SchemaRef, Timestamp,
+    Binding, BindingChange, ChangeKind, ConfigId, ConfigWrite, Permission, Resource, SEGMENT_SCHEMA,
+    SchemaRef, Timestamp,
 };
 use std::sync::Arc;
 
@@ -39,7 +40,10 @@ impl DocumentChecks {
         let content = &secrets.opened(ctx, view, id, &write.content).await?;
         let mut violations = validator.violations(content).await?;
         if stored_numbers::hit_limit(&violations) {
-            let stored = match view.state.config(id) {
+            // A document that only gets its binding is a new segment.
+            let is_new_segment = view.state.binds_built_in(id, binding.as_ref(), SEGMENT_SCHEMA)
+                && !view.state.has_built_in(id, SEGMENT_SCHEMA);
+            let stored = match view.state.config(id).filter(|_| !is_new_segment) {
                 _ if kind.copies() => Some(content.clone()),
                 Some(current) => stored_numbers::content(&*view.archive, id, current.version)?,
                 None => None,

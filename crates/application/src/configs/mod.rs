@@ -4,12 +4,14 @@ mod compare;
 mod diff;
 mod patch;
 mod read;
+mod refreshes;
 mod replay;
 mod rollback;
 mod write;
 
 pub use compare::{CompareEnvironments, ComparedConfig, DifferingConfigs};
 pub use patch::{PATCH_OPERATIONS_MAX, Patch, PatchConfig};
+pub(crate) use refreshes::is_only_refreshed;
 pub use rollback::Rollback;
 pub(crate) use rollback::restored_binding;
 pub(crate) use write::layer_mode;

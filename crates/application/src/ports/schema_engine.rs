@@ -23,7 +23,8 @@ impl Violation {
     /// The keyword for a number with too many digits or too large an exponent. It is then the only violation, because
     /// the document was not checked against the schema.
     pub const NUMBER_LIMIT: &str = "number";
-    /// The keyword for a constant that the rule of a flag misreads. The document then has no other kind of violation.
+    /// The keyword for a constant that the rule of a flag misreads, and for a segment whose condition is always true. The
+    /// document then has no other kind of violation.
     pub const FLAG_CONSTANT: &str = "flag-constant";
 }
 
@@ -97,7 +98,8 @@ pub trait Validator: Send + Sync {
     async fn violations(&self, document: &Content) -> Result<Vec<Violation>, CheckFault>;
 
     /// As [`Self::violations`], but the numbers that occur in `stored` are not limited. Such a number counts as the
-    /// nearest double if it is beyond the limits. A flag may keep the misread constants of `stored`.
+    /// nearest double if it is beyond the limits. A flag may keep the misread constants of `stored`, and a
+    /// segment its condition.
     async fn violations_allowing(
         &self,
         document: &Content,

@@ -3,6 +3,7 @@
 use super::ChangeRequests;
 use super::apply::{is_about_change, stored_command};
 use super::retry::require_retryable;
+use super::undo::require_undoable;
 use super::unsealing::label_effects;
 use crate::commit::{CommitMode, Effect, add_differences};
 use crate::error::Error;
@@ -161,7 +162,7 @@ fn offers(ctx: &RequestContext, view: &View, summary: &ChangeSummary, now: Times
             steers && request.is_releasable(now) && state.may_advance(who, request, now).is_ok(),
         ),
         (ChangeOffer::Abort, steers || (may_stop && returns_slowly)),
-        (ChangeOffer::Undo, may_undo && state.require_undoable(request).is_ok()),
+        (ChangeOffer::Undo, may_undo && require_undoable(view, request).is_ok()),
         (
             ChangeOffer::Retry,
             state.header().active_version >= COHORT_FORMAT_VERSION

@@ -1,9 +1,11 @@
-//! Submits the content of an ended change request again. The domain decides which approvals carry over.
+//! Submits the content of an ended or stale change request again. The domain decides which approvals carry over.
 
 use super::ChangeRequests;
 use super::apply::{stale, stored_command};
+use super::undo::require_undoable;
 use crate::checks::CheckedChange;
 use crate::commit::{ChangeResult, ScheduledView};
+use crate::configs::is_only_refreshed;
 use crate::error::Error;
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext};
@@ -17,15 +19,19 @@ use std::collections::BTreeSet;
 impl ChangeRequests {
     /// Makes a new request of the caller, with the content, the plan and the waivers of one that was not applied, or was
     /// undone. It keeps the times that are still ahead. Without a time, the new request does not start by itself.
+    ///
+    /// A request that is stale only because a segment has changed gets the new copies. The retry of its author replaces it.
     pub async fn retry(
         &self,
         ctx: &RequestContext,
         id: &ChangeRequestId,
     ) -> Result<ChangeResult<ChangeSummary>, Error> {
         let old = self.get(ctx, id, Freshness::LINEARIZABLE).await?.item.request;
+        let now = self.replica.now();
+        let is_replaced = old.ending_at(now).is_none() && old.author == ctx.actor;
         let terms = RequestTerms {
-            window: old.window.ahead_of(self.replica.now()),
-            replaces: None,
+            window: old.window.ahead_of(now),
+            replaces: is_replaced.then_some(id.number),
             retries: Some(id.number),
             ..old.terms()
         };
@@ -63,7 +69,9 @@ impl ChangeRequests {
         let old = view.state.visible_change(ctx.principal(), id, now).map_err(Error::Rejected)?;
         require_retryable(ctx, &view, old, now)?;
         let mut command = stored_command(&view, id)?;
-        if old.ending_at(now) == Some(Ending::Applied) {
+        // A later step has no preconditions, because the earlier ones have no versions yet.
+        let is_refreshed = view.state.stale_cause(old).is_some() && old.awaited().next().is_none();
+        if is_refreshed || old.ending_at(now) == Some(Ending::Applied) {
             expect_present(&view.state, &mut command);
         }
         let view = ScheduledView::of(ctx, view, &command.layers(), now).await?.view;
@@ -80,28 +88,73 @@ pub(super) fn require_retryable(
 ) -> Result<(), Error> {
     view.state.may_apply(ctx.principal(), old, now).map_err(Error::Rejected)?;
     let in_force = || Error::Rejected(ReviewRefusal::NotRetryable(old.id.number).into());
-    let is_current = match old.ending_at(now).ok_or_else(in_force)? {
-        Ending::Applied
-            if old.changed_layers().next().is_none() || view.state.require_undoable(old).is_ok() =>
+    let is_current = match old.ending_at(now) {
+        None if !view.state.is_stale(old) => return Err(in_force()),
+        Some(Ending::Applied)
+            if old.changed_layers().next().is_none() || require_undoable(view, old).is_ok() =>
         {
             return Err(in_force());
         }
-        Ending::Applied => is_as_before(view, old)?,
-        Ending::Aborted | Ending::Rejected | Ending::Withdrawn | Ending::Expired => {
-            has_same_steps(&view.state, old, now) && view.state.stale_cause(old).is_none()
+        Some(Ending::Applied) => is_as_before(view, old)?,
+        None | Some(Ending::Aborted | Ending::Rejected | Ending::Withdrawn | Ending::Expired) => {
+            has_same_steps(&view.state, old, now)
+                && (view.state.stale_cause(old).is_none() || has_only_outdated_copies(view, old, now)?)
         }
     };
     if is_current { Ok(()) } else { Err(stale(&old.id)) }
 }
 
-/// Whether a retry would follow exactly the steps that the documents of the request were made from.
+/// Whether a retry would follow exactly the steps that the documents of the request were made from, or their retries.
 fn has_same_steps(state: &State, old: &ChangeRequest, now: Timestamp) -> bool {
     let Some(start) = old.window.ahead_of(now).not_before else { return old.awaited().next().is_none() };
+    let original = |number| {
+        let retried =
+            |number: &u64| state.change(&ChangeRequestId { number: *number, ..old.id.clone() })?.retries;
+        std::iter::successors(Some(number), retried).last()
+    };
+
     let near = state.layers_near(old.targets.iter().filter_map(ChangeTarget::layer));
     let earlier =
         state.steps_on(&near, None).into_iter().filter(|step| step.window.not_before <= Some(start));
     let numbers: BTreeSet<u64> = earlier.flat_map(|step| step.awaited().chain([step.id.number])).collect();
-    numbers.into_iter().eq(old.awaited())
+
+    // A step that was retried twice would be made twice.
+    let originals: BTreeSet<u64> = numbers.iter().copied().filter_map(original).collect();
+    originals.len() == numbers.len() && originals == old.awaited().filter_map(original).collect()
+}
+
+/// Whether changes of segments are all that has happened to the layers of the request, and to those near them.
+fn has_only_outdated_copies(view: &View, old: &ChangeRequest, now: Timestamp) -> Result<bool, Error> {
+    // Approvals hold only for the copies that their approvers saw.
+    if old.lends_approvals(now) {
+        return Ok(false);
+    }
+    let state = &view.state;
+    let is_known =
+        |revision| revision <= old.revision || old.follows.iter().any(|step| step.applied == Some(revision));
+
+    let mut is_refreshed = false;
+    for target in &old.targets {
+        let Some(id) = target.layer() else { return Ok(false) };
+        // The purge of a deleted config leaves no revision to compare.
+        if target.version > 0 && state.config(id).is_none() && old.awaited().next().is_none() {
+            return Ok(false);
+        }
+        for environment in state.near(&id.environment_id()) {
+            if state.environment(&environment).is_none_or(|found| found.linked() > old.revision) {
+                return Ok(false);
+            }
+            let layer = environment.config(&id.key);
+            if state.layer_changed(&layer).is_none_or(is_known) {
+                continue;
+            }
+            if !is_only_refreshed(view, &layer, is_known)? {
+                return Ok(false);
+            }
+            is_refreshed = true;
+        }
+    }
+    Ok(is_refreshed)
 }
 
 /// Whether each layer of an applied request is again what it was at the submission.
@@ -124,7 +177,7 @@ fn is_as_before(view: &View, old: &ChangeRequest) -> Result<bool, Error> {
     Ok(true)
 }
 
-/// Replaces the preconditions of the writes, because the undo has made new versions.
+/// Replaces the preconditions of the writes, because an undo or a segment has made new versions.
 fn expect_present(state: &State, command: &mut Command) {
     let present = |id: &ConfigId| match state.config(id) {
         Some(layer) => Precondition::Version(layer.version),

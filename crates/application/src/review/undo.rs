@@ -1,6 +1,7 @@
 //! Undoes an applied change request: writes its layers as they were at its submission, as new versions.
 
 use super::ChangeRequests;
+use crate::configs::is_only_refreshed;
 use crate::error::{DocumentFault, Error};
 use crate::ports::{Freshness, View};
 use crate::request::{ChangeRoute, RequestContext, yield_now};
@@ -8,8 +9,8 @@ use crate::transactions::{Step, Transact};
 use crate::write::{ChangeSummary, WriteOutcome};
 use domain::limits::{COMMAND_CONTENT_BYTES_MAX, MESSAGE_BYTES_MAX};
 use domain::{
-    Binding, BindingChange, ChangeKind, ChangeRequestId, ChangeTarget, ConfigId, Content, GuardUndo, Message,
-    Permission, Precondition, Resource, StageFindings, Version,
+    Binding, BindingChange, ChangeKind, ChangeRequest, ChangeRequestId, ChangeTarget, ConfigId, Content,
+    GuardUndo, Message, Permission, Precondition, Resource, ReviewRefusal, StageFindings, Version,
 };
 
 impl ChangeRequests {
@@ -63,7 +64,7 @@ impl ChangeRequests {
         for layer in request.changed_layers() {
             ctx.require(view, Permission::DocumentRead, Resource::Config(layer), now)?;
         }
-        view.state.require_undoable(request).map_err(|refusal| Error::Rejected(refusal.into()))?;
+        require_undoable(view, request)?;
         let mut steps = Vec::new();
         let mut bytes = 0;
         for target in &request.targets {
@@ -90,6 +91,23 @@ impl ChangeRequests {
             Message::parse(&text[..text.floor_char_boundary(MESSAGE_BYTES_MAX)]).unwrap_or_default();
         Box::pin(self.transactions.transact(ctx, Transact { steps, message })).await?.map(|_| Ok(()))
     }
+}
+
+/// Checks that the configs are as the request left them. A flag may have newer copies of its segments.
+pub(super) fn require_undoable(view: &View, request: &ChangeRequest) -> Result<(), Error> {
+    let checked = view.state.require_undoable(request);
+    let (Err(ReviewRefusal::ChangedSince { number, .. }), Some(end)) = (&checked, &request.end) else {
+        return checked.map_err(|refusal| Error::Rejected(refusal.into()));
+    };
+    let is_known = |revision| revision <= end.revision;
+    for id in request.changed_layers() {
+        if !view.state.layer_changed(id).is_none_or(is_known) && !is_only_refreshed(view, id, is_known)? {
+            return Err(Error::Rejected(
+                ReviewRefusal::ChangedSince { number: *number, id: id.clone() }.into(),
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// The operation that gives a layer its earlier document, mode and binding. Older requests have not recorded pins, so

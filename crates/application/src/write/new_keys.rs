@@ -10,7 +10,8 @@ use crate::error::Error;
 use crate::ports::View;
 use crate::request::{RequestContext, yield_now};
 use domain::{Command, ConfigId, ConfigWrite, Content, EnvironmentId, FLAG_SCHEMA, Operation, State};
-use exact_json::{JsonNode, parse};
+use exact_json::parse;
+use flag_rules::uses_flag_key;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of instances that a warning names. It counts the others.
@@ -158,7 +159,7 @@ pub(crate) async fn buckets_depend_on_key(
     }
     let content = content.clone();
     ctx.work(content.as_str().len(), move || {
-        parse(content.as_str()).is_some_and(|flag| flag.place("/targeting").is_ok_and(uses_key))
+        parse(content.as_str()).is_some_and(|flag| flag.place("/targeting").is_ok_and(uses_flag_key))
     })
     .await
 }
@@ -169,37 +170,4 @@ pub(crate) fn is_flag_layer(state: &State, layer: &ConfigId) -> bool {
         .subtree(&layer.environment_id())
         .iter()
         .any(|environment| state.has_built_in(&environment.config(&layer.key), FLAG_SCHEMA))
-}
-
-/// Whether a rule reads the flag's key. A split does, unless its first operand is a value to hash instead of a bucket.
-fn uses_key(rule: &JsonNode<'_>) -> bool {
-    match rule {
-        JsonNode::Scalar(text) => *text == r#""$flagd.flagKey""#,
-        JsonNode::Array(operands) => operands.iter().any(uses_key),
-        JsonNode::Object(operators) => {
-            let first = match rule.place("/fractional") {
-                Ok(JsonNode::Array(operands)) => operands.first(),
-                _ => None,
-            };
-            matches!(first, Some(JsonNode::Array(_)))
-                || operators.iter().any(|operator| uses_key(&operator.value))
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_split_uses_the_key_unless_it_hashes_something_else() {
-        let check = |rule| uses_key(&parse(rule).expect("JSON"));
-        assert!(check(r#"{"fractional":[["on",1],["off",9]]}"#));
-        assert!(check(r#"{"if":["killed","off",{"fractional":[["on",1],["off",9]]}]}"#));
-        assert!(check(
-            r#"{"fractional":[{"cat":[{"var":"$flagd.flagKey"},{"var":"team"}]},["on"],["off"]]}"#
-        ));
-        assert!(!check(r#"{"fractional":[{"var":"team"},["on",1],["off",9]]}"#));
-        assert!(!check(r#"{"fractional":null,"if":[{"var":"fractional"},"on","off"]}"#));
-    }
 }

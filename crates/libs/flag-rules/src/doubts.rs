@@ -1,10 +1,13 @@
 //! Warnings about rules that are right only for some contexts, and about contexts that a rule cannot read.
 
+use crate::coercion::parse_number;
 use crate::context::FlagContext;
 use crate::evaluation::RuleEvaluation;
 use crate::fault::quoted;
+use crate::value::RuleValue;
 use crate::version::{begins_with_year, is_version};
-use crate::walk::{each_operation, string, variable};
+use crate::walk::{each_operation, items, string, variable};
+use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
 const NO_VERSION: &str = "\"sem_ver\" returns null for it, which counts as false";
@@ -28,6 +31,19 @@ pub fn doubts(definition: &str, context: Option<&FlagContext>) -> BTreeSet<Strin
                 ));
             } else if context.is_none() && constants.any(|text| begins_with_year(&text)) {
                 found.insert(format!("if {path} has a leading zero, as in 2026.01.5, {NO_VERSION}"));
+            }
+        } else if let ("in", [_, list], Some(RuleValue::Number(sent))) =
+            (operation.name, operation.operands, sent)
+        {
+            let is_misread = |text: &String| {
+                parse_number(text).unwrap_or(0.0).partial_cmp(sent).is_some_and(Ordering::is_eq)
+                    && *text != sent.to_string()
+            };
+            if let Some(text) = items(list).iter().filter_map(string).find(is_misread) {
+                found.insert(format!(
+                    "{path} is the number {sent}, which equals {} in a list; send it as a string to match exactly",
+                    quoted(&text)
+                ));
             }
         } else if operation.is_ordering() {
             let differs =

@@ -85,7 +85,11 @@ impl<'a> RuleEvaluation<'a> {
         Ok(value)
     }
 
-    fn call(&mut self, function: RuleFunction, given: &RuleValue) -> Result<RuleValue, FlagFailure> {
+    pub(crate) fn call(
+        &mut self,
+        function: RuleFunction,
+        given: &RuleValue,
+    ) -> Result<RuleValue, FlagFailure> {
         let operands = given.as_list().unwrap_or(std::slice::from_ref(given));
         Ok(match function {
             RuleFunction::Var => self.variable(given)?,

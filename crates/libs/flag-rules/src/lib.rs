@@ -17,23 +17,30 @@ mod flag;
 mod functions;
 mod operator;
 mod outcomes;
+mod reach;
 mod rule;
 mod segment;
+mod segment_doubts;
 #[cfg(test)]
 mod tests;
 mod value;
 mod version;
 mod walk;
 
-pub use branches::{has_equal_branches, has_flag_shape, has_kill_switch, is_killed, unreachable_rules};
+pub use branches::{
+    DoubtfulRule, RuleDoubt, doubtful_rules, has_equal_branches, has_flag_shape, has_kill_switch, is_killed,
+};
 pub use constants::misread_constants;
 pub use context::FlagContext;
 pub use doubts::doubts;
 pub use fault::{FlagFailure, FlagFault};
 pub use flag::{Flag, FlagReason, FlagResult};
 pub use segment::{
-    SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, segment_condition, segment_copies,
-    segment_copies_bytes, segment_faults, with_segment_copies,
+    SEGMENT_MARK, SEGMENT_SHAPE, copied_segment, may_copy_segment, refreshed_segments, segment_condition,
+    segment_copies, segment_copies_bytes, segment_faults, with_segment_copies,
+};
+pub use segment_doubts::{
+    SegmentDoubt, TENTH_OF_USERS, everyone_fault, odd_users, segment_doubts, uses_flag_key,
 };
 
 /// The JSON Schema of a flag, draft 2020-12. [`Flag::parse`] checks all that it says, and more.

@@ -5,7 +5,7 @@ use crate::operator::{OperatorSyntax, RuleFunction, RuleOperator};
 use crate::value::{RuleValue, VALUE_BYTES};
 use std::ops::Add;
 
-#[derive(Debug)]
+#[derive(Debug, PartialEq)]
 pub(crate) enum TargetingRule {
     Constant(RuleValue),
     /// An array with an operation in it.

@@ -77,6 +77,18 @@ pub fn with_segment_copies(flag: &str, conditions: &BTreeMap<String, String>) ->
     edited.map_or_else(|| flag.to_owned(), |node| node.text())
 }
 
+/// The segments whose copies differ between two texts of a flag; empty if anything else differs too.
+pub fn refreshed_segments(before: &str, after: &str) -> Vec<String> {
+    let old = segment_copies(before);
+    let mut new = segment_copies(after);
+    new.retain(|name, copy| old.get(name) != Some(copy));
+    // The size comes first, because many references to a large copy would make a huge text.
+    let is_refresh = !new.is_empty()
+        && segment_copies_bytes(before, &new) <= after.len()
+        && with_segment_copies(before, &new) == after;
+    if is_refresh { new.into_keys().collect() } else { Vec::new() }
+}
+
 /// The size of the copies that [`with_segment_copies`] would insert, in bytes.
 pub fn segment_copies_bytes(flag: &str, conditions: &BTreeMap<String, String>) -> usize {
     let mut bytes = 0;

@@ -10,7 +10,7 @@ pub(crate) const VALUE_BYTES: usize = 16;
 pub(crate) type RuleMembers = BTreeMap<Arc<str>, RuleValue>;
 
 /// A value. Cloning it and asking for its size take constant time.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) enum RuleValue {
     Null,
     Bool(bool),

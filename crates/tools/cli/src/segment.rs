@@ -16,6 +16,8 @@ use guardian_client::api::{
 use guardian_client::{Call, CallPrecondition, EnvironmentClient, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 const USERS: &str = "users";
 const ATTRIBUTE: &str = "attribute";
@@ -31,7 +33,7 @@ pub enum SegmentVerb {
     ///
     /// A segment is a config, so `guardian get`, `history`, `rollback` and `delete` work on it too.
     #[command(
-        after_help = "Examples:\n  guardian segment set beta --add ann --add bob\n  guardian segment set staff --condition @staff.yaml"
+        after_help = "Examples:\n  guardian segment set beta --add ann --add bob\n  guardian segment set beta --add-file testers.txt\n  guardian segment set staff --condition @staff.yaml"
     )]
     Set(Box<SegmentSetArgs>),
     /// List the flags that use a segment
@@ -50,6 +52,9 @@ pub struct SegmentSetArgs {
     /// Add a user to the list. May be repeated
     #[arg(long, value_name = "USER")]
     add: Vec<String>,
+    /// Add the users of a file, which has one on each line
+    #[arg(long, value_name = "FILE")]
+    add_file: Option<PathBuf>,
     /// Remove a user from the list. May be repeated
     #[arg(long, value_name = "USER")]
     remove: Vec<String>,
@@ -57,7 +62,7 @@ pub struct SegmentSetArgs {
     #[arg(long, value_name = "PATH")]
     attribute: Option<String>,
     /// A rule in place of a list: JSON, @FILE, or - for standard input
-    #[arg(long, value_name = "RULE", conflicts_with_all = ["add", "remove", "attribute"])]
+    #[arg(long, value_name = "RULE", conflicts_with_all = ["add", "add_file", "remove", "attribute"])]
     condition: Option<String>,
     #[command(flatten)]
     change: WithRollout<ChangeArgs>,
@@ -73,7 +78,13 @@ pub async fn run(invocation: &Invocation, command: SegmentVerb) -> Result {
                 .minor_column("CHANGED", |segment| ago(&segment.meta.updated_at));
             invocation.out.list(&read_bound(&environment, "", is_segment).await?, &table)
         }
-        SegmentVerb::Set(args) => Box::pin(set(invocation, &environment, &args)).await,
+        SegmentVerb::Set(mut args) => {
+            if let Some(path) = &args.add_file {
+                let users = read_users(path)?;
+                args.add.extend(users);
+            }
+            Box::pin(set(invocation, &environment, &args)).await
+        }
         SegmentVerb::UsedBy { key } => {
             require_segment(&environment.config(&key).await?)?;
             let uses = environment
@@ -154,17 +165,25 @@ impl SegmentSetArgs {
             }
         }
         users.retain(|user| !self.remove.contains(user));
-        for user in &self.add {
-            if !users.contains(user) {
-                users.push(user.clone());
-            }
-        }
+        let mut known: BTreeSet<String> = users.iter().cloned().collect();
+        users.extend(self.add.iter().filter(|user| known.insert((*user).clone())).cloned());
         segment.set(USERS, serde_json::Value::from(users).to_string());
         if let Some(attribute) = &self.attribute {
             segment.set(ATTRIBUTE, quoted(attribute));
         }
         Ok(segment.text())
     }
+}
+
+/// Ignores empty lines, and spaces around a user.
+fn read_users(path: &Path) -> Result<Vec<String>> {
+    let text = user_files::read_text(path)?;
+    let users: Vec<String> =
+        text.split(['\n', '\r']).map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned).collect();
+    if users.is_empty() {
+        return Err(Failure::usage(format!("--add-file: {} has no users", path.display())));
+    }
+    Ok(users)
 }
 
 fn require_segment(config: &ConfigBody) -> Result {

@@ -34,6 +34,7 @@ pub(crate) fn history_item(config: &ConfigRevision) -> HistoryItem {
         },
         mode: (config.mode != LayerMode::Replace).then(|| layer_mode_body(config.mode)),
         environment: None,
+        refreshed_segments: Vec::new(),
     }
 }
 
@@ -57,6 +58,7 @@ pub(crate) fn effective_item(change: &EffectiveChange) -> HistoryItem {
             from_environment: None,
             mode: None,
             environment: Some(environment.name.to_string()),
+            refreshed_segments: Vec::new(),
         },
     }
 }

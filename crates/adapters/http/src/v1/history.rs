@@ -10,9 +10,10 @@ use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
+use application::RequestContext;
 use axum::extract::{OriginalUri, State};
 use axum::response::Response;
-use domain::{Revision, Version};
+use domain::{ConfigRevision, Revision, Version};
 use guardian_api::{HistoryItem, HistoryVersion, List};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
@@ -49,20 +50,39 @@ async fn list_config_history(
         let (request, freshness) =
             list.request(&page, read.freshness(), |text| text.parse().ok().map(Revision))?;
         let page = api.app.configs.effective_history(&ctx, &id, request, freshness).await?;
-        let items: Vec<HistoryItem> = page.items.iter().map(effective_item).collect();
+        let mut items: Vec<HistoryItem> = page.items.iter().map(effective_item).collect();
+        let versions: Vec<_> = page.items.iter().map(application::EffectiveChange::layer).collect();
+        name_segments(&api, &ctx, items.iter_mut().collect(), &versions, page.revision).await?;
         let items = authored(&api, &ctx, &id.project, freshness, items).await;
-        let items = reviewed(items, page.items.iter().map(application::EffectiveChange::layer));
+        let items = reviewed(items, versions.into_iter());
         let next = page.next.map(|revision| revision.to_string());
         return list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms);
     }
     let (request, freshness) =
         list.request(&page, read.freshness(), |text| text.parse().ok().map(Version))?;
     let page = api.app.configs.history(&ctx, &id, request, freshness).await?;
-    let items: Vec<HistoryItem> = page.items.iter().map(history_item).collect();
+    let mut items: Vec<HistoryItem> = page.items.iter().map(history_item).collect();
+    let versions: Vec<_> = page.items.iter().map(Some).collect();
+    name_segments(&api, &ctx, items.iter_mut().collect(), &versions, page.revision).await?;
     let items = authored(&api, &ctx, &id.project, freshness, items).await;
-    let items = reviewed(items, page.items.iter().map(Some));
+    let items = reviewed(items, versions.into_iter());
     let next = page.next.map(|version| version.to_string());
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
+}
+
+/// Adds to each item the segments that its version only refreshed. `versions` has one entry for each item.
+pub(super) async fn name_segments(
+    api: &Api,
+    ctx: &RequestContext,
+    items: Vec<&mut HistoryItem>,
+    versions: &[Option<&ConfigRevision>],
+    revision: Revision,
+) -> Result<(), Problem> {
+    let segments = Box::pin(api.app.configs.refreshed_segments(ctx, versions, revision)).await?;
+    for (item, segments) in items.into_iter().zip(segments) {
+        item.refreshed_segments = segments;
+    }
+    Ok(())
 }
 
 /// Read one version of a config
@@ -84,6 +104,7 @@ async fn get_config_version(
     let document = api.app.configs.version(&ctx, &id, version, freshness).await?;
 
     let mut body = history_version(&document.item);
+    name_segments(&api, &ctx, vec![&mut body.item], &[Some(&document.item)], document.revision).await?;
     let named = authored(&api, &ctx, &id.project, freshness, vec![body.item]).await.swap_remove(0);
     body.item = named.item;
     let review = document.item.review_outcome.as_deref().map(crate::convert::change_request::review_body);

@@ -1,6 +1,7 @@
 //! Reads across a project: matrix, search, activity, blame and allowed actions.
 
 use super::actors::{authored, reviewed};
+use super::history::name_segments;
 use crate::convert::history::effective_item;
 use crate::convert::overview::{
     action_item, activity_item, blame_body, column_body, position, position_text, row_body, search_item,
@@ -131,9 +132,12 @@ async fn list_activity(
     let list = listing(&uri, &part, &rest);
     let (request, freshness) = list.request(&page, read.freshness(), position)?;
     let page = api.app.overview.activity(&ctx, &part, &filter, request, freshness).await?;
-    let items: Vec<ActivityItem> = page.items.iter().map(activity_item).collect();
+    let mut items: Vec<ActivityItem> = page.items.iter().map(activity_item).collect();
+    let versions: Vec<_> = page.items.iter().map(application::EffectiveChange::layer).collect();
+    let changes = items.iter_mut().map(|item| &mut item.change).collect();
+    name_segments(&api, &ctx, changes, &versions, page.revision).await?;
     let items = authored(&api, &ctx, &part.project, freshness, items).await;
-    let items = reviewed(items, page.items.iter().map(application::EffectiveChange::layer));
+    let items = reviewed(items, versions.into_iter());
     let next = page.next.as_ref().map(position_text);
     list.answer(items, next.as_deref(), page.revision, freshness, page.stale_for_ms)
 }

@@ -133,7 +133,8 @@ async fn undo_change(
 ///
 /// Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
 /// carry over only after an automatic abort, within the window of the first request. Needs format version 4.
-/// `not_before` and `not_after` are kept if they are still ahead.
+/// `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
+/// changed gets the new copies of that segment, and its author's retry withdraws it.
 #[utoipa::path(post, path = "/api/v1/projects/{project}/changes/{change}/retry", tag = "changes", params(ChangePath),
     responses((status = 201, description = "The new request, which has not started", body = ChangeRequestBody,
         headers(("Location" = String, description = "The URL of the new resource"))), RetryRefusals))]

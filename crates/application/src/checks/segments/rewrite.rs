@@ -6,8 +6,8 @@ use crate::error::{Error, SegmentRefusal};
 use crate::ports::Violation;
 use crate::request::ChangeRoute;
 use domain::{
-    BindingChange, ChangeKind, Command, ConfigId, ConfigWrite, Content, DeletionRequest, Operation,
-    Permission, Precondition, SealTerms,
+    BindingChange, ChangeKind, ChangeRequestId, Command, ConfigId, ConfigWrite, Content, DeletionRequest,
+    Operation, Permission, Precondition, SealTerms,
 };
 use std::collections::BTreeMap;
 
@@ -58,8 +58,12 @@ impl SegmentCheck<'_> {
         }
         let is_stored = match &self.ctx.route {
             ChangeRoute::Apply(_) | ChangeRoute::Finish(..) | ChangeRoute::Review(_) => true,
-            // A retry may keep the approvals of its request.
-            ChangeRoute::Propose(terms) => terms.retries.is_some(),
+            // A retry that keeps the approvals of its request must also keep its content.
+            ChangeRoute::Propose(terms) => terms.retries.is_some_and(|number| {
+                let old =
+                    self.before.state.change(&ChangeRequestId { project: flag.project.clone(), number });
+                old.is_some_and(|old| old.lends_approvals(self.checks.replica.now()))
+            }),
             ChangeRoute::Direct | ChangeRoute::Emergency(_) | ChangeRoute::Undo(_) => false,
         };
         if is_stored {

@@ -4,6 +4,7 @@ mod buckets;
 mod constants;
 mod definitions;
 mod limits;
+mod reach;
 mod targeting;
 
 use crate::{Flag, FlagContext};

@@ -12,6 +12,7 @@ use guardian_client::api::{Code, HistoryItem, HistoryVersion, LayerModeBody};
 use guardian_client::{EnvironmentClient, Method, Pages};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use std::collections::BTreeSet;
 
 /// Maximum number of changes to an effective document that are searched for those of bases.
 const SEARCHED_MAX: usize = 1000;
@@ -33,7 +34,8 @@ pub fn is_from_base(environment: &EnvironmentClient, change: &HistoryItem) -> bo
     change.kind == NEW_BASE || origin(change) != environment.name()
 }
 
-/// The newest change that a base made to the values of a document after a revision. A binding changes none.
+/// The newest change that a base made to the values of a document after a revision. A binding changes none, and
+/// a new copy of a segment is a change of that segment.
 pub async fn last_of_values(
     environment: &EnvironmentClient,
     key: &str,
@@ -45,7 +47,7 @@ pub async fn last_of_values(
     };
     let mut history = effective_history(environment, key).take(SEARCHED_MAX);
     while let Some(change) = history.next().await.transpose()?.filter(|change| change.revision > after) {
-        if is_from_base(environment, &change) {
+        if is_from_base(environment, &change) && change.refreshed_segments.is_empty() {
             let before = at(change.revision - 1).await;
             if before.is_none() || before != at(change.revision).await {
                 return Ok(Some(change));
@@ -173,6 +175,16 @@ async fn undo(
 ) -> Result<Vec<String>> {
     let (Some(&newest), Some(&oldest)) = (changes.first(), changes.last()) else { return Ok(Vec::new()) };
     let name = origin(oldest);
+    // A rollback of the flag would get the present copies again.
+    if changes.iter().all(|change| !change.refreshed_segments.is_empty()) {
+        let segments: BTreeSet<_> = changes.iter().flat_map(|change| &change.refreshed_segments).collect();
+        let line = |segment: &String| {
+            let history = invocation.suggestion(&["history", segment], name);
+            format!("To undo it, roll back segment {segment}. Its versions: {history}")
+        };
+        return Ok(segments.into_iter().map(line).collect());
+    }
+
     let base = invocation.client()?.environment(invocation.target.project_name()?, name);
     let is_first = oldest.version == 1 || oldest.kind == "create";
     let (now, before, is_readable) = match base.history(key).next().await.transpose().map_err(Failure::from) {

@@ -11,6 +11,9 @@ const NAMED_REQUESTS_MAX: usize = 10;
 
 pub fn kind(item: &HistoryItem) -> String {
     match (item.from_version, &item.from_environment) {
+        _ if !item.refreshed_segments.is_empty() => {
+            format!("segment {}", inert(&item.refreshed_segments.join(", ")))
+        }
         (None, _) => item.kind.clone(),
         (Some(from), None) => format!("{} to {from}", item.kind),
         (Some(from), Some(environment)) => format!("{} from {environment} {from}", item.kind),

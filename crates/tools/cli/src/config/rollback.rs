@@ -10,6 +10,7 @@ use super::{existing, suggest, written};
 use crate::change::{ChangeArgs, WithRollout};
 use crate::complete;
 use crate::invocation::{Confirmation, Invocation};
+use crate::output::note;
 use crate::secret::exposure;
 use clap::Args;
 use exact_json::JsonNode;
@@ -20,6 +21,7 @@ use guardian_client::api::{
 use guardian_client::{EnvironmentClient, Method};
 use guardian_toolkit::exit;
 use guardian_toolkit::failure::{Failure, Result};
+use std::collections::BTreeSet;
 
 /// `guardian rollback`.
 #[derive(Args, Debug)]
@@ -83,11 +85,14 @@ pub async fn run(invocation: &Invocation, args: RollbackArgs) -> Result {
     suggest(&environment, key, done).await
 }
 
-/// The last change to the document of an environment's own layer. Later versions have changed only its binding.
+/// The last change to the document of an environment's own layer. Later versions have changed only its binding, or its
+/// copies of segments.
 struct LastLayerChange {
     newest: HistoryItem,
     change: HistoryItem,
     previous: Option<HistoryItem>,
+    /// The segments that have changed since.
+    segments: BTreeSet<String>,
 }
 
 impl LastLayerChange {
@@ -100,12 +105,18 @@ impl LastLayerChange {
         };
         let Some(newest) = newest else { return Ok(None) };
         let mut change = newest.clone();
+        let mut segments = BTreeSet::new();
         loop {
+            let is_refresh = !change.refreshed_segments.is_empty();
+            segments.extend(change.refreshed_segments.iter().cloned());
             match history.try_next().await? {
-                Some(item) if item.content_sha256 == newest.content_sha256 && item.mode == newest.mode => {
+                Some(item)
+                    if is_refresh
+                        || (item.content_sha256 == change.content_sha256 && item.mode == change.mode) =>
+                {
                     change = item;
                 }
-                previous => return Ok(Some(Self { newest, change, previous })),
+                previous => return Ok(Some(Self { newest, change, previous, segments })),
             }
         }
     }
@@ -196,6 +207,12 @@ impl ConfigRollback<'_> {
         let own = LastLayerChange::read(environment, key).await?;
         let previous =
             own.as_ref().and_then(|own| own.previous.as_ref()).filter(|item| item.kind != "delete");
+        for segment in own.iter().flat_map(|own| &own.segments) {
+            note(&format!(
+                "Segment {segment} has changed since the last change of {key}, and stays as it is. To roll it back: {}",
+                self.instead(&["rollback", segment])
+            ));
+        }
         let changed = own.as_ref().map_or(0, |own| own.change.revision);
         if let Some(last) = last_of_values(environment, key, changed).await? {
             explain(invocation, environment, key, &[last], &args.change.kept_options()).await;

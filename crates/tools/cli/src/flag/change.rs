@@ -287,6 +287,11 @@ impl FlagChange<'_> {
             for doubt in flag_rules::doubts(definition, None) {
                 note(&inert(&format!("warning: {doubt}")));
             }
+            if self.edit.keeps_other_order(TextObject::parse(definition).unwrap_or_default()) {
+                note(
+                    "warning: the segments of the flag keep their order; to change it, use --first-segment NAME",
+                );
+            }
         }
     }
 

@@ -48,6 +48,9 @@ struct RuleArgs {
     /// Serve a variant, by default `on`, to a segment, before the percentages or the rule apply. May be repeated
     #[arg(long = "segment", value_name = "NAME[=VARIANT]")]
     segments: Vec<String>,
+    /// Put a segment before the others, such as a block list. A user gets the variant of the first segment that matches
+    #[arg(long, value_name = "NAME")]
+    first_segment: Option<String>,
     /// Stop serving a variant to a segment. May be repeated
     #[arg(long = "remove-segment", value_name = "NAME")]
     removed_segments: Vec<String>,
@@ -69,6 +72,7 @@ pub struct FlagEdit {
     default: Option<String>,
     rule: RuleEdit,
     segments: Vec<String>,
+    first_segment: Option<String>,
     removed_segments: Vec<String>,
     kill: KillEdit,
 }
@@ -120,6 +124,7 @@ impl FlagEditArgs {
             added.set(name, value.map_err(|failure| failure.during(format_args!("--variant {name}")))?);
         }
         let segments = rule.segments;
+        let first_segment = rule.first_segment;
         let removed_segments = rule.removed_segments;
         let rule = match (rule.split, rule.targeting) {
             (Some(split), _) => RuleEdit::Split { split, replaces_rule: rule.replace_rule },
@@ -140,6 +145,7 @@ impl FlagEditArgs {
             default,
             rule,
             segments,
+            first_segment,
             removed_segments,
             kill: KillEdit::Keep,
         })
@@ -181,7 +187,15 @@ impl FlagEdit {
     }
 
     fn names_segments(&self) -> bool {
-        !self.segments.is_empty() || !self.removed_segments.is_empty()
+        !self.segments.is_empty() || self.first_segment.is_some() || !self.removed_segments.is_empty()
+    }
+
+    /// Whether the edited flag has its segments in another order than the options name them.
+    pub fn keeps_other_order(&self, mut edited: TextObject) -> bool {
+        KillSwitch::take(&mut edited);
+        let branches = SegmentBranches::take(&mut edited);
+        let positions = self.segments.iter().filter_map(|term| branches.position(segment_term(term).0));
+        self.first_segment.is_none() && !positions.is_sorted()
     }
 
     /// Edits the present definition, or that of a new flag. `inherits_rule` says that the environment has no rule of its own.
@@ -264,7 +278,7 @@ impl FlagEdit {
         let variants = flag.definition.object(VARIANTS);
         let off = variants.members().find(|(_, value)| *value == "false").map(|(name, _)| name);
         for term in &self.segments {
-            let (name, variant) = term.split_once('=').unwrap_or((term, "on"));
+            let (name, variant) = segment_term(term);
             require_variant("--segment", variant, &variants)?;
             branches.set(name, variant);
             // Otherwise everyone would get what was meant for the segment.
@@ -275,6 +289,15 @@ impl FlagEdit {
             {
                 flag.set(DEFAULT, &quoted(off));
             }
+        }
+
+        if let Some(name) = &self.first_segment
+            && !branches.put_first(name)
+        {
+            return Err(Failure::usage(format!(
+                "--first-segment: `{name}` is not among the segments that begin the rule"
+            ))
+            .advise(format!("add it in the same command, with --segment {name}=VARIANT")));
         }
         if let Some(rule) = branches.rule(&flag.definition) {
             flag.set(TARGETING, &rule);
@@ -307,6 +330,11 @@ impl FlagEdit {
         }
         Ok(())
     }
+}
+
+/// The segment and the variant of `NAME[=VARIANT]`.
+fn segment_term(term: &str) -> (&str, &str) {
+    term.split_once('=').unwrap_or((term, "on"))
 }
 
 impl EditedFlag {

@@ -12,6 +12,7 @@ use guardian_client::api::{
 };
 use guardian_client::{EnvironmentClient, Method, ProjectClient};
 use guardian_toolkit::failure::Result;
+use std::future::ready;
 
 /// How many versions of the base are searched for its kill.
 const VERSIONS_MAX: usize = 100;
@@ -71,7 +72,9 @@ pub async fn followers(
 
 /// Whether one transaction wrote the layer and the base. A kill that the environment got separately must stay.
 async fn was_written_with(heir: &EnvironmentClient, base: &EnvironmentClient, key: &str) -> bool {
-    let Some(Ok(last)) = heir.history(key).next().await else { return false };
+    // The change of a segment also writes several layers at once.
+    let mut own = heir.history(key).try_filter(|version| ready(version.refreshed_segments.is_empty()));
+    let Some(Ok(last)) = own.next().await else { return false };
     let versions: Vec<_> = base.history(key).take(VERSIONS_MAX).try_collect().await.unwrap_or_default();
     versions.iter().any(|version| version.revision == last.revision)
 }

@@ -57,6 +57,17 @@ impl SegmentBranches {
         self.0.push(SegmentBranch { segment: segment.to_owned(), copy, variant: variant.to_owned() });
     }
 
+    /// Moves the branch of a segment before all others. Returns whether it has one.
+    pub fn put_first(&mut self, segment: &str) -> bool {
+        let Some(at) = self.position(segment) else { return false };
+        self.0[..=at].rotate_right(1);
+        true
+    }
+
+    pub fn position(&self, segment: &str) -> Option<usize> {
+        self.0.iter().position(|one| one.segment == segment)
+    }
+
     /// Returns whether the segment had a branch.
     pub fn remove(&mut self, segment: &str) -> bool {
         let before = self.0.len();

@@ -15,6 +15,12 @@ pub async fn advised<T>(invocation: &Invocation, id: u64, verb: &str, result: Re
                 "compare `{show}` with the present configs; unless it is undone already, make a new change"
             )
         }
+        Some(Code::ChangeStale)
+            if verb == "retry"
+                && invocation.project()?.change_request(id).await.is_ok_and(|one| one.state == "open") =>
+        {
+            of_stale(id)
+        }
         Some(Code::ChangeStale) => format!("see what it changed with `{show}`, and make a new change"),
         Some(Code::RolloutState | Code::ChangeClosed) => {
             let request = match verb {

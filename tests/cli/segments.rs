@@ -1,0 +1,230 @@
+//! Segments in daily use: rollbacks of their flags, their order, their conditions and their lists.
+
+use crate::shell::Shell;
+use serde_json::Value;
+use std::fs;
+
+const ON_OR_OFF: &str = r#"{"fractional":[["on",10],["off",90]]}"#;
+const TENTH: &str = r#"{"==":[{"fractional":[{"var":"targetingKey"},["in",10],["out",90]]},"in"]}"#;
+
+/// Runs commands that must succeed. Returns the messages of the last one.
+#[track_caller]
+fn run(shell: &Shell, lines: &[&str]) -> String {
+    let mut messages = String::new();
+    for line in lines {
+        let output = shell.run_line(line);
+        messages.clone_from(&output.err);
+        output.ok();
+    }
+    messages
+}
+
+#[track_caller]
+fn check_says(shell: &Shell, line: &str, words: &str) {
+    let messages = run(shell, &[line]);
+    assert!(messages.contains(words), "{line}: {messages}");
+}
+
+/// Those of ann, bob and cy for whom the flag is true.
+fn served(shell: &Shell, flag: &str) -> Vec<&'static str> {
+    let has_it =
+        |user: &&str| shell.run_line(&format!("flag evaluate {flag} -t {user} -o raw")).ok() == "true";
+    ["ann", "bob", "cy"].into_iter().filter(has_it).collect()
+}
+
+fn request(shell: &Shell, id: u64) -> Value {
+    serde_json::from_str(&shell.run_line(&format!("change show {id} -o json")).ok()).expect("JSON")
+}
+
+/// The flag `cart` is true for the segment `beta`, which has ann.
+async fn with_beta() -> Shell {
+    let shell = Shell::new().await;
+    run(&shell, &["segment set beta --add ann", "flag set cart --segment beta --on"]);
+    shell
+}
+
+#[tokio::test]
+async fn a_rollback_of_a_flag_passes_over_changes_of_its_segment() {
+    let shell = with_beta().await;
+    run(&shell, &["flag set cart --split on=100", "segment set beta --add bob"]);
+    for line in ["history cart", "history cart 3", "history cart --effective", "log"] {
+        let listed = shell.run_line(line).ok();
+        assert_eq!(listed.matches("segment beta").count(), 1, "{line}: {listed}");
+    }
+
+    check_says(&shell, "rollback cart 2", "version 2 differs only in its copy of segment beta");
+    check_says(&shell, "rollback cart 3", "it already has the document of version 3");
+    check_says(&shell, "rollback cart", "guardian rollback beta");
+    assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
+}
+
+#[tokio::test]
+async fn no_rollback_succeeds_silently_if_only_a_segment_has_changed() {
+    let shell = with_beta().await;
+    let written: Value = serde_json::from_str(&shell.run_line("history cart 1 -o json").ok()).expect("JSON");
+    run(&shell, &["segment set beta --add bob"]);
+
+    let refused = shell.run_line("rollback cart").fails(3);
+    assert!(
+        refused.contains("guardian rollback beta") && refused.contains("nothing was rolled back"),
+        "{refused}"
+    );
+    let all = format!("rollback --all --to {} --yes", written["revision"]);
+    check_says(&shell, &format!("{all} --prefix cart"), "the rollback changes nothing");
+    assert!(!run(&shell, &[&all]).contains("changes nothing"));
+    assert_eq!(served(&shell, "cart"), ["ann"]);
+}
+
+#[tokio::test]
+async fn a_layer_is_rolled_back_although_a_segment_has_changed_in_its_base() {
+    let shell = with_beta().await;
+    run(&shell, &["env create prod --base default", "flag off cart -e prod", "segment set beta --add bob"]);
+    run(&shell, &["rollback cart -e prod"]);
+    assert_eq!(served(&shell, "cart -e prod"), ["ann", "bob"]);
+}
+
+#[tokio::test]
+async fn a_change_of_a_segment_does_not_tie_a_kill_to_that_of_the_base() {
+    let shell = with_beta().await;
+    run(&shell, &["env create prod --base default", "flag set cart --segment beta --split on=100 -e prod"]);
+    run(&shell, &["flag kill cart -e prod", "flag kill cart", "segment set beta --add bob", "flag on cart"]);
+    assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
+    assert!(served(&shell, "cart -e prod").is_empty());
+}
+
+#[tokio::test]
+async fn an_undo_passes_over_changes_of_a_segment() {
+    let shell = with_beta().await;
+    run(&shell, &["flag set cart --split on=100 --propose", "change apply 1", "segment set beta --add bob"]);
+    run(&shell, &["change undo 1"]);
+    assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
+    assert!(shell.run_line("change undo 1").fails(12).contains("was changed after"));
+}
+
+#[tokio::test]
+async fn the_steps_of_a_launch_are_retried_with_the_new_segment() {
+    let shell = with_beta().await;
+    run(
+        &shell,
+        &["flag set cart --split on=50 --propose --at 2h", "flag set cart --split on=100 --propose --at 4h"],
+    );
+    assert!(shell.run_line("change retry 1").fails(4).contains("nothing to retry"));
+    run(&shell, &["segment set beta --add bob"]);
+
+    assert!(shell.run_line("change retry 2").fails(12).contains("is stale"), "it builds on the first step");
+    run(&shell, &["change retry 1", "change retry 2"]);
+    for (old, new) in [(1, 3), (2, 4)] {
+        let old = request(&shell, old);
+        let new = request(&shell, new);
+        assert_eq!(old["state"], "withdrawn");
+        assert_eq!((&new["not_before"], &new["stale"]), (&old["not_before"], &Value::Bool(false)));
+    }
+    assert_eq!(request(&shell, 4)["follows"], serde_json::json!([3]));
+    shell.run_line("change retry 1").fails(12);
+}
+
+#[tokio::test]
+async fn a_retry_overwrites_no_change_but_that_of_a_segment() {
+    let shell = with_beta().await;
+    run(&shell, &["flag set cart --split on=0 --propose", "segment set beta --add bob"]);
+    run(&shell, &["change retry 1"]);
+    assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
+
+    run(&shell, &["flag set cart --split on=100 --propose", "flag kill cart", "segment set beta --add cy"]);
+    let refused = shell.run_line("change retry 3").fails(12);
+    assert!(refused.contains("is stale") && refused.contains("--replaces 3"), "{refused}");
+}
+
+#[tokio::test]
+async fn a_new_segment_for_everyone_is_refused_on_each_way() {
+    let shell = Shell::new().await;
+    let document = format!(r#"{{"condition":{ON_OR_OFF}}}"#);
+    run(&shell, &[&format!("segment set tenth --condition {TENTH}"), &format!("set plain {document}")]);
+    let ways = [
+        format!("segment set some --condition {ON_OR_OFF}"),
+        format!("segment set some --condition {ON_OR_OFF} --propose"),
+        format!("segment set tenth --condition {ON_OR_OFF}"),
+        format!("set some {document} --schema guardian.segment"),
+        format!("set plain {document} --schema guardian.segment"),
+        "schema bind guardian.segment --key plain".to_owned(),
+    ];
+    let check = |environment: &str| {
+        for way in &ways {
+            let refused = shell.run_line(&format!("{way} -e {environment}")).fails(5);
+            assert!(refused.contains(TENTH), "{way}: {refused}");
+        }
+    };
+    check("default");
+    // With layers, the effective documents are checked instead.
+    run(&shell, &["env create prod --base default"]);
+    check("default");
+}
+
+#[tokio::test]
+async fn a_stored_segment_for_everyone_keeps_its_members_and_its_flags() {
+    let shell = Shell::new().await;
+    run(&shell, &[r#"segment set some --condition {"var":"staff"}"#, "flag set cart --segment some --on"]);
+    run(&shell, &["export all.ndjson"]);
+    let export = fs::read_to_string(shell.path("all.ndjson")).expect("the export");
+    shell.write("all.ndjson", export.replace(r#"{"var":"staff"}"#, ON_OR_OFF));
+    run(&shell, &["delete cart", "delete some"]);
+    check_says(&shell, "import all.ndjson", "the segment matches everyone");
+
+    run(&shell, &[r#"set some "testers" --pointer /description"#, "flag kill cart", "flag on cart"]);
+    run(&shell, &["env create prod --base default", "flag set cart --split on=0 -e prod"]);
+    check_says(&shell, "flag set search --segment some --on", "rule 1 (segment some) matches everyone");
+    for flag in ["cart", "cart -e prod", "search"] {
+        assert_eq!(served(&shell, flag), ["ann", "bob", "cy"]);
+    }
+}
+
+#[tokio::test]
+async fn a_block_list_is_put_first() {
+    let shell = with_beta().await;
+    run(&shell, &["segment set beta --add bob", "segment set blocked --add ann"]);
+    let warned = run(&shell, &["flag set cart --segment blocked=off"]);
+    assert!(warned.contains("rule 2 (segment blocked) can never apply"), "{warned}");
+    assert!(warned.contains("guardian flag set cart --first-segment blocked"), "{warned}");
+    check_says(&shell, "flag set cart --segment blocked=off --segment beta", "keep their order");
+    check_says(&shell, "segment set blocked --add cy", "does not block those of its users");
+    assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
+
+    assert_eq!(run(&shell, &["flag set cart --first-segment blocked"]), "");
+    assert_eq!(served(&shell, "cart"), ["bob"]);
+    assert!(shell.run_line("flag set cart --first-segment staff").fails(2).contains("--segment staff="));
+}
+
+#[tokio::test]
+async fn a_segment_that_selects_other_users_than_meant_gets_a_warning() {
+    let shell = Shell::new().await;
+    for (options, words) in [
+        (
+            r#"a --condition {"==":[{"fractional":[["in",50],["out",50]]},"in"]}"#,
+            "other members in each flag",
+        ),
+        (r#"b --condition {"==":[{"fractional":[["in",50],["out",50]]},"on"]}"#, "matches nobody"),
+        ("c --attribute tenant --add acme", "0 matches the text"),
+        ("d --attribute tenant --add 007", "7 matches 007"),
+        ("e --add ann,bob", "/users/0 looks like several users"),
+        ("e --add @users.txt", "/users/1 looks like a file"),
+    ] {
+        check_says(&shell, &format!("segment set {options}"), words);
+    }
+    for options in ["c --add initech", "e --add cy", &format!("a --condition {TENTH}")] {
+        assert_eq!(run(&shell, &[&format!("segment set {options}")]), "", "{options}");
+    }
+}
+
+#[tokio::test]
+async fn users_are_read_from_a_file() {
+    let shell = with_beta().await;
+    shell.write("users.txt", "\u{feff}ann\r\n\r\n bob \r\nbob\r\n");
+    assert!(shell.run_line("segment set beta --add-file users.txt").ok().contains("It has 2 users."));
+    assert_eq!(served(&shell, "cart"), ["ann", "bob"]);
+
+    shell.write("empty.txt", "\n");
+    assert!(shell.run_line("segment set beta --add-file empty.txt").fails(2).contains("has no users"));
+    let ids: Vec<String> = (0..3300).map(|number| format!("{number:036}")).collect();
+    shell.write("ids.txt", ids.join("\n"));
+    assert!(shell.run_line("segment set beta --add-file ids.txt").ok().contains("3302 users"));
+}
