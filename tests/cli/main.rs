@@ -1,6 +1,7 @@
 //! End-to-end tests of the client commands and of the Rust client, against real nodes. Most tests share one
 //! node, which `guardian dev` runs.
 
+mod access;
 mod agent;
 mod bad_days;
 mod canned;
