@@ -76,6 +76,11 @@ impl LayerEdits {
         self.layers.get(id).map_or_else(|| state.config(id).is_some(), Option::is_some)
     }
 
+    /// The environment that has a base before the change, and none after it.
+    pub(super) fn detached(&self) -> Option<&EnvironmentId> {
+        self.rebased.as_ref().filter(|(_, bases)| bases.is_empty()).map(|(environment, _)| environment)
+    }
+
     /// The environment and its bases after the change.
     pub(super) fn chain(&self, state: &State, id: &EnvironmentId) -> Vec<EnvironmentId> {
         let mut chain = state.chain(id);

@@ -78,6 +78,7 @@ struct ChangeExamination<'a> {
 
 impl ChangeExamination<'_> {
     fn run(mut self) -> Vec<ChangeWarning> {
+        self.warnings.extend(self.removed_base());
         for (key, origins) in self.edits.origins(&self.view.state) {
             if !self.examine_key(&key, &origins) {
                 self.warnings.push(incomplete("the change is too large to examine all of its documents"));
@@ -91,6 +92,14 @@ impl ChangeExamination<'_> {
                 .push(ChangeWarning::new(WarningCode::InheritedChange, message).in_environment(environment));
         }
         self.warnings
+    }
+
+    fn removed_base(&self) -> Option<ChangeWarning> {
+        let id = self.edits.detached()?;
+        self.ctx.require(self.view, Permission::EnvironmentRead, Resource::Environment(id), self.now).ok()?;
+        let base = self.view.state.environment(id)?.base()?;
+        let message = format!("{} loses its base {base}, and all that it inherits from there", id.name);
+        Some(ChangeWarning::new(WarningCode::BaseRemoved, message).in_environment(&id.name))
     }
 
     /// Examines bases before the environments above them. Returns false once the budget is used up.
@@ -139,6 +148,11 @@ impl ChangeExamination<'_> {
         let state = &self.view.state;
         let old_stack = EditedStack::before(state, id);
         let new_stack = EditedStack::after(state, id, self.edits);
+        if new_stack.loses_schema(&old_stack) {
+            let message = format!("{environment}/{key} loses its schema, so any document is accepted");
+            self.warn(WarningCode::SchemaRemoved, id, message);
+        }
+
         self.bytes += new_stack.bytes();
         let new_content = new_stack.document(self.view)?;
         let after = ExaminedDocument::new(new_content.as_ref(), &new_stack);

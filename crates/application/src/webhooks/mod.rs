@@ -12,7 +12,7 @@ mod security;
 
 pub use security::{SecurityEndpoint, SecurityWebhook};
 
-use crate::commit::{ChangeResult, CommitMode, Committer};
+use crate::commit::{ChangeResult, ChangeWarning, CommitMode, Committer, WarningCode, add_warnings};
 use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::identity::Emails;
@@ -92,7 +92,8 @@ impl Webhooks {
         mut patch: WebhookPatch,
     ) -> Result<ChangeResult<ChangedWebhook>, Error> {
         let (view, old) = self.usable(ctx, id).await?;
-        check_filters(&patch.over(&old.settings))?;
+        let wanted = patch.over(&old.settings);
+        check_filters(&wanted)?;
         if let Some(url) = &mut patch.url {
             self.check_url(url).await?;
             *url = self.sealing_cipher(ctx, &id.project).await?.seal(url)?;
@@ -103,7 +104,12 @@ impl Webhooks {
             let settings = Some(patch.over(&old.settings)).filter(|new| *new != old.settings);
             WebhookCommand::Update { id: id.clone(), settings, enabled: patch.enabled }
         };
-        self.changed(id, self.committer.commit(ctx, Command::Webhook(command)).await?, false).await
+        let mut changed = self.committer.commit(ctx, Command::Webhook(command)).await?;
+        // A replayed change met an earlier state.
+        if !matches!(changed.mode, CommitMode::Replayed) {
+            add_warnings(&mut changed.warnings, removed_filters(id, &old.settings, &wanted));
+        }
+        self.changed(id, changed, false).await
     }
 
     /// Replaces the secret. For `overlap_ms` milliseconds, messages have both signatures.
@@ -261,6 +267,23 @@ fn find_message(view: &View, webhook: &Webhook, event: &str) -> Result<WebhookMe
         events::messages(&entry, webhook, &view.state)?.into_iter().skip_while(|(_, one)| one.id != event);
     let (_, message) = chat::combined(from_event, webhook).into_iter().next().ok_or_else(missing)?;
     Ok(message)
+}
+
+/// An empty filter lets everything pass, and some generated clients send one for a list that is not set.
+fn removed_filters(id: &WebhookId, old: &WebhookSettings, new: &WebhookSettings) -> Vec<ChangeWarning> {
+    let warning = |what: &str| {
+        let message =
+            format!("webhook {} loses its filter, and receives the events of all {what}", id.number);
+        ChangeWarning::new(WarningCode::FilterRemoved, message)
+    };
+    let mut warnings = Vec::new();
+    if new.environments.is_empty() && !old.environments.is_empty() {
+        warnings.push(warning("environments"));
+    }
+    if new.events.is_empty() && !old.events.is_empty() {
+        warnings.push(warning("types"));
+    }
+    warnings
 }
 
 fn check_filters(settings: &WebhookSettings) -> Result<(), Error> {
