@@ -34,17 +34,55 @@ pub(crate) fn rfc3339(at: Timestamp) -> String {
 pub(crate) enum NotATime {
     /// The text is not RFC 3339.
     Form,
+    /// The text would be a time with an offset at its end.
+    NoOffset,
+    /// The offset begins with a space, which is what a `+` in a query means.
+    SpaceForPlus,
     /// The time is out of range in UTC.
     Range,
 }
 
-/// Parses an RFC 3339 time with any offset, truncated to milliseconds.
+impl NotATime {
+    /// The rest of a sentence that begins with the name of the parameter or the member.
+    pub(crate) fn reason(self) -> &'static str {
+        match self {
+            Self::Form => "must be an RFC 3339 time such as 2027-01-31T00:00:00Z",
+            Self::NoOffset => "has no time zone; end it with Z for UTC, or with an offset such as -05:00",
+            Self::SpaceForPlus => {
+                "has a space in place of the sign of its offset; in a URL, write a + as %2B"
+            }
+            Self::Range => "is out of range",
+        }
+    }
+
+    /// Finds out why a text does not parse.
+    fn of(text: &str) -> Self {
+        if text.rsplit_once(' ').is_some_and(|(time, offset)| parse(&format!("{time}+{offset}")).is_some()) {
+            Self::SpaceForPlus
+        } else if parse(&format!("{text}Z")).is_some() {
+            Self::NoOffset
+        } else {
+            Self::Form
+        }
+    }
+}
+
+/// Parses an RFC 3339 time with any offset, truncated to milliseconds. The offset may lack its colon, because `%z` of
+/// `strftime` writes `+0000`, and generated Python clients use it.
 pub(crate) fn from_rfc3339(text: &str) -> Result<Timestamp, NotATime> {
-    let time = OffsetDateTime::parse(text, &Rfc3339).map_err(|_| NotATime::Form)?;
+    let time = parse(text).ok_or_else(|| NotATime::of(text))?;
     // Refuse a time that is after the year 9999 in UTC. Responses use UTC, and RFC 3339 cannot express such a year.
     let utc = time.checked_to_offset(UtcOffset::UTC).ok_or(NotATime::Range)?;
     let ms = utc.unix_timestamp_nanos().div_euclid(1_000_000);
     i64::try_from(ms).map(Timestamp).map_err(|_| NotATime::Range)
+}
+
+fn parse(text: &str) -> Option<OffsetDateTime> {
+    OffsetDateTime::parse(text, &Rfc3339).ok().or_else(|| {
+        let (start, minutes) = text.split_at_checked(text.len().checked_sub(2)?)?;
+        let has_offset = matches!(start.as_bytes(), [.., b'+' | b'-', _, _]);
+        OffsetDateTime::parse(&format!("{start}:{minutes}"), &Rfc3339).ok().filter(|_| has_offset)
+    })
 }
 
 #[cfg(test)]

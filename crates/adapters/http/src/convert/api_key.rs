@@ -2,7 +2,7 @@
 
 use super::invalid;
 use crate::problem::Problem;
-use crate::times::{NotATime, from_rfc3339, rfc3339};
+use crate::times::{from_rfc3339, rfc3339};
 use application::{CreateApiKey, CreatedApiKey};
 use domain::{
     ApiKey, ConfigKey, EnvironmentName, IpRange, KeyLabel, Networks, Permission, ProjectName, Timestamp,
@@ -64,10 +64,7 @@ pub(crate) fn networks(texts: &[String]) -> Result<Networks, Problem> {
 }
 
 pub(crate) fn timestamp(field: &'static str, text: &str) -> Result<Timestamp, Problem> {
-    from_rfc3339(text).map_err(|fault| match fault {
-        NotATime::Form => invalid(field, "must be an RFC 3339 time such as 2027-01-31T00:00:00Z"),
-        NotATime::Range => invalid(field, "is out of range"),
-    })
+    from_rfc3339(text).map_err(|fault| invalid(field, fault.reason()))
 }
 
 pub(crate) fn api_key_body(key: &ApiKey) -> ApiKeyBody {

@@ -2,7 +2,7 @@
 
 use super::query::{NUMBER_MAX, effective_layer, invalid, own_layer, parsed, whole_number};
 use crate::problem::Problem;
-use crate::times::{NotATime, from_rfc3339};
+use crate::times::from_rfc3339;
 use application::Moment;
 use domain::{Message, Revision, Timestamp, Version};
 use serde::{Deserialize, Deserializer};
@@ -161,12 +161,5 @@ fn message<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Message, D::Err
 
 /// Reads an RFC 3339 time.
 pub(super) fn time<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>, D::Error> {
-    parsed(deserializer, |text| {
-        from_rfc3339(text).map(Some).map_err(|fault| match fault {
-            NotATime::Form => {
-                "must be an RFC 3339 time such as 2027-01-31T00:00:00Z, with a + written as %2B".to_owned()
-            }
-            NotATime::Range => "is out of range".to_owned(),
-        })
-    })
+    parsed(deserializer, |text| from_rfc3339(text).map(Some).map_err(|fault| fault.reason().to_owned()))
 }

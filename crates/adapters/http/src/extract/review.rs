@@ -1,10 +1,10 @@
 //! The parameters of change requests, alerts and webhooks, and those with which a change meets the policies.
 
+use super::history::time;
 use super::path::{ProjectNameParam, names, params, text};
 use super::query::{NUMBER_MAX, flag, invalid, number, one_of, parsed, whole_number};
 use crate::convert::rollout::{rollout_plan, waived};
 use crate::problem::{Code, Problem};
-use crate::times::from_rfc3339;
 use application::{ChangeFilter, ChangeRoute, ChangeStates};
 use axum::extract::FromRequestParts;
 use domain::{
@@ -179,11 +179,6 @@ pub(crate) struct AlertListQuery {
     #[param(value_type = Option<String>, pattern = "^(open|acknowledged|resolved)$", example = "open")]
     #[serde(deserialize_with = "alert_state")]
     pub(crate) state: Option<AlertState>,
-}
-
-fn time<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>, D::Error> {
-    let rule = "must be an RFC 3339 time such as 2027-01-31T00:00:00Z; write a + as %2B";
-    parsed(deserializer, |text| from_rfc3339(text).map(Some).map_err(|_| rule.to_owned()))
 }
 
 pub(super) fn request_id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
