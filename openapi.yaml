@@ -219,17 +219,33 @@ paths:
         default:
           $ref: '#/components/responses/Refusal'
           description: 404 `user_not_found`; 409 `audit_cursor_unknown`; 410 `audit_cursor_pruned`; 422 `invalid_body`
+  /api/v1/audit/resume:
+    post:
+      tags: [audit]
+      summary: Resume a stopped audit
+      description: |-
+        The audit stops if another cluster has used the identity database. It continues after the last change that it has
+        of this cluster. The roles in projects and environments that this cluster lacks are removed. Refused while the other
+        cluster runs.
+      operationId: resume_audit
+      responses:
+        '200':
+          description: The result
+          content: {application/json: {schema: {$ref: '#/components/schemas/AuditResumption'}}}
+        default: {$ref: '#/components/responses/Refusal', description: '409 `audit_stopped`'}
   /api/v1/audit/verification:
     get:
       tags: [audit]
       summary: Verify the hash chain of the audit
-      description: Starts at the oldest record. The `head` of each record is a hash of the record and the previous `head`.
+      description: |-
+        Starts at the oldest record. The `head` of each record is a hash of the record and the previous `head`. If the
+        chain is intact but the audit has stopped, the response is `audit_stopped`.
       operationId: verify_audit
       responses:
         '200':
           description: The result
           content: {application/json: {schema: {$ref: '#/components/schemas/AuditVerification'}}}
-        default: {$ref: '#/components/responses/Refusal'}
+        default: {$ref: '#/components/responses/Refusal', description: '409 `audit_stopped`'}
   /api/v1/auth/actions:
     get:
       tags: [auth]
@@ -767,7 +783,7 @@ paths:
         '200':
           description: The file
           headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
-          content: {application/octet-stream: {schema: {type: string}}}
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
         default: {$ref: '#/components/responses/Refusal', description: '507 `disk_full`'}
   /api/v1/cluster/diagnostics:
     get:
@@ -1886,7 +1902,8 @@ paths:
       description: |-
         Makes a new request with the content, the plan and the waivers of one that was not applied, or was undone. Approvals
         carry over only after an automatic abort, within the window of the first request. Needs format version 4.
-        `not_before` and `not_after` are kept if they are still ahead.
+        `not_before` and `not_after` are kept if they are still ahead. A request that is stale only because a segment has
+        changed gets the new copies of that segment, and its author's retry withdraws it.
       operationId: retry_change
       parameters:
       - $ref: '#/components/parameters/ProjectPath'
@@ -3132,6 +3149,7 @@ paths:
       requestBody:
         description: 'An export: the `export` line first, then the other lines'
         content:
+          application/octet-stream: {schema: {type: string, format: binary}}
           application/x-ndjson:
             schema: {type: string}
             example: |
@@ -4695,7 +4713,7 @@ components:
             `emergency_change`, `webhook_disabled`, `rollout_aborted`, `contract_suspended`, `join_token_reused`,
             `instances_rejecting`, `instances_lost`, `instances_behind`, `change_undone`, `undo_failed`, `rollout_paused`,
             `schedule_missed`, `quota_nearly_used`, `instances_restarting`, `secrets_overdue`, `api_key_expiring`,
-            `harm_after_change` or `shared_failure`. Later releases may add kinds.
+            `harm_after_change`, `shared_failure` or `audit_stopped`. Later releases may add kinds.
         message: {type: string, description: 'What happened, such as the reason of the last emergency change.'}
         names:
           type: object
@@ -4960,6 +4978,23 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/AuditRecord'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
+    AuditResumption:
+      type: object
+      description: The result of resuming the audit.
+      required: [was_stopped, after_revision, foreign_scopes]
+      properties:
+        after_revision:
+          type: integer
+          format: int64
+          description: The audit has the changes up to this revision, and gets all later ones.
+          minimum: 0
+        foreign_scopes:
+          type: integer
+          format: int64
+          description: The number of projects and environments that had roles, but that this cluster lacks. Those roles were removed.
+          minimum: 0
+        was_stopped: {type: boolean, description: 'Whether the audit had stopped. If not, nothing was changed.'}
+      example: {after_revision: 1042, foreign_scopes: 0, was_stopped: true}
     AuditRetention:
       type: object
       description: The retention of the audit chain, and how far the chain is pruned.
@@ -5044,6 +5079,7 @@ components:
           format: int64
           description: The version to pin. Without it, the config follows the newest version.
           minimum: 1
+          x-omitempty: true
       additionalProperties: false
     BindingLine:
       type: object
@@ -5079,6 +5115,7 @@ components:
           description: The reason for the change, at most 1000 bytes.
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         prefixes:
           type: array
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]*$'}
@@ -5174,9 +5211,7 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/BoundConfig'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     Caller:
-      oneOf:
-      - {$ref: '#/components/schemas/UserCaller', description: A user.}
-      - {$ref: '#/components/schemas/ApiKeyCaller', description: An API key.}
+      oneOf: [{$ref: '#/components/schemas/UserCaller'}, {$ref: '#/components/schemas/ApiKeyCaller'}]
       description: 'The caller: a user or an API key.'
     CandidateReport:
       type: object
@@ -5195,7 +5230,12 @@ components:
           description: 'Only in a report: the time from taking the candidate to the start of the last successful health check.'
           maximum: 9223372036854775807
           minimum: 0
-        reason: {type: [string, 'null'], description: 'Why it was rejected, in at most 500 bytes.', maxLength: 500}
+          x-omitempty: true
+        reason:
+          type: [string, 'null']
+          description: Why it was rejected, in at most 500 bytes.
+          maxLength: 500
+          x-omitempty: true
         state: {$ref: '#/components/schemas/CandidateState', description: 'An `applied` may later become `rejected`.'}
       additionalProperties: false
     CandidateState: {type: string, description: Whether an instance runs a candidate., enum: [applied, rejected]}
@@ -5706,6 +5746,7 @@ components:
           description: The reason for the change, at most 1000 bytes.
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         mode:
           $ref: '#/components/schemas/LayerMode'
           description: |-
@@ -5716,6 +5757,7 @@ components:
           - $ref: '#/components/schemas/Binding'
             description: The schema to bind to. If omitted, the binding is unchanged; `null` removes it.
           - type: 'null'
+          x-omitempty: true
         secrets:
           type: array
           description: The JSON Pointers of values to seal. A pointer that is secret already stays so without being named.
@@ -5769,6 +5811,7 @@ components:
         permanent:
           type: [boolean, 'null']
           description: 'Whether it stays without a live instance. Default: false, so it is retired after 24 hours without one.'
+          x-omitempty: true
         schema:
           description: A JSON Schema without references to other schemas. The consumer can read every document that satisfies it.
       additionalProperties: false
@@ -5801,6 +5844,7 @@ components:
           description: The `Guardian-Revision` of a dry run. The request fails if the config has changed since then.
           maximum: 9223372036854775807
           minimum: 0
+          x-omitempty: true
         from:
           type: string
           description: The key of the config.
@@ -5811,6 +5855,7 @@ components:
           description: 'The reason for the change, at most 1000 bytes. Default: a text that names both keys.'
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         move: {type: boolean, description: '`true`: also delete the old key.'}
         to:
           type: string
@@ -6127,6 +6172,7 @@ components:
           format: password
           description: The password. A user who has none must have signed in through a provider in the last ten minutes.
           maxLength: 256
+          x-omitempty: true
       additionalProperties: false
       example: {password: seven quiet otters by the river}
     EntryAccess:
@@ -6183,6 +6229,7 @@ components:
           description: The environment whose configs are inherited; `null` removes the base.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+          x-omitempty: true
         description:
           type: string
           description: The description, at most 1000 bytes.
@@ -6210,16 +6257,19 @@ components:
           description: The `Guardian-Revision` of a dry run. The rollback fails if any selected config has changed since then.
           maximum: 9223372036854775807
           minimum: 0
+          x-omitempty: true
         message:
           type: [string, 'null']
           description: The reason for the change, at most 1000 bytes.
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         prefix:
           type: [string, 'null']
           description: Roll back only the configs whose keys have this prefix.
           maxLength: 255
           pattern: ^[A-Za-z0-9._:@+~/-]*$
+          x-omitempty: true
         to_revision:
           type: integer
           format: int64
@@ -6337,6 +6387,7 @@ components:
           description: The parent group. The users of this group also have the parent's roles.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+          x-omitempty: true
         label:
           type: string
           maxLength: 100
@@ -6469,6 +6520,12 @@ components:
         mode:
           $ref: '#/components/schemas/LayerMode'
           description: How the layer combines with the base's document; absent if it replaces the document.
+        refreshed_segments:
+          type: array
+          items: {type: string}
+          description: |-
+            For a flag: the segments that changed, if their copies are all that this version changed. Absent otherwise, and
+            in the origins of values.
         revision: {type: integer, format: int64, description: The revision that made the version., minimum: 0}
         schema:
           oneOf:
@@ -6703,7 +6760,11 @@ components:
       description: The health of an instance.
       required: [state]
       properties:
-        reason: {type: [string, 'null'], description: 'Why it fails, in at most 500 bytes.', maxLength: 500}
+        reason:
+          type: [string, 'null']
+          description: Why it fails, in at most 500 bytes.
+          maxLength: 500
+          x-omitempty: true
         state: {$ref: '#/components/schemas/HealthState', description: The result of the last check.}
       additionalProperties: false
     InstanceList:
@@ -6772,11 +6833,13 @@ components:
           type: [string, 'null']
           description: The uncaught error that is ending the process, or why its start has failed, in at most 500 bytes.
           maxLength: 500
+          x-omitempty: true
         health:
           oneOf:
           - $ref: '#/components/schemas/InstanceHealth'
             description: 'The result of its health check, on stable configs too. Default: `ok`.'
           - type: 'null'
+          x-omitempty: true
         held_back:
           type: array
           items:
@@ -6791,6 +6854,7 @@ components:
           description: 'If it holds back more keys: the revision of the stable configs that it runs.'
           maximum: 9223372036854775807
           minimum: 0
+          x-omitempty: true
         keys:
           type: array
           items:
@@ -6810,6 +6874,7 @@ components:
           - $ref: '#/components/schemas/Measures'
             description: What the process has done. A client that sends it must send `held_back` too.
           - type: 'null'
+          x-omitempty: true
         needs_restart:
           type: array
           items:
@@ -6840,6 +6905,7 @@ components:
           description: Asks whether the application may restart now for the configs of this revision. `Guardian-Restart` answers.
           maximum: 9223372036854775807
           minimum: 0
+          x-omitempty: true
         sdk:
           type: [string, 'null']
           description: |-
@@ -6848,6 +6914,7 @@ components:
           maxLength: 64
           minLength: 1
           pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         signals:
           type: object
           description: |-
@@ -6920,8 +6987,16 @@ components:
       description: A role in a project or an organisation. With neither, it applies to the platform.
       required: [role]
       properties:
-        organisation: {type: [string, 'null'], maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
-        project: {type: [string, 'null'], maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
+        organisation:
+          type: [string, 'null']
+          maxLength: 63
+          pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+          x-omitempty: true
+        project:
+          type: [string, 'null']
+          maxLength: 63
+          pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+          x-omitempty: true
         role:
           type: string
           description: '`viewer`, `editor`, `admin`, `platform-admin` (platform only), or a custom role.'
@@ -7248,7 +7323,9 @@ components:
         version: {type: integer, format: int64, description: The version of the layer., minimum: 0}
     LayerMode:
       type: string
-      description: How a layer combines with the base's document.
+      description: |-
+        How a layer combines with the base's document: `replace` is a whole document, `merge` is a merge patch (RFC 7396),
+        and `hide` removes the config from the environment.
       enum: [replace, merge, hide]
     Leader:
       type: object
@@ -7430,6 +7507,7 @@ components:
           format: int64
           description: The user and system time of the process.
           minimum: 0
+          x-omitempty: true
         uptime_ms:
           type: integer
           format: int64
@@ -7439,6 +7517,7 @@ components:
           oneOf:
           - {$ref: '#/components/schemas/Work', description: Absent without a middleware or a job timer.}
           - type: 'null'
+          x-omitempty: true
       additionalProperties: false
     Member:
       type: object
@@ -7528,11 +7607,13 @@ components:
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: The environments in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
           description: The prefixes of config keys in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         role:
           type: string
           description: '`viewer`, `editor`, `admin`, `platform-admin` (platform only), or a custom role.'
@@ -7551,11 +7632,13 @@ components:
           description: 'The time between two queries. Default: 10.'
           maximum: 3600
           minimum: 1
+          x-omitempty: true
         max:
           type: [number, 'null']
           format: double
           description: The highest value that passes. A check needs `max` or `min`.
-        min: {type: [number, 'null'], format: double, description: The lowest value that passes.}
+          x-omitempty: true
+        min: {type: [number, 'null'], format: double, description: The lowest value that passes., x-omitempty: true}
         name:
           type: string
           description: The name in the progress and in the reason of an abort.
@@ -7613,15 +7696,18 @@ components:
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: The environments in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         expires_at:
           type: [string, 'null']
           format: date-time
           description: When the API key expires. The default is never.
+          x-omitempty: true
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
           description: The prefixes of config keys in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         name:
           type: string
           description: The display name, at most 100 bytes.
@@ -7634,6 +7720,7 @@ components:
           description: The client addresses that are accepted, as CIDR ranges such as `10.1.0.0/16` or as single addresses; all if left out. A caller with networks must name the same or narrower ones.
           maxItems: 32
           minItems: 1
+          x-omitempty: true
         permissions:
           type: array
           items:
@@ -7706,14 +7793,17 @@ components:
           description: The reason for the change, at most 1000 bytes.
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         not_after:
           type: [string, 'null']
           format: date-time
           description: 'The end of the window, when the request expires. Default: 7 days after its start or the submission.'
+          x-omitempty: true
         not_before:
           type: [string, 'null']
           format: date-time
           description: The start of the window. From then on, the cluster applies the request by itself once it is approved.
+          x-omitempty: true
         operations:
           type: array
           items: {$ref: '#/components/schemas/TransactionOperation'}
@@ -7725,12 +7815,14 @@ components:
           - $ref: '#/components/schemas/RolloutPlan'
             description: 'The plan of a rollout, which `apply` starts. Default: the `min_plan` of the policy, or none.'
           - type: 'null'
+          x-omitempty: true
         replaces:
           type: [integer, 'null']
           format: int64
           description: An earlier request of the same author. It is withdrawn; its comments carry over and its approvals do not.
           maximum: 9223372036854775807
           minimum: 1
+          x-omitempty: true
         waive:
           type: array
           items: {type: string, pattern: '^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$'}
@@ -7764,16 +7856,19 @@ components:
           description: |-
             `true`: the environment is only a base. Its documents may be incomplete: they are not validated, and an API key
             of the project can read them only if its scope names the environment.
+          x-omitempty: true
         base:
           type: [string, 'null']
           description: The environment whose configs are inherited. The caller must be allowed to read all of them.
           maxLength: 63
           pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+          x-omitempty: true
         description:
           type: [string, 'null']
           description: The description, at most 1000 bytes.
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         name:
           type: string
           description: The name in paths; it cannot be changed.
@@ -7791,7 +7886,9 @@ components:
           description: The email address.
           maxLength: 254
           pattern: ^[^\u0000-\u0020\u0040\u007f-\u00a0\u00ad\u034f\u061c\u115f-\u1160\u1680\u17b4-\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u206f\u2100-\u214f\u2800\u3000\u3164\ue000-\uf8ff\ufdd0-\ufdef\ufe00-\ufe0f\ufeff\uffa0\ufff0-\uffff𛲠-𛲣𝅳-𝅺󠀀-􏿿]{1,64}@[A-Za-z0-9]([A-Za-z0-9.-]{0,186}[A-Za-z0-9])?$
-        role: {oneOf: [{$ref: '#/components/schemas/InvitationRole', description: The role to grant.}, {type: 'null'}]}
+        role:
+          oneOf: [{$ref: '#/components/schemas/InvitationRole', description: The role to grant.}, {type: 'null'}]
+          x-omitempty: true
       additionalProperties: false
       example: {email: 'ada@example.com', role: {project: demo, role: editor}}
     NewJoinToken:
@@ -7803,20 +7900,24 @@ components:
           type: [string, 'null']
           format: date-time
           description: 'When its instances lose their access. Default: never.'
+          x-omitempty: true
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: The environments in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         expires_at:
           type: [string, 'null']
           format: date-time
           description: 'Until when instances can enrol, at most 366 days ahead. Default: for one hour.'
+          x-omitempty: true
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
           description: The prefixes of config keys in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         labels:
           type: object
           description: The labels of its instances, at most 16. They cannot claim others.
@@ -7834,6 +7935,7 @@ components:
           description: The client addresses that are accepted, as CIDR ranges such as `10.1.0.0/16` or as single addresses; all if left out. A caller with networks must name the same or narrower ones.
           maxItems: 32
           minItems: 1
+          x-omitempty: true
         permissions:
           type: [array, 'null']
           items: {type: string}
@@ -7841,12 +7943,14 @@ components:
             What its instances may do: the permissions of a viewer, `fleet:instance:report` and `config:contract:write` are
             possible. Default: `config:document:read` and `fleet:instance:report`.
           minItems: 1
+          x-omitempty: true
         uses:
           type: [integer, 'null']
           format: int32
           description: 'How many instances can enrol. Default: 1.'
           maximum: 20000
           minimum: 1
+          x-omitempty: true
       additionalProperties: false
       example: {labels: {zone: a}, name: web hosts, uses: 3}
     NewMember:
@@ -7895,15 +7999,18 @@ components:
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: The environments in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         expires_at:
           type: [string, 'null']
           format: date-time
           description: When the API key expires. The default is never.
+          x-omitempty: true
         key_prefixes:
           type: [array, 'null']
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
           description: The prefixes of config keys in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         name:
           type: string
           description: The display name, at most 100 bytes.
@@ -7916,6 +8023,7 @@ components:
           description: The client addresses that are accepted, as CIDR ranges such as `10.1.0.0/16` or as single addresses; all if left out. A caller with networks must name the same or narrower ones.
           maxItems: 32
           minItems: 1
+          x-omitempty: true
         permissions:
           type: array
           items:
@@ -8025,6 +8133,7 @@ components:
           description: The display name, at most 200 bytes.
           maxLength: 200
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         name:
           type: string
           description: The name in paths; it cannot be changed.
@@ -8042,6 +8151,7 @@ components:
           - $ref: '#/components/schemas/SchemaMode'
             description: How later versions treat failing documents. The default is `strict`.
           - type: 'null'
+          x-omitempty: true
         name:
           type: string
           description: The name; unique in the project.
@@ -8074,6 +8184,7 @@ components:
           type: [string, 'null']
           format: date-time
           description: 'When the rule stops giving access. Default: never.'
+          x-omitempty: true
         audience: {type: string, description: 'A value that the claim `aud` must have.', maxLength: 500, minLength: 1}
         claims:
           type: object
@@ -8087,6 +8198,7 @@ components:
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: The environments in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         issuer:
           type: string
           description: The claim `iss` of the tokens. Without `keys`, a URL under which the issuer's discovery document is.
@@ -8097,9 +8209,11 @@ components:
           items: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9._:@+~/-]{1,255}$'}
           description: The prefixes of config keys in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
         keys:
           type: [object, 'null']
           description: The issuer's public keys as a JWK set, for an issuer that the nodes cannot reach. At most 16 KiB.
+          x-omitempty: true
         labels:
           type: object
           description: The labels of its instances, at most 16. They cannot claim others.
@@ -8117,6 +8231,7 @@ components:
           description: The client addresses that are accepted, as CIDR ranges such as `10.1.0.0/16` or as single addresses; all if left out. A caller with networks must name the same or narrower ones.
           maxItems: 32
           minItems: 1
+          x-omitempty: true
         permissions:
           type: array
           items:
@@ -8193,6 +8308,7 @@ components:
           format: password
           description: The first password. Without one, the user signs in at an identity provider or needs a password reset.
           maxLength: 256
+          x-omitempty: true
         second_factor_required: {type: boolean, description: Whether the user needs a second factor.}
       additionalProperties: false
       example: {email: 'ada@example.com', name: Ada}
@@ -8213,6 +8329,7 @@ components:
           maxItems: 64
         format:
           oneOf: [{$ref: '#/components/schemas/WebhookFormat', description: 'Default: `standard`.'}, {type: 'null'}]
+          x-omitempty: true
         url:
           type: string
           description: Where events are posted. An address that is not public must be in the setting `egress.allow`.
@@ -8250,6 +8367,9 @@ components:
             `webhook`, `change_request` or `approval`.
         name: {type: string, description: A text by which a person recognises it.}
         obstacle: {type: string, description: 'Why the action has failed or, in a preview, would be refused.'}
+        reason:
+          type: string
+          description: Why it counts as the user's. Absent for the account, and for its sessions, roles, groups and approvals.
         secret:
           type: string
           description: The new secret of an API key or a webhook that was handed over. Only this response contains it.
@@ -8638,12 +8758,14 @@ components:
           description: 'How many users must approve. Default: as many as the policy demands.'
           maximum: 10
           minimum: 0
+          x-omitempty: true
         keys: {type: array, items: {type: string}, description: The keys that it matches., maxItems: 100}
         min_plan:
           oneOf:
           - $ref: '#/components/schemas/RolloutPlan'
             description: 'The least careful plan. Default: no rollout is needed.'
           - type: 'null'
+          x-omitempty: true
         prefixes:
           type: array
           items: {type: string}
@@ -8652,6 +8774,7 @@ components:
         schema:
           type: [string, 'null']
           description: It matches only configs that have this schema before and after the change.
+          x-omitempty: true
       additionalProperties: false
     PolicyList:
       type: object
@@ -8676,11 +8799,13 @@ components:
           items: {type: string}
           description: 'The ids of the only users whose approvals count. Default: every user with the permission to approve.'
           maxItems: 100
+          x-omitempty: true
         exceptions:
           type: [array, 'null']
           items: {$ref: '#/components/schemas/PolicyException'}
           description: 'Other rules for some keys; the first match counts. Default: those that the policy has. `[]` removes them.'
           maxItems: 20
+          x-omitempty: true
         freezes:
           type: array
           items: {$ref: '#/components/schemas/Freeze'}
@@ -8691,11 +8816,13 @@ components:
           - $ref: '#/components/schemas/RolloutPlan'
             description: Changes to documents need a rollout whose plan is at least as careful as this one.
           - type: 'null'
+          x-omitempty: true
         weekly_freezes:
           type: [array, 'null']
           items: {$ref: '#/components/schemas/WeeklyFreeze'}
           description: 'The freezes that repeat every week. Default: those that the policy has. `[]` removes them.'
           maxItems: 14
+          x-omitempty: true
       additionalProperties: false
       example: {approvals: 1}
     PolicyResult: {allOf: [{$ref: '#/components/schemas/Policy'}, {$ref: '#/components/schemas/DryRun'}]}
@@ -8981,6 +9108,7 @@ components:
             config was never promoted, its whole content counts as a change.
           maximum: 9223372036854775807
           minimum: 1
+          x-omitempty: true
         deletes: {type: boolean, description: '`true`: also delete configs that `from` deleted.'}
         exclude:
           type: array
@@ -8993,6 +9121,7 @@ components:
           description: The `Guardian-Revision` of a dry run. The promotion fails if any selected config has changed since then.
           maximum: 9223372036854775807
           minimum: 0
+          x-omitempty: true
         from:
           type: string
           description: The source environment.
@@ -9016,11 +9145,13 @@ components:
           description: The reason for the change, at most 1000 bytes.
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         prefix:
           type: [string, 'null']
           description: A prefix of the keys of configs to promote; an empty prefix selects all.
           maxLength: 255
           pattern: ^[A-Za-z0-9._:@+~/-]*$
+          x-omitempty: true
         strategy:
           $ref: '#/components/schemas/PromotionStrategy'
           description: How to resolve conflicts (values that both environments changed). By default, a conflict fails the promotion.
@@ -9046,7 +9177,12 @@ components:
           type: string
           description: The position in the content, as a JSON Pointer; empty for the whole config.
         to: {description: 'The value in `to`; absent if missing or too long.'}
-    PromotionStrategy: {type: string, description: The resolution of conflicts in a promotion., enum: [from, to, copy]}
+    PromotionStrategy:
+      type: string
+      description: |-
+        The resolution of conflicts in a promotion: `from` takes the values of the source, `to` keeps those of the target,
+        and `copy` replaces the whole document.
+      enum: [from, to, copy]
     Provider:
       type: object
       description: An identity provider.
@@ -9074,11 +9210,13 @@ components:
           type: [string, 'null']
           format: date-time
           description: Only configs that were deleted before this time.
+          x-omitempty: true
         environments:
           type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: The environments in scope; all if left out.
           maxItems: 64
+          x-omitempty: true
       additionalProperties: false
       example: {before: '2026-11-01T00:00:00Z'}
     PurgePolicy:
@@ -9102,6 +9240,7 @@ components:
           description: The number of days after its deletion at which a config is purged; `null` or absent for never.
           maximum: 36500
           minimum: 1
+          x-omitempty: true
       additionalProperties: false
       example: {after_days: 30}
     PurgePolicyResult: {allOf: [{$ref: '#/components/schemas/PurgePolicy'}, {$ref: '#/components/schemas/DryRun'}]}
@@ -9163,18 +9302,21 @@ components:
           description: API keys.
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
         bytes:
           type: [integer, 'null']
           format: int64
           description: Bytes of documents.
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
         documents:
           type: [integer, 'null']
           format: int64
           description: Documents in all environments.
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
         effective_documents:
           type: [integer, 'null']
           format: int64
@@ -9183,36 +9325,42 @@ components:
             environments that have a base or serve as one.
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
         history_bytes:
           type: [integer, 'null']
           format: int64
           description: 'Bytes of history: all versions except the current ones, with 1024 bytes of overhead each.'
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
         history_versions:
           type: [integer, 'null']
           format: int64
           description: Versions in the history, without the current ones.
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
         schema_bytes:
           type: [integer, 'null']
           format: int64
           description: Bytes of all versions of schemas.
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
         schema_versions:
           type: [integer, 'null']
           format: int64
           description: Versions of schemas.
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
         watchers:
           type: [integer, 'null']
           format: int64
           description: Watchers per node.
           maximum: 9007199254740992
           minimum: 0
+          x-omitempty: true
       additionalProperties: false
     RaftRole: {type: string, description: The Raft role of a member., enum: [leader, follower, learner]}
     ReadOnlyChange:
@@ -9285,6 +9433,7 @@ components:
           type: [string, 'null']
           description: The refresh token. Browsers leave it out and send a cookie.
           maxLength: 512
+          x-omitempty: true
       additionalProperties: false
       example: {refresh_token: gdn_ref_4hT8}
     RefusedLine:
@@ -9315,7 +9464,11 @@ components:
           description: The email address; with an invitation, the invited address.
           maxLength: 254
           pattern: ^[^\u0000-\u0020\u0040\u007f-\u00a0\u00ad\u034f\u061c\u115f-\u1160\u1680\u17b4-\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u206f\u2100-\u214f\u2800\u3000\u3164\ue000-\uf8ff\ufdd0-\ufdef\ufe00-\ufe0f\ufeff\uffa0\ufff0-\uffff𛲠-𛲣𝅳-𝅺󠀀-􏿿]{1,64}@[A-Za-z0-9]([A-Za-z0-9.-]{0,186}[A-Za-z0-9])?$
-        invitation: {type: [string, 'null'], description: The token of the invitation., maxLength: 512}
+        invitation:
+          type: [string, 'null']
+          description: The token of the invitation.
+          maxLength: 512
+          x-omitempty: true
         name:
           type: string
           description: The display name.
@@ -9354,12 +9507,14 @@ components:
           description: Keep versions that were current within this number of days. 36500 means unlimited.
           maximum: 36500
           minimum: 1
+          x-omitempty: true
         versions:
           type: [integer, 'null']
           format: int64
           description: The number of versions to keep.
           maximum: 1000000
           minimum: 1
+          x-omitempty: true
       additionalProperties: false
     Review:
       type: object
@@ -9423,6 +9578,7 @@ components:
           description: The reason for the change, at most 1000 bytes.
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         to_version: {type: integer, format: int64, description: The version whose document to restore., minimum: 1}
       additionalProperties: false
       example: {message: back to what worked, to_version: 3}
@@ -9501,6 +9657,7 @@ components:
           description: 'The rollout aborts when this many instances of the cohort reject it, are lost or restart. Default: 1.'
           maximum: 10000
           minimum: 1
+          x-omitempty: true
         checks:
           type: array
           items: {$ref: '#/components/schemas/MetricCheck'}
@@ -9509,33 +9666,39 @@ components:
         enrolled_only:
           type: [boolean, 'null']
           description: 'Whether only enrolled instances take part. Default: false.'
+          x-omitempty: true
         guard_seconds:
           type: [integer, 'null']
           format: int32
           description: 'For how long a failure after the last stage undoes the change. Default: 0.'
           maximum: 604800
           minimum: 0
+          x-omitempty: true
         ignore:
           type: [array, 'null']
           items: {type: string, pattern: '^(errors|hang|4xx|cpu|duration|traffic)$'}
           description: |-
             The measures that decide nothing: `errors`, `hang`, `4xx`, `duration`, `traffic` or `cpu`. Without this member, a
             minimum plan keeps those that it has.
+          x-omitempty: true
         max_unavailable_percent:
           type: [integer, 'null']
           format: int32
           description: 'The share of a service''s healthy instances that may be taking a change at one time, at least one. Default: 25.'
           maximum: 100
           minimum: 1
+          x-omitempty: true
         min_events:
           type: [integer, 'null']
           format: int32
           description: 'How many events the members of each group with signals must count before a stage ends. Default: 0.'
           maximum: 1000000000
           minimum: 0
+          x-omitempty: true
         signals:
           type: [boolean, 'null']
           description: 'Whether the error rates and measures that instances report are judged. Default: true.'
+          x-omitempty: true
         stages:
           type: array
           items: {$ref: '#/components/schemas/Stage'}
@@ -9548,11 +9711,13 @@ components:
           description: 'The rollout aborts when a stage has waited this long for instances or for metrics. Default: 600.'
           maximum: 86400
           minimum: 1
+          x-omitempty: true
         untested:
           oneOf:
           - $ref: '#/components/schemas/Untested'
             description: 'What happens to keys that no instance reads. Default: the rollout waits if that is true of all its keys.'
           - type: 'null'
+          x-omitempty: true
       additionalProperties: false
       example: {stages: [{bake_seconds: 300, percent: 5}, {bake_seconds: 300, percent: 100}]}
     RotateSecretKey:
@@ -9592,6 +9757,7 @@ components:
           - $ref: '#/components/schemas/SchemaMode'
             description: How this and later versions treat failing documents. The default is the previous mode.
           - type: 'null'
+          x-omitempty: true
         schema: {description: 'The JSON Schema, with the same limits as the first version.'}
       additionalProperties: false
       example: {mode: strict, schema: {required: [max_items], type: object}}
@@ -9668,7 +9834,9 @@ components:
       additionalProperties: false
     SchemaMode:
       type: string
-      description: How a new version treats documents that do not satisfy it.
+      description: |-
+        How a new version treats documents that do not satisfy it: `strict` refuses the version, and `ratchet` keeps them
+        until they are next written.
       enum: [strict, ratchet]
     SchemaRef:
       type: object
@@ -9779,8 +9947,16 @@ components:
       required: [challenge]
       properties:
         challenge: {type: string, description: The challenge of the first step., maxLength: 2048}
-        code: {type: [string, 'null'], description: 'The authenticator''s code.', pattern: '^[0-9]{6}$'}
-        recovery_code: {type: [string, 'null'], description: 'A recovery code, instead of `code`.', maxLength: 256}
+        code:
+          type: [string, 'null']
+          description: The authenticator's code.
+          pattern: ^[0-9]{6}$
+          x-omitempty: true
+        recovery_code:
+          type: [string, 'null']
+          description: A recovery code, instead of `code`.
+          maxLength: 256
+          x-omitempty: true
       additionalProperties: false
       example: {challenge: gdn_mfa_4hT8, code: '492039'}
     SecondFactorChallenge:
@@ -9891,6 +10067,7 @@ components:
           description: The age at which a secret value opens an alert, in days; `null` or absent for never.
           maximum: 36500
           minimum: 1
+          x-omitempty: true
       additionalProperties: false
       example: {max_age_days: 90}
     SecretPolicyResult: {allOf: [{$ref: '#/components/schemas/SecretPolicy'}, {$ref: '#/components/schemas/DryRun'}]}
@@ -10055,9 +10232,7 @@ components:
           minimum: 0
       example: {delay_seconds: 12, failures: 9}
     SignInResult:
-      oneOf:
-      - {$ref: '#/components/schemas/SignIn', description: The sign-in is complete.}
-      - {$ref: '#/components/schemas/SecondFactorChallenge', description: The second factor is required.}
+      oneOf: [{$ref: '#/components/schemas/SignIn'}, {$ref: '#/components/schemas/SecondFactorChallenge'}]
       description: The result of the first step of a sign-in.
     Signal:
       type: object
@@ -10112,13 +10287,17 @@ components:
           items: {type: string, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: 'The environments whose instances it selects. Default: all.'
           maxItems: 100
-        manual: {type: [boolean, 'null'], description: 'Whether the stage ends only after `advance`. Default: false.'}
+        manual:
+          type: [boolean, 'null']
+          description: 'Whether the stage ends only after `advance`. Default: false.'
+          x-omitempty: true
         percent:
           type: [integer, 'null']
           format: int32
           description: 'The share of the selected instances in each group, rounded up. Default: 100.'
           maximum: 100
           minimum: 1
+          x-omitempty: true
         selector:
           type: object
           description: The labels that an instance must have.
@@ -10219,6 +10398,7 @@ components:
           description: The reason for the change, at most 1000 bytes.
           maxLength: 1000
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         operations:
           type: array
           items: {$ref: '#/components/schemas/TransactionOperation'}
@@ -10290,6 +10470,7 @@ components:
           - $ref: '#/components/schemas/Binding'
             description: 'For `put` only: the schema to bind to. If omitted, the binding is unchanged; `null` removes it.'
           - type: 'null'
+          x-omitempty: true
         secrets:
           type: array
           description: The JSON Pointers of values to seal. A pointer that is secret already stays so without being named.
@@ -10329,6 +10510,7 @@ components:
           description: The id of a voter. The default is the voter with the longest log.
           maxLength: 19
           pattern: ^[1-9][0-9]{0,18}$
+          x-omitempty: true
       additionalProperties: false
       example: {to: '4611686018427387904'}
     TrustRule:
@@ -10378,7 +10560,10 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/TrustRule'}}
         next_page_token: {type: string, description: 'The `page_token` of the next page; empty on the last page.'}
     TrustRuleResult: {allOf: [{$ref: '#/components/schemas/TrustRule'}, {$ref: '#/components/schemas/DryRun'}]}
-    Untested: {type: string, description: What a rollout does about keys that no instance reads., enum: [allow, refuse]}
+    Untested:
+      type: string
+      description: 'What a rollout does about keys that no instance reads: `allow` lets them pass, and `refuse` aborts at once.'
+      enum: [allow, refuse]
     UntestedKey:
       type: object
       description: A changed config that no instance reads, so that a rollout cannot test it.
@@ -10510,19 +10695,28 @@ components:
           description: The new email address.
           maxLength: 254
           pattern: ^[^\u0000-\u0020\u0040\u007f-\u00a0\u00ad\u034f\u061c\u115f-\u1160\u1680\u17b4-\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u206f\u2100-\u214f\u2800\u3000\u3164\ue000-\uf8ff\ufdd0-\ufdef\ufe00-\ufe0f\ufeff\uffa0\ufff0-\uffff𛲠-𛲣𝅳-𝅺󠀀-􏿿]{1,64}@[A-Za-z0-9]([A-Za-z0-9.-]{0,186}[A-Za-z0-9])?$
+          x-omitempty: true
         name:
           type: [string, 'null']
           description: The new display name.
           maxLength: 100
           minLength: 1
           pattern: ^[^\x00-\x08\x0b-\x1f\x7f-\x9f]*$
+          x-omitempty: true
         revoke_api_keys:
           type: boolean
           description: |-
             With `status: deactivated`: revoke the API keys, join tokens and trust rules that the user created, directly or
             through an API key.
-        second_factor_required: {type: [boolean, 'null'], description: Whether the user needs a second factor.}
-        status: {type: [string, 'null'], description: '`active` or `deactivated`.', pattern: '^(active|deactivated)$'}
+        second_factor_required:
+          type: [boolean, 'null']
+          description: Whether the user needs a second factor.
+          x-omitempty: true
+        status:
+          type: [string, 'null']
+          description: '`active` or `deactivated`.'
+          pattern: ^(active|deactivated)$
+          x-omitempty: true
       additionalProperties: false
       example: {status: deactivated}
     UserId:
@@ -10723,23 +10917,28 @@ components:
         enabled:
           type: [boolean, 'null']
           description: '`false` pauses deliveries. `true` continues with the first event that was not delivered.'
+          x-omitempty: true
         environments:
-          type: array
+          type: [array, 'null']
           items: {type: string, maxLength: 63, pattern: '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'}
           description: 'Only events that reach these environments, and those of the whole project. Empty: all.'
           maxItems: 64
+          x-omitempty: true
         events:
           type: [array, 'null']
           items: {type: string}
           description: 'The event types. Empty: all.'
           maxItems: 64
+          x-omitempty: true
         format:
           oneOf: [{$ref: '#/components/schemas/WebhookFormat', description: The form of the messages.}, {type: 'null'}]
+          x-omitempty: true
         url:
           type: [string, 'null']
           description: Where events are posted.
           maxLength: 2000
           pattern: ^https?://[!-~]+$
+          x-omitempty: true
       additionalProperties: false
       example: {enabled: true}
     WebhookFormat: {type: string, description: The form of the messages of a webhook., enum: [standard, slack]}
@@ -10837,7 +11036,7 @@ components:
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
       content: {application/json: {schema: {$ref: '#/components/schemas/ChangeRequestList'}}}
     ChangeRequestResponse:
-      description: 'With `propose=true`: the change request. Nothing was changed yet'
+      description: 'With `propose=true`: the change request. Nothing was changed yet. A generated client that has one type for success must read the raw response, or use `submit_change`'
       headers:
         Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}
         Location: {schema: {type: string}, description: The URL of the change request}
@@ -10880,9 +11079,11 @@ components:
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
       content: {application/json: {schema: {$ref: '#/components/schemas/DryRun'}}}
     ExportLineResponse:
-      description: The file
+      description: The file. Both types have the same bytes; `application/x-ndjson` is the default
       headers: {Guardian-Revision: {$ref: '#/components/headers/Guardian-Revision'}}
-      content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/ExportLine'}}}
+      content:
+        application/octet-stream: {schema: {type: string, format: binary}}
+        application/x-ndjson: {schema: {$ref: '#/components/schemas/ExportLine'}}
     GroupMemberListResponse:
       description: A page of users
       content: {application/json: {schema: {$ref: '#/components/schemas/GroupMemberList'}}}
@@ -11474,7 +11675,10 @@ components:
     traceresponse: {schema: {type: string}, description: 'The id of the trace, if the request was traced'}
   securitySchemes:
     api_key: {type: apiKey, in: header, name: X-API-Key, description: 'An API key, `gdn_<type>_…`'}
-    bearer: {type: http, scheme: bearer}
+    bearer:
+      type: http
+      scheme: bearer
+      description: An API key, or the `access_token` of a user. `POST /api/v1/auth/login` returns a token, and `POST /api/v1/auth/refresh` renews it
     cookie:
       type: apiKey
       in: cookie

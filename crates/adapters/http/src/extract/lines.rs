@@ -1,6 +1,7 @@
 //! A streamed body of lines (NDJSON). Size, line length and time are bounded; the whole body is never held in memory.
 
 use super::body::{drain, no_mark, refuse};
+use crate::media_type::{NDJSON, OCTET_STREAM, is_media_type};
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::shares::TenantThreads;
@@ -176,9 +177,8 @@ fn acceptable(headers: &HeaderMap) -> Result<(), Problem> {
         return Err(Problem::new(Code::UnsupportedMediaType, detail).with("header", "Content-Encoding"));
     }
     let kind = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let essence = kind.split(';').next().unwrap_or_default().trim();
-    if !essence.eq_ignore_ascii_case("application/x-ndjson") {
-        let detail = "an import must have the Content-Type application/x-ndjson";
+    if !is_media_type(kind, NDJSON) && !is_media_type(kind, OCTET_STREAM) {
+        let detail = "an import must have the Content-Type application/x-ndjson or application/octet-stream";
         return Err(Problem::new(Code::UnsupportedMediaType, detail).with("header", "Content-Type"));
     }
     let length = headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse::<usize>().ok());

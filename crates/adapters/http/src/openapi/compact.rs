@@ -258,10 +258,12 @@ fn parameter_name(parameter: &Parameter) -> String {
 /// The component name of a response, such as `ConfigResponse`. Without a named schema, it is the status text, such as
 /// `NoContent` or `NoContentWithRevision`.
 fn response_name(status: &str, response: &Response) -> String {
-    if let Some(RefOr::T(content)) = response.content.values().next()
-        && let Some(RefOr::Ref(schema)) = &content.schema
-        && let Some((_, name)) = schema.ref_location.rsplit_once('/')
-    {
+    let named = response.content.values().find_map(|content| {
+        let RefOr::T(content) = content else { return None };
+        let Some(RefOr::Ref(schema)) = &content.schema else { return None };
+        schema.ref_location.rsplit_once('/')
+    });
+    if let Some((_, name)) = named {
         return format!(
             "{}{}",
             super::schemas::name(name),

@@ -79,7 +79,13 @@ pub(crate) fn base() -> Document {
     let mut document = Frame::openapi();
     env!("CARGO_PKG_VERSION").clone_into(&mut document.info.version);
     let components = document.components.get_or_insert_default();
-    components.add_security_scheme("bearer", SecurityScheme::Http(Http::new(HttpAuthScheme::Bearer)));
+    let mut bearer = Http::new(HttpAuthScheme::Bearer);
+    bearer.description = Some(
+        "An API key, or the `access_token` of a user. `POST /api/v1/auth/login` returns a token, and \
+         `POST /api/v1/auth/refresh` renews it"
+            .to_owned(),
+    );
+    components.add_security_scheme("bearer", SecurityScheme::Http(bearer));
     let header = ApiKeyValue::with_description("X-API-Key", "An API key, `gdn_<type>_…`");
     components.add_security_scheme("api_key", SecurityScheme::ApiKey(ApiKey::Header(header)));
     let text = "A browser session: `POST /api/v1/auth/login?mode=cookie`. Changes also need `X-CSRF-Token`";

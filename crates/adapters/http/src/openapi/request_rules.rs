@@ -20,6 +20,9 @@ pub(super) fn add(document: &mut Value) {
     report["labels"]["maxProperties"] = LABELS_MAX.into();
     report["signals"]["propertyNames"]["pattern"] = LabelName::PATTERN.into();
 
+    // An empty list removes the filter, and generated Java clients send one for an unset list that cannot be `null`.
+    schemas["WebhookChangeBody"]["properties"]["environments"]["type"] = vec!["array", "null"].into();
+
     let mut platform_key = schemas["NewApiKeyBody"].clone();
     platform_key["description"] =
         "A new platform API key. Each permission must apply within its limits.".into();

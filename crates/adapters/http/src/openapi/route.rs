@@ -48,7 +48,10 @@ pub(super) fn complete(operation: &mut Operation) {
 fn add_responses(operation: &mut Operation) {
     let content = ContentBuilder::new().schema(Some(Ref::from_schema_name("ChangeRequestBody"))).build();
     let accepted = ResponseBuilder::new()
-        .description("With `propose=true`: the change request. Nothing was changed yet")
+        .description(
+            "With `propose=true`: the change request. Nothing was changed yet. A generated client that has one type \
+             for success must read the raw response, or use `submit_change`",
+        )
         .content("application/json", content);
     let mut accepted = accepted.build();
     accepted

@@ -5,11 +5,14 @@
 //! - The variants of a tagged enum become components, with a discriminator.
 //! - A union of objects and booleans becomes "any value", because generators cannot express it.
 //! - The name of a pattern is replaced by its regular expression.
-//! - Optional members of responses are not nullable.
+//! - Optional members of responses are not nullable. Those of requests are left out when they are not set.
+//! - The alternatives of a union are references without a description.
+//! - A file of bytes has the format `binary`.
 //! - The default `required: false` is removed, as are descriptions that repeat a member's name.
 //! - `List_ConfigItem` becomes `ConfigItemList`. The suffix `Body`, which distinguishes wire types from domain types,
 //!   is removed.
 
+use crate::media_type::OCTET_STREAM;
 use std::collections::BTreeSet;
 use yaml_serde::{Mapping, Value};
 
@@ -32,12 +35,20 @@ pub(super) fn rewrite(document: &mut Value) {
         for (name, schema) in schemas.iter_mut() {
             visit(schema, &mut allow_any_value);
             visit(schema, &mut remove_repeated_names);
-            if name.as_str().is_some_and(|name| !in_requests.contains(name)) {
+            visit(schema, &mut remove_descriptions_of_alternatives);
+            if name.as_str().is_some_and(|name| in_requests.contains(name)) {
+                visit(schema, &mut omit_unset_members);
+            } else {
                 visit(schema, &mut never_null);
             }
         }
     }
     visit(document, &mut super::patterns::expand);
+    visit(document, &mut |content| {
+        if let Some(file) = content.get_mut(OCTET_STREAM) {
+            file["schema"]["format"] = "binary".into();
+        }
+    });
     visit(document, &mut |members| {
         if members.get("required") == Some(&Value::Bool(false)) {
             members.shift_remove("required");
@@ -272,6 +283,36 @@ fn never_null(schema: &mut Mapping) {
             && null.get("type").is_some_and(|kind| kind == "null")
         {
             *property = schema.clone();
+        }
+    }
+}
+
+/// Marks the optional members that may be `null`. Without the mark, oapi-codegen sends `null` for a field that is not
+/// set, and for some members `null` removes what is stored.
+fn omit_unset_members(schema: &mut Mapping) {
+    let required = texts(schema.get("required"));
+    let Some(properties) = schema.get_mut("properties").and_then(Value::as_mapping_mut) else { return };
+    for (name, property) in properties.iter_mut() {
+        let is_optional = name.as_str().is_some_and(|name| !required.iter().any(|one| one == name));
+        if is_optional && is_nullable(property) {
+            property["x-omitempty"] = true.into();
+        }
+    }
+}
+
+fn is_nullable(schema: &Value) -> bool {
+    let mut alternatives = schema.get("oneOf").and_then(Value::as_sequence).into_iter().flatten();
+    texts(schema.get("type")).iter().any(|kind| kind == "null")
+        || alternatives.any(|one| one.get("type").is_some_and(|kind| kind == "null"))
+}
+
+/// Removes the descriptions from a union of references. With them, the TypeScript client of openapi-generator does not
+/// compile. The referenced schemas have descriptions of their own.
+fn remove_descriptions_of_alternatives(schema: &mut Mapping) {
+    let Some(alternatives) = schema.get_mut("oneOf").and_then(Value::as_sequence_mut) else { return };
+    if alternatives.iter().all(|one| one.get("$ref").is_some()) {
+        for alternative in alternatives.iter_mut().filter_map(Value::as_mapping_mut) {
+            alternative.shift_remove("description");
         }
     }
 }

@@ -4,6 +4,7 @@ use crate::compress::{self, AcceptedEncoding, Coding};
 use crate::convert::transfer::write_line;
 use crate::export_stream;
 use crate::extract::{Caller, EnvironmentPath, OwnLayerQuery, ProjectPath, Query, ReadQuery, RevealQuery};
+use crate::media_type::{NDJSON, OCTET_STREAM};
 use crate::openapi::{COMMON, IN_ENVIRONMENT, IN_PROJECT, READ, REVEAL, refusals};
 use crate::problem::Problem;
 use crate::reply::Reply;
@@ -16,7 +17,8 @@ use axum::response::Response;
 use bytes::Bytes;
 use domain::ProjectName;
 use guardian_api::ExportLineBody;
-use http::{HeaderValue, StatusCode};
+use http::header::ACCEPT;
+use http::{HeaderMap, HeaderValue, StatusCode};
 use std::io;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -40,12 +42,14 @@ refusals! {
 /// whole project.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/export", tag = "transfer",
     params(ProjectPath, ReadQuery, RevealQuery),
-    responses((status = 200, description = "The file", body = ExportLineBody, content_type = "application/x-ndjson"),
+    responses((status = 200, description = "The file. Both types have the same bytes; `application/x-ndjson` is the default",
+        content((String = "application/octet-stream"), (ExportLineBody = "application/x-ndjson"))),
         ProjectRefusals))]
 async fn export_project(
     State(api): State<Api>,
     Caller(ctx): Caller,
     AcceptedEncoding(coding): AcceptedEncoding,
+    headers: HeaderMap,
     path: ProjectPath,
     Query(read): Query<ReadQuery>,
     Query(form): Query<RevealQuery>,
@@ -54,7 +58,7 @@ async fn export_project(
     let export = api.app.transfer.export_project(&ctx, &path.project, read.freshness()).await?;
     let slot = api.transfer_slots.export(&ctx.actor, Some(&path.project))?;
     noted(&api, &ctx, BulkRead::Project(path.project.clone()), &path.project).await;
-    sent(export, slot, &read, coding).await
+    sent(export, slot, &read, media_type(&headers), coding).await
 }
 
 /// Export an environment
@@ -63,12 +67,14 @@ async fn export_project(
 /// environment with a base is exported with its effective documents or, with `layer=own`, with its own layers.
 #[utoipa::path(get, path = "/api/v1/projects/{project}/environments/{environment}/export", tag = "transfer",
     params(EnvironmentPath, OwnLayerQuery, ReadQuery, RevealQuery),
-    responses((status = 200, description = "The file", body = ExportLineBody, content_type = "application/x-ndjson"),
+    responses((status = 200, description = "The file. Both types have the same bytes; `application/x-ndjson` is the default",
+        content((String = "application/octet-stream"), (ExportLineBody = "application/x-ndjson"))),
         EnvironmentRefusals))]
 async fn export_environment(
     State(api): State<Api>,
     Caller(ctx): Caller,
     AcceptedEncoding(coding): AcceptedEncoding,
+    headers: HeaderMap,
     path: EnvironmentPath,
     Query(which): Query<OwnLayerQuery>,
     Query(read): Query<ReadQuery>,
@@ -79,7 +85,7 @@ async fn export_environment(
     let export = api.app.transfer.export_environment(&ctx, &id, which.layer, read.freshness()).await?;
     let slot = api.transfer_slots.export(&ctx.actor, Some(&id.project))?;
     noted(&api, &ctx, BulkRead::Environment(id.clone()), &id.project).await;
-    sent(export, slot, &read, coding).await
+    sent(export, slot, &read, media_type(&headers), coding).await
 }
 
 /// Records the read in the audit log, if the node has an audit log.
@@ -89,11 +95,19 @@ async fn noted(api: &Api, ctx: &RequestContext, what: BulkRead, project: &Projec
     }
 }
 
+/// The file is NDJSON, unless the first type that the client accepts is a file of bytes.
+fn media_type(headers: &HeaderMap) -> HeaderValue {
+    let accepted = headers.get(ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let first = accepted.split(',').next().unwrap_or_default().trim();
+    HeaderValue::from_static(if first.eq_ignore_ascii_case(OCTET_STREAM) { OCTET_STREAM } else { NDJSON })
+}
+
 /// The response with the file. The stream is aborted when the caller loses the permission.
 async fn sent(
     export: Export,
     slot: ExportSlot,
     read: &ReadQuery,
+    kind: HeaderValue,
     coding: Option<Coding>,
 ) -> Result<Response, Problem> {
     let warning = export.seal_warning().await?;
@@ -108,7 +122,6 @@ async fn sent(
         }
         Ok::<_, io::Error>((!chunk.is_empty()).then(|| (Bytes::from(chunk), export)))
     });
-    let kind = HeaderValue::from_static("application/x-ndjson");
     let reply =
         Reply::body(StatusCode::OK, kind, export_stream::body(slot, compress::stream(chunks, coding)));
     let mut response =

@@ -47,14 +47,13 @@ refusals! {
 #[utoipa::path(post, path = "/api/v1/projects/{project}/import", tag = "transfer",
     extensions(("x-handling" = json!("import"))),
     params(ProjectPath, ImportQuery, MessageQuery),
-    request_body(content = String, content_type = "application/x-ndjson",
-        description = "An export: the `export` line first, then the other lines",
-        example = json!("{\"export\":{\"format\":1,\"project\":\"demo\",\"revision\":1042}}\n\
+    request_body(description = "An export: the `export` line first, then the other lines",
+        content((String = "application/octet-stream"), (String = "application/x-ndjson", example = json!("{\"export\":{\"format\":1,\"project\":\"demo\",\"revision\":1042}}\n\
             {\"environment\":{\"name\":\"default\"}}\n\
             {\"schema\":{\"name\":\"limits\",\"version\":1,\"mode\":\"strict\",\"schema\":{\"type\":\"object\"}}}\n\
             {\"config\":{\"environment\":\"default\",\"key\":\"checkout.limits\",\"schema\":{\"name\":\"limits\"},\
             \"content\":{\"max_items\":20}}}\n\
-            {\"end\":{\"environments\":1,\"schemas\":1,\"configs\":1}}\n")),
+            {\"end\":{\"environments\":1,\"schemas\":1,\"configs\":1}}\n")))),
     responses((status = 200, description = "What the import did", body = ImportReportBody), ImportRefusals))]
 async fn import_project(
     State(api): State<Api>,

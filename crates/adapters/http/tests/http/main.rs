@@ -12,6 +12,8 @@ mod authz_reviews;
 mod backups;
 mod bodies;
 mod browser_sessions;
+mod client_requests;
+mod client_shapes;
 mod common_requests;
 mod compression;
 mod configs;
