@@ -163,7 +163,7 @@ fn warning(finding: &str, names: &[Option<String>], advice: &str) -> Option<Chan
     }
 
     let message = format!("this API key {finding}: {}. If its secret has leaked, {advice}", parts.join(", "));
-    Some(ChangeWarning::new(WarningCode::UnusablePermission, message))
+    Some(ChangeWarning::new(WarningCode::OutlivesSecret, message))
 }
 
 fn unexamined(kinds: &str) -> ChangeWarning {

@@ -50,6 +50,7 @@ pub enum WarningCode {
     OddUser,
     LooseMatch,
     UnusablePermission,
+    OutlivesSecret,
     InheritedChange,
     /// Warnings were left out, or documents were not examined.
     Incomplete,
@@ -132,6 +133,7 @@ impl WarningCode {
             Self::OddUser => "odd_user",
             Self::LooseMatch => "loose_match",
             Self::UnusablePermission => "unusable_permission",
+            Self::OutlivesSecret => "outlives_secret",
             Self::InheritedChange => "inherited_change",
             Self::Incomplete => "incomplete",
         }
