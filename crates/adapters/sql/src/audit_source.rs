@@ -5,7 +5,7 @@ use crate::connection::PooledConnection;
 use crate::error::SqlError;
 use crate::statement::{int, values};
 use application::ports::identity::{
-    AuditSourceStore, CopiedChange, DatabaseUse, IdentityError, NewAuditRecord,
+    AuditSourceStore, CopiedChange, DatabaseUse, IdentityError, NewAuditRecord, UseKind,
 };
 use async_trait::async_trait;
 use domain::Revision;
@@ -13,15 +13,26 @@ use std::collections::BTreeMap;
 
 #[async_trait]
 impl AuditSourceStore for Database {
-    async fn last_use(&self) -> Result<Option<DatabaseUse>, IdentityError> {
-        let select = "SELECT used_by, used_at FROM audit_chain WHERE id = 1 AND used_by IS NOT NULL";
+    async fn last_use(&self, kind: UseKind) -> Result<Option<DatabaseUse>, IdentityError> {
+        let select = match kind {
+            UseKind::Audited => "SELECT used_by, used_at FROM audit_chain WHERE used_by IS NOT NULL",
+            UseKind::Stopped => {
+                "SELECT stopped_used_by AS used_by, stopped_used_at AS used_at FROM audit_chain
+                 WHERE stopped_used_by IS NOT NULL"
+            }
+        };
         let Some(row) = self.read_one(select, &[]).await? else { return Ok(None) };
         Ok(Some(DatabaseUse { cluster: row.text("used_by")?, at: row.time("used_at")? }))
     }
 
-    async fn record_use(&self, used: &DatabaseUse) -> Result<(), IdentityError> {
+    async fn record_use(&self, kind: UseKind, used: &DatabaseUse) -> Result<(), IdentityError> {
         let mut transaction = self.begin().await?;
-        let update = "UPDATE audit_chain SET used_by = $1, used_at = $2 WHERE id = 1";
+        let update = match kind {
+            UseKind::Audited => "UPDATE audit_chain SET used_by = $1, used_at = $2 WHERE id = 1",
+            UseKind::Stopped => {
+                "UPDATE audit_chain SET stopped_used_by = $1, stopped_used_at = $2 WHERE id = 1"
+            }
+        };
         transaction.execute(update, &values![used.cluster.as_str(), used.at]).await?;
         transaction.commit().await?;
         Ok(())

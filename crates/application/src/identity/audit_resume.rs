@@ -4,7 +4,7 @@ use super::audit_source::{AuditStop, LogStanding};
 use super::audit_trail::AuditedAction;
 use super::{Audit, AuditAction};
 use crate::error::Error;
-use crate::ports::identity::DeletedResource;
+use crate::ports::identity::{DeletedResource, Observation, UseKind};
 use crate::ports::{Freshness, Overload};
 use crate::request::RequestContext;
 use domain::{Permission, Resource, Revision};
@@ -14,7 +14,7 @@ use domain::{Permission, Resource, Revision};
 pub struct AuditResumption {
     /// If false, nothing was changed.
     pub was_stopped: bool,
-    /// The log has the changes up to this revision, and gets all later ones.
+    /// The log gets all changes after this revision.
     pub after: Revision,
     /// The number of projects and environments that only the other cluster had. Their roles were removed.
     pub foreign_scopes: u64,
@@ -48,19 +48,29 @@ impl Audit {
         };
         let foreign: Vec<DeletedResource> = named.into_iter().filter(is_foreign).collect();
 
-        let after = projector.source.complete_through(&view).await?;
+        // These roles would apply to a later project or environment of the same name. They go first, because a resume
+        // that has moved the position cannot be repeated.
+        projector.forget(&foreign).await?;
+
+        // 0.4.0 pruned its chain while the audit had stopped. The projector would take that gap for the sign of an old
+        // dump, and remove the roles in all newer projects.
+        let complete = projector.source.complete_through(&view).await?;
+        let anchor = view.state.header().chain_anchor.filter(|anchor| anchor.revision > complete);
+        let after = anchor.map_or(complete, |anchor| anchor.revision);
+        let gap = anchor.map(|anchor| projector.gaps.record(complete, anchor));
+        if !self.trail.log.project(position, after, gap.as_slice()).await? {
+            return Err(Error::Overloaded(Overload::IdentityDatabase));
+        }
+        if gap.is_some() {
+            self.trail.observer.observe(Observation::AuditGap { after: complete, through: after });
+        }
+
         let resumed = AuditedAction::done(AuditAction::AuditResume, "platform")
             .with("from_revision", position)
             .with("to_revision", after)
             .with("removed_roles_in", foreign.iter().map(name_of).collect::<Vec<_>>().join(" "));
-        if !self.trail.log.project(position, after, &[]).await? {
-            return Err(Error::Overloaded(Overload::IdentityDatabase));
-        }
         self.trail.audit_action(ctx, resumed).await;
-        projector.source.record_use(&view.state).await?;
-
-        // These roles would apply to a later project or environment of the same name.
-        projector.forget(&foreign).await?;
+        projector.source.record_use(UseKind::Audited, &view.state).await?;
         projector.standing().await?;
         Ok(AuditResumption { was_stopped: true, after, foreign_scopes: foreign.len() as u64 })
     }

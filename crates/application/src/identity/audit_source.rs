@@ -10,7 +10,7 @@
 use super::projector::rows;
 use super::views::newest_view;
 use crate::error::Error;
-use crate::ports::identity::{AuditLog, CopiedChange, DatabaseUse};
+use crate::ports::identity::{AuditLog, CopiedChange, DatabaseUse, UseKind};
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
 use domain::{Revision, State, Timestamp};
@@ -120,19 +120,23 @@ impl AuditSource {
 
     /// Records that this cluster uses the database. A node without a leader does not: it may be the last member of a
     /// cluster that serves stale reads until its successor is restored.
-    pub(super) async fn renew_use(&self, view: &View) -> Result<(), Error> {
+    pub(super) async fn renew_use(&self, kind: UseKind) -> Result<(), Error> {
+        let view = self.replica.view(Freshness::STALE).await?;
         if view.stale_for_ms.is_none() || view.is_cut_off() {
             return Ok(());
         }
         let now = self.replica.now();
-        let is_recent = self.log.last_use().await?.is_some_and(|last| {
+        let is_recent = self.log.last_use(kind).await?.is_some_and(|last| {
             last.cluster == name_of(&view.state) && now.0.abs_diff(last.at.0) < USE_RENEWAL_MS
         });
-        if is_recent { Ok(()) } else { self.record_use(&view.state).await }
+        if is_recent { Ok(()) } else { self.record_use(kind, &view.state).await }
     }
 
-    pub(super) async fn record_use(&self, state: &State) -> Result<(), Error> {
-        Ok(self.log.record_use(&DatabaseUse { cluster: name_of(state), at: self.replica.now() }).await?)
+    pub(super) async fn record_use(&self, kind: UseKind, state: &State) -> Result<(), Error> {
+        Ok(self
+            .log
+            .record_use(kind, &DatabaseUse { cluster: name_of(state), at: self.replica.now() })
+            .await?)
     }
 
     /// The revision up to which the log has the changes of this cluster. They were copied in order, so a binary search
@@ -158,7 +162,11 @@ impl AuditSource {
         let own = name_of(state);
         // A cluster gets its incarnation with format version 3, and its nodes apply that one after the other.
         let is_own = |name: &str| name == own || name == cluster_id(&own) || cluster_id(name) == own;
-        Ok(self.log.last_use().await?.filter(|last| !own.is_empty() && !is_own(&last.cluster)))
+        Ok(self
+            .log
+            .last_use(UseKind::Audited)
+            .await?
+            .filter(|last| !own.is_empty() && !is_own(&last.cluster)))
     }
 
     fn stop_if_running(&self, other: &DatabaseUse) -> Option<AuditStop> {

@@ -14,6 +14,7 @@ use crate::debug::debug_by_name;
 use crate::error::Error;
 use crate::ports::identity::{
     ActionName, ActorName, AuditOutcome, DeletedResource, NewAuditRecord, Observation, OrganisationStore,
+    UseKind,
 };
 use crate::ports::{Freshness, Overload};
 use crate::replica::LocalReplica;
@@ -73,13 +74,14 @@ impl Projector {
         }
     }
 
-    /// Compares the audit log with this cluster, and records that the cluster uses the database unless the audit has
-    /// stopped. Must be called on some node about every second.
+    /// Compares the audit log with this cluster, and records that the cluster uses the database. Must be called on some
+    /// node about every second.
     pub async fn watch(&self) -> Result<(), Error> {
-        if let LogStanding::Follows { .. } = self.standing().await? {
-            self.source.renew_use(&self.replica.view(Freshness::STALE).await?).await?;
+        match self.standing().await? {
+            LogStanding::Follows { .. } => self.source.renew_use(UseKind::Audited).await,
+            LogStanding::Stopped(_) => self.source.renew_use(UseKind::Stopped).await,
+            LogStanding::Unknown => Ok(()),
         }
-        Ok(())
     }
 
     /// Why the audit has stopped, as of this node's last comparison.
@@ -217,13 +219,14 @@ impl Projector {
         });
         let created = named.fold(created, Revision::max);
         for _ in 0..PROJECTION_BATCHES_MAX {
+            // The position of a stopped audit is another cluster's. A resume may still remove roles of this name.
+            if let Some(stop) = self.stop().filter(|_| self.reached() < created) {
+                return Err(Error::IdentityUnavailable(Some(Box::new(stop))));
+            }
             if self.progress.read().await? >= created {
                 return Ok(());
             }
             self.project().await?;
-            if let Some(stop) = self.stop() {
-                return Err(Error::IdentityUnavailable(Some(Box::new(stop))));
-            }
         }
         Err(Error::Overloaded(Overload::IdentityDatabase))
     }

@@ -4,7 +4,7 @@ use crate::world::*;
 use application::identity::*;
 use application::jobs::{JobBoard, JobTime};
 use application::ports::Archive as _;
-use application::ports::identity::{AuditLog as _, AuditSourceStore as _, GrantHorizon};
+use application::ports::identity::{AuditLog as _, AuditSourceStore as _, GrantHorizon, UseKind};
 use application::testing::{EPOCH_MS, FakeSchemas, TestApplication, application_at};
 use domain::{
     AlertKind, AlertState, ApiKeyId, ClusterId, Digest, DisplayName, LostRevocations, NewApiKey, Permission,
@@ -125,6 +125,19 @@ async fn a_stopped_audit_is_reported_and_resumes_without_a_loss() {
     assert_eq!(run(world.identity()).await, Some(AuditStop::OtherHistory));
     assert_eq!(world.identity().projector.reached(), complete, "the lag counts from the last copied change");
     assert_eq!(refused(audit.verify(admin).await), "AuditStopped");
+    assert!(
+        world.id.store.last_use(UseKind::Stopped).await.expect("a read").is_some(),
+        "a restore sees it run"
+    );
+    let ann = world.new_user("ann").await.id;
+    assert_eq!(
+        refused(world.give(admin, &ann, "editor", in_project("while-stopped")).await),
+        "IdentityUnavailable"
+    );
+    world
+        .give(admin, &ann, "editor", in_project("a"))
+        .await
+        .expect("no deletion of it is missing from the log");
 
     // The entries outlast their retention.
     world.test.clock.advance(200 * 24 * 60 * MINUTE_MS);
@@ -144,6 +157,21 @@ async fn a_stopped_audit_is_reported_and_resumes_without_a_loss() {
         Some(AuditStop::OtherHistory),
         "the copy cannot take the log again"
     );
+}
+
+#[tokio::test]
+async fn roles_outlast_a_resume_after_the_chain_was_pruned_in_silence() {
+    // As in 0.4.0, the node grants a role and prunes its chain before it notices the stop.
+    let (world, _copy) = after_a_practice_restore().await;
+    create(&world.test, "while-stopped").await;
+    let (ann, _) = world.member("ann", "editor", in_project("while-stopped")).await;
+    world.test.clock.advance(200 * 24 * 60 * MINUTE_MS);
+    assert!(world.test.application.housekeeping.prune_audit().await.expect("pruned") > 0);
+
+    world.identity().audit.resume(&world.test.admin).await.expect("permitted");
+    assert_eq!(run(world.identity()).await, None);
+    assert_eq!(world.audited("audit.gap").await.len(), 1);
+    assert_eq!(world.id.ports.roles.grants(&ann.id, GrantHorizon::Now).await.expect("a read").len(), 1);
 }
 
 #[tokio::test]
@@ -216,5 +244,5 @@ async fn a_node_without_a_leader_does_not_hold_the_database() {
     let world = World::new().await;
     world.test.node.set_stale_for_ms(60_000);
     assert_eq!(run(world.identity()).await, None);
-    assert_eq!(world.id.store.last_use().await.expect("a read"), None);
+    assert_eq!(world.id.store.last_use(UseKind::Audited).await.expect("a read"), None);
 }

@@ -5,6 +5,7 @@ use crate::convert::promotion::conflict_bodies;
 use crate::convert::violation::{failure_bodies, step_violation_bodies, violation_bodies};
 use crate::deprecated::CONFLICT_NULLS;
 use crate::times::rfc3339;
+use application::identity::AuditStop;
 use application::ports::{MemberFault, MemberRefusal};
 use application::{DocumentFault, Error, PATCH_OPERATIONS_MAX, ResourceKind, SegmentRefusal};
 use domain::limits::{DOCUMENT_BYTES_MAX, MEMBERS_MAX, NESTING_MAX};
@@ -160,6 +161,7 @@ impl From<Error> for Problem {
             Error::ClusterKeyMissing => Self::new(Code::ClusterKeyMissing, detail),
             Error::ProviderRefused => Self::new(Code::ProviderRefused, detail),
             Error::IdentityUnavailable(Some(cause)) => {
+                let detail = cause.downcast_ref::<AuditStop>().map_or(detail, ToString::to_string);
                 Self::new(Code::IdentityUnavailable, detail).because(cause)
             }
             Error::IdentityUnavailable(None) => {

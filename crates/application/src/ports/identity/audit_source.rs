@@ -13,6 +13,15 @@ pub struct DatabaseUse {
     pub at: Timestamp,
 }
 
+/// The database has one last use of each kind.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub enum UseKind {
+    /// The audit log follows the cluster. Other clusters wait for it.
+    Audited,
+    /// The audit of the cluster has stopped. It holds up no other cluster, but a restore must still refuse the database.
+    Stopped,
+}
+
 /// A change in the audit log. Its request id and its time tell it from another cluster's change of the same revision.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct CopiedChange {
@@ -25,9 +34,9 @@ pub struct CopiedChange {
 #[async_trait]
 pub trait AuditSourceStore: Send + Sync {
     /// `None` until a use is recorded.
-    async fn last_use(&self) -> Result<Option<DatabaseUse>, IdentityError>;
+    async fn last_use(&self, kind: UseKind) -> Result<Option<DatabaseUse>, IdentityError>;
 
-    async fn record_use(&self, used: &DatabaseUse) -> Result<(), IdentityError>;
+    async fn record_use(&self, kind: UseKind, used: &DatabaseUse) -> Result<(), IdentityError>;
 
     /// The changes with the highest revision up to `through`: one for each cluster that has copied that revision.
     async fn newest_changes(&self, through: Revision) -> Result<Vec<CopiedChange>, IdentityError>;

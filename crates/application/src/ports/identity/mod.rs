@@ -35,7 +35,7 @@ pub use audit::{
 };
 pub use audit_cursor::{StreamCursor, WebhookCursorStore};
 pub use audit_names::{ActionName, ActorName};
-pub use audit_source::{AuditSourceStore, CopiedChange, DatabaseUse};
+pub use audit_source::{AuditSourceStore, CopiedChange, DatabaseUse, UseKind};
 pub use directory::{AdmissionStore, EpochOutbox, Invitation, NewInvitation, PendingEpoch, RegisterBy};
 pub use emails::{EmailStore, VisibleEmails};
 pub use factors::{SecondFactor, SecondFactorStore, Totp, TotpSecret};

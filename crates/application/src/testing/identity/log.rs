@@ -6,7 +6,7 @@ use crate::identity::next_head;
 use crate::ports::identity::{
     AuditCursor, AuditLog, AuditQuery, AuditRecord, AuditSourceStore, ChainPage, ChainPosition, CopiedChange,
     DatabaseUse, DeletedResource, IdentityError, KeyUseStore, NewAuditRecord, PENDING_MS_MAX,
-    ProjectionProgress, ThrottleRule, ThrottleStanding, ThrottleStore, ThrottledAttempt,
+    ProjectionProgress, ThrottleRule, ThrottleStanding, ThrottleStore, ThrottledAttempt, UseKind,
 };
 use async_trait::async_trait;
 use domain::{ApiKeyId, ChangeAction, KeyRef, ProjectName, Revision, Timestamp};
@@ -216,13 +216,13 @@ fn found(query: &AuditQuery, record: &NewAuditRecord) -> bool {
 
 #[async_trait]
 impl AuditSourceStore for MemoryIdentityStore {
-    async fn last_use(&self) -> Result<Option<DatabaseUse>, IdentityError> {
-        self.read(|tables| tables.last_use.clone())
+    async fn last_use(&self, kind: UseKind) -> Result<Option<DatabaseUse>, IdentityError> {
+        self.read(|tables| tables.last_uses.get(&kind).cloned())
     }
 
-    async fn record_use(&self, used: &DatabaseUse) -> Result<(), IdentityError> {
+    async fn record_use(&self, kind: UseKind, used: &DatabaseUse) -> Result<(), IdentityError> {
         self.change(|tables| {
-            tables.last_use = Some(used.clone());
+            tables.last_uses.insert(kind, used.clone());
             Ok(())
         })
     }

@@ -85,7 +85,7 @@ pub(super) struct Tables {
     pub(super) pruned: ChainPosition,
     pub(super) end: ChainPosition,
     pub(super) projected: ProjectionProgress,
-    pub(super) last_use: Option<crate::ports::identity::DatabaseUse>,
+    pub(super) last_uses: BTreeMap<crate::ports::identity::UseKind, crate::ports::identity::DatabaseUse>,
 }
 
 impl MemoryIdentityStore {

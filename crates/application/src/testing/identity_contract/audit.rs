@@ -3,8 +3,8 @@
 use super::{Stores, at, digest, together};
 use crate::identity::verify_audit;
 use crate::ports::identity::{
-    ActionName, ActorName, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, DeletedResource,
-    NewAuditRecord,
+    ActionName, ActorName, AuditOutcome, AuditQuery, AuditRecord, ChainPage, ChainPosition, DatabaseUse,
+    DeletedResource, NewAuditRecord, UseKind,
 };
 use domain::{ChangeAction, Revision};
 
@@ -139,11 +139,13 @@ async fn check_two_clusters_copy_one_revision(stores: &Stores) {
 }
 
 async fn check_last_use(stores: &Stores) {
-    assert_eq!(stores.audit.last_use().await.expect("a read"), None);
-    for (cluster, ms) in [("prod/1", 5), ("copy", 3)] {
-        let used = crate::ports::identity::DatabaseUse { cluster: cluster.to_owned(), at: at(ms) };
-        stores.audit.record_use(&used).await.expect("written");
-        assert_eq!(stores.audit.last_use().await.expect("a read"), Some(used));
+    for kind in [UseKind::Audited, UseKind::Stopped] {
+        assert_eq!(stores.audit.last_use(kind).await.expect("a read"), None);
+        for (cluster, ms) in [("prod/1", 5), ("copy", 3)] {
+            let used = DatabaseUse { cluster: cluster.to_owned(), at: at(ms) };
+            stores.audit.record_use(kind, &used).await.expect("written");
+            assert_eq!(stores.audit.last_use(kind).await.expect("a read"), Some(used));
+        }
     }
 }
 

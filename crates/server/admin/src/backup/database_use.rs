@@ -6,7 +6,7 @@ use adapter_system::SystemClock;
 use anyhow::{Context as _, bail};
 use application::identity::DATABASE_USE_MS;
 use application::ports::Clock as _;
-use application::ports::identity::AuditSourceStore as _;
+use application::ports::identity::{AuditSourceStore as _, DatabaseUse, UseKind};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -35,8 +35,8 @@ pub(super) fn refuse_if_in_use(settings: &DatabaseSettings) -> anyhow::Result<()
 }
 
 async fn watch(database: &Database) -> anyhow::Result<()> {
-    let Ok(Some(first)) = database.last_use().await else { return Ok(()) };
-    if SystemClock.now().0.saturating_sub(first.at.0) > LONG_AGO_MS {
+    let first = last_uses(database).await;
+    if first.iter().all(|used| SystemClock.now().0.saturating_sub(used.at.0) > LONG_AGO_MS) {
         return Ok(());
     }
 
@@ -44,9 +44,7 @@ async fn watch(database: &Database) -> anyhow::Result<()> {
     let deadline = Instant::now() + Duration::from_millis(DATABASE_USE_MS);
     while Instant::now() < deadline {
         sleep(READ_INTERVAL).await;
-        if let Ok(Some(last)) = database.last_use().await
-            && last != first
-        {
+        if let Some(last) = last_uses(database).await.into_iter().find(|used| !first.contains(used)) {
             bail!(
                 "the running cluster {} uses this identity database, and a second cluster would end its audit and \
                  remove its roles. Nothing was restored. To replace that cluster, stop its members. To practise, \
@@ -56,4 +54,11 @@ async fn watch(database: &Database) -> anyhow::Result<()> {
         }
     }
     Ok(())
+}
+
+/// The last use of each kind; none if the database cannot be read.
+async fn last_uses(database: &Database) -> Vec<DatabaseUse> {
+    let audited = database.last_use(UseKind::Audited).await;
+    let stopped = database.last_use(UseKind::Stopped).await;
+    audited.and_then(|audited| Ok(audited.into_iter().chain(stopped?).collect())).unwrap_or_default()
 }
