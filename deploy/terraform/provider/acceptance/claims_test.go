@@ -34,6 +34,6 @@ func TestAPlanExplainsHowPeopleAreNamed(t *testing.T) {
 	w.plan().exits(1, `"ann@example.org" is an email address`, `"bob@example.org" is an email address`,
 		"neither the id of a user nor group:NAME", "guardian user list")
 
-	w.write(block("member", "devs", `subject = "group:nobody"`, `role = "veiwer"`))
-	w.plan().exits(2, "group nobody does not exist", "role veiwer does not exist")
+	w.write(block("member", "devs", `subject = "group:nobody"`, `role = "onlooker"`))
+	w.plan().exits(2, "group nobody does not exist", "role onlooker does not exist")
 }
