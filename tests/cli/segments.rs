@@ -228,3 +228,16 @@ async fn users_are_read_from_a_file() {
     shell.write("ids.txt", ids.join("\n"));
     assert!(shell.run_line("segment set beta --add-file ids.txt").ok().contains("3302 users"));
 }
+
+#[tokio::test]
+async fn a_block_list_in_a_base_names_the_environments_that_it_misses() {
+    let shell = with_beta().await;
+    let environments = ["env create prod --base default", "env create staging --base default"];
+    run(&shell, &environments);
+    run(&shell, &["segment set blocked --add ann", "flag set cart --split on=100 -e prod"]);
+
+    let messages = run(&shell, &["flag set cart --segment blocked=off --first-segment blocked"]);
+    assert!(messages.contains("prod overrides the flag cart") && !messages.contains("staging"), "{messages}");
+    assert!(served(&shell, "cart -e staging").is_empty());
+    assert_eq!(served(&shell, "cart -e prod"), ["ann", "bob", "cy"]);
+}

@@ -61,6 +61,8 @@ struct ConfigFinding {
     summary: Option<String>,
     /// Whether the change writes a killed flag here or in a base.
     expects_kill: bool,
+    /// Whether the effective document is a flag that the change alters.
+    alters_flag: bool,
 }
 
 struct ChangeExamination<'a> {
@@ -128,10 +130,13 @@ impl ChangeExamination<'_> {
             let finding = match bases.first().and_then(|base| findings.get(base)) {
                 // It has the documents of its base, whose warnings need no repetition.
                 Some(of_base) if !is_edited && state.config(&id).is_none() => of_base.clone(),
-                _ => self.examine(&id, expects_kill).unwrap_or_else(|UnreadableStack| {
-                    self.warnings.push(incomplete("a document could not be read"));
-                    ConfigFinding::default()
-                }),
+                of_base => {
+                    let expects_change = !is_edited && of_base.is_some_and(|base| base.alters_flag);
+                    self.examine(&id, expects_kill, expects_change).unwrap_or_else(|UnreadableStack| {
+                        self.warnings.push(incomplete("a document could not be read"));
+                        ConfigFinding::default()
+                    })
+                }
             };
             self.examine_rename(&id, bases);
             self.warnings.extend(idle_rollback(self.view, self.edits, &id));
@@ -143,7 +148,12 @@ impl ChangeExamination<'_> {
         true
     }
 
-    fn examine(&mut self, id: &ConfigId, expects_kill: bool) -> Result<ConfigFinding, UnreadableStack> {
+    fn examine(
+        &mut self,
+        id: &ConfigId,
+        expects_kill: bool,
+        expects_change: bool,
+    ) -> Result<ConfigFinding, UnreadableStack> {
         let ConfigId { environment, key, .. } = id;
         let state = &self.view.state;
         let old_stack = EditedStack::before(state, id);
@@ -172,6 +182,8 @@ impl ChangeExamination<'_> {
         self.warnings.extend(after.iter().flat_map(|after| after.warnings(id, before.as_ref(), is_written)));
 
         let is_killed = after.as_ref().is_some_and(ExaminedDocument::is_killed);
+        let is_same =
+            before.as_ref().zip(after.as_ref()).map(|(before, after)| before.root.equals(&after.root));
         if !is_killed && before.as_ref().is_some_and(ExaminedDocument::is_killed) {
             self.warn(WarningCode::KillEnded, id, format!("this ends the kill of {key} in {environment}"));
         } else if !is_killed && expects_kill && after.is_some() {
@@ -179,6 +191,9 @@ impl ChangeExamination<'_> {
                 "{environment} overrides the flag, so it is not killed there: kill {key} in {environment} too"
             );
             self.warn(WarningCode::KillMissed, id, message);
+        } else if expects_change && !is_killed && is_same == Some(true) {
+            let message = format!("{environment} overrides the flag {key}, so this change does not reach it");
+            self.warn(WarningCode::ChangeMissed, id, message);
         }
 
         let summary = match self.occasion {
@@ -196,7 +211,11 @@ impl ChangeExamination<'_> {
                 format!("{environment} loses its override of {key}, and gets the values of its base");
             self.warn(WarningCode::OverrideLost, id, message);
         }
-        Ok(ConfigFinding { summary, expects_kill: expects_kill || (is_killed && is_written) })
+        Ok(ConfigFinding {
+            summary,
+            expects_kill: expects_kill || (is_killed && is_written),
+            alters_flag: old_stack.is_flag && is_same == Some(false),
+        })
     }
 
     /// Warns if a base gives the config a new key, and the layer of this environment does not follow.

@@ -21,6 +21,7 @@ pub struct ChangeWarning {
 pub enum WarningCode {
     KillEnded,
     KillMissed,
+    ChangeMissed,
     ScheduleStopped,
     TermsDropped,
     NothingScheduled,
@@ -104,6 +105,7 @@ impl WarningCode {
         match self {
             Self::KillEnded => "kill_ended",
             Self::KillMissed => "kill_missed",
+            Self::ChangeMissed => "change_missed",
             Self::ScheduleStopped => "schedule_stopped",
             Self::TermsDropped => "terms_dropped",
             Self::NothingScheduled => "nothing_scheduled",

@@ -52,10 +52,10 @@ pub(crate) fn is_only_refreshed(
     id: &ConfigId,
     is_known: impl Fn(Revision) -> bool,
 ) -> Result<bool, Error> {
-    let Some(layer) = view.state.config(id).filter(|_| is_flag_layer(&view.state, id)) else {
+    let Some(current) = view.state.config(id).filter(|_| is_flag_layer(&view.state, id)) else {
         return Ok(false);
     };
-    let Some(mut later) = view.archive.config_revision(id, layer.version)? else { return Ok(false) };
+    let Some(mut later) = view.archive.config_revision(id, current.version)? else { return Ok(false) };
 
     let mut bytes = 0;
     while bytes < COMPARED_BYTES_MAX {
