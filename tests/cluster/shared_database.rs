@@ -57,6 +57,14 @@ async fn a_restore_is_refused_beside_the_live_cluster_and_a_stopped_audit_is_res
     until("the metric of the stop", EVENTUALLY, async || is_reported_as_stopped(&admin).await.then_some(()))
         .await;
     admin.get("/api/v1/audit/verification").send().await.refused(409, "audit_stopped");
+    let passes_offline = || {
+        let mut verify = Command::new(guardian());
+        verify
+            .args(["audit", "verify", "--set", &database, "--config"])
+            .arg(live.node(0).folder().join("guardian.toml"));
+        verify.output().expect("the program runs").status.success()
+    };
+    until("the offline verification to fail", EVENTUALLY, async || (!passes_offline()).then_some(())).await;
 
     let resumed = until("the copy to count as stopped", EVENTUALLY, async || {
         Some(admin.post("/api/v1/audit/resume").send().await).filter(|answer| answer.status != 409)
@@ -65,5 +73,6 @@ async fn a_restore_is_refused_beside_the_live_cluster_and_a_stopped_audit_is_res
     assert_eq!(resumed.is(200).json()["was_stopped"], true);
     wait_for_record(&admin, "api_key.revoke").await;
     assert!(!is_reported_as_stopped(&admin).await);
+    until("the offline verification to pass", EVENTUALLY, async || passes_offline().then_some(())).await;
     assert_eq!(admin.get("/api/v1/audit/verification").send().await.is(200).json()["intact"], true);
 }

@@ -5,6 +5,8 @@ use crate::{audit_anchor, terminal};
 use adapter_sql::Database;
 use anyhow::{Context as _, bail};
 use application::identity;
+use application::ports::identity::{AuditSourceStore as _, UseKind};
+use domain::ClusterId;
 use guardian_settings::{IdentitySettings, load};
 use std::path::Path;
 use std::time::Duration;
@@ -36,10 +38,10 @@ pub fn verify_audit(config: Option<&Path>, overrides: &[String]) -> anyhow::Resu
     let settings = load(config, &overrides)?;
     let data_dir = settings.data_dir.clone();
     let identity = settings.identity.context(NO_DATABASE)?;
-    runtime()?.block_on(verify(&identity, &data_dir))
+    runtime()?.block_on(verify(&identity, &data_dir, &settings.cluster_id))
 }
 
-async fn verify(identity: &IdentitySettings, data_dir: &Path) -> anyhow::Result<()> {
+async fn verify(identity: &IdentitySettings, data_dir: &Path, cluster: &ClusterId) -> anyhow::Result<()> {
     let database = Database::open_for_reading(&identity.database).await?;
     let mut anchor = audit_anchor::read(data_dir)?;
     let verified = loop {
@@ -58,6 +60,13 @@ async fn verify(identity: &IdentitySettings, data_dir: &Path) -> anyhow::Result<
     if let Some(bad) = verified.first_bad {
         bail!("audit record {bad} was changed or is missing");
     }
+    if has_stopped(&database, cluster).await {
+        bail!(
+            "the records are unchanged, but the audit of cluster {cluster} has stopped, because another cluster has \
+             used its identity database; see docs/database.md"
+        );
+    }
+
     terminal::print(match anchor {
         Some(anchor) => format!("The cluster confirms records {} to {}.", anchor.cut.number + 1, anchor.end.number),
         None => "The data folder has no audit anchor: records missing at the beginning or the end cannot be detected."
@@ -69,6 +78,15 @@ async fn verify(identity: &IdentitySettings, data_dir: &Path) -> anyhow::Result<
         records => format!("Records {} to {last} are unchanged.", last + 1 - records),
     });
     Ok(())
+}
+
+/// Whether the cluster found its audit stopped when it last used the database. An earlier schema does not show that.
+async fn has_stopped(database: &Database, cluster: &ClusterId) -> bool {
+    let last_use = async |kind| {
+        let used = database.last_use(kind).await.ok()??;
+        (used.cluster.split('/').next() == Some(cluster.as_str())).then_some(used.at)
+    };
+    last_use(UseKind::Stopped).await > last_use(UseKind::Audited).await
 }
 
 fn settings(args: &SettingsArgs) -> anyhow::Result<IdentitySettings> {

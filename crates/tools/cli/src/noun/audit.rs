@@ -141,11 +141,17 @@ async fn list(invocation: &Invocation, args: ListArgs) -> Result {
     if let Some(cursor) = after {
         return read_forwards(invocation, call, cursor, follow).await;
     }
-    let mut pages = call.query("page_size", limit.clamp(1, 1000)).pages::<AuditRecordBody>().take(limit);
+
+    // One more record shows whether the list is complete.
+    let wanted = limit.saturating_add(1);
+    let mut pages = call.query("page_size", wanted.min(1000)).pages::<AuditRecordBody>().take(wanted);
     let mut records = Vec::new();
     while let Some(record) = pages.next().await {
         records.push(record?);
     }
+    let has_more = records.len() > limit;
+    records.truncate(limit);
+
     let table = ListTable::new("records", "WHEN", |record: &AuditRecordBody| ago(&record.created_at))
         .column("ACTION", |record| record.action.clone())
         .column("OUTCOME", |record| record.outcome.clone())
@@ -153,7 +159,9 @@ async fn list(invocation: &Invocation, args: ListArgs) -> Result {
         .column("RESOURCE", |record| record.resource.clone())
         .column("REQUEST", |record| record.request_id.clone());
     invocation.out.list(&records, &table)?;
-    if records.is_empty() && !platform && invocation.out.is_text() {
+    if has_more && invocation.out.is_text() {
+        note("There are older records. To see them, raise --limit, or read all with --after start.");
+    } else if records.is_empty() && !platform && invocation.out.is_text() {
         note("Only the project was searched. For users, sign-ins and the cluster, add --platform.");
     }
     Ok(())
