@@ -39,6 +39,10 @@ CREATE TABLE audit_chain (
     pruned_head bytea NOT NULL,
     projected bigint NOT NULL,
     webhook_cursor text,
+    used_by text,
+    used_at bigint,
+    stopped_used_by text,
+    stopped_used_at bigint,
     CONSTRAINT audit_chain_id_check CHECK ((id = 1)),
     CONSTRAINT audit_chain_pkey PRIMARY KEY (id)
 );

@@ -37,7 +37,7 @@ CREATE TABLE audit_chain (
     pruned_number BIGINT NOT NULL,
     pruned_head   BLOB NOT NULL,
     projected     BIGINT NOT NULL
-, webhook_cursor TEXT);
+, webhook_cursor TEXT, used_by TEXT, used_at BIGINT, stopped_used_by TEXT, stopped_used_at BIGINT);
 CREATE TABLE bindings (
     subject_kind TEXT NOT NULL CHECK (subject_kind IN ('user', 'group')),
     subject      TEXT NOT NULL,
