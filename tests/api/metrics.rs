@@ -16,6 +16,7 @@ const QUIET: &[&str] = &[
     "guardian_audit_dropped_total",
     "guardian_audit_gaps_total",
     "guardian_audit_lag_revisions",
+    "guardian_audit_stopped",
     "guardian_backup_failures_total",
     "guardian_backup_foreign_files",
     "guardian_checkpoint_backlog_bytes",
