@@ -25,7 +25,7 @@ pub(super) enum KeyEnd {
 }
 
 /// The names of some items; `None` for one that the caller may not read.
-type Names = Vec<Option<String>>;
+type LeftoverNames = Vec<Option<String>>;
 
 impl Access {
     /// The warnings about what an API key has left in the replicated state.
@@ -82,13 +82,13 @@ impl Access {
         identity: &Identity,
         ctx: &RequestContext,
         key: &KeyRef,
-    ) -> Result<Names, Error> {
+    ) -> Result<LeftoverNames, Error> {
         let resource = owner(key.project.as_ref());
         let view =
             self.replica.authorized_view(ctx, Freshness::STALE, Permission::KeyWrite, resource).await?;
         let stored = view.state.api_key(key);
         if stored.is_some_and(|stored| INVITING.iter().all(|one| !stored.permissions.contains(one))) {
-            return Ok(Names::new());
+            return Ok(LeftoverNames::new());
         }
 
         let may_read =
@@ -103,7 +103,7 @@ impl Access {
 }
 
 /// The requests that are applied without a further step come first.
-fn open_requests(ctx: &RequestContext, view: &View, key: &KeyRef, now: Timestamp) -> Names {
+fn open_requests(ctx: &RequestContext, view: &View, key: &KeyRef, now: Timestamp) -> LeftoverNames {
     let author = Actor::ApiKey(key.clone());
     let is_open = |request: &&ChangeRequest| request.author == author && request.ending_at(now).is_none();
     let mut requests: Vec<&ChangeRequest> = view.state.open_changes().filter(is_open).collect();
@@ -121,7 +121,7 @@ fn open_requests(ctx: &RequestContext, view: &View, key: &KeyRef, now: Timestamp
 }
 
 /// The newest come first, because those of an intruder are among them.
-fn created_credentials(ctx: &RequestContext, view: &View, key: &KeyRef, now: Timestamp) -> Names {
+fn created_credentials(ctx: &RequestContext, view: &View, key: &KeyRef, now: Timestamp) -> LeftoverNames {
     let state = &view.state;
     let creator = Actor::ApiKey(key.clone());
     let mut found = Vec::new();

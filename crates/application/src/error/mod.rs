@@ -1,6 +1,7 @@
 //! The errors of use cases: a closed set, mapped to responses in one place.
 
 mod address;
+mod audit;
 mod documents;
 mod failures;
 mod from;
@@ -8,6 +9,7 @@ mod secrets;
 mod segments;
 
 pub use address::AddressRefusal;
+pub use audit::AuditStop;
 pub use documents::DocumentFault;
 pub use failures::{
     BrokenDocuments, ContractViolation, DocumentFailure, FAILURES_LISTED_MAX, PromotionConflict,
@@ -160,7 +162,7 @@ pub enum Error {
     #[error("the audit has no record with this cursor: its database was restored, or is another one")]
     AuditCursorUnknown,
     #[error(transparent)]
-    AuditStopped(crate::identity::AuditStop),
+    AuditStopped(AuditStop),
     /// A merge patch, or the document that it would apply to, is not an object.
     #[error("config {0}: a merge patch and the document that it applies to must be objects")]
     MergeNeedsObject(ConfigId),

@@ -1,9 +1,9 @@
 //! Makes the audit log follow this cluster again, after another cluster has written to it.
 
-use super::audit_source::{AuditStop, LogStanding};
+use super::audit_source::LogStanding;
 use super::audit_trail::AuditedAction;
 use super::{Audit, AuditAction};
-use crate::error::Error;
+use crate::error::{AuditStop, Error};
 use crate::ports::identity::{DeletedResource, Observation, UseKind};
 use crate::ports::{Freshness, Overload};
 use crate::request::RequestContext;

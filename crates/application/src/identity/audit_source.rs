@@ -9,7 +9,7 @@
 
 use super::projector::rows;
 use super::views::newest_view;
-use crate::error::Error;
+use crate::error::{AuditStop, Error};
 use crate::ports::identity::{AuditLog, CopiedChange, DatabaseUse, UseKind};
 use crate::ports::{Freshness, View};
 use crate::replica::LocalReplica;
@@ -23,21 +23,6 @@ const USE_RENEWAL_MS: u64 = 2000;
 pub const DATABASE_USE_MS: u64 = 10_000;
 /// Entries of the audit chain that are read at a time.
 const ENTRIES_PER_READ: usize = 16;
-
-/// Why the changes of this cluster do not reach the audit log.
-#[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
-pub enum AuditStop {
-    #[error(
-        "the audit has stopped, because the running cluster {0} uses this identity database; stop that cluster, or \
-         give one of the two a database of its own"
-    )]
-    DatabaseInUse(String),
-    #[error(
-        "the audit has stopped, because another cluster has written to the audit log of this identity database; if \
-         the database belongs to this cluster, run 'guardian audit resume'"
-    )]
-    OtherHistory,
-}
 
 /// How the audit log relates to this cluster.
 pub(super) enum LogStanding {

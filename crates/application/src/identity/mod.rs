@@ -67,12 +67,13 @@ mod upkeep;
 mod users;
 mod views;
 
+pub use crate::error::AuditStop;
 pub use account::{Account, ChangePassword, Me, ResetPassword};
 pub use actions::AuditAction;
 pub use anonymous::AnonymousCaller;
 pub use audit::{Audit, BulkRead, RefusedRequest};
 pub use audit_resume::AuditResumption;
-pub use audit_source::{AuditStop, DATABASE_USE_MS};
+pub use audit_source::DATABASE_USE_MS;
 pub use audit_stream::{AuditBatch, StreamStart};
 pub use chain::{ChainVerification, next_head, verify_audit};
 pub use created_keys::{CREATED_KEYS_MAX, CreatedKeys};

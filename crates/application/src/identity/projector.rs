@@ -5,13 +5,13 @@
 //! from the oldest retained entry. The projector stops if the log follows another cluster.
 
 use super::audit_progress::AuditProgress;
-use super::audit_source::{AuditSource, AuditStop, LogStanding};
+use super::audit_source::{AuditSource, LogStanding};
 use super::callers::AuthorizedCaller;
 use super::epochs::Epochs;
 use super::gap::AuditGaps;
 use super::personal_values::DIGESTS;
 use crate::debug::debug_by_name;
-use crate::error::Error;
+use crate::error::{AuditStop, Error};
 use crate::ports::identity::{
     ActionName, ActorName, AuditOutcome, DeletedResource, NewAuditRecord, Observation, OrganisationStore,
     UseKind,

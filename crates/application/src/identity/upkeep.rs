@@ -1,8 +1,8 @@
 //! The background job of the identity services: it invalidates the access tokens of users whose rights were revoked,
 //! writes audit records of changes and refusals, and removes expired records.
 
-use super::{AuditStop, Identity};
-use crate::error::Error;
+use super::Identity;
+use crate::error::{AuditStop, Error};
 use crate::jobs::{Job, JobError, JobFuture, JobHandle, JobPlan, JobTime, with_causes};
 use async_trait::async_trait;
 use domain::AuditAnchor;
