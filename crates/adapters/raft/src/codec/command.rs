@@ -37,7 +37,7 @@ fn decode(bytes: &[u8]) -> io::Result<Proposal<Command>> {
     Ok(proposal)
 }
 
-/// If the bytes have neither form, the error is that of the current form.
+/// Decodes the current form, or else that of the first release. If both fail, the error is that of the current form.
 fn decode_any_form(bytes: &[u8]) -> io::Result<Proposal<Command>> {
     row::decode(bytes).or_else(|error| first_release::decode(bytes).map_err(|_| error))
 }
@@ -49,6 +49,7 @@ pub fn decode_command(bytes: &[u8]) -> io::Result<Proposal<Command>> {
         let message = format!("this program cannot decode a committed command ({error}) and must stop");
         io::Error::new(io::ErrorKind::InvalidData, message)
     })?;
+
     if let Command::ActivateVersion { version }
     | Command::Bootstrap(ClusterBootstrap { active_version: version, .. }) = proposal.command
     {

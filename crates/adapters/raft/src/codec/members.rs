@@ -111,9 +111,9 @@ mod tests {
             refused(MemberFault::Outdated),
         ];
         for error in errors {
-            let said = format!("{error:?}");
-            let heard = proto::MembersReply::from(Err(error)).into_result().expect_err("an error");
-            assert_eq!(format!("{heard:?}"), said);
+            let sent = format!("{error:?}");
+            let received = proto::MembersReply::from(Err(error)).into_result().expect_err("an error");
+            assert_eq!(format!("{received:?}"), sent);
         }
         let done = MembershipReceipt { revision: 1, changed: true, index: 2, leader: 3 };
         assert_eq!(proto::MembersReply::from(Ok(done)).into_result().expect("done"), done);

@@ -45,15 +45,17 @@ pub(crate) fn encode_state(row: &Row) -> io::Result<Vec<u8>> {
 /// Decodes a row; fails for unknown versions and malformed bytes.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
     match bytes.split_first() {
-        Some((&version, body))
-            if version == ROW_VERSION
-                || (MARKED_VERSION_MIN..=FORMAT_VERSION_MAX).contains(&version.into()) =>
-        {
+        Some((&version, body)) if is_known(version) => {
             rmp_serde::from_slice(body).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
         }
         Some((version, _)) => Err(unknown(*version)),
         None => Err(io::Error::new(io::ErrorKind::InvalidData, "an empty row")),
     }
+}
+
+/// Whether a row may begin with this byte: the row version, or the format version that [`encode_state`] gives a header.
+fn is_known(version: u8) -> bool {
+    version == ROW_VERSION || (MARKED_VERSION_MIN..=FORMAT_VERSION_MAX).contains(&version.into())
 }
 
 fn unknown(version: u8) -> io::Error {

@@ -54,10 +54,11 @@ impl SpaceLimits {
 
 /// The new level, given the previous level `before` and `free` bytes (including the reserve).
 pub(super) fn next(before: Level, free: u64, limit: u64, reserve: u64) -> Level {
+    let ample_from =
+        if before == Level::Ample { limit } else { limit.saturating_add(limit / HYSTERESIS_PART) };
     if free < reserve / 2 {
         Level::Full
-    } else if free < limit || (before != Level::Ample && free < limit.saturating_add(limit / HYSTERESIS_PART))
-    {
+    } else if free < ample_from {
         Level::Low
     } else {
         Level::Ample

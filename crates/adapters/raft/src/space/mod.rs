@@ -53,9 +53,9 @@ pub struct FileSystems;
 
 impl Disk for FileSystems {
     fn measure(&self, folder: &Path) -> io::Result<DiskSpace> {
-        let found = rustix::fs::statvfs(folder)?;
-        let bytes = |blocks: u64| blocks.saturating_mul(found.f_frsize);
-        Ok(DiskSpace { free: bytes(found.f_bavail), total: bytes(found.f_blocks) })
+        let stats = rustix::fs::statvfs(folder)?;
+        let bytes = |blocks: u64| blocks.saturating_mul(stats.f_frsize);
+        Ok(DiskSpace { free: bytes(stats.f_bavail), total: bytes(stats.f_blocks) })
     }
 }
 
@@ -215,8 +215,10 @@ impl WatchedSpace {
             }
         };
         self.unmeasured.store(false, Ordering::Relaxed);
+
         let limit = self.limits.limit(measured.total);
         let mut reserve = self.reserve();
+        // The reserve counts as free, so that creating or releasing it does not change the level.
         let free = measured.free.saturating_add(reserve.held());
         let before = self.level();
         let now = level::next(before, free, limit, reserve::size(limit));
@@ -225,6 +227,7 @@ impl WatchedSpace {
         self.level.store(now as u8, Ordering::Relaxed);
         reserve.adjust(measured.free, limit);
         drop(reserve);
+
         match (before, now) {
             (before, now) if before == now => {}
             (_, Level::Ample) => tracing::info!(

@@ -25,6 +25,7 @@ pub(super) struct Reserve {
     file: PathBuf,
     log: PathBuf,
     held: u64,
+    /// Whether creating the reserve has failed. This process then does not try again.
     refused: bool,
 }
 
@@ -49,6 +50,7 @@ impl Reserve {
         if self.held == 0 && size > 0 && !self.refused && ample {
             self.set_aside(size);
         }
+
         let bytes = size.min(LOG_BYTES_MAX);
         let extended = extend_log(&self.log, bytes);
         if extended.is_err_and(|error| error.kind() == io::ErrorKind::StorageFull) && self.give_up() {

@@ -27,16 +27,18 @@ const AUDIT_READ_BYTES_MAX: usize = 1024 * 1024;
 pub struct LiveArchive(pub Arc<PublishedState>);
 
 impl LiveArchive {
+    /// The backlogs, the newer one first.
     fn backlogs(&self) -> [&Backlog; 2] {
         [&self.0.active, &self.0.sealed]
     }
 
     fn read_config(&self, id: &ConfigId, version: Version) -> io::Result<Option<ConfigRevision>> {
         for backlog in self.backlogs() {
-            if let Some(found) = backlog.read().config(id, version) {
-                return Ok(Some(ConfigRevision::clone(found)));
+            if let Some(revision) = backlog.read().config(id, version) {
+                return Ok(Some(ConfigRevision::clone(revision)));
             }
         }
+
         let load = || {
             let bytes = self.0.engine.view()?.get(Table::Configs, &config_key(id, version))?;
             bytes.map(|bytes| row::decode(&bytes)).transpose()
@@ -54,12 +56,14 @@ impl LiveArchive {
         limit: usize,
     ) -> io::Result<Vec<ConfigRevision>> {
         let before = before.unwrap_or(Version(u64::MAX));
-        let mut found = BTreeMap::new();
+        let mut versions = BTreeMap::new();
         for backlog in self.backlogs() {
             for revision in backlog.read().config_history(id, before).iter().rev().take(limit) {
-                found.insert(revision.version, ConfigRevision::clone(revision));
+                versions.insert(revision.version, ConfigRevision::clone(revision));
             }
         }
+
+        // A checkpoint may have written a backlog meanwhile, so a version can be in both places. The map keeps it once.
         let low = config_key(id, Version(0));
         let high = config_key(id, before);
         let range = (Bound::Included(low.as_slice()), Bound::Excluded(high.as_slice()));
@@ -67,12 +71,12 @@ impl LiveArchive {
         if limit > 0 {
             self.0.engine.view()?.scan(Table::Configs, range, true, &mut |_, value| {
                 let revision: ConfigRevision = row::decode(value)?;
-                found.entry(revision.version).or_insert(revision);
+                versions.entry(revision.version).or_insert(revision);
                 read += 1;
                 Ok(read < limit)
             })?;
         }
-        Ok(found.into_values().rev().take(limit).collect())
+        Ok(versions.into_values().rev().take(limit).collect())
     }
 
     /// Reads changes that are too old for the in-memory change ring: first from the disk, then from the backlogs.
@@ -81,9 +85,11 @@ impl LiveArchive {
         let view = self.0.engine.view()?;
         let on_disk = tables::header(&*view)?.map(|header| changes_from(&header)).unwrap_or_default();
         let first = changes_from(self.0.state.header()).max(on_disk);
-        if first.0.checked_sub(1).is_some_and(|gone| wanted.after < ChangePosition::end_of(Revision(gone))) {
+        let last_pruned = first.0.checked_sub(1).map(Revision);
+        if last_pruned.is_some_and(|pruned| wanted.after < ChangePosition::end_of(pruned)) {
             return Ok(Changes::Gone);
         }
+
         let mut selection = ChangeSelector::new(wanted);
         let low = change_key(wanted.after);
         let high = change_key(ChangePosition::end_of(wanted.through));
@@ -95,6 +101,7 @@ impl LiveArchive {
             go_on = selection.offer(change_place(key)?, &id, load)?;
             Ok(go_on)
         })?;
+
         // A checkpoint may already have written part of a backlog to disk, so continue after the last change read.
         for backlog in self.backlogs().into_iter().rev() {
             if !go_on {
@@ -114,8 +121,8 @@ impl LiveArchive {
     fn read_schema(&self, id: &SchemaId, version: SchemaVersion) -> io::Result<Option<SchemaRevision>> {
         let key = (id.clone(), version);
         for backlog in self.backlogs() {
-            if let Some(found) = backlog.read().schemas.get(&key) {
-                return Ok(Some(SchemaRevision::clone(found)));
+            if let Some(schema) = backlog.read().schemas.get(&key) {
+                return Ok(Some(SchemaRevision::clone(schema)));
             }
         }
         let bytes = self.0.engine.view()?.get(Table::Schemas, &schema_key(id, version))?;
@@ -124,8 +131,8 @@ impl LiveArchive {
 
     fn read_request(&self, id: &ChangeBodyId) -> io::Result<Option<ChangeBody>> {
         for backlog in self.backlogs() {
-            if let Some(found) = backlog.read().requests.get(id) {
-                return Ok(found.clone());
+            if let Some(body) = backlog.read().requests.get(id) {
+                return Ok(body.clone());
             }
         }
         let bytes = self.0.engine.view()?.get(Table::Requests, &request_key(id))?;
@@ -136,16 +143,17 @@ impl LiveArchive {
     fn read_audit(&self, after: Revision, limit: usize) -> io::Result<Vec<AuditEntry>> {
         // Pruned entries stay on disk and in the backlogs until the next checkpoint.
         let after = after.max(self.0.state.header().audit_pruned());
-        let mut found = Vec::<AuditEntry>::new();
+        let mut entries = Vec::<AuditEntry>::new();
         let mut bytes = 0;
         // Returns whether there is room for another entry.
         let mut add = |entry: AuditEntry| {
-            if found.last().is_none_or(|last| last.revision < entry.revision) {
+            if entries.last().is_none_or(|last| last.revision < entry.revision) {
                 bytes += entry.record.len();
-                found.push(entry);
+                entries.push(entry);
             }
-            found.len() < limit && bytes < AUDIT_READ_BYTES_MAX
+            entries.len() < limit && bytes < AUDIT_READ_BYTES_MAX
         };
+
         let low = audit_key(after);
         let mut has_room = limit > 0;
         if has_room {
@@ -155,12 +163,13 @@ impl LiveArchive {
                 Ok(has_room)
             })?;
         }
+
         for backlog in self.backlogs().into_iter().rev() {
             let rows = backlog.read();
             let from = rows.audit.partition_point(|entry| entry.revision <= after);
             has_room = has_room && rows.audit[from..].iter().cloned().all(&mut add);
         }
-        Ok(found)
+        Ok(entries)
     }
 }
 

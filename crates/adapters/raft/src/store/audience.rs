@@ -81,11 +81,14 @@ impl EnvironmentAudience {
         if let Some(group) = self.open.get(filter).filter(|group| group.size() < GROUP_MAX) {
             return Signal { selection: group.selection.clone(), woken: group.woken_for.subscribe() };
         }
+
+        // Pruning only when the number of groups has doubled keeps the average cost of a join constant.
         if self.groups.len() >= self.prune_at {
             self.open.retain(|_, group| group.size() > 0);
             self.groups.retain(|group| group.size() > 0);
             self.prune_at = 2 * self.groups.len();
         }
+
         let selection = self.selection(filter);
         let (woken_for, woken) = watch::channel(selection.newest());
         let group = Arc::new(WatcherGroup { selection: selection.clone(), woken_for });
@@ -120,6 +123,7 @@ impl EnvironmentAudience {
             changes.keys.extend(keys.iter().map(|key| (revision, key.clone())));
             let surplus = changes.keys.len().saturating_sub(RECENT_KEYS_MAX);
             let forgotten = changes.keys.drain(..surplus).next_back();
+            // A forgotten key may have been anyone's, so its change now concerns every watcher.
             changes.any = forgotten.map_or(changes.any, |(at, _)| at);
         } else {
             *changes = RecentKeys { any: revision, keys: VecDeque::new() };

@@ -105,6 +105,7 @@ impl Backlog {
             rows.changes.push((position, row.clone()));
             rows.configs.entry(row.id.clone()).or_default().push(row);
         }
+
         for (id, version) in added.schemas_gone {
             let range = (id.clone(), SchemaVersion(0))..=(id.clone(), version);
             let gone: Vec<_> = rows.schemas.range(range).map(|(key, _)| key.clone()).collect();
@@ -116,8 +117,11 @@ impl Backlog {
         for row in added.schemas {
             rows.schemas.insert((row.id.clone(), row.version), Arc::new(row));
         }
+
         rows.requests.extend(added.requests);
         rows.audit.extend(added.audit);
+
+        // Pruning comes last, because it may cover versions that the same batch has added.
         for (id, from, oldest) in added.pruned {
             if let Some(versions) = rows.configs.get_mut(&id) {
                 versions.retain(|row| !(from..oldest).contains(&row.version));

@@ -164,8 +164,10 @@ impl BackupReader {
 
     /// Verifies a record, and returns it if it is the current document of a config.
     fn record(&mut self, (table, _, value): &Record) -> io::Result<Option<ConfigRevision>> {
+        // The checks below compare records with the state, which is complete only if the tables come in order.
         let at = TABLES.iter().position(|known| known == table).filter(|at| *at >= self.table);
         self.table = at.ok_or_else(|| self.frames.damaged("its tables are out of order"))?;
+
         match table {
             Table::State => self.state.insert(row::decode(value)?),
             Table::Schemas => {
@@ -184,34 +186,35 @@ impl BackupReader {
                 };
                 let request =
                     domain::ChangeRequestId { project: body.id.project.clone(), number: body.id.number };
-                self.requests += usize::from(
-                    self.state.change(&request).is_some()
-                        || contract.is_some_and(|one| one.body() == body.id),
-                );
+                let is_referenced = self.state.change(&request).is_some()
+                    || contract.is_some_and(|contract| contract.body() == body.id);
+                self.requests += usize::from(is_referenced);
             }
             Table::Changes | Table::Marker => {}
         }
         Ok(None)
     }
 
-    fn document(&mut self, found: ConfigRevision) -> io::Result<Option<ConfigRevision>> {
-        let Some(config) = self.state.config(&found.id).filter(|config| config.version == found.version)
+    fn document(&mut self, revision: ConfigRevision) -> io::Result<Option<ConfigRevision>> {
+        let Some(config) =
+            self.state.config(&revision.id).filter(|config| config.version == revision.version)
         else {
             return Ok(None);
         };
         // A layer that hides an inherited config has no document.
-        let content = found.content.clone().unwrap_or_else(Content::empty);
+        let content = revision.content.clone().unwrap_or_else(Content::empty);
         if content.digest() != config.digest {
             return Err(self
                 .frames
-                .damaged(&format!("the document of {} does not match its state", found.id)));
+                .damaged(&format!("the document of {} does not match its state", revision.id)));
         }
         self.documents += 1;
-        Ok(Some(found))
+        Ok(Some(revision))
     }
 
     fn end(&mut self) -> io::Result<()> {
         std::mem::take(&mut self.audit).finish(&self.state)?;
+
         let header = self.state.header();
         let origin = &self.origin;
         check_supported(header.active_version)?;
@@ -221,6 +224,7 @@ impl BackupReader {
         if header.incarnation != origin.position.as_ref().and_then(|position| position.incarnation) {
             return Err(self.frames.damaged("its state and its head differ in the incarnation"));
         }
+
         let requests = self.state.projects_with_changes().flat_map(|project| self.state.changes(project));
         if self.requests != requests.count() + self.state.all_contracts().count() {
             return Err(self.frames.damaged("it lacks the body of a change request or of a contract"));
@@ -265,16 +269,21 @@ impl VerifiedBackup {
             commit.touched.iter().map(|key| (key.to_bytes(), key.clone())).collect();
         let gone: BTreeSet<Vec<u8>> =
             commit.change_bodies_gone().map(|id| tables::request_key(&id)).collect();
+
+        // The file was verified before. With its digest set, the reader does not hash it again, but still notices if
+        // another backup has taken its place.
         let (mut frames, _) = FrameReader::open(&self.path, &FORMAT)?;
         frames.digest = self.digest;
         let mut out = snapshot::begin(to, marker)?;
+
         // Write the changed rows first, because they include the header. The installation needs the header's format
         // version before it stores the other rows.
-        for (key, changed) in &changed {
-            if let Some(changed) = state.row(changed) {
-                out.record(Table::State, key, &row::encode_state(&changed)?)?;
+        for (key, row_key) in &changed {
+            if let Some(changed_row) = state.row(row_key) {
+                out.record(Table::State, key, &row::encode_state(&changed_row)?)?;
             }
         }
+
         while let Some(records) = frames.next_records()? {
             for (table, key, value) in records {
                 let is_outdated = table == Table::State && changed.contains_key(&key)
@@ -284,6 +293,8 @@ impl VerifiedBackup {
                 }
             }
         }
+
+        // The restore is a change too, with its own history and audit entry.
         for (revision, index) in commit.config_revisions().zip(0..) {
             let key = tables::config_key(&revision.id, revision.version);
             out.record(Table::Configs, &key, &row::encode(&revision)?)?;

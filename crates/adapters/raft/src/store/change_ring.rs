@@ -56,11 +56,12 @@ impl ChangeRing {
         if wanted.after < ChangePosition::end_of(ring.complete_after) {
             return None;
         }
+
         let mut selection = ChangeSelector::new(wanted);
         let first = ring.changes.partition_point(|(position, _)| *position <= wanted.after);
         for (position, config) in ring.changes.range(first..) {
-            let found = || Ok::<_, Infallible>(Some(config.clone()));
-            if !matches!(selection.offer(*position, &config.id, found), Ok(true)) {
+            let load = || Ok::<_, Infallible>(Some(config.clone()));
+            if !matches!(selection.offer(*position, &config.id, load), Ok(true)) {
                 break;
             }
         }

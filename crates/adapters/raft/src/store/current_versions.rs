@@ -32,9 +32,10 @@ impl CurrentVersions {
     ) -> io::Result<Option<ConfigRevision>> {
         let id = &config.id;
         let key = (config.revision, id.environment.clone(), id.key.clone());
-        if let Some(found) = self.0.get(&id.project, &key) {
-            return Ok(Some(ConfigRevision::clone(&found)));
+        if let Some(cached) = self.0.get(&id.project, &key) {
+            return Ok(Some(ConfigRevision::clone(&cached)));
         }
+
         Ok(load()?.inspect(|row| {
             let content = row.content.as_ref().map_or("", |content| content.as_str());
             let bytes = ENTRY_BYTES + id.key.as_str().len() + row.message.as_str().len() + content.len();

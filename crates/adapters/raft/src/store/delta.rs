@@ -43,9 +43,11 @@ impl DeltaStart {
     /// Visits the records of the delta, table by table.
     pub(super) fn each_record(&self, view: &dyn EngineView, visit: VisitRecord<'_>) -> io::Result<()> {
         each_record(view, &WHOLE_TABLES, visit)?;
+
         let change = change_key(ChangePosition::end_of(self.revision));
         let audit = audit_key(self.revision);
         let after = |key| (Bound::Excluded(key), Bound::Unbounded);
+        // Versions are sorted by config, not by revision, so the new ones are found through the changes.
         view.scan(Table::Changes, after(&change[..]), false, &mut |_, value| {
             let ChangeRow { id, version } = row::decode(value)?;
             let key = config_key(&id, version);
@@ -55,6 +57,7 @@ impl DeltaStart {
             }
             Ok(true)
         })?;
+
         for (table, last) in [(Table::Audit, &audit[..]), (Table::Changes, &change[..])] {
             view.scan(table, after(last), false, &mut |key, value| visit(table, key, value).map(|()| true))?;
         }
@@ -89,6 +92,7 @@ impl<'a> DeltaRemovals<'a> {
                 Row::RetiredConfig(id, deleted) => (id, first(deleted.oldest, &deleted.gaps)),
                 _ => continue,
             };
+
             let Ok(at) = self.configs.binary_search_by_key(&&id, |(known, _)| *known) else { continue };
             self.configs[at].1 = true;
             let from = first(self.before.oldest_retained(&id), &self.before.version_gaps(&id));

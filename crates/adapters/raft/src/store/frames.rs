@@ -195,7 +195,8 @@ impl<R: Read> FrameReader<R> {
                 Ok(Some(records))
             }
             (KIND_END, body) => {
-                if body != self.digest.get_or_insert_with(|| std::mem::take(&mut self.hasher).finish()).0 {
+                let digest = self.digest.get_or_insert_with(|| std::mem::take(&mut self.hasher).finish());
+                if body != digest.0 {
                     return Err(self.damaged("its digest does not match its records"));
                 }
                 self.expect_end().map(|()| None)
@@ -231,14 +232,17 @@ impl<R: Read> FrameReader<R> {
         self.read(&mut head)?;
         let [l0, l1, l2, l3, c0, c1, c2, c3] = head;
         let length = u32::from_le_bytes([l0, l1, l2, l3]);
+        // The checksum does not cover the length, so a damaged one could otherwise allocate gigabytes.
         if length == 0 || length > FRAME_BYTES_MAX {
             return Err(self.damaged("a frame has an impossible length"));
         }
+
         let mut body = vec![0; length as usize];
         self.read(&mut body)?;
         if crc32fast::hash(&body) != u32::from_le_bytes([c0, c1, c2, c3]) {
             return Err(self.damaged("a frame's checksum does not match"));
         }
+
         self.current.end += 8 + u64::from(length);
         let kind = body.remove(0);
         Ok((kind, body))

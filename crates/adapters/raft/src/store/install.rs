@@ -48,6 +48,9 @@ impl Store {
     fn replace(&self, path: &Path) -> io::Result<()> {
         snapshot::restore(path, &*self.engine, &self.published().state)?;
         let (state, marker) = tables::load(&*self.engine.view()?)?;
+
+        // The changes that waited for a checkpoint belong to the replaced state. Nothing says which keys differ in the
+        // new one, so every watcher is woken.
         let mut inner = self.inner();
         *inner = Inner::default();
         let next = PublishedState::new(state, marker, self.engine.clone());

@@ -175,6 +175,7 @@ impl Store {
     }
 
     pub(crate) fn apply_decoded(&self, items: Vec<ApplyItem<DecodedCommand>>) -> Vec<Option<Outcome>> {
+        // The batch is applied to a copy, without a lock. Readers see all of it or none.
         let before = self.published();
         let mut state = State::clone(&before.state);
         let mut marker = before.marker.clone();
@@ -183,6 +184,7 @@ impl Store {
         let mut touched = AffectedEnvironments::default();
         let mut outcomes = Vec::with_capacity(items.len());
         let mut bytes = 0;
+
         for item in items {
             let outcome = match item.content {
                 LogContent::Blank => None,
@@ -220,6 +222,9 @@ impl Store {
             marker.applied = Some(item.log_id);
             outcomes.push(outcome);
         }
+
+        // The lock is held until the state is published. A checkpoint in between would take these dirty keys, write
+        // their old rows, and never write the new ones.
         let mut inner = self.inner();
         let was_due = inner.is_checkpoint_due();
         inner.dirty.extend(dirty);
@@ -227,6 +232,7 @@ impl Store {
         if !was_due && inner.is_checkpoint_due() {
             self.checkpoint_due.notify_one();
         }
+
         // Start from the currently published state, because a checkpoint may have changed its backlogs meanwhile.
         // Overwriting `state` and `marker` is safe: only this method changes them, and it never runs concurrently.
         let mut next = PublishedState::clone(&self.published());
@@ -237,6 +243,7 @@ impl Store {
             // A recovery skipped the revisions of lost changes. A watch that saw those revisions must start over.
             next.change_ring = ChangeRing::new(resumed);
         }
+
         // Add the changes before publishing the state that refers to them.
         next.change_ring.add(added.changes().filter(|(place, _)| place.revision > resumed));
         next.active.add(added);
@@ -269,6 +276,8 @@ impl Store {
     /// Writes everything applied so far to disk, durably. Blocks on disk I/O.
     pub fn checkpoint(&self) -> io::Result<()> {
         let _one_at_a_time = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+
+        // The state, its backlog and its dirty keys are taken under one lock, so that they belong to one log position.
         let (sealed, dirty) = {
             let mut inner = self.inner();
             let now = self.published();
@@ -283,8 +292,11 @@ impl Store {
             inner.pending_bytes = 0;
             (sealed, std::mem::take(&mut inner.dirty))
         };
+
+        // Entries go on being applied during the write. Readers find the sealed rows in memory until it has ended.
         self.engine.activate(sealed.state.header().active_version);
         let written = tables::write(&sealed, dirty);
+
         let mut inner = self.inner();
         if let Err(error) = written {
             // The rows that were not written stay readable in memory, but no later checkpoint will write them.
@@ -358,6 +370,8 @@ impl Store {
     }
 
     fn publish(&self, next: PublishedState) {
+        // The state is stored before its position is announced. A reader that `node/barrier.rs` releases at this
+        // position would otherwise get the older state.
         let progress = next.progress();
         self.published.store(Arc::new(next));
         self.progress.send_if_modified(|held| {

@@ -63,6 +63,7 @@ impl Replay {
         if origin.cluster_id != self.origin.cluster_id || !follows {
             return Err(reader.damaged("it does not follow the backup and the increments before it"));
         }
+
         let mut batch = Vec::new();
         // Once the target is reached, the remaining entries are applied to this copy of the state instead of the store.
         // The copy only serves to verify the end position that the increment declares.
@@ -72,6 +73,7 @@ impl Replay {
             if entry.log_id.index <= before.index {
                 continue;
             }
+
             let item = item(entry);
             if later.is_none() && self.ends_before(&item)? {
                 later = Some(self.apply(&mut batch)?);
@@ -82,11 +84,13 @@ impl Replay {
                 }
                 continue;
             }
+
             batch.push(item);
             if batch.len() as u64 >= self.batch_max() {
                 later = Some(self.apply(&mut batch)?).filter(|state| self.is_reached(state));
             }
         }
+
         let is_reached = later.is_some();
         let last = match later {
             Some(state) => state,

@@ -56,6 +56,7 @@ impl AffectedEnvironments {
             .iter()
             .filter_map(|key| if let domain::RowKey::RolloutMark(id) = key { Some(id) } else { None });
         self.environments.extend(marked.cloned());
+
         for event in &committed.events {
             match event {
                 #[cfg(feature = "simulation")]
@@ -84,6 +85,7 @@ impl AffectedEnvironments {
                 Event::ProjectDeleted { name } => {
                     self.projects.insert(name.clone());
                 }
+                // A woken watcher checks that it is still authorised, so a change of rights must wake it too.
                 Event::ApiKeyRevoked { key }
                 | Event::ApiKeyExtended { key: domain::ApiKey { key, .. } }
                 | Event::ApiKeyRotated(NewKeySecret { key, .. })
@@ -151,6 +153,7 @@ impl Signals {
         if followed.closed {
             return EnvironmentAudience::new(revision()).join(filter);
         }
+
         if followed.environments.len() > LEFT_OVER_MAX {
             followed.environments.retain(|_, audience| !audience.is_empty());
         }
@@ -177,6 +180,7 @@ impl Signals {
                 followed.due.push_back(environment.clone());
             }
         }
+
         publish();
         let has_watchers = !followed.due.is_empty();
         drop(followed);
@@ -195,6 +199,7 @@ impl Signals {
                 tokio::task::yield_now().await;
                 woken = 0;
             }
+            // A group that is not woken counts too, so that a long run of such groups still yields.
             woken += turn.wake().max(1);
         }
     }

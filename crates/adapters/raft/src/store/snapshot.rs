@@ -67,7 +67,9 @@ pub fn write_while(
         }
         None => begin(path, &marker)?,
     };
+
     let mut written = 0;
+    // The bytes that `proceed` has allowed, and that are not written yet.
     let mut ahead = 0;
     let visit = &mut |table: Table, key: &[u8], value: &[u8]| {
         #[cfg(feature = "simulation")]
@@ -83,6 +85,7 @@ pub fn write_while(
         written += bytes;
         out.record(table, key, value)
     };
+
     match start {
         Some(start) => start.each_record(view, visit)?,
         None => each_record(view, &Table::REPLICATED, visit)?,
@@ -178,27 +181,37 @@ pub(super) fn load(
     delta_to: Option<&State>,
 ) -> io::Result<()> {
     let mut marker = Some(marker.encode());
-    let header = RowKey::Header.to_bytes();
+    let header_key = RowKey::Header.to_bytes();
     let view = engine.view()?;
     let replaced = if delta_to.is_some() { &delta::WHOLE_TABLES[..] } else { &Table::REPLICATED };
     let mut expired: Option<ExpiredRows> = None;
     let mut removals = delta_to.map(delta::DeltaRemovals::new);
     let mut is_read = false;
+
+    // The engine calls this for one batch after another, all in one transaction. So a wrong digest at the end of the
+    // file discards everything, including the marker.
     engine.replace(replaced, &mut || {
         if let Some(marker) = marker.take() {
             return Ok(Some(Batch { changes: vec![tables::marker_change(&marker)] }));
         }
-        if let Some(removals) = expired.as_mut().map(ExpiredRows::next_batch).transpose()?.flatten() {
-            return Ok(Some(removals));
+        if let Some(expired) = &mut expired
+            && let Some(batch) = expired.next_batch()?
+        {
+            return Ok(Some(batch));
         }
+
         let records = if is_read { None } else { reader.next_records()? };
         let Some(records) = records else {
+            // Only the whole delta shows which configs it lacks. Their removal is the last batch.
             is_read = true;
             return removals.take().map(|removals| removals.finish(&*view)).transpose();
         };
+
         let mut batch = Batch::default();
         for (table, key, value) in records {
-            if table == Table::State && key == header {
+            // The header comes first in the file. It decides how the other rows are stored, and which old ones have
+            // expired.
+            if table == Table::State && key == header_key {
                 let header = tables::decode_header(&value)?;
                 engine.activate(header.active_version);
                 expired = delta_to.map(|_| ExpiredRows::new(view.clone(), &header));
@@ -218,6 +231,7 @@ fn open(path: &Path) -> io::Result<(FrameReader, SnapshotSummary)> {
     let bytes = file.metadata()?.len();
     let is_delta = file.read_exact_at(&mut magic, 0).is_ok() && &magic == DELTA_FORMAT.magic;
     let (reader, head) = FrameReader::new(file, path, if is_delta { &DELTA_FORMAT } else { &FORMAT })?;
+
     let (start, marker) = if is_delta {
         let (start, marker) =
             DeltaStart::decode(&head).ok_or_else(|| reader.damaged("its head is too short"))?;

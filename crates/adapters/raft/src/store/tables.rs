@@ -124,9 +124,12 @@ pub(super) fn changes_from(header: &Header) -> Revision {
 pub(super) fn write(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<()> {
     let mut rows = Some(batch(published, dirty)?);
     let mut expired = ExpiredRows::new(published.engine.view()?, published.state.header());
-    published
-        .engine
-        .replace(&[], &mut || rows.take().map_or_else(|| expired.next_batch(), |rows| Ok(Some(rows))))
+
+    // No table is emptied. Unlike `commit`, `replace` takes several batches, so the removals need not fit into memory.
+    published.engine.replace(&[], &mut || match rows.take() {
+        Some(rows) => Ok(Some(rows)),
+        None => expired.next_batch(),
+    })
 }
 
 /// The rows that a checkpoint of `published` writes. The rows of each table are written in order, so that
@@ -139,6 +142,7 @@ fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<Batch
         let value = published.state.row(&key).map(|row| row::encode_state(&row)).transpose()?;
         batch.changes.push((Table::State, key.to_bytes(), value));
     }
+
     let sealed = published.sealed.read();
     let view = published.engine.view()?;
     for (id, from, oldest) in &sealed.pruned {
@@ -149,11 +153,14 @@ fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<Batch
     for row in configs.into_iter().flat_map(|(_, versions)| versions) {
         batch.changes.push((Table::Configs, config_key(&row.id, row.version), Some(row::encode(&**row)?)));
     }
+
+    // `ExpiredRows` sees only what is already on disk, so expired changes and audit entries are left out here.
     let header = published.state.header();
     let first = ChangePosition { revision: changes_from(header), index: 0 };
     for (position, row) in sealed.changes_from(first) {
         batch.changes.push(change_row(*position, row)?);
     }
+
     for (id, version) in &sealed.schemas_gone {
         let keys = schema_key(id, SchemaVersion(0))..schema_key(id, version.next());
         remove_range(&mut batch, &*view, Table::Schemas, keys)?;
@@ -161,12 +168,15 @@ fn batch(published: &PublishedState, dirty: HashSet<RowKey>) -> io::Result<Batch
     for ((id, version), row) in &sealed.schemas {
         batch.changes.push((Table::Schemas, schema_key(id, *version), Some(row::encode(&**row)?)));
     }
+
     for (id, body) in &sealed.requests {
         batch.changes.push((Table::Requests, request_key(id), body.as_ref().map(row::encode).transpose()?));
     }
     for row in sealed.audit.iter().filter(|row| row.revision > header.audit_pruned()) {
         batch.changes.push((Table::Audit, audit_key(row.revision), Some(row::encode(row)?)));
     }
+
+    // The marker is in the same commit as the rows, so the replay after a crash neither skips nor repeats an entry.
     batch.changes.push((Table::Marker, MARKER_KEY.to_vec(), Some(published.marker.encode())));
     Ok(batch)
 }

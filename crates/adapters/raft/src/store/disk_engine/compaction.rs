@@ -36,11 +36,11 @@ pub(super) struct CompactionStep {
 impl Compaction {
     /// Starts compacting the sparsest segment; `None` if no segment is sparse.
     pub(super) fn begin(segments: &Segments) -> Option<Self> {
-        segments.sparsest().map(|(segment, found)| Self {
+        segments.sparsest().map(|(segment, sparsest)| Self {
             segment,
-            table: found.table,
+            table: sparsest.table,
             offset: 0,
-            file: Arc::downgrade(&found.file),
+            file: Arc::downgrade(&sparsest.file),
         })
     }
 
@@ -51,6 +51,7 @@ impl Compaction {
             && let Some((at, block)) = view.segments.read_at(self.segment, self.offset)?
         {
             self.offset += u64::from(at.bytes);
+            // A block is live only while the index points to this very copy of it.
             if view.location(self.table, block.last_key())? == Some(at) {
                 step.bytes += INDEX_BYTES + block.bytes();
                 step.blocks.push((at, block));

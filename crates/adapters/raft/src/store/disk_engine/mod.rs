@@ -108,6 +108,9 @@ impl DiskEngine {
         let mut transaction = DiskTransaction::begin(&self.database, self.view.load().segments.clone())?;
         work(&mut transaction)?;
         let segments = transaction.commit()?;
+
+        // Files are deleted only after the commit, because a crash before it returns to an index that needs them. Older
+        // views keep them open, and can still read them.
         let view = Arc::new(DiskView::new(&self.database.begin_read().map_err(other)?, segments)?);
         self.view.store(view.clone());
         view.segments.delete_other_files()
@@ -155,12 +158,14 @@ impl Engine for DiskEngine {
 
     fn compact(&self, has_room: &dyn Fn(u64) -> bool) -> io::Result<()> {
         self.delete_leftovers()?;
+
         let mut compacted = self.compacted.lock().unwrap_or_else(PoisonError::into_inner);
         if compacted.as_ref().is_some_and(|file| file.strong_count() > 0) {
             // A backup or a snapshot still has the old segment files open. Another compaction would use disk space
             // without freeing any.
             return Ok(());
         }
+
         let Some(mut compaction) = compaction::Compaction::begin(&self.view.load().segments) else {
             return Ok(());
         };

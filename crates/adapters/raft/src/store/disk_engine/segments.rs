@@ -43,10 +43,12 @@ impl Segments {
     ) -> io::Result<Self> {
         let mut segments = Self { folder, full_bytes, all: BTreeMap::new() };
         let Some(rows) = existing(read.open_table(SEGMENTS))? else { return Ok(segments) };
+
         for row in rows.iter().map_err(other)? {
             let (number, row) = row.map_err(other)?;
             let number = number.value();
             let (table, bytes, used_bytes) = row.value();
+
             let file = segments.folder.open(number).map_err(|error| {
                 let path = segments.folder.path(number);
                 io::Error::new(
@@ -54,9 +56,12 @@ impl Segments {
                     format!("the segment {} cannot be opened: {error}", path.display()),
                 )
             })?;
+            // A longer file is normal after a crash, and its end is overwritten. A shorter one has lost committed
+            // blocks.
             if file.bytes()? < bytes {
                 return Err(segments.damaged(number, file.bytes()?, "it ends too early"));
             }
+
             let table = Table::from_number(table).ok_or_else(|| {
                 let message =
                     format!("the table {table} is of a newer format version: install a newer release");
@@ -103,8 +108,8 @@ impl Segments {
     /// The segment whose compaction frees the most space, with its number.
     pub(super) fn sparsest(&self) -> Option<(u32, &Segment)> {
         let sparse = self.all.iter().filter(|(_, segment)| self.is_sparse(segment));
-        let found = sparse.max_by_key(|(_, segment)| segment.bytes - segment.used_bytes);
-        found.map(|(number, segment)| (*number, segment))
+        let sparsest = sparse.max_by_key(|(_, segment)| segment.bytes - segment.used_bytes);
+        sparsest.map(|(number, segment)| (*number, segment))
     }
 
     /// Whether at least half of a segment is unused. This threshold ensures that a compaction never writes more than it
@@ -161,6 +166,7 @@ impl SegmentWriter {
             self.current = Some(number);
             self.appended.insert(number);
         }
+
         let before = self.buffer.len();
         block.encode(&mut self.buffer)?;
         let offset = self.segments.all[&number].bytes;
@@ -213,6 +219,7 @@ impl SegmentWriter {
             self.released.append(&mut self.appended);
         }
         self.appended.iter().try_for_each(|number| self.segments.all[number].file.sync())?;
+
         let mut rows = transaction.open_table(SEGMENTS).map_err(other)?;
         for number in self.appended.union(&self.released) {
             let Segment { table, bytes, used_bytes, .. } = self.segments.all[number];

@@ -33,10 +33,10 @@ impl DiskTransaction {
 
     /// Writes a batch. If `to_segments` is false, all new rows are stored in redb, whatever the layout of their table.
     pub(super) fn write(&mut self, batch: &Batch, to_segments: bool) -> io::Result<()> {
-        for changes in batch.changes.chunk_by(|(one, ..), (next, ..)| one == next) {
+        for changes in batch.changes.chunk_by(|(table, ..), (next, ..)| table == next) {
             let table = changes[0].0;
-            let mut writer =
-                self.table(table, if to_segments { table.layout() } else { RowLayout::Inline })?;
+            let layout = if to_segments { table.layout() } else { RowLayout::Inline };
+            let mut writer = self.table(table, layout)?;
             if table.layout() == RowLayout::Packed {
                 writer.change_blocks(changes)?;
                 continue;
@@ -55,12 +55,12 @@ impl DiskTransaction {
     pub(super) fn relocate(&mut self, table: Table, blocks: &[(BlockLocation, Block)]) -> io::Result<()> {
         let mut writer = self.table(table, table.layout())?;
         for (at, block) in blocks {
-            if writer
+            let is_live = writer
                 .index
                 .get(block.last_key())
                 .map_err(other)?
-                .is_some_and(|found| found.value() == at.encode())
-            {
+                .is_some_and(|location| location.value() == at.encode());
+            if is_live {
                 writer.append(block)?;
             }
         }
@@ -69,6 +69,7 @@ impl DiskTransaction {
 
     /// Commits durably, and returns the resulting segments.
     pub(super) fn commit(self) -> io::Result<Segments> {
+        // The blocks are synced first, so that the index never points to bytes that a power failure can lose.
         let segments = self.segments.finish(&self.index)?;
         self.index.commit().map_err(other)?;
         Ok(segments)
@@ -92,13 +93,16 @@ impl TableWriter<'_> {
     /// Changes a table whose blocks have many rows. Each affected block is rewritten only once.
     fn change_blocks(&mut self, changes: &[RowChange]) -> io::Result<()> {
         let mut sorted: Vec<&RowChange> = changes.iter().collect();
+        // The sort must be stable: of several changes to a key, the last one counts.
         sorted.sort_by_key(|(_, key, _)| key);
+
         let mut rest = sorted.as_slice();
         while let Some((_, first, _)) = rest.first() {
             let block = self.take_block(first)?;
             let end = block.as_ref().map(Block::last_key);
-            let (within, later) = rest
-                .split_at(rest.partition_point(|(_, key, _)| end.is_none_or(|end| key.as_slice() <= end)));
+            let in_block = rest.partition_point(|(_, key, _)| end.is_none_or(|end| key.as_slice() <= end));
+            let (within, later) = rest.split_at(in_block);
+
             let old = block.iter().flat_map(Block::rows).map(|(key, value)| (key, Some(value)));
             let new = within.iter().map(|(_, key, value)| (key.as_slice(), value.as_deref()));
             // The last value of a key wins.

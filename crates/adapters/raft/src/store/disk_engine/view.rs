@@ -40,6 +40,7 @@ impl EngineView for DiskView {
             })?;
             return Ok(found);
         }
+
         let Some(value) = index.get(key).map_err(other)? else { return Ok(None) };
         match BlockLocation::decode(value.value()) {
             Some(at) => Ok(self.segments.read(key, at)?.rows().next().map(|(_, value)| value.to_vec())),
@@ -69,6 +70,7 @@ impl EngineView for DiskView {
         visit: Visit<'_>,
     ) -> io::Result<()> {
         let Some(index) = self.tables.get(&table) else { return Ok(()) };
+
         // A block is indexed by its last key, so a block indexed after the range may still contain rows of the range.
         // Extend the scan to that block.
         let last_block = match (table.layout(), range.1) {
@@ -81,15 +83,18 @@ impl EngineView for DiskView {
         let mut visit = |key: &[u8], value: &[u8]| {
             if RangeBounds::<[u8]>::contains(&range, key) { visit(key, value) } else { Ok(true) }
         };
+
         let mut entries = index.range::<&[u8]>((range.0, end)).map_err(other)?;
         while let Some(entry) = if reverse { entries.next_back() } else { entries.next() } {
             let (key, value) = entry.map_err(other)?;
             let Some(at) = BlockLocation::decode(value.value()) else {
+                // The value is the row itself: its table is inline, or it was written in a format without segments.
                 if visit(key.value(), value.value())? {
                     continue;
                 }
                 return Ok(());
             };
+
             let block = self.segments.read(key.value(), at)?;
             let mut rows: Vec<_> = block.rows().collect();
             if reverse {

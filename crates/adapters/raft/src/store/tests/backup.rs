@@ -95,7 +95,8 @@ fn read(file: &Path, bytes: &[u8]) -> io::Result<Vec<String>> {
     let mut reader = BackupReader::open(file)?;
     let mut found = Vec::new();
     while let Some(documents) = reader.next_documents()? {
-        found.extend(documents.into_iter().filter_map(|one| Some(one.content?.as_str().to_owned())));
+        found
+            .extend(documents.into_iter().filter_map(|document| Some(document.content?.as_str().to_owned())));
     }
     reader.finish().map(|_| found)
 }
