@@ -19,8 +19,8 @@ pub(crate) async fn next_batch(
     let mut batch = Vec::new();
     let mut bytes = 0;
     let mut next = entries.next().await;
-    while let Some(found) = next {
-        let (entry, responder) = found?;
+    while let Some(read) = next {
+        let (entry, responder) = read?;
         if let EntryPayload::Normal(payload) = &entry.payload {
             bytes += payload.command.len();
         }

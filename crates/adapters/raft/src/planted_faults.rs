@@ -33,13 +33,15 @@ pub(crate) fn altered(state: &State, mut command: Proposal<Command>) -> Proposal
     if is(Fault::StalePin) {
         return repinned(state, command);
     }
+
     let known = command.idempotency.is_some_and(|own| state.answer(&own.key, command.at).is_some());
     if is(Fault::IdempotencyForgotten) || known && is(Fault::IdempotencyAtTheDoor) {
         command.idempotency = None;
     }
+
     match &mut command.command {
         Command::Transact { operations, .. } if is(Fault::TransactionHalf) => {
-            let last = operations.iter().rposition(|one| matches!(one, Operation::Put(_)));
+            let last = operations.iter().rposition(|operation| matches!(operation, Operation::Put(_)));
             if let Some(last) = last.filter(|_| state.revision().0.is_multiple_of(HALVED_EVERY)) {
                 operations.remove(last);
             }
@@ -51,11 +53,11 @@ pub(crate) fn altered(state: &State, mut command: Proposal<Command>) -> Proposal
             operations.truncate(domain::limits::SMALL_TRANSACTION_OPERATIONS_MAX);
         }
         Command::Transact { operations, .. } if is(Fault::TransactionUnchecked) => {
-            operations.retain(|one| !matches!(one, Operation::Check { .. }));
+            operations.retain(|operation| !matches!(operation, Operation::Check { .. }));
         }
         Command::PruneHistory { pruned } if is(Fault::PruneTooMuch) => {
-            for one in pruned {
-                one.oldest = one.oldest.next();
+            for history in pruned {
+                history.oldest = history.oldest.next();
             }
         }
         Command::PruneHistory { pruned } if is(Fault::PruneNever) => pruned.clear(),
@@ -78,18 +80,20 @@ fn is_unnoticed(state: &State, checked: Revision, command: &Command) -> bool {
         Command::Transact { operations, .. } => operations.iter().map(Operation::id).collect(),
         _ => return false,
     };
+
     let mut newer = Vec::new();
     let mut is_relinked = false;
     for id in changed {
         let own = id.environment_id();
         for environment in state.near(&own) {
-            is_relinked |= state.environment(&environment).is_some_and(|found| found.linked() > checked);
+            is_relinked |= state.environment(&environment).is_some_and(|stored| stored.linked() > checked);
             let near = environment.config(&id.key);
             if state.layer_changed(&near).is_some_and(|revision| revision > checked) {
                 newer.push((own.clone(), near));
             }
         }
     }
+
     !is_relinked && !newer.is_empty() && newer.iter().all(|(own, near)| is_overlooked(state, own, near))
 }
 

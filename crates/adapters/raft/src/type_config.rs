@@ -22,7 +22,8 @@ openraft::declare_raft_types!(
 pub type NodeId = u64;
 /// Identifies a log entry by leader and index.
 pub type LogId = LogIdOf<TypeConfig>;
-/// A vote for a node in a term. A committed vote means that the node is the leader.
+/// A vote for a node in a term. A committed vote means that the node is the leader. Every node holds one vote, and it
+/// only grows: a follower holds that of its leader until it learns of a later candidate or leader.
 pub type Vote = VoteOf<TypeConfig>;
 /// A leader, by term and node.
 pub type LeaderId = LeaderIdOf<TypeConfig>;

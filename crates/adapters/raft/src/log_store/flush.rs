@@ -1,6 +1,9 @@
 //! Group commit. At most one flush runs at a time. Records appended meanwhile wait for the next flush. The flush thread
 //! starts the next flush when it reports the result of the previous one. raft-log's own timer-based batching is
 //! disabled.
+//!
+//! A waiter is completed only by a flush that was started after its records were written. A failed flush is never
+//! retried: the kernel may have dropped the unwritten pages, and a second `fdatasync` could succeed without them.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -25,6 +28,7 @@ pub(super) struct TracedEntry {
 pub(super) enum FlushWaiter {
     /// An append, with its traced entries.
     Append(IOFlushed<TypeConfig>, Vec<TracedEntry>),
+    /// A vote or a truncation.
     Saved(oneshot::Sender<io::Result<()>>),
 }
 
@@ -50,6 +54,7 @@ impl FlushWaiter {
 pub(super) struct FlushQueue {
     waiters: Vec<FlushWaiter>,
     appended: AppendSize,
+    /// Whether a flush was requested since the last one started. A purge requests one without a waiter.
     wanted: bool,
     running: bool,
 }
@@ -66,6 +71,8 @@ impl FlushQueue {
         inner.queue.appended.entries += appended.entries;
         inner.queue.appended.bytes += appended.bytes;
         inner.queue.wanted = true;
+
+        // The running flush may not include these records, so the waiter stays queued for the next.
         if inner.queue.running {
             return Ok(());
         }
@@ -83,6 +90,7 @@ impl FlushQueue {
             gate: gate.clone(),
             shared,
         };
+        // `true` requests the `fdatasync`. The flush thread calls `done` after it.
         inner.log.flush(true, Some(done))
     }
 }
@@ -103,6 +111,7 @@ impl FlushCompletion {
         let Some(shared) = self.shared.upgrade() else {
             return;
         };
+
         let mut inner = shared.write();
         inner.queue.running = false;
         let started = if inner.queue.wanted {
@@ -114,6 +123,7 @@ impl FlushCompletion {
         if let Err(cause) = started {
             self.gate.fail(&cause);
         }
+
         // Dropping the last reference closes the log, which joins this thread. So drop it on another thread.
         if let Some(last) = Arc::into_inner(shared) {
             std::thread::spawn(move || drop(last));
@@ -122,10 +132,12 @@ impl FlushCompletion {
 
     fn complete(&mut self, result: &io::Result<()>) {
         self.reported = true;
+        // The gate fails first, so that no append that `release` wakes can write after the failure.
         if let Err(cause) = result {
             self.gate.fail(cause);
         }
         self.gate.release(self.appended.bytes);
+
         let mut traced = Vec::new();
         for waiter in self.waiters.drain(..) {
             traced.extend(waiter.complete(match result {
@@ -195,6 +207,7 @@ impl Gate {
     /// Waits until there is room for further appends.
     pub(super) async fn room(&self) {
         loop {
+            // Created before the check, so that a flush that ends in between still wakes this task.
             let freed = self.room.notified();
             if self.unflushed.load(Ordering::Acquire) < LOG_UNFLUSHED_BYTES_MAX
                 || self.failed.load(Ordering::Acquire)

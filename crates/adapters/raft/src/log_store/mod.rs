@@ -1,6 +1,20 @@
 //! The Raft log on disk: one write-ahead log (crate `raft-log`) for entries, votes and markers, so that
 //! nothing is reordered. Group commit: while one `fdatasync` runs, appended records wait for the next. Any
 //! write failure is fatal for the process.
+//!
+//! # Flush before acknowledgement
+//!
+//! Raft is safe only if a node remembers, after a power failure, what it has told the others.
+//!
+//! | Record | Counts as stored | If it counted sooner |
+//! |---|---|---|
+//! | entry | when its flush calls openraft back | a committed write could be missing from a majority |
+//! | vote | when `save_vote` returns, after its flush | the node could follow a leader that it has helped to depose |
+//!
+//! `append` returns before the flush. Only the callback lets a follower acknowledge the entries
+//! (`network/append_serve.rs`), and lets the leader count itself towards their majority.
+//!
+//! Read next: `flush.rs` runs the flushes and calls back.
 
 mod flush;
 mod open;
@@ -153,6 +167,8 @@ impl LogStore {
         F: FnOnce(&mut raft_log::RaftLog<Wal>) -> io::Result<AppendSize>,
     {
         self.shared.gate.check()?;
+
+        // One lock covers the records and their waiter, so the flush that takes the waiter includes the records.
         let mut inner = self.shared.write();
         let written = write(&mut inner.log).and_then(|appended| {
             self.shared.gate.add(appended.bytes);
@@ -194,6 +210,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         let Some(committed) = committed.as_ref().map(WalLogId::from) else {
             return Ok(());
         };
+
         self.shared.gate.check()?;
         let mut inner = self.shared.write();
         let state = inner.log.log_state();
@@ -230,6 +247,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
                 (id, record)
             })
             .collect();
+
         self.shared.gate.room().await;
         let appended = AppendSize { entries: records.len(), bytes };
         self.change(Some(FlushWaiter::Append(callback, traced)), |log| {
@@ -255,6 +273,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
+        // Nobody waits for this flush. If a crash undoes the purge, the log only has more entries than it needs.
         self.change(None, |log| {
             log.purge((&log_id).into())?;
             Ok(AppendSize::default())

@@ -32,6 +32,7 @@ impl LogStore {
         let io_error = |cause| LogOpenError::Io { dir: config.dir.clone(), cause };
         std::fs::create_dir_all(&config.dir).map_err(io_error)?;
         let raft_log_config = raft_log_config(&config.dir, file_bytes_max).map_err(io_error)?;
+
         let mut log = match RaftLog::<Wal>::open(Arc::new(raft_log_config.clone())) {
             Ok(log) => log,
             Err(cause) => {
@@ -43,6 +44,7 @@ impl LogStore {
         };
         check_first_entry(&log, &config.dir)?;
         claim(&mut log, &config)?;
+
         let gate = Arc::new(Gate::new(config.on_fatal, config.observer));
         let inner = RwLock::new(OpenLog { log, queue: FlushQueue::default() });
         Ok(Self { shared: Arc::new(LogHandle { inner, gate }) })

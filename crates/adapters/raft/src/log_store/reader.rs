@@ -17,6 +17,7 @@ impl LogStore {
         if start >= end {
             return Ok(Vec::new());
         }
+
         let inner = self.shared.read();
         let mut stored: Vec<(WalLogId, WalEntry)> = Vec::new();
         let mut bytes = 0;
@@ -28,12 +29,15 @@ impl LogStore {
                 return Err(gap(last.index + 1));
             }
             bytes += entry.len();
+            // The first entry is returned whatever its size, or a large one could never be replicated or applied.
             if bytes > bytes_max && !stored.is_empty() {
                 break;
             }
             stored.push((id, entry));
         }
         drop(inner);
+
+        // Decoded without the lock, which appends and the flush thread need.
         stored
             .into_iter()
             .map(|(id, stored)| {

@@ -1,4 +1,7 @@
 //! Answers the append stream of a leader, one request at a time.
+//!
+//! The leader counts a successful reply towards the majority that commits an entry. openraft therefore holds that reply
+//! back until `log_store` has reported the flush of the entries.
 
 use std::sync::Arc;
 
@@ -64,13 +67,19 @@ where
     let rpc: AppendEntriesRequest<TypeConfig> = request.try_into().map_err(|cause| nonsense(&cause))?;
     let range = AppendRange::from(&rpc);
     let heartbeat = rpc.entries.is_empty();
+
+    // This check must precede the append, because openraft assumes that a leader has every committed entry
+    // (`node/lost_changes.rs`).
     let entries = rpc.entries.iter().map(|entry| entry.log_id);
     let log_ids: Vec<LogId> = entries.chain(rpc.prev_log_id).chain(rpc.leader_commit).collect();
     handler.check_leader(rpc.vote, &log_ids).await.map_err(|cause| stopped(&cause))?;
     let answer = raft.append_entries(rpc).await.map_err(|cause| stopped(&cause))?;
+
+    // A conflicting heartbeat is how the leader tells this node what it has lost; see `regression.rs`.
     if heartbeat && let Err(AppendError::Conflict { log_id, .. }) = &answer {
         handler.lost_entries().record(*log_id);
     }
+    // A message from a deposed leader is no contact with a leader, and must not make the state look fresh.
     if !matches!(answer, Err(AppendError::HigherVote(_))) {
         handler.heard_from_leader(sender.0);
     }

@@ -105,6 +105,8 @@ impl Authorize {
         if ![ANY_NODE, self.node_id].contains(&number(metadata, TO)?) {
             return Err(Status::failed_precondition("the call is for another node"));
         }
+
+        // The metadata only claims a sender. It is checked against the certificate.
         let from = number(metadata, FROM)?;
         let certificate = request
             .extensions()

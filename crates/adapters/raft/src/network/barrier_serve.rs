@@ -1,8 +1,17 @@
-//! The leader's side of another member's read barrier.
+//! The leader's side of another member's read barrier. Read `node/barrier.rs` first.
 //!
-//! A read is linearizable if, after it began, a majority still had the leader's vote: no later leader can then have
-//! acknowledged a write before the read. A round of heartbeats shows that. But the request itself has the vote of its
-//! sender, and of three voters, the sender and the leader are a majority. They need no round, and no clock.
+//! A read is linearizable if, after it began, a majority still held the leader's vote: its term and node id. A
+//! successor needs a higher vote from one member of that majority, and no node returns to a lower vote. So no successor
+//! can have acknowledged a write before the read began. A round of heartbeats finds such a majority.
+//!
+//! With three voters, the request itself is enough:
+//!
+//! 1. The follower reads its own vote after its reads began, and sends it.
+//! 2. The leader finds, later still, that it leads with the same vote.
+//! 3. The two are a majority. They need no round, and no clock.
+//!
+//! Every other request gets the round: one from a learner, with another vote or none, among more than three voters, or
+//! while the membership changes. The read index is the same either way.
 
 use std::collections::BTreeSet;
 
@@ -26,10 +35,12 @@ where
     SM: RaftStateMachine<TypeConfig, SnapshotData = SnapshotFile>,
 {
     let option = match vote {
-        // openraft cannot be told that leadership is confirmed. With this option, it accepts its last round.
+        // openraft cannot be told that leadership is confirmed. With this option, it accepts its last round if that
+        // is within the lease, and otherwise starts a new one. The proof is `confirms`, so a wrong clock does no harm.
         Some(vote) if confirms(raft, sender, vote).await => LinearizerOption::new(None, true),
         _ => ReadPolicy::ReadIndex.into(),
     };
+
     match raft.get_read_linearizer(option).await {
         Ok(linearizer) => Ok(*linearizer.read_log_id().log_id()),
         // The client treats ABORTED as "not the leader".
@@ -53,6 +64,7 @@ where
     confirmed.await.unwrap_or(false)
 }
 
+/// Whether the two nodes are a majority of the voters. False for a joint membership, which has two sets of voters.
 fn is_majority(pair: [NodeId; 2], voter_sets: &[BTreeSet<NodeId>]) -> bool {
     let [voters] = voter_sets else { return false };
     2 * voters.iter().filter(|voter| pair.contains(voter)).count() > voters.len()

@@ -121,6 +121,7 @@ fn connect_lazily<F: Future<Output = io::Result<PeerStream>> + Send + 'static>(
         let dialled = dial(sockets.clone(), credentials.clone(), node_id, addresses.clone());
         async move { dialled.await.map(TokioIo::new) }
     });
+
     // The scheme is http, because the connector handles TLS, not tonic.
     let channel = Endpoint::from_shared(format!("http://{dns_name}"))
         .map_err(|_| TlsError::BadName(dns_name))?
@@ -131,6 +132,7 @@ fn connect_lazily<F: Future<Output = io::Result<PeerStream>> + Send + 'static>(
         .keep_alive_timeout(KEEP_ALIVE)
         .keep_alive_while_idle(true)
         .connect_with_connector_lazy(dial);
+
     let stamped = InterceptedService::new(channel, Stamp::new(tls, node_id)?);
     Ok(PeerClient::new(stamped)
         .max_decoding_message_size(MESSAGE_BYTES_MAX)
@@ -147,7 +149,7 @@ async fn dial_checked(
 ) -> io::Result<PeerStream> {
     let stream = dial(sockets.clone(), tls.clone(), node_id, addresses.clone()).await?;
     let certificate = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
-    if certificate.is_some_and(|own| first_release::may_run(own, tls.cluster_id(), node_id)) {
+    if certificate.is_some_and(|leaf| first_release::may_run(leaf, tls.cluster_id(), node_id)) {
         let second = connect_lazily(&sockets, &tls, node_id, &addresses, dial).map_err(io::Error::other)?;
         addresses.release.run(second, node_id).await?;
     }
@@ -163,6 +165,7 @@ async fn dial(
     // The credentials may have been replaced since the last connection.
     let connector = tls.connector(node_id).map_err(io::Error::other)?;
     let name = addresses.server_name(tls.cluster_id()).map_err(io::Error::other)?;
+
     let (last, first) = addresses.both();
     let Some(first) = first else { return dial_at(&sockets, &connector, &last, name).await };
     // Fall back to the address in the settings. The address in the membership is outdated if the member moved while no

@@ -86,6 +86,8 @@ impl PeerNetwork {
     /// Sends a request and receives its response. Keeps the stream open only on success.
     async fn exchange(&mut self, request: proto::AppendRequest) -> Result<proto::AppendReply, RpcError> {
         let fresh = self.stream.is_none();
+        // Replies have no id. The stream is taken out until its reply has arrived, so that a cancelled call drops it.
+        // Otherwise a late reply would acknowledge the entries of the next request.
         let mut stream = if let Some(stream) = self.stream.take() {
             let sent = stream.requests.send(request).await;
             sent.map_err(|_| broken(&Status::unavailable("the append stream has ended")))?;
@@ -99,6 +101,7 @@ impl PeerNetwork {
             let replies = opened.map_err(|status| unreachable(&status))?.into_inner();
             AppendStream { requests, replies }
         };
+
         match stream.replies.message().await {
             Ok(Some(reply)) => {
                 self.stream = Some(stream);
@@ -121,10 +124,13 @@ impl PeerNetwork {
         let heartbeat = rpc.entries.is_empty();
         let range = AppendRange::from(&rpc);
         let began = Instant::now();
+
+        // Read before sending: a conflict proves a loss only if the entry was acknowledged before the request.
         let before = self.peers.acknowledged(self.target, rpc.vote);
         // A timeout drops the stream, so that a late response is discarded too.
         let reply = timeout(limit, self.exchange(rpc.into())).await;
         let reply = reply.map_err(|_| RpcError::from(late))??;
+
         if heartbeat {
             self.peers.answered(&self.name, began.elapsed().as_secs_f64());
         }
@@ -190,6 +196,7 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
         let leader_commit = rpc.leader_commit;
         let heartbeat = rpc.entries.is_empty();
         let (response, regressed) = self.append(rpc).await?;
+
         // Tells the member what it has lost: at once, and with every heartbeat in case it restarts.
         if (regressed || heartbeat)
             && let Some(lost) = self.peers.acknowledged(self.target, vote).lost

@@ -9,8 +9,8 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-/// How long the changes of a large fleet collect that somebody may wait for. The rules of rollouts expect a report at the
-/// leader within 200 ms.
+/// In a large fleet, how long changes are batched if a rollout may be waiting for them. The rules of rollouts expect a
+/// report at the leader within 200 ms.
 const SHORT_BATCH_INTERVAL: Duration = Duration::from_millis(125);
 /// How long changes wait that are not urgent, such as repeated reports.
 const BATCH_INTERVAL: Duration = Duration::from_secs(1);
@@ -37,6 +37,7 @@ impl ServedFleet {
         let mut urgency = self.urgency.clone();
         let began = Instant::now();
         loop {
+            // Marked before the table is read, so that a change in between still ends the wait below.
             urgency.mark_unchanged();
             let hold = match self.exchange.readiness(&pull) {
                 PullReadiness::Now => Duration::ZERO,

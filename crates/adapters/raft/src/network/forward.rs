@@ -1,5 +1,10 @@
 //! Forwards proposals to a peer on one stream, many in flight, with responses in any order. A proposal that
 //! was sent on a broken stream has an unknown outcome and is never sent again.
+//!
+//! This is the follower's part of the argument in `node/propose.rs`. A failure is [`ForwardError::NotSent`], which may
+//! be retried, in only two cases: the request never entered the stream, or the peer replied that it did not propose it.
+//!
+//! Read next: `forward_serve.rs` is the other end of the stream.
 
 use std::collections::HashMap;
 use std::pin::pin;
@@ -70,11 +75,14 @@ impl ForwardClient {
         };
         let (_permit, stream) = prepared?;
 
+        // Registered before it is sent, because `read_replies` discards a reply that nobody waits for.
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
         let (answer, answered) = oneshot::channel();
         let Some(_registered) = stream.waiting.register(id, answer) else {
             return Err(ForwardError::not_sent("the connection broke before the proposal was sent", None));
         };
+
+        // A send that fails or is cancelled has not queued the request, so a retry is still safe.
         let request = proto::ForwardRequest { id, payload, trace_parent };
         match until(&mut give_up, stream.requests.send(request)).await {
             Some(Ok(())) => {}
@@ -86,6 +94,8 @@ impl ForwardClient {
             }
             None => return Err(ForwardError::not_sent("the connection is too slow", None)),
         }
+
+        // From here on, the leader may have the proposal. Only its reply can show that it was not appended.
         match until(join(give_up, grace), answered).await {
             Some(Ok(answer)) => answer,
             Some(Err(_)) => Err(ForwardError::unknown("the connection broke", None)),
@@ -95,18 +105,21 @@ impl ForwardClient {
 
     /// The open stream, or a new one.
     async fn stream(&self) -> Result<ForwardStream, ForwardError> {
+        // The lock is held while connecting, so that concurrent proposals share one new stream.
         let mut open = self.stream.lock().await;
         if let Some(stream) = open.as_ref()
             && stream.is_open()
         {
             return Ok(stream.clone());
         }
+
         let (requests, outgoing) = mpsc::channel(FORWARD_IN_FLIGHT_MAX);
         let mut client = self.client.clone();
         let opened = client.forward(ReceiverStream::new(outgoing)).await;
         // Nothing was sent on the stream yet, so a failure here means that nothing was proposed.
         let replies = opened
             .map_err(|status| ForwardError::not_sent("the leader cannot be reached", Some(status.into())))?;
+
         let waiting = Arc::new(PendingProposals(Mutex::new(Some(HashMap::new()))));
         tokio::spawn(read_replies(replies.into_inner(), waiting.clone()));
         let stream = ForwardStream { requests, waiting };
@@ -147,7 +160,8 @@ impl Drop for PendingGuard {
     }
 }
 
-/// The result of `work`; `None` if `give_up` completes first.
+/// The result of `work`; `None` if `give_up` completes first. If both are ready, `work` wins, so that an outcome that
+/// has arrived is not reported as unknown.
 async fn until<T>(give_up: impl Future, work: impl Future<Output = T>) -> Option<T> {
     tokio::select! {
         biased;
@@ -156,11 +170,12 @@ async fn until<T>(give_up: impl Future, work: impl Future<Output = T>) -> Option
     }
 }
 
+/// Passes each reply to its caller, until the stream ends.
 async fn read_replies(mut replies: Streaming<proto::ForwardReply>, waiting: Arc<PendingProposals>) {
     let end: Option<Status> = loop {
         match replies.message().await {
             Ok(Some(reply)) => {
-                let caller = waiting.lock().as_mut().and_then(|all| all.remove(&reply.id));
+                let caller = waiting.lock().as_mut().and_then(|callers| callers.remove(&reply.id));
                 if let Some(caller) = caller {
                     // The caller may have stopped waiting.
                     drop(caller.send(outcome(reply.outcome)));
@@ -170,6 +185,8 @@ async fn read_replies(mut replies: Streaming<proto::ForwardReply>, waiting: Arc<
             Err(status) => break Some(status),
         }
     };
+
+    // Taking the map also makes `register` fail, so no later proposal waits on this stream.
     let abandoned = waiting.lock().take();
     for caller in abandoned.into_iter().flat_map(HashMap::into_values) {
         let cause = end.clone().map(Into::into);
@@ -187,6 +204,7 @@ fn outcome(outcome: Option<proto::forward_reply::Outcome>) -> ForwardResult {
             Kind::NotProposed => ForwardError::not_sent(failure.message, None),
             Kind::Refused => ForwardError::Refused { why: failure.message },
             Kind::DiskFull => ForwardError::DiskFull(failure.message),
+            // A kind that this release does not know decodes as `Unspecified`, and must not invite a retry.
             Kind::Unknown | Kind::Unspecified => ForwardError::unknown(failure.message, None),
         }),
         None => Err(ForwardError::unknown("the leader's response is empty", None)),

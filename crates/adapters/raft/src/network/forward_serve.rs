@@ -1,4 +1,7 @@
 //! Serves the proposals that a peer forwards on one stream.
+//!
+//! Those of another member reach `propose_here` in `node/propose.rs`, by way of `node/peer.rs`. If this node no longer
+//! leads when one arrives, it replies "not proposed", and leaves it to the peer to find the new leader.
 
 use std::sync::Arc;
 
@@ -32,6 +35,7 @@ pub(super) async fn serve_forwards(
                     let span = observer.forwarded_span(&request.trace_parent);
                     pending.push(propose(handler.clone(), request, span, is_own));
                 }
+                // The end of the stream withdraws nothing: the proposals that have arrived run to their end.
                 Ok(None) | Err(_) => is_open = false,
             },
             // Sending fails only if the stream is broken.

@@ -30,7 +30,7 @@ struct HandshakeState {
     count: usize,
     next: u64,
     failed: u64,
-    said: Option<Instant>,
+    logged_at: Option<Instant>,
 }
 
 /// A pending handshake; its slot is released on drop.
@@ -51,6 +51,7 @@ impl Handshakes {
     pub(super) fn enter(self: &Arc<Self>, address: SocketAddr) -> Handshake {
         let key = address.ip().to_canonical();
         let given_up = CancellationToken::new();
+
         let mut inner = self.lock();
         if inner.under_way.get(&key).is_some_and(|own| own.len() >= HANDSHAKES_PER_ADDRESS_MAX) {
             inner.give_up_oldest(key);
@@ -59,6 +60,7 @@ impl Handshakes {
         {
             inner.give_up_oldest(largest);
         }
+
         let number = inner.next;
         inner.next += 1;
         inner.count += 1;
@@ -73,10 +75,10 @@ impl Handshakes {
         let failed = {
             let mut inner = self.lock();
             inner.failed += 1;
-            if inner.said.is_some_and(|said| said.elapsed() < LOG_INTERVAL) {
+            if inner.logged_at.is_some_and(|at| at.elapsed() < LOG_INTERVAL) {
                 return;
             }
-            inner.said = Some(Instant::now());
+            inner.logged_at = Some(Instant::now());
             std::mem::take(&mut inner.failed)
         };
         tracing::warn!(failed, %address, cause, "TLS handshakes failed on the peer port; the last address and cause are shown");
@@ -102,7 +104,7 @@ impl HandshakeState {
 
     fn remove(&mut self, key: IpAddr, number: u64) {
         let Some(own) = self.under_way.get_mut(&key) else { return };
-        let Some(at) = own.iter().position(|(one, _)| *one == number) else { return };
+        let Some(at) = own.iter().position(|(pending, _)| *pending == number) else { return };
         own.remove(at);
         self.count -= 1;
         if own.is_empty() {
@@ -133,7 +135,7 @@ mod tests {
         let member = all.enter(from([10, 0, 0, 1]));
         let silent: Vec<_> =
             (0..=HANDSHAKES_PER_ADDRESS_MAX).map(|_| all.enter(from([10, 0, 0, 9]))).collect();
-        let given_up: Vec<_> = silent.iter().filter(|one| one.given_up.is_cancelled()).collect();
+        let given_up: Vec<_> = silent.iter().filter(|handshake| handshake.given_up.is_cancelled()).collect();
         assert_eq!(given_up.len(), 1);
         assert!(silent[0].given_up.is_cancelled() && !member.given_up.is_cancelled());
         drop(silent);
@@ -148,7 +150,7 @@ mod tests {
         let last_bytes = (0..third).cycle().take(HANDSHAKES_MAX * 2);
         let many: Vec<_> = last_bytes.map(|last| all.enter(from([10, 9, 0, last]))).collect();
         assert!(!member.given_up.is_cancelled());
-        let open = many.iter().filter(|one| !one.given_up.is_cancelled()).count();
+        let open = many.iter().filter(|handshake| !handshake.given_up.is_cancelled()).count();
         assert_eq!(open, HANDSHAKES_MAX - 1);
     }
 

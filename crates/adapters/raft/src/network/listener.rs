@@ -65,6 +65,7 @@ impl PeerListener {
             if ready.is_closed() {
                 return;
             }
+
             match self.socket.accept().await {
                 Ok((socket, addr)) => {
                     let place = handshakes.enter(addr);

@@ -203,6 +203,7 @@ impl Peers {
         let tls = &self.shared.tls;
         let Ok(name) = peer.addresses.server_name(tls.cluster_id()) else { return false };
         let Ok(connector) = tls.connector(node) else { return false };
+
         let (last, first) = peer.addresses.both();
         for addr in [Some(last), first].into_iter().flatten() {
             let dialled = dial_at(&self.shared.sockets, &connector, &addr, name.clone());
@@ -317,6 +318,7 @@ impl Peers {
             peer.addresses.change(info);
             return peer.channels.clone();
         }
+
         let addresses = Arc::new(Addresses::new(info));
         let channels = PeerChannels::new(&self.shared.sockets, &self.shared.tls, node_id, &addresses)
             .expect("PeerTls has checked that the cluster id is valid in DNS names");

@@ -40,6 +40,7 @@ impl Acknowledgements {
         let nothing = Acknowledged { vote, regressions: 0, last: None, lost: None };
         let mut members = self.members();
         let known = members.entry(member).or_insert(nothing);
+        // Acknowledgements from an earlier term prove nothing: another leader may have replaced those entries since.
         if known.vote.leader_id < vote.leader_id {
             *known = nothing;
         }
@@ -58,6 +59,7 @@ impl Acknowledgements {
         if (known.vote, known.regressions) != (before.vote, before.regressions) {
             return None;
         }
+
         match response {
             Ok(accepted) => {
                 known.last = known.last.max(*accepted);

@@ -130,6 +130,7 @@ where
         let service = PeerServer::new(self)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
             .max_encoding_message_size(MESSAGE_BYTES_MAX);
+
         let incoming = ReceiverStream::new(listener.accept(shutdown.clone(), observer));
         let serving = tonic::transport::Server::builder()
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
@@ -141,6 +142,7 @@ where
                 incoming,
                 shutdown.clone().cancelled_owned(),
             );
+
         let too_late = async {
             shutdown.cancelled().await;
             tokio::time::sleep(SHUTDOWN_GRACE).await;
@@ -243,6 +245,9 @@ where
         own_vote(sender, request.get_ref().from_leader.as_ref())?;
         let rpc = request.into_inner().try_into();
         let rpc = rpc.map_err(|cause| nonsense(&cause))?;
+
+        // Recorded before Raft acts, because a forwarded proposal asks whether its leader is live as soon as the leader
+        // changes (`node/live_leaders.rs`).
         self.handler.leader_hands_over(sender.0);
         let answer = self.raft.handle_transfer_leader(rpc).await;
         let answer = answer.map_err(|cause| stopped(&cause))?;
@@ -259,6 +264,7 @@ where
             self.incoming.receive(request.into_inner(), |head| own_vote(sender, head.vote.as_ref()));
         let (head, file) = receiving.await?;
         let (vote, snapshot) = snapshot_of(head, file).map_err(|cause| nonsense(&cause))?;
+
         // Check the snapshot first, because a failed install in the state machine is fatal for this node.
         self.handler.check_snapshot(vote, &snapshot).await.map_err(|cause| unfit(&cause))?;
         let answer = self.raft.install_full_snapshot(vote, snapshot).await;
@@ -283,6 +289,7 @@ where
         let sender = Sender::of(&request)?;
         self.admit_member(sender)?;
         let is_own = sender.0 == self.raft.server_metrics().borrow_watched().id;
+
         let (replies, outgoing) = mpsc::channel(FORWARD_IN_FLIGHT_MAX);
         let handler = self.handler.clone();
         let observer = self.observer.clone();
@@ -294,6 +301,7 @@ where
                 () = serving => {}
             }
         });
+
         let until_shutdown =
             ReceiverStream::new(outgoing).map(Ok).take_until(self.shutdown.clone().cancelled_owned());
         Ok(Response::new(until_shutdown.boxed()))

@@ -58,6 +58,7 @@ impl IncomingSnapshot {
             return Err(Status::invalid_argument("a snapshot must begin with its head"));
         };
         accept(&head)?;
+
         let number = self.next.fetch_add(1, Ordering::Relaxed);
         let path = self.dir.join(format!("incoming-{number}.tmp"));
         // Create the `SnapshotFile` before writing, so that its `drop` deletes the file on any failure.
@@ -92,6 +93,7 @@ async fn write(
     let path = path.to_owned();
     let created = disk::blocking(move || File::create_new(path).map(PacedFile::new)).await;
     let mut file = created.map_err(|cause| disk_error(&cause))?;
+
     let mut total: u64 = 0;
     loop {
         match next(frames).await? {
@@ -102,6 +104,7 @@ async fn write(
                 if crc32fast::hash(&chunk.data) != chunk.crc32 {
                     return Err(Status::data_loss("a chunk of the snapshot is damaged"));
                 }
+
                 total += chunk.data.len() as u64;
                 let space = space.clone();
                 let written = disk::blocking(move || {
@@ -116,6 +119,7 @@ async fn write(
                 file = written.map_err(|cause| disk_error(&cause))?;
             }
             Some(Frame::Tail(tail)) if tail.bytes == total => {
+                // The state machine only renames this file, and relies on finding it complete after a crash.
                 let synced = disk::blocking(move || file.file.sync_all()).await;
                 synced.map_err(|cause| disk_error(&cause))?;
                 return Ok(total);

@@ -55,6 +55,7 @@ pub(super) async fn send(
     let status = status.map_err(|cause| StreamingError::Unreachable(Unreachable::new(&cause)))?;
     let start = delta_start(status.get_ref());
     let head = Head { vote: Some((&vote).into()), meta: Some((&snapshot.meta).into()) };
+
     let began = Instant::now();
     let transfer = snapshot.snapshot.transfer();
     // Stops writing the snapshot file if openraft drops this transfer.
@@ -72,6 +73,7 @@ pub(super) async fn send(
             return Err(StreamingError::Unreachable(Unreachable::new(&cause)));
         }
     };
+
     let sent = SendProgress::default();
     let (frames, outgoing) = mpsc::channel(READ_AHEAD_CHUNKS);
     let feeding = feed(file, head, frames, &sent);
@@ -81,6 +83,7 @@ pub(super) async fn send(
         both = both => both,
         () = stalled(&sent, stall) => return Ok(None),
     };
+
     if let Err(cause) = fed {
         return Err(StreamingError::Network(NetworkError::new(&cause)));
     }
@@ -94,6 +97,7 @@ pub(super) async fn send(
     };
     let vote = required(reply.into_inner().vote, "SnapshotReply.vote")
         .map_err(|cause| StreamingError::Network(NetworkError::new(&cause)))?;
+
     // The member now needs the log entries after the snapshot. Holding `transfer` delays their purge, so hold it again
     // for as long as the transfer took.
     let took = began.elapsed();
@@ -159,6 +163,7 @@ async fn feed(
             return Ok(());
         }
         sent.frames.fetch_add(1, Ordering::Relaxed);
+
         let data;
         (file, data) = disk::blocking(move || read_chunk(file)).await?;
         total += data.len() as u64;

@@ -43,10 +43,10 @@ impl Sockets for Tcp {
     }
 
     async fn connect(&self, addr: &str) -> io::Result<Box<dyn Socket>> {
-        let found = lookup_host(addr).await;
-        let found = found.map_err(|error| io::Error::new(io::ErrorKind::NotFound, error))?;
-        let found: Vec<SocketAddr> = found.collect();
-        let tcp = TcpStream::connect(found.as_slice()).await?;
+        let resolved = lookup_host(addr).await;
+        let resolved = resolved.map_err(|error| io::Error::new(io::ErrorKind::NotFound, error))?;
+        let addresses: Vec<SocketAddr> = resolved.collect();
+        let tcp = TcpStream::connect(addresses.as_slice()).await?;
         tcp.set_nodelay(true)?;
         Ok(Box::new(tcp))
     }

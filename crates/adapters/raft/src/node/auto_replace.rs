@@ -85,6 +85,7 @@ impl SilentMembers {
         if !shared.knows_leader() {
             return;
         }
+
         let members: Vec<(NodeId, PeerInfo, bool)> = {
             let metrics = shared.raft.server_metrics();
             let now = metrics.borrow_watched();
@@ -93,9 +94,11 @@ impl SilentMembers {
             let all = membership.nodes().map(|(id, info)| (*id, info.clone(), votes(*id)));
             all.filter(|(id, ..)| *id != shared.node_id).collect()
         };
+
         let deadline = Instant::now() + ANSWER_TIMEOUT;
         let asked = members.iter().map(|(id, ..)| shared.peers.status(*id, deadline));
         let answers = join_all(asked).await;
+
         for ((id, info, votes), answer) in members.into_iter().zip(answers) {
             if answer.is_ok() {
                 self.0.remove(&id);
@@ -112,6 +115,7 @@ impl SilentMembers {
         if !shared.raft.is_leader() {
             return Ok(());
         }
+
         let mut replaced = Vec::new();
         let mut result = Ok(());
         for (id, member) in self.0.iter().filter(|(_, member)| member.since.elapsed() >= after) {
@@ -134,17 +138,21 @@ async fn replace(
     member: &SilentMember,
 ) -> Result<bool, Box<dyn Error + Send + Sync>> {
     let info = &member.info;
-    let found = shared.peers.status_at(ANY_NODE, info, Instant::now() + ANSWER_TIMEOUT).await;
-    let waits = found.is_ok_and(|status| status.joining);
+    let status = shared.peers.status_at(ANY_NODE, info, Instant::now() + ANSWER_TIMEOUT).await;
+    let waits = status.is_ok_and(|status| status.joining);
+
     match owner(shared, &info.name) {
+        // A new node already has the member's name, and votes if the member did.
         Some((id, votes)) if id != lost && (votes || !member.votes) => return Ok(true),
         // An earlier leader added the node as a learner, but it had not caught up yet. `add` makes it a voter.
         Some((id, _)) if id != lost => {}
+        // Silence alone removes nobody: the member may come back with its data.
         _ if !waits => return Ok(false),
         Some(_) => remove(shared, lost, &info.name).await?,
         // An earlier leader removed the member.
         None => {}
     }
+
     let added = add(shared, info, !member.votes, REQUEST).await;
     if let Err(error) = &added {
         tracing::info!(member = info.name, %error, "new node not added yet: retrying");

@@ -38,6 +38,7 @@ impl BackupSource for RaftNode {
             }
             _ => ConsensusError::Failed(error.into()),
         })?;
+
         let revision = origin.revision;
         let (sender, chunks) = mpsc::channel(CHUNKS_WAITING_MAX);
         // The view keeps the data of its revision on disk until the backup is complete or the reader disconnects.

@@ -64,6 +64,7 @@ pub(super) async fn form(
 ) -> io::Result<()> {
     if identity.phase() == Phase::Fresh {
         if members.join || identity.joins() || cluster_exists(shared, &members.others).await {
+            // Stored, so that after a restart this node does not form a second cluster.
             identity.make_joining()?;
             shared.joining.store(true, Ordering::Release);
             let PeerInfo { name, peer_addr, api_url } = &members.own;
@@ -78,13 +79,15 @@ pub(super) async fn form(
         }
         identity.make_ready()?;
     }
+
     shared.ready.store(true, Ordering::Release);
     if identity.phase() == Phase::Restored {
         add_all(shared, &members.others).await;
         identity.make_ready()?;
     }
-    let first = !identity.joins() && members.others.iter().all(|other| members.own.name < other.name);
-    while first && !shared.is_initialized() {
+
+    let initializes = !identity.joins() && members.others.iter().all(|other| members.own.name < other.name);
+    while initializes && !shared.is_initialized() {
         if let Some(mut all) = participants(shared, &members.others).await {
             all.insert(shared.node_id, members.own.clone());
             if let Err(error) = shared.raft.initialize(all).await {
@@ -121,6 +124,7 @@ pub(super) async fn add(
         peer_addr: MemberAddress::parse(&info.peer_addr)?,
         api_url: MemberAddress::parse(&info.api_url)?,
     };
+
     let command = Proposal {
         command: Command::AdmitMember(AdmissionRequest { member, learner, replaces: None }),
         actor: Actor::System,
@@ -165,6 +169,7 @@ async fn ask(shared: &NodeState, others: &[PeerInfo]) -> Vec<Option<NodeStatus>>
     let asked =
         others.iter().map(|info| async move { shared.peers.status_at(ANY_NODE, info, deadline).await.ok() });
     let answers = join_all(asked).await;
+
     let silent = others.iter().zip(&answers).filter(|(_, answer)| answer.is_none());
     shared.missing.set(silent.map(|(info, _)| info.name.clone()).collect());
     answers

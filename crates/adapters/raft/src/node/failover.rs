@@ -75,6 +75,7 @@ async fn has_ended(shared: &NodeState, leader: NodeId) -> bool {
     if crate::planted_faults::is(crate::planted_faults::Fault::HintWithoutLogCheck) {
         return true;
     }
+
     for _ in 0..PROBES {
         if shared.peers.refuses_connections(leader, PROBE_TIMEOUT).await {
             return true;
@@ -95,6 +96,7 @@ async fn elect(shared: &NodeState, leader: NodeId, vote: Vote) {
     if shared.raft.handle_transfer_leader(end_lease).await.is_err() {
         return;
     }
+
     sleep(STAGGER * rank(shared, leader)).await;
     for _ in 0..ROUNDS {
         if has_other_leader(shared, leader) || shared.raft.trigger().elect(true).await.is_err() {
@@ -108,15 +110,15 @@ async fn elect(shared: &NodeState, leader: NodeId, vote: Vote) {
 fn rank(shared: &NodeState, leader: NodeId) -> u32 {
     let metrics = shared.raft.server_metrics();
     let now = metrics.borrow_watched();
-    let before = now.membership_config.membership().voter_ids();
-    let before = before.filter(|id| *id != leader && *id < shared.node_id).count();
+    let voters = now.membership_config.membership().voter_ids();
+    let before = voters.filter(|id| *id != leader && *id < shared.node_id).count();
     u32::try_from(before).unwrap_or(u32::MAX)
 }
 
 fn has_other_leader(shared: &NodeState, leader: NodeId) -> bool {
     let metrics = shared.raft.server_metrics();
     let now = metrics.borrow_watched();
-    now.current_leader.is_some_and(|now| now != leader)
+    now.current_leader.is_some_and(|current| current != leader)
 }
 
 async fn wait_for_other_leader(shared: &NodeState, leader: NodeId, deadline: Instant) {

@@ -21,7 +21,7 @@ impl StoredBytes {
         let state = std::fs::metadata(data_dir.join(STATE_FILE));
         Self {
             log: folder_bytes(&data_dir.join(LOG_FOLDER)),
-            state: state.map_or(0, |found| found.len()) + folder_bytes(&data_dir.join(HISTORY_FOLDER)),
+            state: state.map_or(0, |metadata| metadata.len()) + folder_bytes(&data_dir.join(HISTORY_FOLDER)),
             snapshots: folder_bytes(&data_dir.join(SNAPSHOTS_FOLDER))
                 + folder_bytes(&data_dir.join("incoming")),
         }
@@ -30,7 +30,7 @@ impl StoredBytes {
 
 fn folder_bytes(folder: &Path) -> u64 {
     let files = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    files.filter_map(|file| file.metadata().ok()).map(|found| found.len()).sum()
+    files.filter_map(|file| file.metadata().ok()).map(|metadata| metadata.len()).sum()
 }
 
 #[cfg(test)]

@@ -55,15 +55,14 @@ async fn follow_members(shared: Arc<NodeState>, exchange: Arc<MemberExchange>, t
     loop {
         let members = shared.other_members();
         exchange.set_peers(&members);
+
+        // Dropping the guard of a former member stops its pulls.
         running.retain(|id, _| members.contains(id));
         for id in members {
             running.entry(id).or_insert_with(|| {
                 let stop = CancellationToken::new();
-                tasks.spawn(stop.clone().run_until_cancelled_owned(pull_forever(
-                    shared.clone(),
-                    exchange.clone(),
-                    id,
-                )));
+                let pulling = pull_forever(shared.clone(), exchange.clone(), id);
+                tasks.spawn(stop.clone().run_until_cancelled_owned(pulling));
                 stop.drop_guard()
             });
         }

@@ -31,8 +31,10 @@ pub(super) async fn follow_members(
     let declared: BTreeSet<NodeId> = members.iter().map(|member| member.id).collect();
     let mut compared = false;
     let mut read_only = false;
+
     loop {
         report_maintenance(&shared, &mut read_only);
+
         let stored = metrics.borrow_watched().membership_config.clone();
         if learned != *stored.log_id() {
             learned.clone_from(stored.log_id());
@@ -43,10 +45,12 @@ pub(super) async fn follow_members(
                 }
             }
         }
-        if let Some(who) = removed_by(&shared, &stored).await {
-            leave(&shared, who);
+
+        if let Some(reporter) = removed_by(&shared, &stored).await {
+            leave(&shared, reporter);
             return;
         }
+
         // The metrics also change with every append.
         let new_membership = async {
             while *metrics.borrow_watched().membership_config.log_id() == learned {
@@ -113,16 +117,20 @@ async fn removed_by(shared: &NodeState, stored: &StoredMembership) -> Option<u64
     if !shared.ready.load(Ordering::Acquire) {
         return None;
     }
+
     let own = MemberId::new(shared.node_id).ok()?;
-    let member = stored.membership().get_node(&shared.node_id).is_some();
-    if !member && shared.store.published().state.is_retired_member(own) && !shared.raft.is_leader() {
+    let is_member = stored.membership().get_node(&shared.node_id).is_some();
+    if !is_member && shared.store.published().state.is_retired_member(own) && !shared.raft.is_leader() {
         return Some(shared.node_id);
     }
+
     let silence_ms = shared.stale_for_ms().unwrap_or_else(|| shared.elapsed_ms());
     // A leader that is the only voter receives no messages, so its lack of contact is normal.
     if silence_ms < LEADER_SILENCE_MS_MAX || shared.raft.is_leader() && shared.knows_leader() {
         return None;
     }
+
+    // The leader stops replicating to a removed member, so this node's log may never show the removal.
     let deadline = Instant::now() + ASK_TIMEOUT;
     let others = shared.peers.ids().into_iter().filter(|id| *id != shared.node_id);
     let answers = futures::future::join_all(
@@ -132,6 +140,7 @@ async fn removed_by(shared: &NodeState, stored: &StoredMembership) -> Option<u64
     let silent = answers.iter().filter(|(_, status)| status.is_none());
     let names = silent.filter_map(|(id, _)| Some(stored.membership().get_node(id)?.name.clone()));
     shared.missing.set(names.collect());
+
     if shared.raft.is_leader() {
         return None;
     }
@@ -140,13 +149,13 @@ async fn removed_by(shared: &NodeState, stored: &StoredMembership) -> Option<u64
 }
 
 /// Stops requesting votes and answering peers.
-fn leave(shared: &NodeState, who: NodeId) {
+fn leave(shared: &NodeState, reporter: NodeId) {
     shared.removed.store(true, Ordering::Release);
     shared.ready.store(false, Ordering::Release);
     shared.raft.runtime_config().elect(false);
     tracing::error!(
         node_id = shared.node_id,
-        reported_by = shared.display_name(who),
+        reported_by = shared.display_name(reporter),
         "this node was removed from the cluster and no longer participates: stop it; to add the machine again, give \
          it a new node id and an empty data folder"
     );

@@ -17,7 +17,8 @@ pub(super) struct Gathering {
 }
 
 impl Gathering {
-    /// The wait after a round that has just ended; no longer than that round.
+    /// The wait after a round that has just ended; no longer than that round. It expects the `served` clients to come
+    /// back, in addition to the `queued` ones. `None` if there is too little load to wait.
     pub(super) fn after(began: Instant, served: usize, queued: usize) -> Option<Self> {
         let requests = served + queued;
         let now = Instant::now();

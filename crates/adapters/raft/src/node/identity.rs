@@ -103,6 +103,7 @@ impl DataFolder {
     pub fn claim(dir: &Path, cluster: &ClusterId, node: NodeId) -> Result<Self, DataFolderError> {
         let io = |cause| DataFolderError::Io { dir: dir.to_owned(), cause };
         let lock = lock(dir)?;
+
         let record = match std::fs::read(dir.join(FILE)) {
             Ok(bytes) => serde_json::from_slice(&bytes).map_err(|cause| io(cause.into()))?,
             Err(cause) if cause.kind() == io::ErrorKind::NotFound => {
@@ -118,6 +119,7 @@ impl DataFolder {
             }
             Err(cause) => return Err(io(cause)),
         };
+
         if record.format > FORMAT {
             return Err(DataFolderError::Newer { dir: dir.to_owned(), found: record.format });
         }
@@ -130,6 +132,7 @@ impl DataFolder {
                 node,
             });
         }
+
         Ok(Self { dir: dir.to_owned(), record, lock: Arc::new(lock) })
     }
 
@@ -211,6 +214,8 @@ fn write(dir: &Path, record: &IdentityRecord) -> io::Result<()> {
     serde_json::to_writer_pretty(&mut file, record)?;
     file.write_all(b"\n")?;
     file.sync_all()?;
+
+    // The rename survives a power failure only once the folder is synced too.
     std::fs::rename(&temporary, dir.join(FILE))?;
     File::open(dir)?.sync_all()
 }

@@ -38,11 +38,12 @@ impl BackupLog for RaftNode {
         if !(self.resumed_at()..=published.state.revision()).contains(&position.revision) {
             return Ok(true);
         }
+
         let before = Revision(position.revision.0.saturating_sub(1));
         let entries = LiveArchive(published).audit_entries(before, 1)?;
         Ok(entries
             .iter()
-            .any(|found| found.revision == position.revision && found.head != position.audit_head))
+            .any(|entry| entry.revision == position.revision && entry.head != position.audit_head))
     }
 
     fn resumed_at(&self) -> Revision {
@@ -54,6 +55,7 @@ impl BackupLog for RaftNode {
         if !is_in_history(&published, after)? {
             return Ok(None);
         }
+
         let cluster_id = self.shared.cluster_id.clone();
         let end = published.position();
         #[cfg(feature = "simulation")]
@@ -69,6 +71,7 @@ impl BackupLog for RaftNode {
             next: after.index + 1,
             end: end.index + 1,
         };
+
         // Read the first entries now, in order to return `None` if they are already purged. A later purge makes the
         // stream fail instead.
         let is_complete = content.add_entries().await.map_err(failed)?;
@@ -82,16 +85,18 @@ fn is_in_history(published: &Arc<PublishedState>, position: &LogPosition) -> Res
     if position.index > published.position().index || position.revision.0 < resumed_at {
         return Ok(false);
     }
+
     // In an idle cluster, the newest entry is pruned too. The anchor then stands for it.
     if let Some(anchor) = published.state.header().chain_anchor.filter(|at| at.revision == position.revision)
     {
         return Ok(anchor.head == position.audit_head);
     }
+
     let before = Revision(position.revision.0.saturating_sub(1));
     let entries = LiveArchive(published.clone()).audit_entries(before, 1)?;
     Ok(entries
         .first()
-        .is_some_and(|found| (found.revision, found.head) == (position.revision, position.audit_head)))
+        .is_some_and(|entry| (entry.revision, entry.head) == (position.revision, position.audit_head)))
 }
 
 fn failed(error: io::Error) -> ArchiveError {

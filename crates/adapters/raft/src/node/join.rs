@@ -41,11 +41,15 @@ pub(super) async fn wait_to_join(
             () = tokio::time::sleep(INTERVAL) => continue,
         };
         let Some(answer) = invited else { continue };
+
         if let Err(error) = check_new(shared, declared).await {
             // The leader may have stopped waiting for the reply. The error is not lost, because this node logs it too.
             let _gone = answer.send(Err(error.to_string()));
             return Err(error);
         }
+
+        // The folder must be ready before the reply lets the leader add this node. Otherwise, after a crash, it would
+        // be a member with a fresh folder, which looks like a lost disk.
         identity.make_ready()?;
         shared.joining.store(false, Ordering::Release);
         shared.ready.store(true, Ordering::Release);

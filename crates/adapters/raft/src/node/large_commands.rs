@@ -72,10 +72,13 @@ impl LargeCommands {
         if bytes < LARGE_BYTES || self.bytes_per_second == 0 {
             return Ok(None);
         }
+
+        // Room comes before the turn, so that the limits cover the memory of waiting commands too.
         let project = command.project.cloned();
-        let portions = [self.queued.try_take(&project, bytes)?, self.turns.take(&project, 1).await?];
-        portions[1].charge(bytes);
-        Ok(Some(portions))
+        let room = self.queued.try_take(&project, bytes)?;
+        let turn = self.turns.take(&project, 1).await?;
+        turn.charge(bytes);
+        Ok(Some([room, turn]))
     }
 }
 
@@ -122,13 +125,13 @@ mod tests {
     async fn a_project_does_not_delay_the_large_commands_of_another() {
         let large = LargeCommands::new(1_000_000);
         tokio::time::advance(BURST).await;
-        let one = put("one", 500_000);
+        let busy = put("one", 500_000);
         let other = put("other", 500_000);
         // One second's worth of bytes passes immediately; then the rate limit applies.
-        assert_eq!(waits(&large, &one).await, Some(0));
-        assert_eq!(waits(&large, &one).await, Some(0));
-        assert_eq!(waits(&large, &one).await, Some(0));
-        assert_eq!(waits(&large, &one).await, Some(500));
+        assert_eq!(waits(&large, &busy).await, Some(0));
+        assert_eq!(waits(&large, &busy).await, Some(0));
+        assert_eq!(waits(&large, &busy).await, Some(0));
+        assert_eq!(waits(&large, &busy).await, Some(500));
         assert_eq!(waits(&large, &put("one", LARGE_BYTES - 1)).await, Some(0), "a small one");
         assert_eq!(waits(&large, &other).await, Some(0), "a command of another project");
     }

@@ -21,6 +21,7 @@ pub(super) async fn transfer_to(shared: &NodeState, target: NodeId) -> Option<No
     if shared.raft.trigger().transfer_leader(target).await.is_err() {
         return None;
     }
+
     let mut metrics = shared.raft.server_metrics();
     let moved = async {
         loop {
@@ -34,6 +35,7 @@ pub(super) async fn transfer_to(shared: &NodeState, target: NodeId) -> Option<No
         }
     };
     let leader = timeout(shared.election_timeout.hand_over_timeout(), moved).await.ok().flatten();
+
     if let Some(leader) = leader {
         tracing::info!(leader = shared.display_name(leader), "leadership transferred");
     } else {

@@ -53,6 +53,7 @@ pub(super) fn spawn(
     let on_fatal = config.on_fatal.clone();
     tasks.spawn(follow_members(shared.clone(), stop.clone(), config.members.clone()));
     tasks.spawn(stop.clone().run_until_cancelled_owned(finish_interrupted_changes(shared.clone())));
+
     let node = shared.clone();
     let named = NamedMembers::of(&config);
     let members = config.members;
@@ -73,10 +74,11 @@ pub(super) fn spawn(
             formed = forming => if let Err(error) = formed { on_fatal(error) },
         }
     });
+
     let checkpoints = checkpoints(shared.clone(), stop.clone(), config.on_fatal.clone());
     tasks.spawn(checkpoints);
     tasks.spawn(watch_space(shared.clone(), stop.clone()));
-    // Beside the watchers, because it waits for those that it has woken.
+    // On the runtime of the watchers, because it paces itself by yielding to those that it has woken.
     tasks.spawn_on(wake_followers(shared.clone(), stop.clone()), &shared.clients);
     tasks.spawn(follow_leader(shared.clone(), stop.clone(), config.on_fatal));
 }
@@ -90,17 +92,21 @@ async fn form(
     joining: Option<mpsc::Receiver<JoinReply>>,
     admin_key: NewApiKey,
 ) -> io::Result<()> {
-    let first = members.iter().map(|member| member.id).min() == Some(shared.node_id) && joining.is_none();
+    let lowest_id = members.iter().map(|member| member.id).min();
+    let initializes = lowest_id == Some(shared.node_id) && joining.is_none();
+
     if let (Phase::Fresh, Some(mut invitations)) = (identity.phase(), joining) {
         let declared: Vec<NodeId> = members.iter().map(|member| member.id).collect();
         wait_to_join(&shared, &mut identity, &declared, &mut invitations).await?;
     } else if identity.phase() == Phase::Fresh {
+        // Every member must respond. A silent one may be the only one that knows that the cluster exists, and so that
+        // this node has lost its disk.
         loop {
-            let seen = look(&shared, &members).await;
-            if let Some(id) = seen.first(|status| status.initialized) {
+            let responses = ask_members(&shared, &members).await;
+            if let Some(id) = responses.first(|status| status.initialized) {
                 return Err(io::Error::other(LostDisk(id)));
             }
-            if seen.all(|_| true) {
+            if responses.all(|_| true) {
                 break;
             }
             tokio::time::sleep(FORMING_INTERVAL).await;
@@ -110,11 +116,12 @@ async fn form(
         wait_for_new_members(&shared, &mut identity, &members).await?;
     }
     shared.ready.store(true, Ordering::Release);
-    while first && !shared.is_initialized() {
-        let seen = look(&shared, &members).await;
+
+    while initializes && !shared.is_initialized() {
+        let responses = ask_members(&shared, &members).await;
         // If a member already has state, it was restored from a backup. That state includes the membership, so the
         // cluster must not be initialised again.
-        if seen.all(|status| status.takes_part && status.revision == 0) {
+        if responses.all(|status| status.takes_part && status.revision == 0) {
             // Only fails if the cluster is already initialised.
             if let Err(error) = shared.raft.initialize(declared(&members)).await {
                 tracing::info!(%error, "cluster already initialised by another member");
@@ -122,6 +129,7 @@ async fn form(
         }
         tokio::time::sleep(FORMING_INTERVAL).await;
     }
+
     name_cluster(&shared, admin_key).await
 }
 
@@ -154,15 +162,16 @@ async fn wait_for_new_members(
 ) -> io::Result<()> {
     tracing::info!("waiting for the other members: this node was restored from a backup");
     loop {
-        let seen = look(shared, members).await;
-        if let Some(id) = seen.first(|status| status.initialized || status.revision > 0) {
+        let responses = ask_members(shared, members).await;
+        if let Some(id) = responses.first(|status| status.initialized || status.revision > 0) {
             return Err(io::Error::other(MemberNotNew(id)));
         }
-        if seen.all(|status| status.takes_part) {
+        if responses.all(|status| status.takes_part) {
             break;
         }
         tokio::time::sleep(FORMING_INTERVAL).await;
     }
+
     identity.make_ready()?;
     shared.restored.store(false, Ordering::Release);
     shared.raft.runtime_config().elect(true);
@@ -191,17 +200,17 @@ impl Responses {
 }
 
 /// Asks the other members for their status.
-async fn look(shared: &NodeState, members: &[NodeMember]) -> Responses {
+async fn ask_members(shared: &NodeState, members: &[NodeMember]) -> Responses {
     let deadline = Instant::now() + FORMING_TIMEOUT;
     let others = members.iter().filter(|member| member.id != shared.node_id);
     let asked = others.map(|member| async move {
         let status = shared.peers.status(member.id, deadline).await.ok();
         (member.id, status)
     });
-    let seen = Responses(futures::future::join_all(asked).await);
-    let missing = members.iter().filter(|member| seen.lacks(member.id));
+    let responses = Responses(futures::future::join_all(asked).await);
+    let missing = members.iter().filter(|member| responses.lacks(member.id));
     shared.missing.set(missing.map(|member| member.name.clone()).collect());
-    seen
+    responses
 }
 
 /// Proposes the bootstrap command while this node is the leader and the state has no cluster id. Then migrates the
@@ -243,6 +252,7 @@ async fn checkpoints(shared: Arc<NodeState>, stop: CancellationToken, on_fatal: 
             () = tokio::time::sleep(CHECKPOINT_INTERVAL) => {}
             () = shared.store.checkpoint_due() => {}
         }
+
         if let Err(error) = checkpoint(&shared).and_then(|()| compact(&shared)).await {
             on_fatal(error);
             return;
@@ -292,6 +302,7 @@ async fn watch_space(shared: Arc<NodeState>, stop: CancellationToken) {
             if shared.space.is_far_from_full() {
                 let _either_way = timeout(IDLE_MEASURE_DELAY, progress.changed()).await;
             }
+
             let node = shared.clone();
             let freed = disk::blocking(move || {
                 node.space.refresh();
@@ -312,7 +323,7 @@ async fn follow_leader(shared: Arc<NodeState>, stop: CancellationToken, on_fatal
     let mut known = None;
     let mut stopped = std::pin::pin!(stop.cancelled());
     loop {
-        let (running, leader, acked_ms) = {
+        let (running, leader, acked_ago) = {
             let now = metrics.borrow_watched();
             (now.running_state.clone(), now.current_leader, now.last_quorum_acked.map(|at| at.elapsed()))
         };
@@ -322,8 +333,9 @@ async fn follow_leader(shared: Arc<NodeState>, stop: CancellationToken, on_fatal
             }
             return;
         }
+
         if leader == Some(shared.node_id)
-            && let Some(ago) = acked_ms.filter(|ago| *ago < shared.election_timeout.majority_heard_within())
+            && let Some(ago) = acked_ago.filter(|ago| *ago < shared.election_timeout.majority_heard_within())
         {
             shared.heard_before(u64::try_from(ago.as_millis()).unwrap_or(u64::MAX));
         }
@@ -332,6 +344,7 @@ async fn follow_leader(shared: Arc<NodeState>, stop: CancellationToken, on_fatal
             shared.observer.leader_changed();
             tracing::info!(leader = shared.display_name(new), "leader changed");
         }
+
         tokio::select! {
             () = &mut stopped => return,
             changed = metrics.changed() => if changed.is_err() { return },
@@ -354,6 +367,7 @@ impl RaftNode {
         if !shared.raft.is_leader() {
             return;
         }
+
         let voters: Vec<NodeId> = {
             let metrics = shared.raft.server_metrics();
             let now = metrics.borrow_watched();
@@ -361,6 +375,8 @@ impl RaftNode {
         };
         let Some(target) = successor(shared, &voters) else { return };
         transfer_to(shared, target).await;
+
+        // Stopping now would break the streams of the followers, and make the outcomes of their proposals unknown.
         shared.forwarded.close();
         if timeout(shared.election_timeout.propose_timeout(), shared.forwarded.wait()).await.is_err() {
             tracing::warn!("timed out waiting for the outcomes of forwarded proposals");
@@ -377,6 +393,7 @@ impl RaftNode {
         if let Err(error) = shared.raft.shutdown().await {
             tracing::warn!(%error, "Raft task failed during shutdown");
         }
+
         let written = checkpoint(shared).await;
         self.tasks.close();
         if timeout(STOP_TIMEOUT, self.tasks.wait()).await.is_err() {

@@ -29,11 +29,14 @@ impl NodeState {
         let contradicted = |committed: Option<LogId>| {
             committed.is_some_and(|committed| log_ids.iter().any(|other| contradicts(*other, committed)))
         };
-        // openraft's metrics are empty right after the start.
+
+        // This runs for every append, so it looks at the metrics first, and asks openraft's task only on a suspicion.
+        // The metrics are empty right after the start, so the last applied entry counts too.
         let reported = self.raft.metrics().borrow_watched().local_committed;
         if !contradicted(reported.max(self.store.published().marker.applied)) {
             return Ok(false);
         }
+
         // A deposed leader may have entries that were never committed. openraft refuses it for its vote.
         let own = self.raft.with_raft_state(|state| (*state.vote_ref(), state.local_committed().copied()));
         let (own_vote, committed) = own.await.map_err(io::Error::other)?;
@@ -53,8 +56,8 @@ impl NodeState {
 }
 
 /// Whether no log can contain both entries. Within a log, the log ids grow with the index.
-fn contradicts(one: LogId, other: LogId) -> bool {
-    one.cmp(&other) != one.index.cmp(&other.index)
+fn contradicts(entry: LogId, other: LogId) -> bool {
+    entry.cmp(&other) != entry.index.cmp(&other.index)
 }
 
 #[cfg(test)]

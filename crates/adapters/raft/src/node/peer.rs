@@ -48,6 +48,7 @@ impl PeerHandler for Handler {
     }
 
     async fn propose(&self, payload: Bytes) -> Result<Bytes, ProposeError> {
+        // While this token exists, a leader that shuts down waits for the outcome; see `RaftNode::hand_over`.
         let _forwarded = self.0.forwarded.token();
         let deadline = Instant::now() + self.0.election_timeout.propose_timeout();
         match propose_here(&self.0, payload, deadline).await {
@@ -77,6 +78,7 @@ impl PeerHandler for Handler {
         let path = snapshot.snapshot.path().to_owned();
         let expected = snapshot.meta.last_log_id;
         self.check_leader(vote, expected.as_slice()).await?;
+
         let space = self.0.space.clone();
         let bytes = snapshot.snapshot.bytes;
         let store = self.0.store.clone();
@@ -84,7 +86,7 @@ impl PeerHandler for Handler {
         let diverged = disk::blocking(move || {
             // Installing a snapshot needs space for the snapshot's content in addition to the existing data. The
             // installation may also copy every page of the state file.
-            let copied = std::fs::metadata(state_file).map_or(0, |found| found.len());
+            let copied = std::fs::metadata(state_file).map_or(0, |metadata| metadata.len());
             if !space.has_room_above_limit(bytes + copied + store.checkpoint_bytes()) {
                 return Err(io::ErrorKind::StorageFull.into());
             }
@@ -105,6 +107,7 @@ impl PeerHandler for Handler {
         if !self.0.joining.load(Ordering::Acquire) {
             return Err("this node does not wait to join".to_owned());
         }
+
         let (answer, answered) = oneshot::channel();
         self.0
             .invitations

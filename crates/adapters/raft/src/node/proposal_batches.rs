@@ -2,6 +2,11 @@
 //!
 //! A whole batch needs no more messages, flushes and thread switches than a single command. Without load, a command is
 //! proposed immediately.
+//!
+//! This is the leader's part of the argument in `propose.rs`. Once a command is queued, only openraft's refusal to
+//! append it proves that no log has it. Every other failure is [`LocalError::Unknown`].
+//!
+//! Read next: `log_store/mod.rs` flushes the entry, and `state_machine/mod.rs` sends its outcome.
 
 use super::gathering::Gathering;
 use crate::state_machine::StateMachine;
@@ -86,6 +91,7 @@ impl ProposalBatches {
     /// Proposes a command on this node, which must be the leader, and waits for its encoded outcome until `deadline`.
     pub(super) async fn propose(self: &Arc<Self>, payload: Payload, deadline: Instant) -> LocalOutcome {
         let (reply, outcome) = oneshot::channel();
+        // `next_batch` clears the flag under the same lock, so no command is left in the queue without a task.
         let is_served = {
             let mut queue = self.queue();
             queue.waiting.push(PendingProposal { payload, reply });
@@ -97,6 +103,8 @@ impl ProposalBatches {
         if !is_served {
             self.runtime.spawn(self.clone().serve());
         }
+
+        // A timeout does not withdraw the command. It stays in the queue or in the log, and may still be committed.
         match timeout_at(deadline, outcome).await {
             Ok(Ok(outcome)) => outcome,
             Ok(Err(_)) => Err(LocalError::Unknown("the node is stopping".to_owned())),
@@ -111,16 +119,21 @@ impl ProposalBatches {
             let served = batch.len();
             let mut proposing = (self.propose)(batch);
             if timeout(DELAY_MAX, &mut proposing).await.is_err() {
+                // The slow batch goes on beside the next one. Dropping it would lose the outcomes that its callers wait
+                // for.
                 tokio::spawn(proposing);
             } else {
                 self.gather(began, served).await;
             }
+
             // Let requests that have already arrived join the next batch.
             tokio::task::yield_now().await;
         }
     }
 
+    /// Under load, waits briefly for more commands; see [`Gathering`].
     async fn gather(&self, began: Instant, served: usize) {
+        // Created before `awaited` is set, because `notify_waiters` wakes only futures that already exist.
         let gathered = self.gathered.notified();
         let deadline = {
             let mut queue = self.queue();
@@ -143,6 +156,7 @@ impl ProposalBatches {
     }
 }
 
+/// Hands the commands to openraft, and sends each caller its result.
 async fn propose_batch(raft: Raft<TypeConfig, StateMachine>, batch: Vec<PendingProposal>) {
     let (payloads, replies): (Vec<_>, Vec<_>) =
         batch.into_iter().map(|proposal| (proposal.payload, proposal.reply)).unzip();
@@ -156,9 +170,13 @@ async fn propose_batch(raft: Raft<TypeConfig, StateMachine>, batch: Vec<PendingP
             return;
         }
     };
+
+    // The results come in the order of the commands.
     for reply in replies {
         let outcome = match results.next().await {
             Some(Ok(Ok(written))) => Ok(written.response.0),
+            // openraft returns this error only before it appends: the node does not lead, is transferring the
+            // leadership, or has not heard from a majority within its lease.
             Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
                 Err(LocalError::NotProposed(format!("this node is not the leader ({:?})", forward.reason)))
             }

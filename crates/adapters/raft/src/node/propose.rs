@@ -1,6 +1,33 @@
 //! Proposing commands: on this node if it is the leader, otherwise forwarded once to the leader.
 //!
-//! A command that may have reached a log is never sent again; the caller gets an unknown outcome.
+//! # Why a write is safe when its leader is lost
+//!
+//! **An acknowledged write is not lost.** It is acknowledged only after its entry was committed and applied
+//! (`state_machine/mod.rs`), and an entry is committed only after a majority has flushed it (`log_store/mod.rs`). The
+//! next leader needs the votes of a majority too, so one of its voters has the entry. That voter refuses a candidate
+//! whose log is less up to date than its own. This assumes that disks keep what they have flushed; `identity.rs`,
+//! `lost_changes.rs` and `network/regression.rs` deal with those that do not.
+//!
+//! **A write is not applied twice, and not reported as failed if it may still be applied.** This node sends a command
+//! again only if it is certain that no log has it. Silence is no such proof.
+//!
+//! | The leader is lost | The command | This node |
+//! |---|---|---|
+//! | before the command is sent | is in no log | retries |
+//! | before it is appended, and the former leader replies "not proposed" | is in no log | retries |
+//! | after it was forwarded, without a reply | may be in a log | returns `OutcomeUnknown` |
+//! | after it was appended | is committed or overwritten by a later leader | returns `OutcomeUnknown` |
+//! | after it was committed, before the reply | is applied on every node | returns `OutcomeUnknown` |
+//!
+//! A follower cannot tell the last three cases apart. If a former leader does deliver the outcome in time, as it
+//! usually does after a leadership transfer, the caller gets it. Retries that find no leader end in `NoLeader`.
+//!
+//! After `NoLeader`, `Overloaded` and `DiskFull`, nothing was proposed, and the client may repeat its request. After
+//! `OutcomeUnknown` (504 `outcome_unknown`), it should repeat it with the same idempotency key.
+//! [`domain::State::apply`] looks the key up in the replicated state when it applies an entry, so of two copies in the
+//! log only one takes effect.
+//!
+//! Read next: `network/forward.rs` decides which case holds on a follower, and `proposal_batches.rs` on the leader.
 
 pub(super) use super::proposal_batches::LocalError;
 use super::timing::{FORMER_LEADER_WAIT, RETRY_PAUSE};
@@ -32,12 +59,15 @@ pub(super) async fn propose_here(
     deadline: Instant,
 ) -> Result<Bytes, LocalError> {
     let _window = shared.large.enter_window(payload.len()).await;
+
+    // These checks cannot wait until the command is applied: by then its bytes are in the logs.
     if shared.space.refuses(&payload) {
         return Err(LocalError::DiskFull(shared.space.shortage(&shared.display_name(shared.node_id))));
     }
-    if let Some(refusal) = unsealed(shared, &payload) {
+    if let Some(refusal) = sealing_refusal(shared, &payload) {
         return Ok(refusal);
     }
+
     let payload = Payload {
         command: taken(&payload, shared.clock.now()),
         trace_parent: shared.observer.trace_parent(),
@@ -45,11 +75,15 @@ pub(super) async fn propose_here(
     shared.batches.propose(payload, deadline).await
 }
 
-/// The encoded refusal of a command whose proposer did not know of a secret yet. It must not enter the log.
-fn unsealed(shared: &NodeState, payload: &[u8]) -> Option<Bytes> {
+/// The encoded refusal of a command that was sealed in an outdated state, and so may have a secret in plaintext. `None`
+/// if the command may enter the log.
+fn sealing_refusal(shared: &NodeState, payload: &[u8]) -> Option<Bytes> {
     let state = &shared.store.published().state;
+    // A cluster without a seed has no secret, so the command need not be decoded.
     state.seeds().next()?;
-    let rejection = state.require_sealed(&mut decode_command(payload).ok()?.command).err()?;
+
+    let mut proposal = decode_command(payload).ok()?;
+    let rejection = state.require_sealed(&mut proposal.command).err()?;
     encode_outcome(&Outcome::Rejected { revision: state.revision(), rejection }).ok().map(Bytes::from)
 }
 
@@ -70,10 +104,13 @@ impl Consensus for RaftNode {
         } else {
             command
         };
+
+        // The turn comes before the slot, so that waiting large commands do not use up the slots of small ones.
         let turn = shared.large.turn(&command.command).await;
         let _turn = turn.map_err(|_| ConsensusError::Overloaded(Overload::LargeCommands))?;
         let _slot =
             shared.proposals.try_acquire().map_err(|_| ConsensusError::Overloaded(Overload::Proposals))?;
+
         let payload =
             Bytes::from(encode_command(&command).map_err(|error| ConsensusError::Failed(error.into()))?);
         if payload.len() > PAYLOAD_BYTES_MAX {
@@ -81,16 +118,19 @@ impl Consensus for RaftNode {
                 format!("the command has {} bytes, the limit is {PAYLOAD_BYTES_MAX}", payload.len());
             return Err(ConsensusError::Failed(message.into()));
         }
+
         let began = Instant::now();
         let deadline = began + shared.election_timeout.propose_timeout();
         let elected_by = began + shared.election_timeout.leader_wait();
         if !shared.is_migrated_by(elected_by).await {
             return Err(ConsensusError::NoLeader);
         }
+
         // The wait is long enough for an election. If no leader is known by then, assume that there is no majority.
         while let Some(leader) = shared.leader_by(elected_by).await {
             let span = child_span(|| trace_span!(target: "spans", "propose", leader));
             let proposed = shared.propose_to(leader, &payload, deadline).instrument(span);
+            // Every error ends the loop. A retry after an unknown outcome could apply the command twice.
             if let Some(reply) = proposed.await? {
                 shared.observer.proposed(began.elapsed().as_secs_f64());
                 // The command was applied. If this node cannot decode the reply, the outcome is unknown, not a failure.
@@ -99,6 +139,9 @@ impl Consensus for RaftNode {
                     ConsensusError::OutcomeUnknown
                 });
             }
+
+            // No log has the command. `leader_by` may still name the former leader, so the loop would spin without a
+            // pause.
             tokio::time::sleep(RETRY_PAUSE).await;
         }
         Err(ConsensusError::NoLeader)
@@ -127,6 +170,9 @@ impl NodeState {
                 }
             };
         }
+
+        // Before the command is sent, `lost` alone ends the attempt, which can then be repeated with the next leader.
+        // Afterwards giving up costs the outcome, so the attempt waits for `grace` too.
         let lost = self.leader_lost(leader, deadline);
         let grace = self.hand_over_grace(leader, deadline);
         match self.peers.forward(leader, payload.clone(), lost, grace).await {
@@ -172,13 +218,18 @@ impl NodeState {
         drop(timeout_at(deadline, known.wait_for(|known| *known != Some(leader))).await);
     }
 
-    /// Waits until a leader is known, and returns it; `None` if there is none by `deadline`.
+    /// Waits until a leader is known, and returns it; `None` if there is none by `deadline`. The result is only a hint
+    /// where to send a request: that node may have been replaced already.
     pub(super) async fn leader_by(&self, deadline: Instant) -> Option<u64> {
         if !self.ready.load(Ordering::Acquire) || Instant::now() >= deadline {
             return None;
         }
         let mut known = self.known_leader.clone();
-        *timeout_at(deadline, known.wait_for(Option::is_some)).await.ok()?.ok()?
+        match timeout_at(deadline, known.wait_for(Option::is_some)).await {
+            Ok(Ok(leader)) => *leader,
+            // openraft has stopped, or the deadline has passed.
+            Ok(Err(_)) | Err(_) => None,
+        }
     }
 }
 

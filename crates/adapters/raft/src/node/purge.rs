@@ -50,12 +50,14 @@ async fn bound_log(shared: Arc<NodeState>, stop: CancellationToken, limit: u64, 
             if !is_due(applied - counted, earlier, limit) {
                 continue;
             }
+
             let (covered, built) = positions(&shared);
             // The previous snapshot is not written yet, perhaps for lack of disk space.
             if purge_to > built {
                 ask(&shared, None).await;
                 continue;
             }
+
             ask(&shared, purge_to).await;
             counted = applied;
             purge_to = covered;

@@ -1,4 +1,7 @@
 //! Reads: provides a view of the state with the requested freshness.
+//!
+//! Every read is served from this node's own state. Freshness only decides what the read waits for first. `barrier.rs`
+//! explains why that wait makes a read linearizable.
 
 use super::RaftNode;
 use super::timing::{CATCH_UP_TIMEOUT, FIRST_CONTACT_TIMEOUT, READ_TIMEOUT};
@@ -18,6 +21,7 @@ impl StateReader for RaftNode {
     async fn view(&self, freshness: Freshness) -> Result<View, ConsensusError> {
         #[cfg(feature = "simulation")]
         let freshness = planted(freshness).await;
+
         let began = Instant::now();
         let confirmed = match freshness.consistency {
             Consistency::Linearizable => self.confirm().await.map(|()| true)?,
@@ -30,10 +34,15 @@ impl StateReader for RaftNode {
         if let Some(wanted) = freshness.min_revision {
             self.wait_for_revision(wanted).await?;
         }
+
+        // The state must be taken after the waits. It may be newer than they demand, which is harmless: it contains
+        // only committed entries.
         let published = self.shared.store.published();
         let stale_for_ms = match freshness.consistency {
             _ if confirmed => None,
             Consistency::Stale => self.shared.age_of_state_ms(),
+            // The read fell back to the local state. It always gets an age, because `None` would look like a
+            // confirmed read.
             _ => Some(self.shared.stale_for_ms().unwrap_or_else(|| self.shared.elapsed_ms())),
         };
         Ok(View { state: published.state.clone(), archive: Arc::new(LiveArchive(published)), stale_for_ms })

@@ -88,14 +88,18 @@ impl Survivor {
         let engine = DiskEngine::open(&config.data_dir)?;
         let store = Store::open(Arc::new(engine))?;
         install_newer_snapshot(&config, &store)?;
+
+        // The state can be ahead of the log (see `close_gap`), and whatever it has applied was committed.
         let applied = store.published().marker.applied;
         let last = log.get_log_state().await?.last_log_id.max(applied);
         let last = last.ok_or_else(|| invalid("the log is empty: the cluster was never formed"))?;
         let confirmed = log.read_committed().await?.max(applied);
+
         let mut next = applied.map_or(0, |log_id| log_id.index + 1);
         let first_unconfirmed = confirmed.map_or(0, |log_id| log_id.index + 1).min(last.index + 1);
         let mut confirmed_revision = store.published().state.revision();
         while next <= last.index {
+            // A batch ends at the last confirmed entry, so that the revision at that entry can be noted.
             let end = if next < first_unconfirmed { first_unconfirmed } else { last.index + 1 };
             // The entries are applied in memory only. The node applies them again when it starts.
             let entries = log.limited_get_log_entries(next, end).await?;
@@ -109,6 +113,7 @@ impl Survivor {
                 confirmed_revision = store.published().state.revision();
             }
         }
+
         let published = store.published();
         let membership = published.marker.membership.membership().clone();
         let own = membership.get_node(&config.node_id).cloned();
@@ -192,7 +197,7 @@ impl Survivor {
         let repeated = lost.decide(recovered, now, &recover.request_id).map_err(io::Error::other)?;
 
         let mut proposals = vec![recover];
-        proposals.extend(repeated.into_iter().map(|one| one.proposal));
+        proposals.extend(repeated.into_iter().map(|revocation| revocation.proposal));
         for (id, _) in self.other_members() {
             let id = MemberId::new(id).map_err(io::Error::other)?;
             proposals.push(proposal(Command::RetireMember { id }, now)?);
@@ -202,6 +207,7 @@ impl Survivor {
 
     async fn append(&mut self, proposals: &[Proposal<Command>]) -> io::Result<()> {
         self.close_gap().await?;
+
         let own = self.config.node_id;
         let members = BTreeMap::from([(own, self.own.clone())]);
         let alone = RaftMembership::new(vec![BTreeSet::from([own])], members);
@@ -211,6 +217,7 @@ impl Survivor {
             let payload: Payload = taken(&encode_command(proposal)?, proposal.at).into();
             payloads.push(EntryPayload::Normal(payload));
         }
+
         let LogId { leader_id, index } = self.last;
         let entries = (index + 1..).zip(payloads);
         let entries =
@@ -233,7 +240,7 @@ impl Survivor {
 /// interrupted. Unlike a normal start, keeps the file if the installation fails, because no leader can send it again.
 fn install_newer_snapshot(config: &SurvivorConfig, store: &Store) -> io::Result<()> {
     let file = config.data_dir.join(SNAPSHOTS_FOLDER).join(CURRENT);
-    let is_newer = snapshot::head(&file).is_ok_and(|(found, _)| found.marker.applied > store.persisted());
+    let is_newer = snapshot::head(&file).is_ok_and(|(summary, _)| summary.marker.applied > store.persisted());
     if is_newer { store.install(&file) } else { Ok(()) }
 }
 

@@ -19,6 +19,7 @@ pub(super) async fn to_leader(shared: &NodeState, payload: &Bytes) -> Result<Byt
     let began = Instant::now();
     let deadline = began + shared.election_timeout.propose_timeout();
     let elected_by = began + shared.election_timeout.leader_wait();
+    // As in `propose.rs`, only a command that is certainly in no log is sent again.
     while let Some(leader) = shared.leader_by(elected_by).await {
         match shared.propose_to(leader, payload, deadline).await {
             Ok(Some(reply)) => return Ok(reply),

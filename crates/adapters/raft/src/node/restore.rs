@@ -31,10 +31,11 @@ pub fn restore_member(
     restore: &Restore,
     member: &RestoredMember,
 ) -> Result<Revision, NodeError> {
-    if !member.members.iter().any(|one| one.id == member.id) {
+    if !member.members.iter().any(|initial| initial.id == member.id) {
         return Err(NodeError::NotMember(member.id));
     }
     let folder = DataFolder::claim_empty(&member.data_dir, &restore.cluster_id, member.id)?;
+
     let snapshots = member.data_dir.join(SNAPSHOTS_FOLDER);
     let restored = std::fs::create_dir_all(&snapshots).and_then(|()| {
         let building = snapshots.join(BUILDING);
@@ -45,6 +46,7 @@ pub fn restore_member(
         replace(&building, &snapshots.join(CURRENT), &snapshots)?;
         Ok(revision)
     });
+
     restored.map_err(|cause| {
         // Cleanup is best effort: the original error is returned.
         let _ = std::fs::remove_dir_all(&snapshots);

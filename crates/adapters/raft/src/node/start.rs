@@ -122,6 +122,8 @@ impl RaftNode {
     ) -> Result<Arc<Self>, NodeError> {
         let own = config.members.iter().find(|member| member.id == config.node_id).cloned();
         let own = own.ok_or(NodeError::NotMember(config.node_id))?;
+
+        // The lock of the folder comes first: the state file and the segments have no lock of their own.
         let identity = DataFolder::claim(&config.data_dir, &config.cluster_id, config.node_id)?;
         let space =
             open_space(platform, &config).await.map_err(NodeError::io("the disk cannot be measured"))?;
@@ -129,6 +131,7 @@ impl RaftNode {
         let listener = PeerListener::bind(&*sockets, config.peer_listen, config.peer_tls.clone())
             .await
             .map_err(NodeError::io("the peer address cannot be bound"))?;
+
         let mut log = platform.open_log(LogStoreConfig {
             dir: config.data_dir.join(LOG_FOLDER),
             cluster_id: config.cluster_id.to_string(),
@@ -146,6 +149,7 @@ impl RaftNode {
         )
         .map_err(NodeError::io("the snapshot folder cannot be used"))?
         .with_space(space.clone());
+
         let (_, stored) =
             machine.applied_state().await.map_err(NodeError::io("the stored members cannot be read"))?;
         config.members.extend(with_ids(&config.named_members, &stored));
@@ -159,6 +163,7 @@ impl RaftNode {
         for member in config.members.iter().filter(|member| member.id != config.node_id) {
             peers.learn(member.id, &peer_info(member));
         }
+
         let driven = machine.clone();
         // A restored member becomes the leader only after the others are ready to receive its state. If it knows the
         // others only by name, it starts as the only member and then adds them.
@@ -172,6 +177,7 @@ impl RaftNode {
             }
             started => started?,
         };
+
         // The leader's requests to add this node to the cluster. They come one at a time, so a capacity of 1 is enough.
         let (invitations, invited) = mpsc::channel(1);
         let (crash_hints, hinted) = mpsc::channel(CRASH_HINTS_MAX);
@@ -213,6 +219,7 @@ impl RaftNode {
             started: Instant::now(),
             clients,
         });
+
         let tasks = TaskTracker::new();
         let stop = CancellationToken::new();
         serve_peers(&tasks, &stop, &shared, &config, listener)?;
@@ -244,6 +251,7 @@ fn serve_peers(
         },
     )
     .map_err(NodeError::io("the folder for incoming snapshots cannot be used"))?;
+
     let on_fatal = config.on_fatal.clone();
     tasks.spawn(async move {
         if let Err(cause) = service.serve(listener).await {
@@ -266,6 +274,7 @@ async fn start_raft(
     let raft = RaftHandle::new(node_id, Arc::new(config), peers, log, machine)
         .await
         .map_err(NodeError::raft("the replicated state cannot be started"))?;
+
     let bytes = applied_bytes.load(Ordering::Relaxed);
     if bytes > 0 {
         tracing::info!(
@@ -317,6 +326,7 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         heartbeat_interval: HEARTBEAT_MS,
         election_timeout_min: config.election_timeout.min_ms(),
         election_timeout_max: config.election_timeout.max_ms(),
+        // A member that is cut off would otherwise raise its term, and depose the leader when it returns.
         enable_pre_vote: Some(true),
         // A former leader would campaign at its start without a pre-vote, and its higher term would depose the new leader.
         enable_leader_restore: Some(false),
@@ -327,7 +337,8 @@ fn raft_config(config: &NodeConfig, elects: bool) -> Result<Config, NodeError> {
         snapshot_policy: SnapshotPolicy::LogsSinceLast(config.snapshot_every_entries),
         max_in_snapshot_log_to_keep: purge::retained_entries(config),
         replication_lag_threshold: purge::retained_entries(config) * 2,
-        // Replicates to followers in parallel with the leader's own disk write.
+        // Replicates to followers in parallel with the leader's own disk write. The leader still counts towards the
+        // majority only after its own flush.
         broadcast_submitted_on_append: Some(true),
         ..Config::default()
     }

@@ -64,6 +64,7 @@ pub(crate) struct NodeState {
     pub(super) forwarded: TaskTracker,
     pub(super) election_timeout: ElectionTimeout,
     pub(super) live_leaders: LiveLeaders,
+    /// One slot for each proposal of this node's clients that waits for its outcome.
     pub(super) proposals: tokio::sync::Semaphore,
     pub(super) batches: Arc<ProposalBatches>,
     pub(super) large: LargeCommands,

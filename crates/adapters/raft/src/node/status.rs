@@ -330,6 +330,7 @@ impl ClusterView for RaftNode {
         let metrics = shared.raft.metrics().borrow_watched().clone();
         let membership = metrics.membership_config.membership().clone();
         let voters: Vec<NodeId> = membership.voter_ids().collect();
+
         let deadline = Instant::now() + STATUS_TIMEOUT;
         let own_index = shared.store.published().marker.applied.map_or(0, |log_id| log_id.index);
         let asked = membership.nodes().map(|(id, info)| async {
@@ -345,7 +346,9 @@ impl ClusterView for RaftNode {
             (*id, info.clone(), status)
         });
         let answers = join_all(asked).await;
-        let most = answers.iter().filter_map(|(_, _, status)| Some(status.as_ref()?.applied_index)).max();
+
+        let highest_index =
+            answers.iter().filter_map(|(_, _, status)| Some(status.as_ref()?.applied_index)).max();
         let members = answers
             .into_iter()
             .map(|(id, info, status)| ClusterMember {
@@ -361,7 +364,9 @@ impl ClusterView for RaftNode {
                 voter: voters.contains(&id),
                 reachable: status.is_some(),
                 applied_index: status.as_ref().map(|status| status.applied_index),
-                lag: status.as_ref().and_then(|status| Some(most?.saturating_sub(status.applied_index))),
+                lag: status
+                    .as_ref()
+                    .and_then(|status| Some(highest_index?.saturating_sub(status.applied_index))),
                 format_version_max: status.as_ref().map(|status| status.format_version_max),
                 jobs: status.as_ref().and_then(|status| status.jobs.clone()),
                 disk_low: status.as_ref().and_then(|status| status.disk_low),
@@ -370,6 +375,7 @@ impl ClusterView for RaftNode {
                 api_url: info.api_url,
             })
             .collect();
+
         ClusterStatus {
             cluster_id: shared.cluster_id.clone(),
             node_id: member_id(shared.node_id),

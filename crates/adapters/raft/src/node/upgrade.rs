@@ -30,6 +30,7 @@ pub(super) async fn common_version(shared: &NodeState) -> u32 {
             let members = now.membership_config.membership().nodes().map(|(id, _)| *id);
             members.filter(|id| *id != shared.node_id).collect()
         };
+
         let deadline = Instant::now() + ANSWER_TIMEOUT;
         let asked = others.iter().map(|id| async move { shared.peers.status(*id, deadline).await.ok() });
         let answers: Option<Vec<NodeStatus>> = join_all(asked).await.into_iter().collect();
@@ -37,6 +38,7 @@ pub(super) async fn common_version(shared: &NodeState) -> u32 {
             let supported = answers.iter().map(|status| status.format_version_max);
             return supported.fold(FORMAT_VERSION_MAX, u32::min);
         }
+
         if Instant::now() >= until {
             tracing::warn!(
                 version = FORMAT_VERSION_MIN,

@@ -42,17 +42,22 @@ impl StateMachine {
             Some(start) if start.is_possible(view)? => Some(start),
             _ => None,
         };
-        let mut full = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+
+        // The lock is held to the end, because all transfers write to the same temporary file.
+        let mut shortages = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let began = Instant::now();
         let building = self.dir.join(BUILDING);
         let current = self.dir.join(CURRENT);
         let no_room = || io::Error::from(io::ErrorKind::StorageFull);
+
         // Shortages are remembered separately for deltas, because a delta may fit even if a full snapshot did not.
-        let full = &mut full[usize::from(start.is_some())];
-        let known = full.filter(|(_, at)| at.elapsed() < FULL_AGAIN).map_or(0, |(bytes, _)| bytes);
-        if !self.space.has_room_above_limit(known) {
+        let shortage = &mut shortages[usize::from(start.is_some())];
+        let needed_before =
+            shortage.filter(|(_, at)| at.elapsed() < FULL_AGAIN).map_or(0, |(bytes, _)| bytes);
+        if !self.space.has_room_above_limit(needed_before) {
             return Err(no_room());
         }
+
         let mut needed = 0;
         let mut proceed = |written: u64, next: u64| {
             if cancelled.is_cancelled() {
@@ -66,8 +71,9 @@ impl StateMachine {
             let _ = std::fs::remove_file(&building);
         });
         let is_full = written.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::StorageFull);
-        *full = is_full.then(|| (needed, Instant::now()));
+        *shortage = is_full.then(|| (needed, Instant::now()));
         let written = written?;
+
         let seconds = began.elapsed().as_secs_f64();
         let after_revision = start.map(|start| start.revision.0);
         tracing::info!(
@@ -76,6 +82,8 @@ impl StateMachine {
             after_revision,
             "snapshot written for a member that is far behind"
         );
+
+        // Opened before it is unlinked or renamed, so that the transfer reads this file whatever happens to the name.
         let file = std::fs::File::open(&building)?;
         if start.is_some() {
             // No other member can use this delta, so unlink the file. Its space is freed when the transfer closes it.

@@ -2,6 +2,10 @@
 //!
 //! The state on disk contains everything that a snapshot needs, so a checkpoint serves as a snapshot and lets openraft
 //! purge the log. A snapshot file is written only on demand, for the first member that needs purged entries.
+//!
+//! A write is acknowledged from here: `apply_batch` sends each outcome to its proposer (`node/proposal_batches.rs`). It
+//! does not wait for a checkpoint, because a committed entry is already in the logs of a majority. `store/mod.rs`
+//! explains how the state returns after a crash.
 
 mod file;
 
@@ -87,13 +91,15 @@ impl StateMachine {
         std::fs::create_dir_all(&dir)?;
         let covered = store.persisted();
         let current = dir.join(CURRENT);
+
         // The file is newer than the state if it was received just before the process exited, or if it was restored
         // from a backup. Keep such a file, because openraft installs it.
-        let is_newer = || snapshot::head(&current).is_ok_and(|(found, _)| found.marker.applied > covered);
+        let is_newer = || snapshot::head(&current).is_ok_and(|(summary, _)| summary.marker.applied > covered);
         if covered.is_some() && !is_newer() {
             remove(&current)?;
             remove(&dir.join(BUILDING))?;
         }
+
         let (space, applied_bytes, writing, transfers, newer) = Default::default();
         let covered = Arc::new(Mutex::new(covered));
         Ok(Self { store, dir, observer, on_fatal, space, applied_bytes, covered, writing, transfers, newer })
@@ -111,18 +117,24 @@ impl StateMachine {
     }
 
     async fn apply_batch(&self, batch: Vec<EntryResponder<TypeConfig>>) -> io::Result<()> {
+        // Applied changes stay in memory until a checkpoint. A committed entry cannot be refused, so the only way to
+        // bound that memory is to wait.
         while self.store.is_full() {
             let space = self.space.clone();
             let observer = self.observer.clone();
             let room = self.blocking(move |store| {
-                let room = space.has_room(store.checkpoint_bytes());
-                if room { store.checkpoint_observed(&*observer).map(|()| room) } else { Ok(room) }
+                let has_room = space.has_room(store.checkpoint_bytes());
+                if has_room {
+                    store.checkpoint_observed(&*observer)?;
+                }
+                Ok(has_room)
             });
             if !room.await? {
                 tracing::warn!("applying paused: not enough disk space for a checkpoint");
                 tokio::time::sleep(ROOM_INTERVAL).await;
             }
         }
+
         let began = Instant::now();
         let entries = batch.len();
         let traced: Vec<String> = batch.iter().filter_map(|(entry, _)| trace_parent(entry)).collect();
@@ -130,12 +142,16 @@ impl StateMachine {
             batch.into_iter().map(|(entry, responder)| (item(entry), responder)).unzip();
         let bytes: u64 = items.iter().map(|item| item.content.command_bytes()).sum();
         let outcomes = self.apply_items(items, bytes).await?;
+
         self.applied_bytes.fetch_add(bytes, Ordering::Relaxed);
         for (sum, added) in self.newer.iter().zip([entries as u64, bytes]) {
             sum.fetch_add(added, Ordering::Relaxed);
         }
         let took = began.elapsed();
         self.observer.applied(entries, took.as_secs_f64());
+
+        // The new state is published by now, so a proposer finds its own change on this node. Only the node that
+        // appended an entry as the leader has a responder for it.
         for (outcome, responder) in outcomes.into_iter().zip(responders) {
             if let Some(responder) = responder {
                 let reply = outcome.as_ref().map(encode_outcome).transpose()?.unwrap_or_default();
@@ -202,7 +218,7 @@ impl StateMachine {
         let Ok(_covered) = self.covered.try_lock() else { return Ok(()) };
         let path = self.dir.join(CURRENT);
         match snapshot::head(&path) {
-            Ok((found, _)) if found.marker.applied <= self.store.persisted() => remove(&path),
+            Ok((summary, _)) if summary.marker.applied <= self.store.persisted() => remove(&path),
             // There is no snapshot file, or openraft is about to install it.
             _ => Ok(()),
         }
@@ -267,6 +283,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             if batch.is_empty() {
                 return Ok(());
             }
+            // A node that skipped an entry would differ from the others for good, so it stops instead.
             self.apply_batch(batch).await.map_err(|error| self.fatal(error))?;
         }
     }
@@ -302,6 +319,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             let file = snapshot.written()?;
             let current = machine.dir.join(CURRENT);
             snapshot::verify_position(file.path(), expected)?;
+
             let mut covered = machine.covered();
             // Store the file before installing it. After a crash between the two steps, openraft finds a snapshot newer
             // than the state and installs it.
@@ -316,9 +334,11 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
                     let _ = remove(&current);
                 }
             })?;
+
             *covered = expected;
             remove(&current)
         };
+
         self.blocking(work).await.map_err(|error| self.fatal(error))?;
         self.observer.snapshot_installed();
         Ok(())
@@ -333,15 +353,17 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             let path = machine.dir.join(CURRENT);
             if path.try_exists()? {
                 match snapshot::head(&path) {
-                    Ok((found, file)) if found.marker.applied >= *covered => {
-                        let snapshot = machine.unless_delta(SnapshotFile::borrowed(path, found.bytes, file));
-                        return Ok(Some(RaftSnapshot { meta: described(found.marker), snapshot }));
+                    Ok((summary, file)) if summary.marker.applied >= *covered => {
+                        let snapshot =
+                            machine.unless_delta(SnapshotFile::borrowed(path, summary.bytes, file));
+                        return Ok(Some(RaftSnapshot { meta: described(summary.marker), snapshot }));
                     }
                     // With no state on disk, the unreadable file is the only copy of a restored backup, so fail.
                     Err(error) if covered.is_none() => return Err(error),
                     _ => {}
                 }
             }
+
             let (marker, view) = store.view_on_disk()?;
             Ok(marker.applied.is_some().then(|| machine.snapshot_of(marker, view)))
         };
@@ -357,7 +379,9 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
         let began = Instant::now();
         let work = move |store: &Store| -> io::Result<RaftSnapshot> {
             machine.newer.iter().for_each(|sum| sum.store(0, Ordering::Relaxed));
+            // openraft may purge the log up to this snapshot, so the state must be on disk before it is reported.
             store.checkpoint()?;
+
             let mut covered = machine.covered();
             let (marker, view) = store.view_on_disk()?;
             if marker.applied != *covered {

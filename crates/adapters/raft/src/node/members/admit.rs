@@ -24,6 +24,8 @@ impl MembershipChange<'_> {
         let stored = self.membership().await?;
         let state = self.shared.store.published().state.clone();
         let membership = stored.membership();
+
+        // The replaced member may be gone already, if this request repeats an interrupted one.
         let leaving = match replaces {
             Some(old) if old.get() == id => {
                 return Err(refused(MemberFault::Exists, format!("member {id} cannot replace itself")));
@@ -33,6 +35,7 @@ impl MembershipChange<'_> {
             _ => None,
         };
         check_free(membership, id, &info, leaving)?;
+
         let known = membership.get_node(&id).is_some();
         let votes = is_voter(membership, id);
         if votes && (admission.learner || leaving.is_some()) {
@@ -45,17 +48,21 @@ impl MembershipChange<'_> {
             let index = stored.log_id().as_ref().map_or(0, |log| log.index);
             return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
         }
+
         // The replicated state records only one admission at a time, so an unfinished admission blocks the next.
         let other = to_add(&state.header().member_changes, membership).map(|other| other.member.id.get());
         if let Some(other) = other.filter(|other| *other != id && Some(*other) != leaving) {
             let detail = format!("member {other} is still being added: wait for it, or remove it");
             return Err(refused(MemberFault::Busy, detail));
         }
+
         let takes_part = votes || self.meet(id, &info, known).await?;
         if let Some(old) = leaving {
             self.check_no_other_removal(membership, old)?;
             self.check_removal(old).await?;
         }
+
+        // The command comes first: once the state has recorded the change, any leader can finish it (`finish.rs`).
         let revision = self.decide().await?;
         if let Some(old) = leaving {
             self.remove(old).await?;
@@ -91,6 +98,7 @@ impl MembershipChange<'_> {
         let stored = self.membership().await?;
         let name = info.name.clone();
         let mut index = stored.log_id().as_ref().map_or(0, |log| log.index);
+
         if stored.membership().get_node(&id).is_none() {
             self.shared.peers.learn(id, &info);
             if !takes_part {
@@ -101,10 +109,13 @@ impl MembershipChange<'_> {
             }
             index = self.alter(ChangeMembers::AddNodes(BTreeMap::from([(id, info)]))).await?;
         }
+
+        // A voter counts towards the majority at once, so one that is far behind could hold up every commit.
         if !learner && !is_voter(stored.membership(), id) {
             self.caught_up(id, MemberFault::Behind).await?;
             index = self.alter(ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await?;
         }
+
         tracing::info!(member = name, node_id = id, learner, "member added");
         Ok(index)
     }
@@ -125,8 +136,10 @@ pub(super) fn check_free(
             ("peer_addr", known.peer_addr == info.peer_addr),
             ("api_url", known.api_url == info.api_url),
         ];
-        if let Some((field, _)) = fields.into_iter().find(|(_, same)| *same != (*other == id)) {
-            let detail = if *other == id {
+        // A repeated admission must match in every field, and another member in none.
+        let must_match = *other == id;
+        if let Some((field, _)) = fields.into_iter().find(|(_, same)| *same != must_match) {
+            let detail = if must_match {
                 format!("member {id} already exists with a different {field}")
             } else {
                 format!("member {other} has the same {field}")
@@ -134,6 +147,7 @@ pub(super) fn check_free(
             return Err(refused(MemberFault::Exists, detail));
         }
     }
+
     if staying().filter(|(other, _)| **other != id).count() >= MEMBERS_MAX {
         return Err(refused(MemberFault::TooMany, format!("the limit is {MEMBERS_MAX} members")));
     }

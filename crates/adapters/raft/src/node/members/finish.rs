@@ -29,6 +29,8 @@ pub(in crate::node) async fn finish_interrupted_changes(shared: Arc<NodeState>) 
         if !shared.raft.is_leader() || !is_unfinished(&shared) {
             continue;
         }
+
+        // A change that a request is still making also looks unfinished. That request holds the lock.
         let Ok(_turn) = shared.changing.try_lock() else { continue };
         let deadline = Instant::now() + ATTEMPT_TIMEOUT;
         match (MembershipChange { shared: &shared, payload: Bytes::new(), deadline }).finish().await {

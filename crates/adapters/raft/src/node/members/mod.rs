@@ -78,22 +78,27 @@ pub(super) async fn hand_over_here(
     let change = MembershipChange { shared, payload: Bytes::new(), deadline };
     let _turn = change.turn().await?;
     change.confirm().await?;
+
     let done = |leader, changed| Ok(MembershipReceipt { changed, leader, ..MembershipReceipt::default() });
     if to == Some(shared.node_id) {
         return done(shared.node_id, false);
     }
+
     let stored = change.membership().await?;
     let voters: Vec<NodeId> = stored.membership().voter_ids().collect();
     if let Some(to) = to.filter(|to| !voters.contains(to)) {
         return Err(refused(MemberFault::NotFound, format!("no voter has the id {to}")));
     }
-    let none = || refused(MemberFault::NoSuccessor, "there is no other voter");
-    let target = to.or_else(|| successor(shared, &voters)).ok_or_else(none)?;
+    let no_other_voter = || refused(MemberFault::NoSuccessor, "there is no other voter");
+    let target = to.or_else(|| successor(shared, &voters)).ok_or_else(no_other_voter)?;
+
+    // The leader accepts no writes during a transfer, so it begins one only if the target can take over.
     let soon = deadline.min(Instant::now() + MEET_TIMEOUT);
     if let Err(error) = shared.peers.status(target, soon).await {
         return Err(refused(MemberFault::NoSuccessor, format!("member {target} cannot lead: {error}")));
     }
     change.caught_up(target, MemberFault::NoSuccessor).await?;
+
     match transfer_to(shared, target).await {
         Some(leader) => done(leader, true),
         None => Err(refused(
@@ -114,9 +119,13 @@ impl MembershipChange<'_> {
     async fn run(&self) -> Result<MembershipReceipt, ChangeError> {
         let proposal =
             decode_command(&self.payload).map_err(|error| ChangeError::NotDone(error.to_string()))?;
+
+        // The checks of a change read this node's state. Confirming after the wait for the turn ensures that this state
+        // contains the previous change.
         let _turn = self.turn().await?;
         self.confirm().await?;
         self.settle().await?;
+
         match proposal.command {
             Command::AdmitMember(AdmissionRequest { member, learner, replaces }) => {
                 self.admit(&Admission { member, learner }, replaces).await
@@ -140,6 +149,7 @@ impl MembershipChange<'_> {
         if !shared.raft.is_leader() {
             return Err(not_leading());
         }
+
         let index = shared.committed_index(shared.node_id, by).await.ok_or_else(not_leading)?;
         let mut progress = shared.store.progress();
         let applied = timeout_at(by, progress.wait_for(|now| now.applied_index >= index)).await;
@@ -149,6 +159,7 @@ impl MembershipChange<'_> {
     /// Completes a change that an earlier leader left in a joint configuration.
     async fn settle(&self) -> Result<(), ChangeError> {
         if self.membership().await?.membership().get_joint_config().len() > 1 {
+            // A change that adds nobody makes openraft go on to the final configuration.
             self.alter(ChangeMembers::AddVoterIds(BTreeSet::new())).await?;
         }
         Ok(())
@@ -174,6 +185,7 @@ impl MembershipChange<'_> {
         let membership = stored.membership();
         let is_awaited = to_add(&changes, membership).is_some_and(|admission| admission.member.id == id);
         self.check_no_other_removal(membership, id.get())?;
+
         if is_awaited && membership.get_node(&id.get()).is_none() {
             // Cancels the admission of a node that has not joined.
             return Ok(MembershipReceipt {
@@ -183,6 +195,7 @@ impl MembershipChange<'_> {
                 leader: 0,
             });
         }
+
         self.check_removal(id.get()).await?;
         let revision = self.decide().await?;
         let index = self.remove(id.get()).await?;
@@ -214,11 +227,13 @@ impl MembershipChange<'_> {
         if !is_voter(membership, id) {
             return Ok(());
         }
+
         let rest: Vec<NodeId> = membership.voter_ids().filter(|voter| *voter != id).collect();
         let answering = self.check_quorum(id, &rest).await?;
         if id != shared.node_id {
             return Ok(());
         }
+
         let target = successor(shared, &answering);
         let target = target.ok_or_else(|| refused(MemberFault::LastVoter, "there is no other voter"))?;
         transfer_to(shared, target).await;
@@ -248,6 +263,7 @@ impl MembershipChange<'_> {
                 format!("member {id} is the last voter: add another voter first"),
             ));
         }
+
         let by = self.deadline.min(Instant::now() + MEET_TIMEOUT);
         let shared = self.shared;
         let answers = join_all(rest.iter().map(|voter| async move {
@@ -256,6 +272,7 @@ impl MembershipChange<'_> {
             answers.then_some(*voter)
         }));
         let answering: Vec<NodeId> = answers.await.into_iter().flatten().collect();
+
         let reachable = answering.len();
         let majority = rest.len() / 2 + 1;
         if reachable < majority {
@@ -307,8 +324,8 @@ impl MembershipChange<'_> {
                         return Err(ChangeError::Unknown("the leadership was lost".to_owned()));
                     };
                     if let Some(matched) = replication.get(&id) {
-                        let has = matched.as_ref().map_or(0, |log_id| log_id.index);
-                        let lag = now.last_log_index.unwrap_or(0).saturating_sub(has);
+                        let matched_index = matched.as_ref().map_or(0, |log_id| log_id.index);
+                        let lag = now.last_log_index.unwrap_or(0).saturating_sub(matched_index);
                         if matched.is_some() && lag <= READY_LAG_ENTRIES_MAX {
                             return Ok(());
                         }
@@ -323,6 +340,7 @@ impl MembershipChange<'_> {
         if let Ok(done) = timeout_at(self.deadline, waiting).await {
             return done;
         }
+
         let lag = behind.map_or("an unknown number of".to_owned(), |lag| lag.to_string());
         let detail =
             format!("member {id} is {lag} log entries behind, at most {READY_LAG_ENTRIES_MAX} are allowed");

@@ -20,11 +20,13 @@ impl MembershipChange<'_> {
         let id = member.id.get();
         let stored = self.membership().await?;
         let known = stored.membership().get_node(&id).ok_or_else(|| not_found(id))?;
+
         let address =
             |text: &str| MemberAddress::parse(text).map_err(|error| ChangeError::NotDone(error.to_string()));
         let kept = std::mem::take(kept);
         kept.keep(KeptField::PeerAddr, &mut member.peer_addr, &address(&known.peer_addr)?);
         kept.keep(KeptField::ApiUrl, &mut member.api_url, &address(&known.api_url)?);
+
         let member = member.clone();
         let payload = encode_command(&proposal).map_err(|error| ChangeError::NotDone(error.to_string()))?;
         Self { payload: payload.into(), ..*self }.update(&member).await
@@ -37,6 +39,7 @@ impl MembershipChange<'_> {
         let info = peer_info(new);
         let stored = self.membership().await?;
         let known = stored.membership().get_node(&id).cloned().ok_or_else(|| not_found(id))?;
+
         let others = stored.membership().nodes().filter(|(other, _)| **other != id);
         for (other, taken) in others {
             let same = [
@@ -47,16 +50,19 @@ impl MembershipChange<'_> {
                 return Err(refused(MemberFault::Exists, format!("member {other} has the same {field}")));
             }
         }
+
         let index = stored.log_id().as_ref().map_or(0, |log_id| log_id.index);
         if known == info {
             let revision = shared.store.published().state.revision().0;
             return Ok(MembershipReceipt { revision, index, ..MembershipReceipt::default() });
         }
+
         let moves = id != shared.node_id && known.peer_addr != info.peer_addr;
         if moves && !self.status_at(id, &info).await?.takes_part {
             let detail = format!("member {id} responds at {}, but has lost its data", info.peer_addr);
             return Err(refused(MemberFault::NotJoining, detail));
         }
+
         let revision = self.decide().await?;
         let index = self.alter(ChangeMembers::SetNodes(BTreeMap::from([(id, info)]))).await?;
         let NewMember { name, peer_addr, api_url, .. } = new;
