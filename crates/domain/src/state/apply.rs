@@ -1,5 +1,10 @@
 //! Applies a command: decides its events, assigns the revision, folds the events into the state, and extends the audit
 //! chain.
+//!
+//! Idempotency keys are handled here too. A client that loses the leader cannot know whether its command was committed,
+//! so it retries, and the log may get the command twice. The first copy stores its receipt in the same revision as its
+//! change. Every replica that has the change therefore has the receipt, and answers the second copy with it, until the
+//! receipt expires or is evicted.
 
 use super::decide::decide_as;
 use super::{State, decide, evolve};
@@ -33,19 +38,14 @@ impl State {
     }
 
     fn apply_as(&mut self, proposal: &Proposal<Command>, preview: Option<Authority>) -> ApplyResult {
-        let replay = proposal.idempotency.and_then(|own| Some((own, self.answer(&own.key, proposal.at)?)));
-        if let Some((own, answer)) = replay {
-            let outcome = if let Err(denied) = identify(self, proposal.principal(), proposal.at) {
-                Outcome::Rejected { revision: self.revision(), rejection: Rejection::Denied(denied) }
-            } else if own.request == answer.request {
-                Outcome::Replayed { revision: answer.revision, receipt: answer.receipt.clone() }
-            } else {
-                let rejection = Rejection::IdempotencyKeyReused;
-                Outcome::Rejected { revision: self.revision(), rejection }
-            };
+        // A retry is recognised before the command is decided. Decided again, it would repeat the change, or fail on a
+        // precondition that its first attempt has made false.
+        if let Some(outcome) = self.outcome_of_retry(proposal) {
             return ApplyResult { outcome, committed: None, audit: None };
         }
+
         match decide_as(self, proposal, preview) {
+            // A refusal stores no receipt, so a retry with the same key is decided again.
             Err(rejection) => {
                 let outcome = Outcome::Rejected { revision: self.revision(), rejection };
                 ApplyResult { outcome, committed: None, audit: None }
@@ -65,44 +65,67 @@ impl State {
                 let outcome = Outcome::Accepted { revision: self.revision(), receipt };
                 ApplyResult { outcome, committed: None, audit: None }
             }
-            Ok(mut events) => {
-                events.extend(self.expired_answers(proposal));
-                events.extend(proposal.idempotency.map(|own| {
-                    Event::ReceiptStored(NewReceipt {
-                        key: own.key,
-                        request: own.request,
-                        project: proposal
-                            .command
-                            .properties()
-                            .project
-                            .filter(|_| !self.needs_migration())
-                            .cloned(),
-                    })
-                }));
-                let at = self.time_of(proposal.at);
-                let is_recovery = matches!(events.first(), Some(Event::ClusterRestored { .. }));
-                let mut committed = Commit {
-                    touched: Vec::new(),
-                    revision: if is_recovery { self.revision_after_loss(at) } else { self.revision().next() },
-                    at,
-                    actor: proposal.actor.clone(),
-                    request_id: proposal.request_id.clone(),
-                    provenance: proposal.provenance.clone(),
-                    events,
-                    rules: self.rules_from(proposal),
-                };
-                let audit = evolve(self, &mut committed);
-                let receipt = self.receipt(&committed.events);
-                let outcome = Outcome::Accepted { revision: committed.revision, receipt };
-                ApplyResult { outcome, committed: Some(committed), audit: Some(audit) }
-            }
+            Ok(events) => self.commit_events(proposal, events),
         }
+    }
+
+    /// The outcome of a proposal whose idempotency key has a stored receipt; `None` if the command must be decided.
+    fn outcome_of_retry(&self, proposal: &Proposal<Command>) -> Option<Outcome> {
+        let idempotency = proposal.idempotency?;
+        let stored = self.answer(&idempotency.key, proposal.at)?;
+
+        // A retry skips `decide` and its authorisation. Without this check, a credential that was revoked after the
+        // first attempt would still get the receipt.
+        let rejection = if let Err(denied) = identify(self, proposal.principal(), proposal.at) {
+            Rejection::Denied(denied)
+        } else if idempotency.request == stored.request {
+            return Some(Outcome::Replayed { revision: stored.revision, receipt: stored.receipt.clone() });
+        } else {
+            Rejection::IdempotencyKeyReused
+        };
+        Some(Outcome::Rejected { revision: self.revision(), rejection })
+    }
+
+    /// Folds the events of an accepted command into the state, as one revision.
+    fn commit_events(&mut self, proposal: &Proposal<Command>, mut events: Vec<Event>) -> ApplyResult {
+        // The new receipt comes last. It is read from the state that the other events leave, and an expired receipt
+        // with the same key must be removed before it is stored.
+        events.extend(self.expired_answers(proposal));
+        if let Some(idempotency) = proposal.idempotency {
+            // Under the rules of the first release, a receipt names no project.
+            let project = proposal.command.properties().project.filter(|_| !self.needs_migration());
+            events.push(Event::ReceiptStored(NewReceipt {
+                key: idempotency.key,
+                request: idempotency.request,
+                project: project.cloned(),
+            }));
+        }
+
+        let at = self.time_of(proposal.at);
+        let is_recovery = matches!(events.first(), Some(Event::ClusterRestored { .. }));
+        let mut committed = Commit {
+            touched: Vec::new(),
+            revision: if is_recovery { self.revision_after_loss(at) } else { self.revision().next() },
+            at,
+            actor: proposal.actor.clone(),
+            request_id: proposal.request_id.clone(),
+            provenance: proposal.provenance.clone(),
+            events,
+            rules: self.rules_from(proposal),
+        };
+        let audit = evolve(self, &mut committed);
+
+        let receipt = self.receipt(&committed.events);
+        let outcome = Outcome::Accepted { revision: committed.revision, receipt };
+        ApplyResult { outcome, committed: Some(committed), audit: Some(audit) }
     }
 
     /// Checks whether the current state would accept the command, and returns the rejection if not. Uses the command's
     /// own timestamp.
     pub fn would_accept(&self, proposal: &Proposal<Command>) -> Result<(), Rejection> {
-        let replayed = proposal.idempotency.is_some_and(|own| self.answer(&own.key, proposal.at).is_some());
+        let replayed = proposal
+            .idempotency
+            .is_some_and(|idempotency| self.answer(&idempotency.key, proposal.at).is_some());
         if replayed { Ok(()) } else { decide(self, proposal).map(drop) }
     }
 

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 /// A change as the policies see it.
 #[derive(Default)]
 pub(crate) struct ChangeCase<'a> {
-    /// They are all of one kind.
+    /// The things that are changed. They are all of one kind, such as configs.
     pub(crate) subjects: Vec<&'a ChangeSubject>,
     /// The layers that an exception can cover.
     pub(crate) plain: BTreeSet<&'a ConfigId>,
@@ -24,7 +24,7 @@ pub(crate) struct ChangeCase<'a> {
 impl<'a> ChangeCase<'a> {
     pub(super) fn of_request(request: &'a ChangeRequest, subjects: Vec<&'a ChangeSubject>) -> Self {
         let plain =
-            request.targets.iter().filter(|one| one.is_plain).filter_map(ChangeTarget::layer).collect();
+            request.targets.iter().filter(|target| target.is_plain).filter_map(ChangeTarget::layer).collect();
         Self {
             subjects,
             plain,
@@ -34,7 +34,7 @@ impl<'a> ChangeCase<'a> {
         }
     }
 
-    /// A change without a request. The format version decides only with which words it is refused.
+    /// A change without a request. The format version affects only the wording of a refusal.
     pub(super) fn of_events(state: &State, events: &'a [Event], subjects: &'a [ChangeSubject]) -> Self {
         let mut policies = subjects.first().into_iter().flat_map(|first| state.policies(first.project()));
         let has_exceptions = policies.any(|policy| !policy.rules.exceptions().is_empty());
@@ -48,16 +48,23 @@ impl<'a> ChangeCase<'a> {
 }
 
 impl State {
+    /// The environments that the change reaches, and what their policies demand at the time `at`.
     pub(crate) fn impact_on(&self, case: &ChangeCase<'_>, at: Timestamp) -> Impact {
         let reached = self.reach(case.subjects.iter().copied());
+
+        // If only one of the environments can have instances, every stage selects its instances there, whatever its
+        // labels. Environments that are newer than the request do not count.
         let was_read = |id: &&EnvironmentId| {
-            self.environment(id).is_some_and(|found| {
-                !found.is_abstract() && case.request.is_none_or(|request| found.revision < request.revision)
+            self.environment(id).is_some_and(|environment| {
+                !environment.is_abstract()
+                    && case.request.is_none_or(|request| environment.revision < request.revision)
             })
         };
         let is_alone = case.plan.is_some() && reached.iter().filter(was_read).count() <= 1;
+
         let policies = reached.iter().filter_map(|id| self.policy(id));
         let demands: Vec<_> = policies.map(|policy| self.demand(policy, case, is_alone, at)).collect();
+        // One approval can count in several environments, so the missing approvals are not added up.
         let approvals_needed = demands.iter().map(PolicyDemand::missing).max().unwrap_or(0);
         let environments = reached.into_iter().map(|id| id.name).collect();
         Impact { environments, demands, approvals_needed, readers: None }
@@ -65,27 +72,35 @@ impl State {
 
     fn demand(&self, policy: &Policy, case: &ChangeCase<'_>, is_alone: bool, at: Timestamp) -> PolicyDemand {
         let Policy { id, rules, .. } = policy;
+
+        // The keys of one change may fall under different exceptions. The change must satisfy all of them.
         let mut required = 0;
         let mut minima = Vec::new();
         for exception in self.clauses(policy, case) {
-            required = required.max(exception.and_then(|one| one.approvals).unwrap_or(rules.approvals));
-            minima.extend(exception.map_or(&rules.min_plan, |one| &one.min_plan));
+            let approvals = exception.and_then(|exception| exception.approvals).unwrap_or(rules.approvals);
+            required = required.max(approvals);
+            minima.extend(exception.map_or(&rules.min_plan, |exception| &exception.min_plan));
         }
+
         // A schema changes no document.
-        if case.subjects.iter().all(|one| matches!(one, ChangeSubject::Schema(_))) {
+        if case.subjects.iter().all(|subject| matches!(subject, ChangeSubject::Schema(_))) {
             minima.clear();
         }
         // A new base changes documents, and cannot be staged. An approval stands in for the plan.
-        let is_of_base = case.subjects.iter().any(|one| matches!(one, ChangeSubject::Environment(_)));
+        let is_of_base = case.subjects.iter().any(|subject| matches!(subject, ChangeSubject::Environment(_)));
         if is_of_base && case.has_cohort_rules && !minima.is_empty() {
             required = required.max(1);
         }
-        let is_of_documents = case.subjects.iter().any(|one| matches!(one, ChangeSubject::Config(_)));
+
+        let is_of_documents = case.subjects.iter().any(|subject| matches!(subject, ChangeSubject::Config(_)));
         let place = PlanPlace { environment: &id.name, is_alone, has_cohort_rules: case.has_cohort_rules };
         let shortfall_of = |plan: &RolloutPlan| minima.iter().find_map(|min| plan.shortfall(min, place));
         let shortfall = case.plan.and_then(shortfall_of);
-        let counts = |one: &&Approval| one.environments.contains(&id.name) && rules.counts(&one.user);
+
+        let counts =
+            |approval: &&Approval| approval.environments.contains(&id.name) && rules.counts(&approval.user);
         let given = case.request.iter().flat_map(|request| &request.approvals).filter(counts).count();
+
         PolicyDemand {
             environment: id.clone(),
             required,
@@ -99,6 +114,7 @@ impl State {
             lacks_plan: is_of_documents && !minima.is_empty() && (case.plan.is_none() || shortfall.is_some()),
             shortfall,
             has_cohort_rules: case.has_cohort_rules,
+            // Prefers a minimum plan that also satisfies the others, because a request without a plan gets it.
             min_plan: minima.iter().copied().min_by_key(|min| shortfall_of(min).is_some()).cloned(),
         }
     }
@@ -110,20 +126,23 @@ impl State {
         if exceptions.is_empty() {
             return vec![None];
         }
+
         let chain = self.chain(&policy.id);
-        let mut found = BTreeSet::new();
+        let mut indexes = BTreeSet::new();
         for subject in &case.subjects {
+            // A subject other than a config may affect every key.
             let ChangeSubject::Config(layer) = subject else {
                 return [None].into_iter().chain(exceptions.iter().map(Some)).collect();
             };
             if chain.iter().any(|below| below.name == layer.environment) {
                 let config = policy.id.config(&layer.key);
-                found.insert(exceptions.iter().position(|one| one.matches(self, &config)));
+                indexes.insert(exceptions.iter().position(|exception| exception.matches(self, &config)));
                 if !case.plain.contains(layer) {
-                    found.insert(None);
+                    indexes.insert(None);
                 }
             }
         }
-        found.into_iter().map(|index| exceptions.get(index?)).collect()
+
+        indexes.into_iter().map(|index| exceptions.get(index?)).collect()
     }
 }

@@ -66,8 +66,9 @@ impl State {
     /// oldest ones if there are too many.
     pub(crate) fn first_release_evictions(&self, at: Timestamp) -> Vec<Event> {
         let excess = (self.answers.len() + 1).saturating_sub(ANSWERS_MAX);
-        let goes = |(rank, key): &(usize, &Digest)| *rank < excess || self.answer(key, at).is_none();
-        let oldest = self.answers_by_age.values().enumerate().take_while(goes).take(ANSWERS_CLEARED_MAX);
+        let is_evicted = |(rank, key): &(usize, &Digest)| *rank < excess || self.answer(key, at).is_none();
+        let oldest =
+            self.answers_by_age.values().enumerate().take_while(is_evicted).take(ANSWERS_CLEARED_MAX);
         oldest.map(|(_, key)| Event::ReceiptExpired { key: *key }).collect()
     }
 }

@@ -28,12 +28,17 @@ pub struct ReviewCounts {
 impl State {
     /// Refuses events that a policy does not allow. `self` is the state before the events.
     pub(super) fn gate(&self, proposal: &Proposal<Command>, events: &[Event]) -> Result<(), Rejection> {
+        // The approval of a plan covers the undo by its guard, so not even a freeze keeps a failed change in force.
         if self.policies.is_empty() || undone(events).is_some() {
             return Ok(());
         }
+
         let request = match (review_outcome(events), events.first()) {
+            // An emergency change has checked its permission in each protected environment, and opens an alert.
             (Some((_, ReviewOutcome::Emergency { .. })), _) => return Ok(()),
             (Some((id, _)), _) => self.change(id),
+            // A step of a rollout writes no config, but gives the candidate to more instances. Its request is judged
+            // again at each such step, so a new freeze or a lost approval holds the rollout.
             (None, Some(Event::Rollout(step))) if step.spreads() => {
                 let impact =
                     self.change(&step.label.id).map(|request| self.impact_of_change(request, proposal.at));
@@ -43,8 +48,11 @@ impl State {
             }
             (None, _) => None,
         };
+
+        // The policies of this moment apply, not those at the submission of the request.
         let guarded = events.iter().filter_map(|event| self.guarded(proposal, event));
-        let guarded: Vec<_> = guarded.filter(|one| self.policies(one.project()).next().is_some()).collect();
+        let guarded: Vec<_> =
+            guarded.filter(|subject| self.policies(subject.project()).next().is_some()).collect();
         let case = match request {
             Some(request) => ChangeCase::of_request(request, guarded.iter().collect()),
             None => ChangeCase::of_events(self, events, &guarded),
@@ -79,6 +87,7 @@ impl State {
             Event::ConfigPut(new) => Some(ChangeSubject::Config(new.id.clone())),
             Event::ConfigDeleted(gone) => Some(ChangeSubject::Config(gone.id.clone())),
             Event::EnvironmentDefined(new) => {
+                // A new environment has no policy yet, and nothing inherits from it.
                 let old = self.environment(&new.id)?;
                 let is_same = (old.base(), old.is_abstract()) == (new.base.as_ref(), new.is_abstract)
                     && old.inherits_secrets() == new.inherits_secrets;
@@ -93,6 +102,7 @@ impl State {
             }
             // The system only carries out a retention or a purge policy, and these have passed the gate.
             Event::ConfigPurged(purged) => (proposal.actor != Actor::System).then(|| project(&purged.id.project)),
+            // A policy protects itself: to loosen or delete it needs what it demands. To tighten it does not.
             Event::Policy(new) => {
                 let old = &self.policy(&new.id)?.rules;
                 let is_as_strict =
@@ -163,6 +173,8 @@ impl State {
                 ChangeSubject::Project(_) => reached.extend(all.cloned()),
             }
         }
+
+        // A change to a base changes the documents of all environments above it, so their policies apply too.
         reached.extend(roots.iter().flat_map(|root| self.subtree(root)));
         reached
     }
@@ -174,9 +186,8 @@ impl State {
             let layers = bound.range(below.config(&ConfigKey::min())..);
             layers.take_while(|layer| layer.environment == below.name).any(|layer| {
                 let stack = self.stack(&environment.config(&layer.key));
-                stack
-                    .binding()
-                    .is_some_and(|binding| binding.schema == schema.name && binding.pinned.is_none())
+                let binding = stack.binding();
+                binding.is_some_and(|binding| binding.schema == schema.name && binding.pinned.is_none())
             })
         })
     }
@@ -184,13 +195,12 @@ impl State {
 
 /// Whether the new bounds can prune versions that the old ones keep. Without a chosen retention, the quotas prune too.
 fn shortens(old: &Project, new: &ProjectBounds) -> bool {
-    let was = old.retention;
-    let is = new.retention;
+    let keeps_fewer_versions = is_lower(new.retention.versions(), old.retention.versions());
+    let keeps_shorter = is_lower(new.retention.age_ms(), old.retention.age_ms());
     let has_less_room = new.quotas.history_bytes() < old.quotas.history_bytes()
         || new.quotas.history_versions() < old.quotas.history_versions();
-    is_lower(is.versions(), was.versions())
-        || is_lower(is.age_ms(), was.age_ms())
-        || (!is.is_chosen() && (was.is_chosen() || has_less_room))
+    let quotas_prune_more = !new.retention.is_chosen() && (old.retention.is_chosen() || has_less_room);
+    keeps_fewer_versions || keeps_shorter || quotas_prune_more
 }
 
 /// Compares two limits; `None` is no limit.

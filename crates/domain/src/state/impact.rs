@@ -22,13 +22,13 @@ pub struct PolicyDemand {
     pub approvers: Option<BTreeSet<UserId>>,
     /// The freeze that is in force.
     pub freeze: Option<Freeze>,
-    /// With this, the change needs a request even if it needs no approval.
+    /// The minimum plan. If there is one, the change needs a request even if it needs no approval.
     pub min_plan: Option<RolloutPlan>,
-    /// Whether it writes documents without a plan that is as careful.
+    /// Whether the change writes documents without a plan that is as careful as the minimum plan.
     pub lacks_plan: bool,
-    /// In what its plan is less careful.
+    /// The first respect in which the plan of the change is less careful, in words.
     pub shortfall: Option<String>,
-    /// Without them, a refusal must be one of format version 3.
+    /// Whether the rules of format version 4 apply. If not, only the refusals of format version 3 may be used.
     pub has_cohort_rules: bool,
 }
 
@@ -54,9 +54,11 @@ impl Impact {
                 environment: demand.environment.clone(),
             })
         });
+
         let unplanned = || {
-            let lacks =
-                |one: &&PolicyDemand| if has_request { one.lacks_plan } else { one.min_plan.is_some() };
+            let lacks = |demand: &&PolicyDemand| {
+                if has_request { demand.lacks_plan } else { demand.min_plan.is_some() }
+            };
             let demand = self.demands.iter().find(lacks)?;
             let environment = demand.environment.clone();
             Some(match demand.shortfall.clone().filter(|_| demand.has_cohort_rules) {
@@ -65,9 +67,13 @@ impl Impact {
                 None => ReviewRefusal::PlanTooLoose(environment),
             })
         };
+
         let unapproved = || {
-            let demand =
-                self.demands.iter().filter(|one| one.missing() > 0).max_by_key(|one| one.missing())?;
+            let demand = self
+                .demands
+                .iter()
+                .filter(|demand| demand.missing() > 0)
+                .max_by_key(|demand| demand.missing())?;
             let environment = demand.environment.clone();
             let missing = demand.missing();
             Some(if has_request {
@@ -76,6 +82,8 @@ impl Impact {
                 ReviewRefusal::RequestRequired { environment, missing }
             })
         };
+
+        // Only the first reason is reported. No approval and no plan would get the change through a freeze.
         frozen.or_else(unapproved).or_else(unplanned)
     }
 }

@@ -62,22 +62,28 @@ impl State {
         if self.is_replaced_admin_key(&restore.admin_key.hash) {
             return Err(RestoreError::ReplacedAdminKey);
         }
+
         let from = self.revision();
         let at = self.time_of(restore.at);
         let revision = self.revision_after_loss(at);
         let mut events = vec![Event::ClusterRestored { cluster_id: restore.cluster_id.clone(), from }];
+        // The backup may have a key with this secret already, and a secret must identify only one key.
         if self.api_key_by_hash(&restore.admin_key.hash).is_none() {
             let new = restore.admin_key.clone().in_format(self.header.active_version);
             events.push(Event::ApiKeyCreated { key: admin_key(&new, revision, at) });
         }
+
+        // The events of a restore do not pass through `decide`, so no policy, lock or contract refuses a removal.
         let message = Message::parse("The document broke its schema when a backup was restored");
         let message = message.expect("the constant is valid");
         let removed = self.to_remove(&restore.invalid).into_iter();
         events.extend(removed.filter_map(|(id, hides)| self.removal(id, hides, revision, at, &message)));
-        // The same alerts open and resolve as in a recovery, for which `decide` adds them.
+
+        // In a recovery, `decide` adds the alerts about schedules and pauses. A restore must add them itself.
         let ended = self.after_loss();
         let alerts = [self.schedule_alerts(&Command::Recover, &ended), self.ended_pauses(&ended)].concat();
         events.extend(ended.into_iter().chain(alerts));
+
         let mut commit = Commit {
             touched: Vec::new(),
             revision,
@@ -89,12 +95,13 @@ impl State {
             rules: self.rules(),
         };
 
-        // The revocations are decided on the restored state, and join its revision.
+        // The revocations are decided on the restored state, and join its revision, so the new cluster has no revision
+        // at which a revoked credential is valid. They are decided on a copy: if one is refused, `self` is unchanged.
         let mut restored = self.clone();
         evolve(&mut restored, &mut commit);
         let repeated = restore.revocations.decide(restored, restore.at, &restore.request_id);
         let repeated = repeated.map_err(|rejection| RestoreError::Revocation(Box::new(rejection)))?;
-        commit.events.extend(repeated.into_iter().flat_map(|one| one.events));
+        commit.events.extend(repeated.into_iter().flat_map(|revocation| revocation.events));
 
         let audit = evolve(self, &mut commit);
         Ok((commit, audit))
@@ -114,21 +121,24 @@ impl State {
     /// Merge layers on top of a removed layer are removed too, because on their own they would produce a different
     /// document.
     fn to_remove(&self, invalid: &[ConfigId]) -> BTreeMap<ConfigId, bool> {
-        let mut found = BTreeMap::new();
+        let mut removals = BTreeMap::new();
         for id in invalid {
             let environment = id.environment_id();
             let chain = self.chain(&environment);
             let inherits = chain.get(1).is_some_and(|base| self.stack(&base.config(&id.key)).exists());
-            found.entry(id.clone()).or_insert(inherits);
+            removals.entry(id.clone()).or_insert(inherits);
+
+            // An environment above is affected only if its document is built on a layer of this chain. It needs no
+            // hiding layer, because nothing is left for it to inherit.
             for above in self.subtree(&environment).into_iter().skip(1) {
                 let above = above.config(&id.key);
                 let lowest = self.stack(&above).layers.last().map(|layer| layer.id.environment_id());
                 if lowest.is_some_and(|lowest| chain.contains(&lowest)) {
-                    found.insert(above, false);
+                    removals.insert(above, false);
                 }
             }
         }
-        found
+        removals
     }
 
     /// The event that removes a layer; `None` if there is nothing to remove.
@@ -142,8 +152,10 @@ impl State {
     ) -> Option<Event> {
         let created_at = self.config(&id).map(|config| config.created_at);
         let near = BTreeSet::new();
+        // The next version after the backup may have been used by a lost change. The new revision is above them all.
         let version = Version(revision.0);
         let message = message.clone();
+
         if !hides {
             return Some(Event::ConfigDeleted(ConfigTombstone {
                 id,
@@ -153,6 +165,7 @@ impl State {
                 near,
             }));
         }
+
         let content = Content::empty();
         Some(Event::ConfigPut(NewConfigVersion {
             unsealed: Vec::new(),

@@ -54,7 +54,7 @@ impl Revocation {
         match self.clone() {
             Self::ApiKey(key) => state.api_key(&key).is_some().then_some(Command::RevokeApiKey { key }),
             Self::Instance { project, name } => {
-                let is_enrolled = state.enrolled_in(&project).any(|one| one.id.name == name);
+                let is_enrolled = state.enrolled_in(&project).any(|instance| instance.id.name == name);
                 is_enrolled.then_some(Command::Enrolment(EnrolmentCommand::Deregister { project, name }))
             }
             Self::JoinToken { project, id } => {
@@ -107,6 +107,8 @@ impl LostRevocations {
                 user_rights: None,
                 provenance: self.provenance(),
             };
+
+            // Each step is applied, so that the next one sees what it has already taken away.
             let applied = state.apply(&proposal);
             if let Outcome::Rejected { rejection, .. } = applied.outcome {
                 return Err(rejection);

@@ -20,6 +20,7 @@ impl<'a> EntityEvent<'a> for ReceiptEvents<'a> {
                 let receipt = state.receipt(&committed.events);
                 let revision = committed.revision;
                 let at = committed.at;
+                // An expired receipt may still be stored under this key, and the indexes have its revision.
                 state.remove_receipt(key);
                 state.insert_receipt(
                     *key,
@@ -52,34 +53,44 @@ impl State {
     /// The receipts to remove: expired receipts, and the oldest receipts of a project that has too many. If the cluster
     /// as a whole has too many, they are evicted from the project that has the most.
     pub(crate) fn expired_answers(&self, proposal: &Proposal<Command>) -> Vec<Event> {
+        // Only a command that stores a receipt removes receipts. It may remove several, so the table shrinks without a
+        // timer, and all replicas remove the same rows at the same revision.
         if proposal.idempotency.is_none() {
             return Vec::new();
         }
         if self.needs_migration() {
             return self.first_release_evictions(proposal.at);
         }
+
         let expired = |key: &&Digest| self.answer(key, proposal.at).is_none();
         let oldest = self.answers_by_age.values().take_while(expired).take(ANSWERS_CLEARED_MAX);
         let mut gone: BTreeSet<Digest> = oldest.copied().collect();
+
+        // A project that is at its limit loses its own oldest receipts, so its writes do not evict those of other
+        // projects. The 1 is the receipt that this command stores.
         let excess = |answers: usize, max: usize| (answers + 1).saturating_sub(max).min(ANSWERS_CLEARED_MAX);
         let project = proposal.command.properties().project.cloned();
-        if let Some(own) = self.answers_by_project.get(&project) {
-            gone.extend(own.values().take(excess(own.len(), ANSWERS_PER_PROJECT_MAX)));
+        if let Some(receipts) = self.answers_by_project.get(&project) {
+            gone.extend(receipts.values().take(excess(receipts.len(), ANSWERS_PER_PROJECT_MAX)));
         }
-        let many = excess(self.answers.len().saturating_sub(gone.len()), ANSWERS_MAX);
-        if many > 0 {
-            let most = self.answers_by_project.values().max_by_key(|own| own.len());
-            gone.extend(most.into_iter().flat_map(|own| own.values().take(many)));
+        let cluster_excess = excess(self.answers.len().saturating_sub(gone.len()), ANSWERS_MAX);
+        if cluster_excess > 0 {
+            let largest = self.answers_by_project.values().max_by_key(|receipts| receipts.len());
+            gone.extend(largest.into_iter().flat_map(|receipts| receipts.values().take(cluster_excess)));
         }
+
         // The receipts of large transactions have lower limits of their own.
         if proposal.command.properties().is_large_transaction() {
-            let all = || self.large_answers.values();
-            let own =
-                self.large_answers.get(&project).filter(|own| own.len() >= LARGE_ANSWERS_PER_PROJECT_MAX);
-            let is_full = all().map(imbl::OrdMap::len).sum::<usize>() >= LARGE_ANSWERS_MAX;
-            let losing = own.or_else(|| all().filter(|_| is_full).max_by_key(|own| own.len()));
-            gone.extend(losing.and_then(|own| own.values().next()));
+            let by_project = || self.large_answers.values();
+            let full_project = self
+                .large_answers
+                .get(&project)
+                .filter(|receipts| receipts.len() >= LARGE_ANSWERS_PER_PROJECT_MAX);
+            let is_cluster_full = by_project().map(imbl::OrdMap::len).sum::<usize>() >= LARGE_ANSWERS_MAX;
+            let largest = || by_project().filter(|_| is_cluster_full).max_by_key(|receipts| receipts.len());
+            gone.extend(full_project.or_else(largest).and_then(|receipts| receipts.values().next()));
         }
+
         gone.into_iter().map(|key| Event::ReceiptExpired { key }).collect()
     }
 
@@ -97,9 +108,9 @@ impl State {
         if let Some(answer) = self.answers.remove(key) {
             self.answers_by_age.remove(&answer.revision);
             for index in [&mut self.answers_by_project, &mut self.large_answers] {
-                if let Some(own) = index.get_mut(&answer.project) {
-                    own.remove(&answer.revision);
-                    if own.is_empty() {
+                if let Some(receipts) = index.get_mut(&answer.project) {
+                    receipts.remove(&answer.revision);
+                    if receipts.is_empty() {
                         index.remove(&answer.project);
                     }
                 }

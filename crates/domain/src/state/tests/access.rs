@@ -61,6 +61,7 @@ fn api_keys_reach_only_their_scope() {
     let here = environment("p", "dev");
     let prod = environment("p", "prod");
     let there = environment("q", "dev");
+
     let own = key(Some("p"), &[READ]);
     check(&own, READ, Resource::Project(&p), Ok(()));
     check(&own, READ, Resource::Project(&q), OUT);
@@ -70,15 +71,18 @@ fn api_keys_reach_only_their_scope() {
     check(&own, Permission::DocumentWrite, Resource::Project(&p), {
         Err(Denial::MissingPermission(Permission::DocumentWrite))
     });
+
     let platform = key(None, &[READ]);
     check(&platform, READ, Resource::Platform, Ok(()));
     check(&platform, READ, Resource::Config(&config("q", "dev", "a")), Ok(()));
+
     let narrow = ApiKey { environments: Some(environments(&["dev"])), ..own.clone() };
     check(&narrow, READ, Resource::Environment(&here), Ok(()));
     check(&narrow, READ, Resource::Environment(&prod), OUT);
     check(&narrow, READ, Resource::Configs(&prod, ""), OUT);
     let nothing = ApiKey { environments: Some(environments(&[])), ..own.clone() };
     check(&nothing, READ, Resource::Environment(&here), OUT);
+
     let prefixed = ApiKey { key_prefixes: Some(prefixes(&["app."])), ..own };
     check(&prefixed, READ, Resource::Config(&config("p", "dev", "app.x")), Ok(()));
     check(&prefixed, READ, Resource::Config(&config("p", "dev", "app")), OUT);
@@ -242,7 +246,11 @@ fn each_role_includes_the_permissions_of_the_previous_one() {
         assert!(weaker.permissions().is_subset(&stronger.permissions()));
         assert_ne!(weaker.permissions(), stronger.permissions());
     }
-    assert!(Permission::ALL.iter().all(|one| BuiltInRole::PlatformAdmin.permissions().contains(one)));
+    assert!(
+        Permission::ALL
+            .iter()
+            .all(|permission| BuiltInRole::PlatformAdmin.permissions().contains(permission))
+    );
 }
 
 #[test]
@@ -261,15 +269,19 @@ fn rights_from_before_the_current_epoch_are_refused() {
         assert_eq!(may.is_ok(), identify(state, who, Timestamp(0)).is_ok());
         may
     };
+
     assert_eq!(known(&state, None), Err(Denial::Outdated), "a user without resolved rights");
     assert_eq!(known(&state, Some(0)), Ok(()));
+
     let other = UserId::parse("bob").expect("an id");
     accept(&mut state, Command::RaiseEpochs { users: vec![other.clone(), other.clone()] });
     assert_eq!(state.epoch(&other), Epoch(1));
     assert_eq!(known(&state, Some(0)), Ok(()));
+
     accept(&mut state, Command::RaiseEpochs { users: vec![ann(), other] });
     assert_eq!(known(&state, Some(0)), Err(Denial::Outdated));
     assert_eq!(known(&state, Some(1)), Ok(()));
+
     // Only the system actor raises epochs.
     let user_rights =
         UserRights { epoch: Epoch(1), grants: vec![grant(None, BuiltInRole::PlatformAdmin)], as_of: None };
@@ -293,6 +305,7 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
         assert_eq!(about.epoch, Epoch(7));
         assert_eq!(about.grants.iter().collect::<Vec<_>>(), expected, "{command:?}");
     };
+
     let p = project("p");
     let id = environment("p", "dev");
     let config = ConfigId {
@@ -303,6 +316,7 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
     let delete = crate::Operation::Delete { id: config.clone(), expected: crate::Precondition::Present };
     let key = crate::KeyRef { project: Some(p.clone()), id: crate::ApiKeyId::parse("k").expect("an id") };
     let both = [&of_platform, &of_project];
+
     check(Command::DeleteProject { name: p }, &both);
     check(Command::CreateEnvironment { id }, &both);
     check(Command::Transact { operations: vec![delete], message: crate::Message::default() }, &both);
@@ -322,6 +336,7 @@ fn a_command_carries_only_the_grants_of_its_projects_and_the_platform() {
     check(Command::RevokeApiKey { key: crate::KeyRef { project: None, ..key } }, &both[..1]);
     check(Command::DeleteProject { name: project("other") }, &both[..1]);
     check(Command::RaiseEpochs { users: vec![ann()] }, &both[..1]);
+
     let many =
         UserRights { epoch: Epoch(7), grants: vec![of_platform; crate::limits::GRANTS_MAX + 1], as_of: None };
     assert_eq!(many.about(&Command::RaiseEpochs { users: vec![] }).grants.len(), crate::limits::GRANTS_MAX);

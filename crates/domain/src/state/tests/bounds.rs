@@ -127,7 +127,7 @@ fn only_the_system_actor_prunes_and_the_newest_version_stays() {
     accept(&mut state, prune(99));
     accept(&mut state, put_text("a", "3", Precondition::Absent));
     assert_eq!(
-        (state.oldest_retained(&id("a")), state.config(&id("a")).map(|c| c.version)),
+        (state.oldest_retained(&id("a")), state.config(&id("a")).map(|config| config.version)),
         (Version(6), Some(Version(7)))
     );
 
@@ -192,6 +192,7 @@ fn the_size_of_the_history_is_counted() {
     accept(&mut state, put_text("a", "4444", Precondition::Absent));
     accept(&mut state, put_text("a", "5", Precondition::Present));
     assert_eq!(history(&state), (5, 10));
+
     // If the size was computed for these versions, exactly that size is subtracted. Otherwise all versions count as
     // equally large.
     accept(&mut state, prune(1, 2, Some(1)));
@@ -203,6 +204,7 @@ fn the_size_of_the_history_is_counted() {
     accept(&mut state, delete(&id("a")));
     accept(&mut state, prune(0, 99, None));
     assert_eq!(history(&state), (1, 0), "the deletion itself is not pruned");
+
     let rebuilt = state.rows().fold(State::default(), |mut state, row| {
         state.insert(row);
         state

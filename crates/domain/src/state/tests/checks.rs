@@ -150,8 +150,12 @@ fn a_put_on_a_live_config_is_never_recorded_as_a_creation() {
         *kind = ChangeKind::Create;
     }
     let applied = state.apply(&by_system(forged));
-    let kinds: Vec<_> =
-        applied.committed.iter().flat_map(crate::Commit::config_revisions).map(|r| r.kind).collect();
+    let kinds: Vec<_> = applied
+        .committed
+        .iter()
+        .flat_map(crate::Commit::config_revisions)
+        .map(|version| version.kind)
+        .collect();
     assert_eq!(kinds, [ChangeKind::Update]);
     assert_eq!(state.bound_count(&schema_id), 0);
 }
@@ -168,7 +172,8 @@ fn the_history_records_patches() {
             *kind = ChangeKind::Patch;
         }
         let applied = state.apply(&by_system(command));
-        let kinds = applied.committed.iter().flat_map(crate::Commit::config_revisions).map(|r| r.kind);
+        let kinds =
+            applied.committed.iter().flat_map(crate::Commit::config_revisions).map(|version| version.kind);
         assert_eq!(kinds.collect::<Vec<_>>(), [kept]);
     }
 }

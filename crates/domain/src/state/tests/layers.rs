@@ -190,11 +190,13 @@ fn only_relevant_changes_outdate_a_check() {
     let checked = state.revision();
     let bound = put(&config("p", "default", "a"), follow(), None, Precondition::Absent);
     accept(&mut state, layered(checked, bound));
+
     let write = layer(&state, "prod", LayerMode::Merge, Precondition::Any);
     let now = |state: &State, command| layered(state.revision(), command);
     let other_key = put(&config("p", "default", "b"), BindingChange::Keep, None, Precondition::Absent);
     let beside = put(&config("p", "staging", "a"), BindingChange::Keep, None, Precondition::Any);
     let below = put(&config("p", "default", "a"), BindingChange::Keep, None, Precondition::Any);
+
     for (what, concerns) in [
         (now(&state, other_key), false),
         (now(&state, beside), false),
@@ -310,6 +312,7 @@ proptest! {
             for environment in state.environments(&project) {
                 let chain = state.chain(&environment.id);
                 prop_assert!(chain.len() <= ENVIRONMENTS_PER_CHAIN_MAX);
+
                 let layers = || state.configs_from(&environment.id, Bound::Unbounded);
                 let gone = state.retired_configs_from(&environment.id, Bound::Unbounded);
                 let changed = layers().map(|layer| layer.revision).chain(gone.map(|(_, gone)| gone.revision));
@@ -318,6 +321,7 @@ proptest! {
                 prop_assert_eq!(totals.changed, changed.max().unwrap_or_default());
                 let needing = layers().find(|layer| !layer.mode.is_replace()).map(|layer| &layer.id);
                 prop_assert_eq!(state.needs_base(&environment.id), needing);
+
                 let since = Revision(state.revision().0 / 2);
                 let all = state.all_configs(&project).map(|(id, _)| id);
                 let newer = all.filter(|id| state.layer_changed(id) > Some(since));
@@ -325,6 +329,7 @@ proptest! {
                 let found: BTreeSet<_> = state.keys_changed_after(&environment.id, since).collect();
                 let newer: BTreeSet<_> = newer.collect();
                 prop_assert_eq!(found, newer);
+
                 for (n, below) in chain.iter().enumerate() {
                     prop_assert!(state.environment(below).is_some() && !chain[n + 1..].contains(below));
                     prop_assert!(state.subtree(below).contains(&environment.id));
@@ -333,6 +338,7 @@ proptest! {
                     prop_assert!(layer.mode.is_replace() || environment.base().is_some());
                     inherited += state.subtree(&environment.id).len() as u64 - 1;
                 }
+
                 for key in state.layer_keys(&chain, Bound::Unbounded) {
                     let project = project.clone();
                     let name = environment.id.name.clone();
@@ -376,7 +382,8 @@ proptest! {
                 Command::PutConfig { write, .. } => vec![&write.id],
                 Command::DeleteConfig(DeletionRequest { id, .. }) => vec![id],
                 Command::Transact { operations, .. } => {
-                    let writes = operations.iter().filter(|one| !matches!(one, crate::Operation::Check { .. }));
+                    let writes =
+                        operations.iter().filter(|operation| !matches!(operation, crate::Operation::Check { .. }));
                     writes.map(crate::Operation::id).collect()
                 }
                 _ => Vec::new(),

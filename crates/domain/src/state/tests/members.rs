@@ -93,6 +93,7 @@ fn the_active_version_is_only_raised() {
 fn only_platform_keys_can_change_members() {
     let mut state = State::default();
     accept(&mut state, create_project("p"));
+
     let mut check = |owner: Option<&str>, permission, expected: Option<Denial>| {
         let key = KeyRef { project: owner.map(project), id: ApiKeyId::parse("k").expect("an id") };
         let new = NewApiKey {
@@ -107,6 +108,7 @@ fn only_platform_keys_can_change_members() {
             networks: None,
         };
         accept(&mut state, Command::CreateApiKey { project: key.project.clone(), key: new });
+
         let activation = Command::ActivateVersion { version: 2 };
         for command in [admit(9), Command::RetireMember { id: id(8) }, activation] {
             let refused = match state.apply(&by(Actor::ApiKey(key.clone()), command, 1)).outcome {
@@ -117,6 +119,7 @@ fn only_platform_keys_can_change_members() {
         }
         accept(&mut state, Command::RevokeApiKey { key });
     };
+
     check(None, Permission::ClusterWrite, None);
     let read = Permission::ClusterRead;
     check(None, read, Some(Denial::MissingPermission(Permission::ClusterWrite)));

@@ -37,10 +37,10 @@ fn assert_same(left: &State, right: &State) -> Result<(), TestCaseError> {
     for name in ["p0", "p1"].map(super::project) {
         prop_assert_eq!(left.usage(&name), right.usage(&name));
         let configs = |state: &State| -> Vec<u32> {
-            let of = |e: &crate::Environment| {
-                state.configs_from(&e.id, Bound::Unbounded).map(|c| c.bytes).collect()
+            let of = |environment: &crate::Environment| {
+                state.configs_from(&environment.id, Bound::Unbounded).map(|config| config.bytes).collect()
             };
-            state.environments(&name).flat_map(|e| -> Vec<u32> { of(e) }).collect()
+            state.environments(&name).flat_map(|environment| -> Vec<u32> { of(environment) }).collect()
         };
         let bytes = configs(left);
         let usage = left.usage(&name);
@@ -175,6 +175,7 @@ proptest! {
         prop_assert!(verifies(&entries));
         let head = entries.last().map(|entry| entry.head).unwrap_or_default();
         prop_assert_eq!(head, state.header().audit_head);
+
         if entries.is_empty() {
             return Ok(());
         }
@@ -185,9 +186,11 @@ proptest! {
         let mut altered = entries.clone();
         altered[victim].record = String::from_utf8(record).expect("ASCII stays ASCII");
         prop_assert!(!verifies(&altered), "an altered record");
+
         let mut altered = entries.clone();
         altered[victim].head.0[position % 32] ^= 1;
         prop_assert!(!verifies(&altered), "an altered head");
+
         if victim + 1 < entries.len() {
             let mut altered = entries.clone();
             altered.remove(victim);
@@ -224,6 +227,7 @@ proptest! {
                     _ => {}
                 }
             }
+
             for secret in 0..SECRETS {
                 let found = after.api_key_by_secret(&hash(secret), committed.at).map(|key| &key.key);
                 let known = alive.get(&hash(secret));
@@ -252,8 +256,8 @@ proptest! {
                     prop_assert_eq!(checked, schema);
                 }
                 if let crate::Command::UpdateSchema(SchemaUpdate { id, checked, .. }) = &proposal.command {
-                    let strict = after.schema(id).is_some_and(|s| s.mode == crate::SchemaMode::Strict);
-                    let late = after.followers_after(id, None).any(|c| c.revision > *checked);
+                    let strict = after.schema(id).is_some_and(|schema| schema.mode == crate::SchemaMode::Strict);
+                    let late = after.followers_after(id, None).any(|config| config.revision > *checked);
                     prop_assert!(!strict || !late, "a document put after the check follows the schema");
                 }
             }
@@ -266,7 +270,9 @@ proptest! {
     fn followers_are_found_from_anywhere(steps in steps()) {
         let state = run(&steps, |_, _, _| Ok(()))?;
         for id in all_schemas() {
-            let follows = |c: &&crate::Config| c.binding.as_ref().is_some_and(|b| b.pinned.is_none());
+            let follows = |config: &&crate::Config| {
+                config.binding.as_ref().is_some_and(|binding| binding.pinned.is_none())
+            };
             let all: Vec<_> = state.bound_after(&id, None).filter(follows).collect();
             prop_assert_eq!(&state.followers_after(&id, None).collect::<Vec<_>>(), &all);
             for (n, config) in all.iter().enumerate() {
@@ -274,7 +280,7 @@ proptest! {
                 prop_assert_eq!(&rest[..], &all[n + 1..]);
             }
             for since in 0..=state.revision().0 {
-                let mut late: Vec<_> = all.iter().filter(|c| c.revision.0 > since).collect();
+                let mut late: Vec<_> = all.iter().filter(|config| config.revision.0 > since).collect();
                 late.sort_by_key(|config| (config.revision, config.id.clone()));
                 let found: Vec<_> = state.followers_since(&id, crate::Revision(since)).collect();
                 prop_assert_eq!(found.iter().collect::<Vec<_>>(), late);
@@ -289,22 +295,23 @@ proptest! {
             for (key, row) in rows(after) {
                 match &row {
                     crate::Row::Environment(e) => prop_assert!(after.project(&e.id.project).is_some()),
-                    crate::Row::Schema(s) => {
-                        prop_assert!(after.project(&s.id.project).is_some());
-                        for name in &s.uses {
-                            let used = crate::SchemaId { name: name.clone(), ..s.id.clone() };
+                    crate::Row::Schema(schema) => {
+                        prop_assert!(after.project(&schema.id.project).is_some());
+                        for name in &schema.uses {
+                            let used = crate::SchemaId { name: name.clone(), ..schema.id.clone() };
                             prop_assert!(after.schema(&used).is_some(), "{:?} is used", used);
-                            prop_assert!(!after.schemas_lead_to(std::iter::once(used), &s.id), "{:?} leads back", s.id);
+                            let leads_back = after.schemas_lead_to(std::iter::once(used), &schema.id);
+                            prop_assert!(!leads_back, "{:?} leads back", schema.id);
                         }
                     }
-                    crate::Row::Config(c) => {
-                        prop_assert!(after.environment(&c.id.environment_id()).is_some());
-                        prop_assert!(after.retired_config(&c.id).is_none());
-                        prop_assert!(c.version > Version(0));
-                        prop_assert!(after.effective_schema(&c.id, c.binding.as_ref()).is_ok());
+                    crate::Row::Config(config) => {
+                        prop_assert!(after.environment(&config.id.environment_id()).is_some());
+                        prop_assert!(after.retired_config(&config.id).is_none());
+                        prop_assert!(config.version > Version(0));
+                        prop_assert!(after.effective_schema(&config.id, config.binding.as_ref()).is_ok());
                     }
-                    crate::Row::ApiKey(k) => {
-                        prop_assert!(k.key.project.as_ref().is_none_or(|p| after.project(p).is_some()));
+                    crate::Row::ApiKey(api_key) => {
+                        prop_assert!(api_key.key.project.as_ref().is_none_or(|name| after.project(name).is_some()));
                     }
                     _ => {}
                 }

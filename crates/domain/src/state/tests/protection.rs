@@ -57,6 +57,7 @@ proptest! {
         let rules = Some(PolicyRules { approvals: 2, ..PolicyRules::default() });
         state.apply(&as_admin(0, Command::ActivateVersion { version: 3 }));
         state.apply(&as_admin(0, Command::Policy(PolicyCommand { id: environment("p0", "prod"), rules, expected: None })));
+
         let mut replica = state.clone();
         for ((way, user, back), step) in ways.into_iter().zip(steps[4..].iter().cycle()) {
             let plain = step.proposal(&state, 0).command;
@@ -77,6 +78,7 @@ proptest! {
                     Command::Change(ChangeCommand::Submit(Submission { has_cohort_rules: false, direction: None, retries: None, command: Box::new(plain.clone()), message, window, replaces: None, plan: None, waive: BTreeSet::new() }))
                 }
             };
+
             let before = protected(&state);
             let Some(mut committed) = state.apply(&as_admin(user, command.clone())).committed else { continue };
             let is_changed = protected(&state) != before;
@@ -91,7 +93,8 @@ proptest! {
                         command.clone().writes_mut().into_iter().map(|write| write.content.clone()).collect::<Vec<_>>()
                     };
                     prop_assert_eq!(contents(&command), contents(&request.command));
-                    prop_assert!(!is_changed || request.approvers.iter().filter(|one| **one != request.author).count() == 2);
+                    let others = request.approvers.iter().filter(|approver| **approver != request.author);
+                    prop_assert!(!is_changed || others.count() == 2);
                 }
                 other => {
                     prop_assert!(!is_changed, "{other:?}");
@@ -104,6 +107,7 @@ proptest! {
             }
             evolve(&mut replica, &mut committed);
         }
+
         let mut loaded = State::default();
         state.rows().for_each(|row| loaded.insert(row));
         for other in [&replica, &loaded] {
@@ -132,12 +136,14 @@ fn a_policy_is_as_strict_only_if_it_refuses_all_that_the_old_one_would() {
     };
     let old = rules(1, Some(&["a", "b"]), &[(0, 5), (8, 20), (30, 40)]);
     let check = |new: PolicyRules| new.is_as_strict_as(&old, &environment("p0", "prod").name, Timestamp(10));
+
     assert!(check(old.clone()));
     assert!(
         check(rules(2, Some(&["a", "b"]), &[(10, 15), (15, 20), (25, 45)])),
         "the past is free, and freezes join"
     );
     assert!(check(rules(1, Some(&["a"]), &[(0, 50)])));
+
     assert!(!check(rules(0, Some(&["a"]), &[(0, 50)])));
     assert!(!check(rules(2, Some(&["a", "c"]), &[(0, 50)])));
     assert!(!check(rules(2, None, &[(0, 50)])));

@@ -67,6 +67,7 @@ fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     let before_this_was_kept = admin(None, None);
     let here = project("p");
     assert_eq!(may(&state, &member, Resource::Project(&here)), Ok(()));
+
     accept(&mut state, Command::DeleteProject { name: here.clone() });
     let again = accept(&mut state, create_project("p"));
     let in_default = environment("p", "default");
@@ -75,6 +76,7 @@ fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
         assert_eq!(may(&state, &admin(Some(again), None), resource), Ok(()));
         assert_eq!(may(&state, &before_this_was_kept, resource), Ok(()));
     }
+
     // Rights in a deleted project do not permit issuing API keys or granting roles in the new one.
     let actor = ann();
     let who = Principal { actor: &actor, user_rights: Some(&member) };
@@ -86,6 +88,7 @@ fn members_of_a_deleted_project_have_no_rights_in_a_later_one() {
     assert!(matches!(&outcome, Outcome::Rejected { rejection, .. } if *rejection == denied), "{outcome:?}");
     proposal.user_rights = Some(admin(Some(again), None).into());
     assert!(matches!(state.apply(&proposal).outcome, Outcome::Accepted { .. }));
+
     let created = state.api_key(&key_ref("k")).cloned().expect("a key");
     assert_eq!(may_grant(&state, who, &created, Timestamp(0)), Ok(false));
     let permissions = BTreeSet::from([READ]);
@@ -123,6 +126,7 @@ fn a_key_for_a_deleted_environment_does_not_reach_a_later_one() {
     for id in [&dev, &prod] {
         accept(&mut state, Command::CreateEnvironment { id: id.clone() });
     }
+
     let reaches = |state: &State, key: &str, environment: &EnvironmentId| {
         let actor = Actor::ApiKey(key_ref(key));
         let who = Principal { actor: &actor, user_rights: None };
@@ -132,6 +136,7 @@ fn a_key_for_a_deleted_environment_does_not_reach_a_later_one() {
         reaches(&state, "both", &dev) && reaches(&state, "dev", &dev),
         "an API key's scope may name an environment that is created later"
     );
+
     accept(&mut state, Command::DeleteEnvironment { id: dev.clone() });
     accept(&mut state, Command::CreateEnvironment { id: dev.clone() });
     assert!(!reaches(&state, "both", &dev) && !reaches(&state, "dev", &dev));
@@ -158,22 +163,27 @@ fn the_previous_secret_is_valid_until_the_overlap_ends() {
     let opens = |state: &State, secret: u8, at: i64| {
         state.api_key_by_secret(&Digest([secret; 32]), Timestamp(at)).map(|key: &ApiKey| key.key.clone())
     };
+
     // `accept` stamps commands with the time 1000.
     accept(&mut state, rotate(2, 500));
     assert_eq!(opens(&state, 1, 1499), Some(key_ref("k")));
     assert_eq!(opens(&state, 1, 1500), None);
     assert_eq!(opens(&state, 2, 9999), Some(key_ref("k")));
+
     accept(&mut state, rotate(3, 500));
     assert_eq!(
         (opens(&state, 1, 1001), opens(&state, 2, 1001)),
         (None, Some(key_ref("k"))),
         "only the current secret"
     );
+
     accept(&mut state, rotate(4, 0));
     assert_eq!((opens(&state, 2, 1001), opens(&state, 3, 1001)), (None, None), "at once");
     assert_eq!(state.api_key(&key_ref("k")).and_then(|key| key.previous.clone()), None);
+
     let long = state.apply(&by_system(rotate(5, API_KEY_OVERLAP_MS_MAX + 1))).outcome;
     assert!(matches!(long, Outcome::Rejected { rejection: Rejection::LimitReached { .. }, .. }), "{long:?}");
+
     accept(&mut state, rotate(6, 500));
     accept(&mut state, Command::RevokeApiKey { key: key_ref("k") });
     assert_eq!((opens(&state, 4, 1001), opens(&state, 6, 1001)), (None, None));

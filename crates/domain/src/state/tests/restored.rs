@@ -125,8 +125,8 @@ fn every_bootstrap_restore_and_recovery_begins_an_incarnation() {
     let request_id = crate::RequestId::parse("another").expect("an id");
     again.restore(&Restore { request_id, ..restore(RESTORED_AT, &[]) }).expect("restored");
     let all = [&first, &recovered, &restored, &again].map(incarnation);
-    assert_eq!(BTreeSet::from(all.map(|one| one.id)).len(), 4);
-    assert_eq!(all.map(|one| one.upgraded_at), [None; 4]);
+    assert_eq!(BTreeSet::from(all.map(|incarnation| incarnation.id)).len(), 4);
+    assert_eq!(all.map(|incarnation| incarnation.upgraded_at), [None; 4]);
 }
 
 #[test]

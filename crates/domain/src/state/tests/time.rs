@@ -39,6 +39,7 @@ fn a_leader_with_a_wrong_clock_expires_nothing_permanently() {
     accept(&mut state, Command::CreateApiKey { project: Some(project("p")), key });
     let expiring = |until| state.api_keys_expiring(Timestamp(9000), Timestamp(until));
     assert_eq!((expiring(9999), expiring(10_000)), (0, 1));
+
     let actor = Actor::ApiKey(crate::KeyRef {
         project: Some(project("p")),
         id: crate::ApiKeyId::parse("k").expect("an id"),
@@ -48,6 +49,7 @@ fn a_leader_with_a_wrong_clock_expires_nothing_permanently() {
         let command = by(actor.clone(), put(&id, BindingChange::Keep, None, Precondition::Absent), at);
         matches!(state.apply(&command).outcome, Outcome::Accepted { .. })
     };
+
     // A leader whose clock is a day ahead commits one system command.
     state.apply(&by(Actor::System, create_project("q"), 90_000_000));
     assert!(write(&mut state, "a", 5000), "by the clock of this leader the key is valid");

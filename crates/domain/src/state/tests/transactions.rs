@@ -174,6 +174,7 @@ fn receipts_are_bounded_and_the_oldest_are_evicted() {
         let command = put(&id("a"), BindingChange::Keep, None, Precondition::Present);
         keyed(command, &format!("k{n}"), "r", 0)
     };
+
     // The other project's receipt is older than all receipts of this project.
     accept(&mut state, create_project("q"));
     let other = || {
@@ -185,9 +186,11 @@ fn receipts_are_bounded_and_the_oldest_are_evicted() {
         )
     };
     assert!(matches!(state.apply(&other()).outcome, Outcome::Accepted { .. }));
+
     for n in 0..ANSWERS_PER_PROJECT_MAX + 3 {
         assert!(matches!(state.apply(&write(n)).outcome, Outcome::Accepted { .. }));
     }
+
     let kept = state.rows().filter(|row| matches!(row, Row::Answer(..))).count();
     assert_eq!(kept, ANSWERS_PER_PROJECT_MAX + 1);
     assert!(

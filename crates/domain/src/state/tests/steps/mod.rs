@@ -57,18 +57,10 @@ pub fn layered_steps() -> impl Strategy<Value = Vec<CommandRecipe>> {
 }
 
 fn step(what: impl Strategy<Value = u8>) -> impl Strategy<Value = CommandRecipe> {
-    let one =
+    let fields =
         (what, 0..2_u8, 0..3_u8, 0..3_u8, 0..SECRETS, 0..8_u8, 0..6_u8, prop::bool::weighted(0.8), 0..8_u8);
-    one.prop_map(|(what, project, environment, name, secret, detail, binding, aimed, actor)| CommandRecipe {
-        what,
-        project,
-        environment,
-        name,
-        secret,
-        detail,
-        binding,
-        aimed,
-        actor,
+    fields.prop_map(|(what, project, environment, name, secret, detail, binding, aimed, actor)| {
+        CommandRecipe { what, project, environment, name, secret, detail, binding, aimed, actor }
     })
 }
 
@@ -130,6 +122,7 @@ impl CommandRecipe {
     fn command(&self, state: &State) -> Command {
         let name = self.project();
         let id = environment(name.as_str(), ["default", "prod", "top"][usize::from(self.environment)]);
+
         match self.what {
             0 => Command::Bootstrap(ClusterBootstrap {
                 cluster_id: ClusterId::parse("c").expect("a name"),
@@ -239,7 +232,9 @@ impl CommandRecipe {
     fn mode(&self, state: &State, id: &crate::ConfigId) -> LayerMode {
         match self.detail {
             5 if self.aimed
-                && state.environment(&id.environment_id()).is_some_and(|e| e.base().is_none()) =>
+                && state
+                    .environment(&id.environment_id())
+                    .is_some_and(|environment| environment.base().is_none()) =>
             {
                 LayerMode::Replace
             }
@@ -260,7 +255,7 @@ impl CommandRecipe {
             4 => Some(top),
             _ => None,
         };
-        let current = state.environment(&id).map(|found| found.version).unwrap_or_default();
+        let current = state.environment(&id).map(|environment| environment.version).unwrap_or_default();
         let expected = if self.aimed { current } else { Version(u64::from(self.detail)) };
         let is_abstract = self.binding == 1;
         let description = crate::Description::default();
@@ -281,7 +276,7 @@ impl CommandRecipe {
             Command::PutConfig { write: ConfigWrite { id, .. }, .. }
             | Command::DeleteConfig(DeletionRequest { id, .. }) => state.is_layered(&id.environment_id()),
             Command::Transact { operations, .. } => {
-                operations.iter().any(|one| state.is_layered(&one.id().environment_id()))
+                operations.iter().any(|operation| state.is_layered(&operation.id().environment_id()))
             }
             _ => false,
         };
@@ -318,6 +313,7 @@ impl CommandRecipe {
             5 => BindingChange::Set(None),
             _ => BindingChange::Set(Some(Binding { schema: name.clone(), pinned })),
         };
+
         let binding = match &change {
             BindingChange::Keep => state.config(&id).and_then(|config| config.binding.clone()),
             BindingChange::Set(binding) => binding.clone(),
@@ -325,6 +321,7 @@ impl CommandRecipe {
         };
         let right = state.effective_schema(&id, binding.as_ref()).ok().flatten();
         let wrong = Some(SchemaRef { name, version: SchemaVersion(u64::from(self.detail)) });
+
         Command::PutConfig {
             write: ConfigWrite {
                 content: content(&format!("{}", self.detail)),

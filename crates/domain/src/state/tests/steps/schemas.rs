@@ -13,6 +13,7 @@ impl CommandRecipe {
         let number = SchemaVersion(u64::from(self.detail));
         let latest = state.schema(&id).map(|schema| schema.latest);
         let expected = if self.aimed { latest.filter(|_| self.detail > 3) } else { Some(number) };
+
         match self.what {
             9..=11 => {
                 let mode = self.schema_mode().unwrap_or_default();
