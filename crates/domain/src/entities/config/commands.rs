@@ -1,4 +1,8 @@
 //! The commands of configs: preconditions, and whether the document was checked against the current schema.
+//!
+//! No document is validated here, because replicas with different validators would diverge. The proposer validates it,
+//! and the command records what it was validated against. If that has changed since, the command is refused, and the
+//! proposer starts again.
 
 use crate::entities::ConfigCommands;
 use crate::entities::rules::{Decision, EntityCommand};
@@ -44,6 +48,7 @@ impl<'a> EntityCommand<'a> for ConfigCommands<'a> {
                 if let Some(stamp) = segments {
                     decision.state.require_segment_stamp(stamp)?;
                 }
+                // The form describes one layer, so it excuses nothing in a transaction.
                 let overwrites =
                     overwrites.as_ref().filter(|_| matches!(**command, Command::PutConfig { .. }));
                 Decision { checked: Some(*checked), overwrites, ..*decision }.events(command)
@@ -69,6 +74,7 @@ fn transaction_properties(operations: &[Operation]) -> CommandProperties<'_> {
             }
         });
     }
+
     let weight = bytes.map_or(CommandWeight::Steady, |content_bytes| CommandWeight::Grows { content_bytes });
     let project = operations.first().map(|first| &first.id().project);
     CommandProperties { operations, ..CommandProperties::new(project, weight, version) }
@@ -102,7 +108,10 @@ impl Command {
             Self::PutConfig { write, .. } => vec![write],
             Self::Transact { operations, .. } => operations
                 .iter_mut()
-                .filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None })
+                .filter_map(|operation| match operation {
+                    Operation::Put(write) => Some(write),
+                    Operation::Check { .. } | Operation::Delete { .. } => None,
+                })
                 .collect(),
             Self::Layered { command, .. }
             | Self::Change(
@@ -139,6 +148,7 @@ impl Decision<'_> {
         if operations.len() > max {
             return Err(Rejection::LimitReached { limit: Limit::OperationsPerTransaction, max: max as u64 });
         }
+
         let mut events = Vec::with_capacity(operations.len());
         let mut seen = BTreeSet::new();
         for (number, operation) in operations.iter().enumerate() {
@@ -153,6 +163,8 @@ impl Decision<'_> {
             };
             events.extend(decided.map_err(refused)?);
         }
+
+        // The quotas apply to the sum, so a deletion makes room for a put of the same transaction.
         self.within_quotas(&events)?;
         Ok(events)
     }
@@ -175,14 +187,18 @@ impl Decision<'_> {
 
     fn put(&self, write: &ConfigWrite, message: &Message) -> Result<Event, Rejection> {
         let id = &write.id;
+        // For its readers, a hidden config is a deleted one.
         let hides = write.mode == LayerMode::Hide;
         let permission = if hides { Permission::DocumentDelete } else { Permission::DocumentWrite };
         self.require(permission, Resource::Config(id))?;
+
+        // The permission comes first, because the refusals below reveal what exists, and who last changed it.
         let environment = self.existing_environment(&id.environment_id())?;
         self.has_same_base(environment, id)?;
         let current = self.met(environment, id, write.expected)?;
         Self::may_have_mode(environment, id, write.mode)?;
         self.keep_secrets(write)?;
+
         let (binding, inherits_binding) = match &write.binding {
             _ if hides => (None, true),
             BindingChange::Keep => match current {
@@ -193,15 +209,21 @@ impl Decision<'_> {
             BindingChange::Inherit => (None, environment.base().is_some()),
         };
         let schema = self.state.effective_schema(id, binding.as_ref())?;
+
         // Another request may be blocking config changes in the project. The block applies even if this environment has
         // no base and is not a base itself, because that request may be about to make it a base.
         self.not_held(id)?;
+
+        // A layer can change several effective documents with different schemas, so its check names a revision. Any
+        // other document depends on only one schema version, which its check names.
         let near = if self.is_layered(environment) {
             self.near_schemas(id, binding.as_ref())?
         } else {
             self.checked_against(write, binding.as_ref(), schema.as_ref())?;
             BTreeSet::new()
         };
+
+        // A write that changes which pointers are secret needs a version, even if the document is the same.
         let digest = write.digest.unwrap_or_else(|| write.content.digest());
         let same = |config: &&Config| {
             (config.digest, &config.binding) == (digest, &binding)
@@ -211,9 +233,12 @@ impl Decision<'_> {
         if let Some(config) = current.filter(same).filter(|_| write.keep_same && keeps_marks) {
             return Ok(Event::ConfigUnchanged { id: id.clone(), version: config.version });
         }
+
         Ok(Event::ConfigPut(NewConfigVersion {
             id: id.clone(),
             version: self.next_version(id, current),
+            // The proposer's kind is kept only if it fits the config as it is now: an undelete of a config that exists
+            // is an update.
             kind: match (current, &write.kind) {
                 (_, kind @ (ChangeKind::Import | ChangeKind::Promote { .. }))
                 | (None, kind @ ChangeKind::Undelete { .. })
@@ -246,6 +271,9 @@ impl Decision<'_> {
         if schema != write.checked.as_ref() {
             return Err(Rejection::CheckOutdated(write.id.clone()));
         }
+
+        // A schema change that concurrent writes keep outdating blocks them briefly. A pinned document does not depend
+        // on the new version, so it need not wait.
         let followed = binding.filter(|binding| binding.pinned.is_none());
         let series = followed.and_then(|binding| self.state.schema(&write.id.schema_id(&binding.schema)));
         match series.filter(|schema| schema.is_held(self.proposal.at)) {
@@ -271,15 +299,18 @@ impl Decision<'_> {
         self.require(permission, Resource::Config(id))?;
         let environment = self.existing_environment(&id.environment_id())?;
         self.has_same_base(environment, id)?;
+
         let Some(current) = current else {
             let inherited = environment.base().is_some() && self.state.stack(id).exists();
             let rejection = if inherited { Rejection::Inherited } else { Rejection::ConfigNotFound };
             return Err(rejection(id.clone()));
         };
+        // The layer is present. If it hides the config, `met` would say that it is not.
         if expected != Precondition::Present {
             self.met(environment, id, expected)?;
         }
         self.not_held(id)?;
+
         Ok(Event::ConfigDeleted(ConfigTombstone {
             id: id.clone(),
             version: Version(self.state.next_number(current.version.0)),
@@ -289,6 +320,8 @@ impl Decision<'_> {
         }))
     }
 
+    /// The version of the next write. It continues after a deletion or a purge, so that the precondition of an old
+    /// client never matches other content.
     fn next_version(&self, id: &ConfigId, current: Option<&Config>) -> Version {
         let last = current
             .map(|config| config.version)
@@ -315,6 +348,7 @@ impl Decision<'_> {
             Precondition::Version(version) => current.is_some_and(|config| config.version == version),
             Precondition::Any => true,
         };
+
         if holds {
             return Ok(current);
         }

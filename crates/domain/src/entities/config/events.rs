@@ -70,6 +70,7 @@ impl<'a> EntityEvent<'a> for ConfigEvents<'a> {
     fn receipt(&self, after: &State, events: &[Event]) -> Option<Receipt> {
         let writes: Vec<WriteReceipt> = events.iter().filter_map(written).collect();
         match *self {
+            // A transaction's receipt has only the versions, not the rows.
             _ if writes.len() > 1 && writes.iter().any(|write| write.unchanged) => {
                 Some(Receipt::Writes(writes))
             }
@@ -127,6 +128,7 @@ fn audited_put(new: &NewConfigVersion) -> AuditChange<'_> {
 
 fn put_config(state: &mut State, committed: &Commit, new: &NewConfigVersion) {
     let NewConfigVersion { id, version, binding, content, digest, created_at, mode, .. } = new;
+    // A config that is created again continues the history of its tombstone.
     let before = state.configs.get(id).cloned();
     let (last, oldest, gaps, history) = if let Some(before) = &before {
         state.unbind(before, binding.as_ref().map(|binding| &binding.schema));
@@ -138,6 +140,7 @@ fn put_config(state: &mut State, committed: &Commit, new: &NewConfigVersion) {
     } else {
         Default::default()
     };
+
     let config = Config {
         id: id.clone(),
         version: *version,
@@ -154,12 +157,15 @@ fn put_config(state: &mut State, committed: &Commit, new: &NewConfigVersion) {
         past_bytes: state.counted(history),
         gaps: gaps.continued(last.0, version.0),
     };
+
+    // This outdates any check of a new schema version that has not seen this document.
     if let Some(binding) = binding.as_ref().filter(|binding| binding.pinned.is_none())
         && let Some(schema) = state.schemas.get_mut(&id.schema_id(&binding.schema))
     {
         schema.bound_changed = committed.revision;
     }
     state.note_near(committed, &id.project, &new.near);
+
     state.insert_config(config, before.as_deref());
     state.mark(new, committed.revision, before.is_none());
 }
@@ -175,6 +181,8 @@ fn delete_config(state: &mut State, committed: &Commit, id: &ConfigId, version: 
         let before = ConfigUsage::by(&config, state.seen_above(id));
         state.count(&id.project, &ConfigUsage::default(), &before);
     }
+
+    // The tombstone keeps the version from being reused, and shows an earlier check that the layer has changed.
     let retired = DeletedConfig { version, revision: committed.revision, oldest, past_bytes, gaps };
     state.insert_retired(id.clone(), retired);
 }
@@ -224,7 +232,9 @@ impl Commit {
                 version: *version,
                 revision: self.revision,
                 kind: kind.clone(),
-                schema: schema.as_ref().map(|s| SchemaRef { name: s.name.clone(), version: s.version }),
+                schema: schema
+                    .as_ref()
+                    .map(|schema| SchemaRef { name: schema.name.clone(), version: schema.version }),
                 content: (*mode != LayerMode::Hide).then(|| content.clone()),
                 digest: *digest,
                 message: message.clone(),

@@ -24,12 +24,16 @@ impl State {
         else {
             return Ok(());
         };
+
         let may = |permission: Permission, resource: Resource<'_>| {
             authorize(self, proposal.principal(), permission, resource, proposal.at).is_ok()
         };
         if may(Permission::SchemaWrite, Resource::Project(project)) {
             return Ok(());
         }
+
+        // All new forms are collected first: a transaction may change several layers of one key, and only their
+        // combined result says which binding an environment inherits.
         let mut forms = NewForms::new();
         for event in events {
             if let Event::EnvironmentDefined(new) = event {
@@ -41,14 +45,18 @@ impl State {
                     return Err(Rejection::Denied(Denial::InheritedBindings));
                 }
             }
-            forms.extend(new_form(event).filter(|(id, form)| self.config(id).map(LayerForm::from) != *form));
+            let changed_form =
+                new_form(event).filter(|(id, form)| self.config(id).map(LayerForm::from) != *form);
+            forms.extend(changed_form);
         }
+
         for id in forms.keys() {
             let loses = |above: &ConfigId| {
                 let before = self.stack(above).binding();
                 before.is_some() && before != self.binding_after(above, &forms).as_ref()
             };
             let above = self.subtree(&id.environment_id());
+            // The subtree begins with the layer's own environment, for which the write itself is authorised.
             let mut losing = above.iter().skip(1).map(|above| above.config(&id.key)).filter(loses);
             if losing.any(|above| !may(Permission::DocumentWrite, Resource::Config(&above))) {
                 return Err(refusal(&proposal.command, id));
@@ -61,9 +69,12 @@ impl State {
     pub(crate) fn plain_layers<'a>(&self, events: &'a [Event]) -> BTreeSet<&'a ConfigId> {
         let forms: NewForms<'a> = events.iter().filter_map(new_form).collect();
         let keeps_bindings = |id: &&ConfigId| {
-            let mut configs = self.subtree(&id.environment_id()).into_iter().map(|one| one.config(&id.key));
-            configs.all(|one| self.stack(&one).binding() == self.binding_after(&one, &forms).as_ref())
+            let mut configs =
+                self.subtree(&id.environment_id()).into_iter().map(|above| above.config(&id.key));
+            configs
+                .all(|config| self.stack(&config).binding() == self.binding_after(&config, &forms).as_ref())
         };
+
         let sealed =
             events.iter().filter(|event| !matches!(event, Event::ConfigPut(new) if !new.unsealed.is_empty()));
         sealed.filter_map(new_form).map(|(id, _)| id).filter(keeps_bindings).collect()
@@ -109,7 +120,7 @@ fn refusal(command: &Command, id: &ConfigId) -> Rejection {
     match command {
         Command::Layered { command, .. } => refusal(command, id),
         Command::Transact { operations, .. } => {
-            let number = operations.iter().position(|one| one.id() == id).unwrap_or_default();
+            let number = operations.iter().position(|operation| operation.id() == id).unwrap_or_default();
             let operation = u32::try_from(number).unwrap_or(u32::MAX);
             Rejection::Operation { operation, rejection: Box::new(denied) }
         }

@@ -94,6 +94,8 @@ impl Decision<'_> {
         self.require(Permission::DocumentDelete, resource)
             .or_else(|_| self.require(Permission::DocumentWrite, resource))?;
         self.existing_environment(&id.environment_id())?;
+
+        // Holds expire by themselves, so a proposer that dies does not block the key for good.
         let holds = self.state.project(&id.project).into_iter().flat_map(|project| &project.key_holds);
         let others = holds.filter(|(_, held)| held.holds(&self.proposal.request_id, self.proposal.at));
         let keys: Vec<_> = others.map(|(key, _)| key).collect();
@@ -118,21 +120,26 @@ impl Decision<'_> {
         id: &ConfigId,
         binding: Option<&Binding>,
     ) -> Result<BTreeSet<SchemaName>, Rejection> {
+        // A command without the wrapper `Layered` is refused, so no use case can forget the check.
         let changed = || Rejection::LayersChanged(id.clone());
         let checked = self.checked.ok_or_else(changed)?;
+
         let mut near: BTreeSet<SchemaName> = followed(binding).into_iter().collect();
         for environment in self.state.near(&id.environment_id()) {
             let layer = ConfigId { environment: environment.name.clone(), ..id.clone() };
             let linked = self.state.environment(&environment).map(Environment::linked);
-            let written =
-                self.state.layer_changed(&layer).filter(|_| layer != *id || !self.is_overwritten(id));
+            // If an overwritten layer counted, only one of several concurrent puts to it would succeed in each round.
+            let is_input = || layer != *id || !self.is_overwritten(id);
+            let written = self.state.layer_changed(&layer).filter(|_| is_input());
             if linked.max(written).is_some_and(|revision| revision > checked) {
                 return Err(changed());
             }
+
             near.extend(
                 self.state.config(&layer).and_then(|layer: &Config| followed(layer.binding.as_ref())),
             );
         }
+
         for schema in near.iter().filter_map(|name| self.state.schema(&id.schema_id(name))) {
             if schema.is_held(self.proposal.at) {
                 return Err(Rejection::SchemaHeld(schema.id.clone()));

@@ -74,20 +74,24 @@ impl State {
         if self.seed(&id.project).is_none() || write.mode == LayerMode::Hide {
             return reached;
         }
+
         let environment = id.environment_id();
         let layer = |near: EnvironmentId| near.config(&id.key);
         if self.binding_with(id, &write.binding) != self.binding_with(id, &BindingChange::Keep) {
             // The proposer decides who may bring back the ciphertext of a deleted layer.
             let is_live = |below: &ConfigId| self.marks(below).is_some() && self.config(below).is_some();
-            let sees =
-                |viewer: &EnvironmentId| self.chain(viewer).into_iter().map(layer).any(|one| is_live(&one));
+            let sees = |viewer: &EnvironmentId| {
+                self.chain(viewer).into_iter().map(layer).any(|below| is_live(&below))
+            };
             reached.extend(self.subtree(&environment).into_iter().filter(sees).map(layer));
         }
+
         if !write.sealing.unsealed.is_empty() {
-            let has_one =
-                |marks: &SecretMarks| write.sealing.unsealed.iter().any(|one| marks.pointers.contains(one));
+            let has_unsealed = |marks: &SecretMarks| {
+                write.sealing.unsealed.iter().any(|pointer| marks.pointers.contains(pointer))
+            };
             let chain = self.chain(&environment).into_iter().map(layer);
-            reached.extend(chain.filter(|below| below == id || self.marks(below).is_some_and(has_one)));
+            reached.extend(chain.filter(|below| below == id || self.marks(below).is_some_and(has_unsealed)));
         }
         reached
     }
@@ -103,7 +107,7 @@ impl State {
                 && self.near(&id.environment_id()).iter().any(|near| follows(near.config(&id.key)))
         };
         self.environments(&schema.project)
-            .flat_map(|one| self.marked_in(&one.id))
+            .flat_map(|environment| self.marked_in(&environment.id))
             .filter(is_checked)
             .collect()
     }
@@ -122,10 +126,13 @@ impl State {
 
     fn stamp_with_seed(&self, write: &ConfigWrite, seed_revision: Revision) -> u64 {
         let id = &write.id;
+        // Stamps are in the log, and every replica computes them again. The factor (the 64-bit prime of FNV) and the
+        // order of the inputs must therefore never change.
         let mut stamp = 0_u64;
         let mut add =
             |revision: Revision| stamp = stamp.wrapping_mul(0x0100_0000_01b3).wrapping_add(revision.0);
         let registered = |binding: &Binding| Some(self.schema(&id.schema_id(&binding.schema))?.revision);
+
         for layer in self.near(&id.environment_id()).iter().map(|near| near.config(&id.key)) {
             let binding = match &write.binding {
                 BindingChange::Set(binding) if layer == *id => binding.as_ref(),
@@ -137,6 +144,7 @@ impl State {
                 self.contracts_of(&layer).for_each(|contract| add(contract.revision));
             }
         }
+
         if write.content.has_secrets() {
             add(seed_revision);
         }
@@ -149,6 +157,8 @@ impl State {
         if self.seeds.is_empty() {
             return Ok(());
         }
+
+        // A scheduled request is sealed for the state that its earlier steps will leave.
         let ahead = match &*command {
             Command::Change(crate::ChangeCommand::Submit(submission)) => {
                 Some(self.before_step(submission)?.0)
@@ -169,6 +179,7 @@ impl State {
         if !new.content.has_secrets() && new.unsealed.is_empty() && new.marked.is_empty() && !is_created {
             return;
         }
+
         let before = self.marks(&new.id).map(|marks| marks.pointers.clone()).unwrap_or_default();
         let sealed = || new.content.secrets().iter().map(|place| place.pointer.clone());
         let kept = before.iter().filter(|pointer| !new.unsealed.contains(pointer)).cloned();
@@ -176,6 +187,9 @@ impl State {
         if pointers.len() > SECRETS_PER_CONFIG_MAX {
             pointers = sealed().collect();
         }
+
+        // The revision of the marks is a part of the seal stamp. If every write raised it, concurrent writes to the
+        // layer would outdate each other.
         if pointers.is_empty() {
             self.unmark(&new.id);
         } else if pointers != before || is_created {

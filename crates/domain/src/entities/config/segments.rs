@@ -21,7 +21,9 @@ pub struct SegmentStamp {
 impl State {
     /// Whether this binding of a config means the built-in schema of that name.
     pub fn binds_built_in(&self, id: &ConfigId, binding: Option<&Binding>, name: &str) -> bool {
-        binding.is_some_and(|one| one.schema.as_str() == name && self.is_built_in(&id.schema_id(&one.schema)))
+        binding.is_some_and(|binding| {
+            binding.schema.as_str() == name && self.is_built_in(&id.schema_id(&binding.schema))
+        })
     }
 
     /// Whether the config exists in its environment, with the built-in schema of that name.

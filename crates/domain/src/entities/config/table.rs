@@ -32,7 +32,9 @@ impl State {
     ) -> impl Iterator<Item = (&'a ConfigId, Version)> + 'a {
         let environments = self.environments(project);
         environments.flat_map(move |environment| {
-            let live = self.configs_from(&environment.id, Bound::Unbounded).map(|c| (&c.id, c.version));
+            let live = self
+                .configs_from(&environment.id, Bound::Unbounded)
+                .map(|config| (&config.id, config.version));
             let gone = self.retired_configs_from(&environment.id, Bound::Unbounded);
             live.chain(gone.map(|(id, retired)| (id, retired.version)))
         })
@@ -66,7 +68,9 @@ impl State {
         self.configs
             .range((config_bound(environment, from), Bound::Unbounded))
             .map(|(_, config)| config.as_ref())
-            .take_while(move |c| c.id.project == environment.project && c.id.environment == environment.name)
+            .take_while(move |config| {
+                config.id.project == environment.project && config.id.environment == environment.name
+            })
     }
 
     /// The configs bound to a schema, including pinned configs, in order, starting after `after`.
@@ -116,6 +120,7 @@ impl State {
         if let Some(near) = before.or_else(preceding) {
             share_names(&mut config, near);
         }
+
         if let Some(binding) = &config.binding {
             let schema = config.id.schema_id(&binding.schema);
             if binding.pinned.is_none() {
@@ -127,6 +132,7 @@ impl State {
                 self.bound.entry(schema).or_default().insert(config.id.clone());
             }
         }
+
         let above = self.seen_above(&config.id);
         let id = config.id.clone();
         let now = ConfigUsage::by(&config, above);
@@ -162,6 +168,7 @@ impl State {
         let Some(binding) = config.binding.as_ref() else { return };
         let schema = config.id.schema_id(&binding.schema);
         let stays = next == Some(&binding.schema);
+
         if binding.pinned.is_none()
             && let Some(followers) = self.followers_by_age.get_mut(&schema)
         {
@@ -170,6 +177,7 @@ impl State {
                 self.followers_by_age.remove(&schema);
             }
         }
+
         if !stays && let Some(set) = self.bound.get_mut(&schema) {
             set.remove(&config.id);
             if set.is_empty() {

@@ -104,9 +104,9 @@ impl ConfigWrite {
         const PLACE_BYTES: usize = 96;
         let pointers =
             self.content.secrets().iter().map(|place| &place.pointer).chain(&self.sealing.unsealed);
-        let pointers = pointers
-            .chain(&self.sealing.marked)
-            .chain(self.sealing.deferred.iter().flat_map(|one| one.secrets.iter().chain(&one.rewritten)));
+        let deferred =
+            self.sealing.deferred.iter().flat_map(|unseal| unseal.secrets.iter().chain(&unseal.rewritten));
+        let pointers = pointers.chain(&self.sealing.marked).chain(deferred);
         self.content.as_str().len() + pointers.map(|pointer| pointer.len() + PLACE_BYTES).sum::<usize>()
     }
 }

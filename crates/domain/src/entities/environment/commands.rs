@@ -75,6 +75,7 @@ impl Decision<'_> {
             }
             (Version(self.state.next_number(current.version.0)), Some(current))
         };
+
         let earlier = before.and_then(Environment::base);
         if earlier != base.as_ref() {
             self.may_have_base(id, base.as_ref())?;
@@ -84,13 +85,16 @@ impl Decision<'_> {
         if is_relinked {
             self.may_relink_secrets(new)?;
         }
+
         let was_abstract = before.is_some_and(Environment::is_abstract);
         if is_relinked || (was_abstract && !is_abstract) {
             self.tree_unchanged(id, base.as_ref())?;
         }
+        // Each such change adds a link to the row for good, because reads at earlier revisions need it.
         if is_relinked || was_abstract != *is_abstract {
             within(Limit::BaseChanges, before.map_or(0, |before| before.links.len()), BASE_LINKS_MAX)?;
         }
+
         Ok(vec![Event::EnvironmentDefined(NewEnvironmentVersion {
             id: id.clone(),
             version,
@@ -105,24 +109,33 @@ impl Decision<'_> {
     /// read it. Read permission is required because inheriting a document reveals it.
     fn may_have_base(&self, id: &EnvironmentId, base: Option<&EnvironmentName>) -> Result<(), Rejection> {
         let Some(base) = base.map(|base| id.sibling(base)) else {
+            // Without a base, a layer that merges or hides would have nothing to apply to.
             let needing = self.state.needs_base(id);
             return needing.map_or(Ok(()), |layer| Err(Rejection::BaseRequired(layer.clone())));
         };
+
         // An API key can normally read an abstract environment only if its scope names it. For choosing a base, the
         // permission to read the whole project is enough, so try that first.
         let all = self.require(Permission::DocumentRead, Resource::Project(&id.project));
         all.or_else(|_| self.require(Permission::DocumentRead, Resource::Configs(&base, "")))?;
         self.state.environment(&base).ok_or_else(|| Rejection::BaseUnknown(base.clone()))?;
+
         let below = self.state.chain(&base);
         let above = self.state.subtree(id);
         if below.contains(id) {
             return Err(Rejection::BaseCycle(id.clone()));
         }
+
+        // The environments above move with this one. These two limits bound the layers that a read merges, and those
+        // that a write must examine.
         let height = above.iter().map(|top| self.height(top, id)).max().unwrap_or(1);
         within(Limit::EnvironmentsPerChain, below.len() + height - 1, ENVIRONMENTS_PER_CHAIN_MAX)?;
         let tree = below.last().map_or(0, |root| self.state.subtree(root).len());
+        // A move within the same tree does not make it larger.
         let joining = if self.state.chain(id).last() == below.last() { 0 } else { above.len() };
         within(Limit::EnvironmentsPerTree, tree + joining - 1, ENVIRONMENTS_PER_TREE_MAX)?;
+
+        // Each environment that moves inherits the layers of the new bases, and loses those of the old ones.
         let layers = |id: &EnvironmentId| self.state.layer_totals(id).live;
         let seen = |bases: &[EnvironmentId]| bases.iter().map(layers).sum::<u64>() * above.len() as u64;
         let gone = seen(self.state.chain(id).get(1..).unwrap_or_default());
@@ -153,8 +166,11 @@ impl Decision<'_> {
         let checked = self.checked.ok_or_else(changed)?;
         let mut tree = self.state.near(id);
         tree.extend(base.iter().flat_map(|base| self.state.chain(&id.sibling(base))));
+
         let is_newer = |near: &EnvironmentId| {
-            let linked = self.state.environment(near).is_some_and(|found| found.linked() > checked);
+            let linked =
+                self.state.environment(near).is_some_and(|environment| environment.linked() > checked);
+            // The totals have the newest revision. A scan of the layers would delay all other commands.
             linked || self.state.layer_totals(near).changed > checked
         };
         if tree.iter().any(is_newer)
@@ -170,6 +186,7 @@ impl Decision<'_> {
     fn delete_environment(&self, id: &EnvironmentId) -> Result<Vec<Event>, Rejection> {
         self.require(Permission::EnvironmentDelete, Resource::Environment(id))?;
         self.existing_environment(id)?;
+
         let by: Vec<EnvironmentName> =
             self.state.directly_above(id).take(ABOVE_LISTED_MAX).cloned().collect();
         if !by.is_empty() {
@@ -178,6 +195,7 @@ impl Decision<'_> {
         if self.holds_configs(id) {
             return Err(Rejection::EnvironmentNotEmpty(id.clone()));
         }
+
         let keys = self.state.api_keys(Some(&id.project)).filter(|_| !self.state.needs_migration());
         let named = keys.filter(|key| key.environments.as_ref().is_some_and(|all| all.contains(&id.name)));
         let narrowed =

@@ -75,6 +75,7 @@ fn define_environment(state: &mut State, committed: &Commit, new: &NewEnvironmen
     let mut environment = earlier.unwrap_or_else(|| Environment::new(id.clone(), at, revision));
     environment.version = *version;
     environment.description = description.clone();
+
     if (environment.base(), environment.is_abstract()) != (base.as_ref(), *is_abstract)
         || environment.inherits_secrets() != *inherits_secrets
     {
@@ -89,6 +90,7 @@ fn define_environment(state: &mut State, committed: &Commit, new: &NewEnvironmen
             inherits_secrets: *inherits_secrets,
         });
     }
+
     state.set_environment(environment);
 }
 
@@ -105,6 +107,9 @@ impl State {
         // Names sort by bytes, and "0" is the smallest.
         let first = crate::EnvironmentName::min();
         let start = EnvironmentId { project: project.clone(), name: first };
-        self.environments.range(start..).map(|(_, e)| e).take_while(move |e| e.id.project == *project)
+        self.environments
+            .range(start..)
+            .map(|(_, environment)| environment)
+            .take_while(move |environment| environment.id.project == *project)
     }
 }

@@ -60,7 +60,8 @@ impl State {
 
     /// Whether an environment of the project changed its base, or became abstract or non-abstract, after the revision.
     pub fn is_relinked(&self, project: &ProjectName, since: Revision) -> bool {
-        self.environments(project).any(|found| !found.links.is_empty() && found.linked() > since)
+        self.environments(project)
+            .any(|environment| !environment.links.is_empty() && environment.linked() > since)
     }
 
     /// The configs whose documents are checked against this layer's schema: the layer's own config, and the configs
@@ -101,15 +102,16 @@ impl State {
         std::iter::successors(Some(id.clone()), base).take(ENVIRONMENTS_PER_CHAIN_MAX).collect()
     }
 
-    /// The environment and all environments above it.
+    /// The environment and all environments above it, breadth first. The environment itself is always the first.
     pub fn subtree(&self, id: &EnvironmentId) -> Vec<EnvironmentId> {
-        let mut found = vec![id.clone()];
+        let mut subtree = vec![id.clone()];
         let mut at = 0;
-        while let Some(next) = found.get(at).filter(|_| found.len() <= ENVIRONMENTS_PER_TREE_MAX).cloned() {
-            found.extend(self.directly_above(&next).map(|name| next.sibling(name)));
+        while let Some(next) = subtree.get(at).filter(|_| subtree.len() <= ENVIRONMENTS_PER_TREE_MAX).cloned()
+        {
+            subtree.extend(self.directly_above(&next).map(|name| next.sibling(name)));
             at += 1;
         }
-        found
+        subtree
     }
 
     /// The environments *near* this one: its chain and its subtree. A layer in any of these environments can affect the
@@ -143,29 +145,36 @@ impl State {
         let mut revision = Revision::default();
         let mut bound = None;
         let mut at = id.clone();
-        let mut decided = false;
+        let mut is_complete = false;
+
+        // One walk down the chain finds two things. The document is complete at the first layer that does not merge.
+        // The binding is that of the first layer that does not inherit it, which may be further down.
         for _ in 0..ENVIRONMENTS_PER_CHAIN_MAX {
             let layer = self.config(&at);
-            if !decided {
+            if !is_complete {
+                // A tombstone counts too: the deletion of a layer changes the document, so it must change the tag.
                 revision = revision.max(self.known_change(&at).unwrap_or_default());
                 layers.extend(layer.filter(|layer| layer.mode != LayerMode::Hide));
             }
-            decided |= layer.is_some_and(|layer| layer.mode != LayerMode::Merge);
+            is_complete |= layer.is_some_and(|layer| layer.mode != LayerMode::Merge);
             bound = bound.or_else(|| layer.filter(|layer| !layer.inherits_binding));
-            if decided && bound.is_some() {
+            if is_complete && bound.is_some() {
                 break;
             }
+
+            // Nothing is inherited through a layer that hides the config, not even a binding.
             let is_hidden = layer.is_some_and(|layer| layer.mode == LayerMode::Hide);
             let Some(environment) = self.environment(&at.environment_id()).filter(|_| !is_hidden) else {
                 break;
             };
-            if !decided {
+            if !is_complete {
                 // Include the last base change even if the environment has no base now: it may have had a base earlier.
                 revision = revision.max(environment.linked());
             }
             let Some(base) = environment.base() else { break };
             at.environment = base.clone();
         }
+
         LayerStack { layers, revision, bound }
     }
 
@@ -206,6 +215,7 @@ impl State {
         let gone = has_newer.then(|| self.retired_configs_from(environment, Bound::Unbounded));
         let live = live.filter(move |layer| layer.revision > since).map(|layer| &layer.id.key);
         let gone = gone.into_iter().flatten().filter(move |(_, gone)| gone.revision > since);
+
         let is_purged = self.purge_mark(environment).is_some_and(|mark| mark.revision > since);
         let all = is_purged.then(|| self.environments(&environment.project)).into_iter().flatten();
         let all = all.flat_map(|any| self.configs_from(&any.id, Bound::Unbounded)).map(|layer| &layer.id.key);
@@ -215,6 +225,7 @@ impl State {
     /// Inserts or replaces an environment, and updates the tables that derive from its base.
     pub(crate) fn set_environment(&mut self, environment: Environment) {
         let id = environment.id.clone();
+        // This comes before the insertion, because it reads the previous base from the stored row.
         self.relink(&id, environment.base());
         if environment.is_abstract() {
             self.abstracts.insert(id.clone());
@@ -241,6 +252,8 @@ impl State {
         if before.as_ref() == base {
             return;
         }
+
+        // A layer counts in the usage once for each environment that inherits it.
         let viewers = self.subtree(id).len() as u64;
         let layers_below = |base: Option<&EnvironmentName>| -> u64 {
             let chain = base.into_iter().flat_map(|base| self.chain(&id.sibling(base)));
@@ -251,6 +264,7 @@ impl State {
         let mut usage = self.usage(&id.project);
         usage.inherited = (usage.inherited + new * viewers).saturating_sub(gone * viewers);
         self.set_usage(&id.project, usage);
+
         if let Some(base) = before.map(|base| id.sibling(&base))
             && let Some(above) = self.above.get_mut(&base)
         {

@@ -38,6 +38,7 @@ impl Decision<'_> {
     /// therefore harmless.
     pub(crate) fn prune_history(&self, pruned: &[PruneRange]) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
+
         let mut events = Vec::new();
         let mut count = 0;
         for PruneRange { id, oldest, from: counted_from, bytes } in pruned {
@@ -45,6 +46,9 @@ impl Decision<'_> {
             let live = self.state.config(id).map(|config| config.version);
             let newest = live.or_else(|| self.state.retired_config(id).map(|retired| retired.version));
             let Some(newest) = newest else { continue };
+
+            // The limit applies to all ranges together. Versions are counted through the gaps, because a restore makes
+            // their numbers jump.
             let from = self.state.oldest_retained(id).max(Version(1));
             let gaps = self.state.version_gaps(id);
             let last = Version(gaps.after(from.0, PRUNED_VERSIONS_MAX - count));
@@ -56,6 +60,7 @@ impl Decision<'_> {
                 events.push(Event::HistoryPruned(PrunedVersions { id: id.clone(), from, oldest, bytes }));
             }
         }
+
         if events.is_empty() { Err(Rejection::NothingToPrune) } else { Ok(events) }
     }
 
@@ -68,14 +73,15 @@ impl Decision<'_> {
             self.existing_project(project)?;
         }
         within(Limit::PurgedConfigs, configs.len().saturating_sub(1), PURGED_CONFIGS_MAX)?;
+
         let mut seen = BTreeSet::new();
         let purged = configs.iter().filter_map(|PurgeTarget { environment, key, version, deleted_at }| {
             let id =
                 ConfigId { project: project.clone(), environment: environment.clone(), key: key.clone() };
-            let tombstone = self.state.retired_config(&id).filter(|found| found.version == *version)?;
+            let tombstone = self.state.retired_config(&id).filter(|retired| retired.version == *version)?;
             let deletion = PurgeMark { version: *version, revision: tombstone.revision, at: *deleted_at };
-            (!self.state.needs_tombstone(&id) && seen.insert(id.clone()))
-                .then_some(Event::ConfigPurged(PurgedConfig { id, deletion }))
+            let is_purged = !self.state.needs_tombstone(&id) && seen.insert(id.clone());
+            is_purged.then_some(Event::ConfigPurged(PurgedConfig { id, deletion }))
         });
         Ok(purged.collect())
     }

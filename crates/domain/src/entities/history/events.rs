@@ -100,6 +100,8 @@ impl State {
     fn purge(&mut self, purged: &PurgedConfig) {
         self.remove_retired(&purged.id);
         self.unmark(&purged.id);
+
+        // The mark takes over from the tombstone: a new config with this key starts above the purged versions.
         let environment = purged.id.environment_id();
         let mark = self.purge_mark(&environment).unwrap_or_default().with(purged.deletion);
         self.set_purge_mark(environment, mark);
