@@ -104,13 +104,16 @@ pub struct Submission {
 
 impl<'a> EntityCommand<'a> for &'a ChangeCommand {
     fn properties(&self) -> CommandProperties<'a> {
+        // A wrapper has the properties of its command, so the limits on size and disk space still apply to it.
         let wrapped = |command: &'a Command| {
             let inner = command.properties();
             CommandProperties { format_version: inner.format_version.max(REVIEW_FORMAT_VERSION), ..inner }
         };
+
         let (project, weight) = match *self {
             ChangeCommand::Submit(submission) => {
                 let inner = wrapped(&submission.command);
+                // The command is stored in the archive, so even a request to delete something needs space.
                 let weight = CommandWeight::Grows { content_bytes: inner.content_bytes() };
                 let own = if submission.direction.is_some() {
                     MEASURE_FORMAT_VERSION
@@ -155,6 +158,7 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
                 (project, CommandWeight::Upkeep)
             }
         };
+
         CommandProperties::new(Some(project), weight, REVIEW_FORMAT_VERSION)
     }
 
@@ -162,6 +166,7 @@ impl<'a> EntityCommand<'a> for &'a ChangeCommand {
         let state = decision.state;
         let who = decision.proposal.principal();
         let at = decision.proposal.at;
+
         match *self {
             ChangeCommand::Submit(submission) => decision.submit(submission),
             ChangeCommand::Approve { id, digest } => decision.approve(id, *digest),
@@ -209,7 +214,8 @@ impl Decision<'_> {
         }
     }
 
-    /// The gate then checks approvals and freezes against the policies of this moment.
+    /// Applies a request, or starts its rollout if it has a plan. At the end of a rollout, `finishes` is the revision
+    /// of its last step. Approvals and freezes are left to the gate, which uses the policies of this moment.
     fn apply_change(
         &self,
         id: &ChangeRequestId,
@@ -224,25 +230,34 @@ impl Decision<'_> {
         if !is_again {
             self.state.require_applicable(request, at)?;
         }
+
+        // Once a rollout has started, only the system can apply the request, and only after the last stage.
         if let Some(after) = finishes {
             self.require_system()?;
             request.require_stage_ended(after, at)?;
-            if request
+            let has_more_stages = request
                 .require_rolling(at)
-                .is_ok_and(|(plan, rollout)| rollout.stages.len() < plan.stages.len())
-            {
+                .is_ok_and(|(plan, rollout)| rollout.stages.len() < plan.stages.len());
+            if has_more_stages {
                 return Err(ReviewRefusal::StepOutdated.into());
             }
         } else if request.is_rolling() {
             return Err(ReviewRefusal::RolloutInProgress(id.number).into());
         }
+
+        // The proposer has read the command from the archive. It is decided without any check of permissions, so the
+        // digest must prove that it is the command that was submitted and approved.
         if intent::digest(command, request) != request.digest {
             return Err(ReviewRefusal::DigestMismatch(id.number).into());
         }
         let mut events = Decision { authority: Authority::Granted, ..*self }.events(command)?;
+
+        // The start of a rollout does not commit these events: the stable configs stay until the last stage ends.
         if request.plan.is_some() && request.rollout.is_none() {
             return self.start_rollout(request, &events);
         }
+
+        // The review outcome comes last, where the gate looks for it.
         events.extend(request.guard_started(at));
         let approvers = request.approvals.iter().map(|approval| approval.user.clone()).collect();
         let review_outcome =
@@ -251,6 +266,7 @@ impl Decision<'_> {
         Ok(events)
     }
 
+    /// Applies a command in spite of policies and locks. Opens alerts, and aborts the rollouts that it overlaps.
     fn emergency(&self, reason: &Reason, command: &Command) -> Result<Vec<Event>, Rejection> {
         let (project, subjects) = reviewable(command)?;
         let subjects: Vec<_> =
@@ -258,26 +274,31 @@ impl Decision<'_> {
         for (subject, _) in &subjects {
             self.require(Permission::EmergencyWrite, subject.resource())?;
         }
+
+        // The command still needs its own permissions. If it changes nothing and aborts nothing, it opens no alert.
         let mut events = self.events(command)?;
         let overlapped = self.state.overlapped(&project, &events);
         if overlapped.is_empty() && events.iter().all(|event| matches!(event, Event::ConfigUnchanged { .. }))
         {
             return Ok(events);
         }
+
         let impact = self.state.impact(self.proposal, &events);
         // The right in a base is no right to override the policies above it.
         for environment in impact.demands.iter().map(|demand| &demand.environment) {
-            let there = |(subject, _): &(ChangeSubject, Permission)| match subject {
+            let require_for_subject = |(subject, _): &(ChangeSubject, Permission)| match subject {
                 ChangeSubject::Config(id) => {
                     self.require(Permission::EmergencyWrite, Resource::Config(&environment.config(&id.key)))
                 }
                 _ => self.require(Permission::EmergencyWrite, Resource::Environment(environment)),
             };
             self.require(Permission::EmergencyWrite, Resource::Environment(environment))
-                .or_else(|_| subjects.iter().try_for_each(there))?;
+                .or_else(|_| subjects.iter().try_for_each(require_for_subject))?;
         }
+
+        // Each protected environment gets its own alert. If none is protected, there is still one alert.
         let mut places: Vec<_> =
-            impact.demands.iter().map(|one| Some(one.environment.name.clone())).collect();
+            impact.demands.iter().map(|demand| Some(demand.environment.name.clone())).collect();
         if places.is_empty() {
             places.push(impact.environments.first().filter(|_| impact.environments.len() == 1).cloned());
         }
@@ -287,11 +308,14 @@ impl Decision<'_> {
             webhook: None,
             change: None,
             message: reason.as_str().to_owned(),
+            // Nobody may acknowledge their own emergency change, even if they made it with an API key.
             excluded: self.state.users_behind(&self.proposal.actor),
             harm: None,
         };
         let causes = places.into_iter().map(cause).collect();
         events.extend(self.state.raise_alerts(&project, &self.proposal.actor, causes));
+
+        // The candidates of these rollouts were checked against documents that this change overrides.
         for request in overlapped {
             self.abort(
                 request,
@@ -299,6 +323,7 @@ impl Decision<'_> {
                 &mut events,
             );
         }
+
         let id = ChangeRequestId::of_emergency(project);
         let label = ChangeLabel { id, message: Message::default(), environments: impact.environments };
         let review_outcome = ReviewOutcome::Emergency { reason: reason.clone() };
@@ -336,7 +361,8 @@ impl ChangeRequest {
 }
 
 impl State {
-    /// Checks everything about the request itself that applying it needs. Policies are the gate's.
+    /// Checks that the request is open, due and not stale, and that it awaits neither an earlier step nor the approval
+    /// that its author needs. The gate checks the policies.
     pub fn require_applicable(&self, request: &ChangeRequest, at: Timestamp) -> Result<(), ReviewRefusal> {
         request.require_open(at)?;
         if self.is_stale(request) {
@@ -370,8 +396,8 @@ impl State {
     /// backup, and endpoints may not expect the new cluster.
     pub(crate) fn after_loss(&self) -> Vec<Event> {
         let cause = "the cluster was restored to an earlier state";
-        let closed = self.open_changes().map(|one| one.withdrawn(cause));
-        let guards = self.guards().map(|one| one.guard_overtaken(cause));
+        let closed = self.open_changes().map(|request| request.withdrawn(cause));
+        let guards = self.guards().map(|request| request.guard_overtaken(cause));
         closed.chain(guards).chain(self.pause_webhooks()).chain(self.void_join_tokens()).collect()
     }
 }

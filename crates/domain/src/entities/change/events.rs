@@ -87,6 +87,7 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 revision: committed.revision,
             })
         };
+
         match *self {
             ChangeEvent::Submitted { request, .. } => {
                 state.use_number(&request.id.project, request.id.number, |last| &mut last.change);
@@ -97,12 +98,15 @@ impl<'a> EntityEvent<'a> for &'a ChangeEvent {
                 request.approvals.push(approval.clone());
             }),
             ChangeEvent::Unapproved { label, user } => {
-                state.edit_change(&label.id, |request| request.approvals.retain(|one| one.user != *user));
+                state.edit_change(&label.id, |request| {
+                    request.approvals.retain(|approval| approval.user != *user);
+                });
             }
             ChangeEvent::Commented { label, comment } => {
                 state.edit_change(&label.id, |request| request.comments.push(comment.clone()));
             }
             ChangeEvent::Closed { label, ending, reason } => {
+                // The mark must be set before the request ends, because only a rolling request sets it.
                 state.mark_abort(&label.id, committed.revision);
                 state.edit_change(&label.id, |request| request.end = end(*ending, reason.clone()));
             }

@@ -42,8 +42,8 @@ impl State {
         })
     }
 
-    /// Opens the alerts about scheduled requests that these events end unasked, and resolves those about requests that
-    /// are applied or ended on purpose. `self` is the state before the events.
+    /// Opens an alert for each scheduled request that expires or that the cluster itself withdraws in these events.
+    /// Resolves the alerts of requests that are applied or ended on purpose. `self` is the state before the events.
     pub(crate) fn schedule_alerts(&self, command: &Command, events: &[Event]) -> Vec<Event> {
         let mut alerts = Vec::new();
         let mut causes: BTreeMap<&ProjectName, Vec<AlertCause>> = BTreeMap::new();
@@ -62,9 +62,10 @@ impl State {
                 }
                 _ => continue,
             };
-            let Some(request) = self.change(id).filter(|one| one.window.not_before.is_some()) else {
+            let Some(request) = self.change(id).filter(|request| request.window.not_before.is_some()) else {
                 continue;
             };
+
             match (loss, self.missed_alert(id)) {
                 (Some(reason), None) if request.has_cohort_rules => {
                     causes.entry(&id.project).or_default().push(cause(request, reason));
@@ -78,8 +79,14 @@ impl State {
                 _ => {}
             }
         }
+
+        // The state does not have the alerts of `events` yet. `add_alerts` must see them, or it would use their numbers
+        // again.
         for (project, causes) in causes {
-            let is_alert = |event: &&Event| matches!(event, Event::Alert(AlertEvent::Raised { id, .. }) if id.project == *project);
+            let is_alert = |event: &&Event| match event {
+                Event::Alert(AlertEvent::Raised { id, .. }) => id.project == *project,
+                _ => false,
+            };
             let mut raised: Vec<Event> = events.iter().filter(is_alert).cloned().collect();
             let known = raised.len();
             self.add_alerts(&mut raised, project, &Actor::System, causes);

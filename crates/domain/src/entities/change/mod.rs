@@ -261,7 +261,7 @@ impl ChangeRequest {
     pub(crate) fn bytes(&self) -> u64 {
         let findings = self.rollout.as_ref().and_then(|rollout| rollout.findings.as_ref());
         self.body_bytes
-            + findings.map_or(0, |one| one.bytes() as u64)
-            + self.comments.iter().map(|one| one.text.as_str().len() as u64).sum::<u64>()
+            + findings.map_or(0, |findings| findings.bytes() as u64)
+            + self.comments.iter().map(|comment| comment.text.as_str().len() as u64).sum::<u64>()
     }
 }

@@ -30,14 +30,22 @@ impl Decision<'_> {
         if !old.lends_approvals(self.proposal.at) {
             return Ok(());
         }
+
+        // An approval holds for what its user saw: the same command and terms, on targets that have not changed since.
         if self.state.stale_cause(old).is_some() {
             return Err(ReviewRefusal::Stale(number).into());
         }
         let is_same =
             intent::digest(command, old) == old.digest && new.plan == old.plan && new.waive == old.waive;
-        if is_same && self.state.changes(&id.project).all(|other| other.retries != new.retries) {
-            new.approvals =
-                old.approvals.iter().filter(|one| !new.excluded.contains(&one.user)).cloned().collect();
+        let is_first_retry = || self.state.changes(&id.project).all(|other| other.retries != new.retries);
+        if is_same && is_first_retry() {
+            // An approver who submits the retry is now its author, and loses the approval.
+            new.approvals = old
+                .approvals
+                .iter()
+                .filter(|approval| !new.excluded.contains(&approval.user))
+                .cloned()
+                .collect();
             new.window.not_after = Some(old.expires_at());
         }
         Ok(())

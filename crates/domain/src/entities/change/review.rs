@@ -123,6 +123,8 @@ impl State {
         request: &ChangeRequest,
         at: Timestamp,
     ) -> Result<Approval, Rejection> {
+        // `excluded` has the users behind the author at the submission. A user who has rotated the author's API key
+        // since then counts as the author too.
         let is_author = match who.actor {
             Actor::User(user) => {
                 request.excluded.contains(user) || self.users_behind(&request.author).contains(user)
@@ -132,19 +134,25 @@ impl State {
         if is_author && !planted!(SelfApproval) {
             return Err(ReviewRefusal::OwnRequest.into());
         }
+
         let (environments, covers_targets) = RightsProbe { state: self, who, at }.approval_scope(request)?;
         let Actor::User(user) = who.actor else { return Err(ReviewRefusal::NotAUser.into()) };
+
+        // An approval that no policy counts is still of use if no policy demands any, or if it stands in for the
+        // author's missing right to write.
         let demanding = self.approval_demands(request, at);
-        let counts =
-            demanding.iter().any(|one| environments.contains(&one.environment.name) && one.lists(who.actor));
-        if !(counts || demanding.is_empty() || (covers_targets && !request.is_by_writer)) {
-            let is_unlisted = demanding.iter().any(|one| environments.contains(&one.environment.name));
+        let is_in_scope = |demand: &PolicyDemand| environments.contains(&demand.environment.name);
+        let counts = demanding.iter().any(|demand| is_in_scope(demand) && demand.lists(who.actor));
+        let stands_in_for_writer = covers_targets && !request.is_by_writer;
+        if !(counts || demanding.is_empty() || stands_in_for_writer) {
+            let is_unlisted = demanding.iter().any(is_in_scope);
             return Err(if is_unlisted {
                 ReviewRefusal::NotListed.into()
             } else {
                 Rejection::Denied(Denial::OutOfScope)
             });
         }
+
         Ok(Approval { user: user.clone(), at, environments, covers_targets })
     }
 
@@ -176,10 +184,11 @@ impl State {
     ) -> Result<(), Rejection> {
         let rights = RightsProbe { state: self, who, at };
         let has_right =
-            |one: &ChangeTarget| rights.has(one.permission.for_proposer(), one.subject.resource());
+            |target: &ChangeTarget| rights.has(target.permission.for_proposer(), target.subject.resource());
         let could_propose =
             rights.has_on_all(Permission::ChangePropose, request) && request.targets.iter().all(has_right);
-        let has_approved = || request.approvals.iter().any(|one| Actor::User(one.user.clone()) == *who.actor);
+        let has_approved =
+            || request.approvals.iter().any(|approval| Actor::User(approval.user.clone()) == *who.actor);
         if could_propose || (has_approved() && rights.approval_scope(request).is_ok()) {
             Ok(())
         } else {
@@ -207,8 +216,9 @@ impl State {
         self.may_steer(who, request, at)?;
         let rights = RightsProbe { state: self, who, at };
         let demanding = self.approval_demands(request, at);
-        let approves =
-            |one: &PolicyDemand| one.lists(who.actor) && rights.approves_in(request, &one.environment.name);
+        let approves = |demand: &PolicyDemand| {
+            demand.lists(who.actor) && rights.approves_in(request, &demand.environment.name)
+        };
         if !request.has_cohort_rules || demanding.is_empty() || demanding.iter().any(approves) {
             Ok(())
         } else {
@@ -217,7 +227,7 @@ impl State {
     }
 
     fn approval_demands(&self, request: &ChangeRequest, at: Timestamp) -> Vec<PolicyDemand> {
-        self.impact_of_change(request, at).demands.into_iter().filter(|one| one.required > 0).collect()
+        self.impact_of_change(request, at).demands.into_iter().filter(|demand| demand.required > 0).collect()
     }
 
     /// The events of [`ChangeCommand::Reassess`](super::ChangeCommand::Reassess). The epoch plays no part, because
@@ -233,6 +243,7 @@ impl State {
         let rights = UserRights { epoch: Epoch(u64::MAX), ..rights.clone() };
         let rights =
             RightsProbe { state: self, who: Principal { actor: &actor, user_rights: Some(&rights) }, at };
+
         let reassessed = |request: &ChangeRequest| {
             if request.author == actor && request.end.is_none() {
                 let has_right = |target: &ChangeTarget| {
@@ -248,6 +259,8 @@ impl State {
                 return (!stands)
                     .then(|| request.withdrawn("the author no longer has the right to this change"));
             }
+
+            // The approval is withdrawn as a whole if the user has lost any right that it recorded.
             let approval = request.approvals.iter().find(|approval| approval.user == *user)?;
             let stands = rights.reads(request)
                 && approval.environments.iter().all(|name| rights.approves_in(request, name))
@@ -256,6 +269,8 @@ impl State {
                 Event::Change(ChangeEvent::Unapproved { label: request.label(), user: user.clone() })
             })
         };
+
+        // Aborted requests count too while a retry could take over their approvals.
         self.changes(project)
             .filter(|request| request.end.is_none() || request.lends_approvals(at))
             .filter_map(reassessed)
@@ -270,13 +285,16 @@ impl Decision<'_> {
         let at = self.proposal.at;
         let request = self.state.visible_change(who, id, at)?;
         let approval = self.state.approval_by(who, request, at)?;
+
         request.require_open(at)?;
+        // The approver names the digest, so an approval is only ever given to the content that the approver saw.
         if digest != request.digest {
             return Err(ReviewRefusal::DigestMismatch(id.number).into());
         }
         if self.state.is_stale(request) {
             return Err(ReviewRefusal::Stale(id.number).into());
         }
+
         let others = request.approvals.iter().filter(|other| other.user != approval.user).count();
         crate::entities::rules::within(Limit::Approvers, others, APPROVERS_MAX)?;
         Ok(vec![Event::Change(ChangeEvent::Approved { label: request.label(), approval, digest })])

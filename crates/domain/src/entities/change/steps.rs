@@ -65,25 +65,30 @@ impl State {
 
     /// The layers with the same keys in these environments, and in those above and below.
     pub fn layers_near<'a>(&self, layers: impl IntoIterator<Item = &'a ConfigId>) -> BTreeSet<ConfigId> {
-        let near =
-            |id: &'a ConfigId| self.near(&id.environment_id()).into_iter().map(|one| one.config(&id.key));
+        let near = |id: &'a ConfigId| {
+            self.near(&id.environment_id()).into_iter().map(|environment| environment.config(&id.key))
+        };
         layers.into_iter().flat_map(near).collect()
     }
 
     /// The steps on these layers that can still happen once the request `replaces` is withdrawn, in their order.
     pub fn steps_on(&self, near: &BTreeSet<ConfigId>, replaces: Option<u64>) -> Vec<&ChangeRequest> {
-        let stays =
-            |one: &ChangeRequest| one.awaited().chain([one.id.number]).all(|own| Some(own) != replaces);
+        let stays = |request: &ChangeRequest| {
+            request.awaited().chain([request.id.number]).all(|number| Some(number) != replaces)
+        };
         let scheduled = near.first().into_iter().flat_map(|id| self.scheduled(&id.project));
-        scheduled.filter(|one| one.is_step_on(near) && stays(one) && !self.is_stale(one)).collect()
+        scheduled
+            .filter(|request| request.is_step_on(near) && stays(request) && !self.is_stale(request))
+            .collect()
     }
 
     /// Whether one of these layers has changed after the revision, or a step on them was submitted or has ended.
     pub fn is_rescheduled(&self, near: &BTreeSet<ConfigId>, since: Revision) -> bool {
-        let is_newer =
-            |one: &ChangeRequest| one.end.as_ref().map_or(one.revision, |end| end.revision) > since;
+        let is_newer = |request: &ChangeRequest| {
+            request.end.as_ref().map_or(request.revision, |end| end.revision) > since
+        };
         let mut requests = near.first().into_iter().flat_map(|id| self.changes(&id.project));
-        requests.any(|one| is_newer(one) && one.is_step_on(near))
+        requests.any(|request| is_newer(request) && request.is_step_on(near))
             || near.iter().any(|layer| self.layer_changed(layer) > Some(since))
     }
 
@@ -102,7 +107,8 @@ impl State {
             }
             ScheduledVersion::Deleted(gone) => Event::ConfigDeleted(*gone),
         };
-        let targets = step.targets.iter().filter(|one| one.layer().is_some_and(|id| near.contains(id)));
+
+        let targets = step.targets.iter().filter(|target| target.layer().is_some_and(|id| near.contains(id)));
         let commit = Commit {
             revision: step.revision,
             at: step.created_at,
@@ -113,6 +119,7 @@ impl State {
             rules: self.rules(),
             touched: Vec::new(),
         };
+
         for event in &commit.events {
             event.rules(|rules| rules.evolve(self, &commit));
         }
@@ -124,23 +131,29 @@ impl State {
         let layers = if submission.is_step() { submission.command.layers() } else { Vec::new() };
         let mut ahead = self.clone();
         let Some(&first) = layers.first() else { return Ok((ahead, Vec::new())) };
+
+        // The proposer has validated the command on top of the earlier steps, so they are inputs of its check.
         let near = self.layers_near(layers);
         if let Command::Layered { checked, .. } = &*submission.command
             && self.is_rescheduled(&near, *checked)
         {
             return Err(Rejection::LayersChanged(first.clone()));
         }
+
+        // Steps are submitted in the order of their times. A later step was checked without this one before it.
         let steps = self.steps_on(&near, submission.replaces);
         if let Some(later) = steps.iter().find(|step| step.window.not_before > submission.window.not_before) {
             let start = later.window.not_before.unwrap_or_default();
             return Err(ReviewRefusal::LaterStep { number: later.id.number, start }.into());
         }
+
         let numbers: BTreeSet<u64> =
             steps.iter().flat_map(|step| step.awaited().chain([step.id.number])).collect();
-        let earlier = self.scheduled(&first.project).filter(|one| numbers.contains(&one.id.number));
-        if earlier.map(|one| one.targets.len()).sum::<usize>() > EARLIER_TARGETS_MAX {
+        let earlier = self.scheduled(&first.project).filter(|step| numbers.contains(&step.id.number));
+        if earlier.map(|step| step.targets.len()).sum::<usize>() > EARLIER_TARGETS_MAX {
             return Err(ReviewRefusal::LongSchedule.into());
         }
+
         for step in steps {
             ahead.anticipate(step, &near, &BTreeMap::new());
         }
@@ -158,8 +171,9 @@ impl State {
 
     /// Tells the steps that await a request that it is applied.
     pub(super) fn pass_step(&mut self, id: &ChangeRequestId, revision: Revision) {
-        let later = self.scheduled(&id.project).filter(|one| one.awaited().any(|number| number == id.number));
-        for later in later.map(|one| one.id.clone()).collect::<Vec<_>>() {
+        let later =
+            self.scheduled(&id.project).filter(|request| request.awaited().any(|number| number == id.number));
+        for later in later.map(|request| request.id.clone()).collect::<Vec<_>>() {
             self.edit_change(&later, |request| {
                 for step in request.follows.iter_mut().filter(|step| step.number == id.number) {
                     step.applied = Some(revision);

@@ -26,6 +26,7 @@ impl Command {
         use ChangeSubject as S;
         use Permission as P;
         let put = |mode| if mode == LayerMode::Hide { P::DocumentDelete } else { P::DocumentWrite };
+
         vec![match self.unlayered() {
             Self::Transact { operations, .. } => {
                 let permission = |operation: &Operation| match operation {
@@ -33,7 +34,10 @@ impl Command {
                     Operation::Put(write) => put(write.mode),
                     Operation::Delete { .. } => P::DocumentDelete,
                 };
-                return operations.iter().map(|one| (S::Config(one.id().clone()), permission(one))).collect();
+                return operations
+                    .iter()
+                    .map(|operation| (S::Config(operation.id().clone()), permission(operation)))
+                    .collect();
             }
             Self::PutConfig { write, .. } => (S::Config(write.id.clone()), put(write.mode)),
             Self::DeleteConfig(deletion) => (S::Config(deletion.id.clone()), P::DocumentDelete),
@@ -59,7 +63,7 @@ impl State {
     pub(super) fn subject_version(&self, subject: &ChangeSubject) -> u64 {
         let version = match subject {
             ChangeSubject::Config(id) => self.config(id).map(|config| config.version.0),
-            ChangeSubject::Environment(id) => self.environment(id).map(|found| found.version.0),
+            ChangeSubject::Environment(id) => self.environment(id).map(|environment| environment.version.0),
             ChangeSubject::Schema(id) => self.schema(id).map(|schema| schema.latest.0),
             ChangeSubject::Policy(id) => self.policy(id).map(|policy| policy.revision.0),
             ChangeSubject::Project(name) => self.project(name).map(|project| project.revision.0),
@@ -74,24 +78,31 @@ impl State {
         request: &super::ChangeRequest,
     ) -> Option<ChangeSubject> {
         let since = request.revision;
+
         // A new environment above the target matters only by its layers.
-        let is_newcomer = |found: &Environment| {
+        let is_newcomer = |environment: &Environment| {
             let is_target = |below: &EnvironmentId| match &target.subject {
                 ChangeSubject::Config(id) => id.environment == below.name,
                 ChangeSubject::Environment(id) => id == below,
                 ChangeSubject::Schema(_) | ChangeSubject::Policy(_) | ChangeSubject::Project(_) => false,
             };
             request.has_cohort_rules
-                && found.revision > since
-                && self.chain(&found.id).iter().skip(1).any(is_target)
+                && environment.revision > since
+                && self.chain(&environment.id).iter().skip(1).any(is_target)
         };
         let is_relinked = |id: &EnvironmentId| {
-            self.environment(id).is_none_or(|found| found.linked() > since && !is_newcomer(found))
+            self.environment(id)
+                .is_none_or(|environment| environment.linked() > since && !is_newcomer(environment))
         };
+        // The request was checked on top of its earlier steps, so their writes do not make it stale.
         let is_foreseen = |changed| request.follows.iter().any(|step| step.applied == changed);
+
+        // The target's version is the one after the earlier steps, so it can be compared only once they are applied.
         if request.awaited().next().is_none() && self.subject_version(&target.subject) != target.version {
             return Some(target.subject.clone());
         }
+
+        // Even if the target is the same, a change near it can give other documents than the approvers saw.
         match &target.subject {
             ChangeSubject::Config(id) => self.near(&id.environment_id()).into_iter().find_map(|near| {
                 let layer = near.config(&id.key);
@@ -108,7 +119,7 @@ impl State {
                     .map(ChangeSubject::Environment)
             }
             ChangeSubject::Policy(id) => {
-                let is_new = self.environment(id).is_none_or(|found| found.revision > since);
+                let is_new = self.environment(id).is_none_or(|environment| environment.revision > since);
                 is_new.then(|| ChangeSubject::Environment(id.clone()))
             }
             // The author needed no permission for these secrets, and the review of a schema can test guesses.

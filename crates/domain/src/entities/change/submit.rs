@@ -23,6 +23,7 @@ impl Decision<'_> {
         for (subject, _) in subjects.iter().filter(|(_, needed)| *needed != Permission::DocumentRead) {
             self.require(Permission::ChangePropose, subject.resource())?;
         }
+
         let (state, follows) = self.state.before_step(submission)?;
         Decision { state: &state, ..*self }.submit_after(submission, follows)
     }
@@ -38,14 +39,18 @@ impl Decision<'_> {
         let state = self.state;
         let at = self.proposal.at;
         let (project, subjects) = reviewable(command)?;
+
+        // The command is decided now, but its events are not committed. They show what the request would change. Its
+        // permissions must be checked here, because it is applied with `Authority::Granted`.
         let planned = Decision { authority: Authority::Proposer, ..*self }.events(command)?;
         state.may_rebind(self.proposal, &planned)?;
         check_window(*window, at)?;
         within(Limit::Waivers, waive.len().saturating_sub(1), CONTRACTS_PER_CONFIG_MAX)?;
+
         let is_exemptible = *has_cohort_rules && waive.is_empty();
         let coverable = if is_exemptible { state.plain_layers(&planned) } else { BTreeSet::new() };
         let guarded: BTreeSet<_> =
-            planned.iter().filter_map(|one| state.guarded(self.proposal, one)).collect();
+            planned.iter().filter_map(|event| state.guarded(self.proposal, event)).collect();
         let plan = self.plan_of(submission, &project, &guarded, &coverable)?;
         let replaced =
             replaces.map(|number| self.own_change(&ChangeRequestId { project: project.clone(), number }));
@@ -68,10 +73,12 @@ impl Decision<'_> {
             permission,
         };
         let targets: Vec<ChangeTarget> = subjects.into_iter().map(target).collect();
+
         let rows =
             if let Command::PurgeDeleted(purge) = &**command { purge.configs.len() } else { targets.len() };
         let plan_bytes =
             plan.iter().flat_map(|plan| &plan.checks).map(|check| check.query.len()).sum::<usize>();
+
         let mut request = ChangeRequest {
             id: ChangeRequestId {
                 project: project.clone(),
@@ -81,6 +88,7 @@ impl Decision<'_> {
             message: message.clone(),
             author: self.proposal.actor.clone(),
             excluded: state.users_behind(&self.proposal.actor),
+            // Decides the command once more, this time with the author's own permissions.
             is_by_writer: self.events(command).is_ok(),
             created_at: at,
             revision: state.revision().next(),
@@ -101,6 +109,8 @@ impl Decision<'_> {
             direction: submission.direction,
             follows,
         };
+
+        // A retry may take over the end of the earlier window. The digest covers the window, so it comes last.
         self.carry_approvals(&mut request, command)?;
         request.digest = intent::digest(command, &request);
         self.submitted(request, command, replaced)
@@ -114,9 +124,10 @@ impl Decision<'_> {
         replaced: Option<&ChangeRequest>,
     ) -> Result<Vec<Event>, Rejection> {
         let withdrawn = replaced.filter(|old| old.end.is_none());
-        let open = self.state.changes(&request.id.project).filter(|one| one.end.is_none()).count();
+        let open = self.state.changes(&request.id.project).filter(|other| other.end.is_none()).count();
         within(Limit::OpenChanges, open - usize::from(withdrawn.is_some()), OPEN_CHANGES_PER_PROJECT_MAX)?;
         let removed = self.make_room(&request.id.project, 1, request.bytes(), None)?;
+
         let withdrawn =
             withdrawn.map(|old| old.withdrawn(&format!("replaced by change request {}", request.id.number)));
         let body = ChangeBody { id: request.id.body(), command: command.unlayered().clone() };
@@ -142,6 +153,7 @@ impl Decision<'_> {
             return asked.map_or(Ok(None), |_| Err(ReviewRefusal::NotOfDocuments));
         }
         asked.map_or(Ok(()), |plan| self.state.check_plan(project, plan))?;
+
         let demands = |plan: Option<&RolloutPlan>| {
             let case = ChangeCase {
                 subjects: guarded.iter().collect(),
@@ -153,13 +165,15 @@ impl Decision<'_> {
             self.state.impact_on(&case, self.proposal.at).demands
         };
         let unmet = |plan: &RolloutPlan| {
-            demands(Some(plan)).into_iter().find_map(|one| Some((one.environment, one.shortfall?)))
+            demands(Some(plan)).into_iter().find_map(|demand| Some((demand.environment, demand.shortfall?)))
         };
+        // If no minimum plan meets all policies, the first one is taken, and the refusal below says what it lacks.
         let strictest = || {
-            let mut minima: Vec<_> = demands(None).into_iter().filter_map(|one| one.min_plan).collect();
+            let mut minima: Vec<_> = demands(None).into_iter().filter_map(|demand| demand.min_plan).collect();
             minima.dedup();
             minima.iter().find(|min| unmet(min).is_none()).or(minima.first()).cloned()
         };
+
         let Some(plan) = asked.cloned().or_else(strictest) else { return Ok(None) };
         match unmet(&plan) {
             None => Ok(Some(plan)),
@@ -193,10 +207,12 @@ impl Decision<'_> {
     ) -> Result<Vec<Event>, Rejection> {
         let mut count = self.state.changes(project).count() + requests;
         let mut used: u64 = self.state.changes(project).map(ChangeRequest::bytes).sum();
+        // A request with a guard has ended, but must stay: its undo needs it.
         let mut ended = self
             .state
             .changes(project)
-            .filter(|one| one.end.is_some() && !one.is_guarded() && Some(&one.id) != kept);
+            .filter(|request| request.end.is_some() && !request.is_guarded() && Some(&request.id) != kept);
+
         let mut removed = Vec::new();
         while count > CHANGES_PER_PROJECT_MAX || used + bytes > CHANGE_BYTES_PER_PROJECT_MAX {
             let Some(oldest) = ended.next() else {

@@ -71,9 +71,11 @@ impl State {
         if request.is_guarded() {
             self.guarding.insert(request.id.clone());
         } else if let Some(rollout) = request.rollout.as_mut().filter(|_| request.end.is_some()) {
+            // A guard still needs the instances of the cohort. After that, they would only take up room.
             rollout.cohort = None;
             self.guarding.remove(&request.id);
         }
+
         if request.end.is_none() {
             self.open_changes.insert(request.id.clone());
         } else {
@@ -89,6 +91,7 @@ impl State {
         } else {
             self.harmful.remove(&request.id);
         }
+
         self.changes.insert(request.id.clone(), Arc::new(request));
     }
 

@@ -94,9 +94,11 @@ impl Decision<'_> {
         let state = self.state;
         let config = &new.id.config;
         self.require(Permission::ContractWrite, Resource::Config(config))?;
+        // Whether a schema is accepted reveals something about the document, and about its secrets.
         self.require(Permission::DocumentRead, Resource::Config(config))?;
         self.existing_environment(&config.environment_id())?;
         self.require_secrets(state.is_marked(config).then_some(config))?;
+
         let replaced = state.contract(&new.id).map(Contract::body);
         if replaced.is_none() {
             within(Limit::ContractsPerConfig, state.contracts_of(config).count(), CONTRACTS_PER_CONFIG_MAX)?;
@@ -106,9 +108,12 @@ impl Decision<'_> {
                 CONTRACTS_PER_PROJECT_MAX,
             )?;
         }
+
+        // A write since the check did not know this contract, and the check did not know that write.
         if state.may_have_changed_since(config, new.checked) {
             return Err(ReviewRefusal::ContractsOutdated.into());
         }
+
         let contract = Contract {
             id: new.id.clone(),
             digest: new.schema.digest(),

@@ -23,9 +23,13 @@ impl State {
         if self.contracts.is_empty() {
             return Vec::new();
         }
+
         let of_layer = |id: &ConfigId| {
             let above = self.subtree(&id.environment_id());
-            above.iter().flat_map(|one| self.contracts_of(&one.config(&id.key))).collect::<Vec<_>>()
+            above
+                .iter()
+                .flat_map(|environment| self.contracts_of(&environment.config(&id.key)))
+                .collect::<Vec<_>>()
         };
         let reached = events.iter().flat_map(|event| match event {
             Event::ConfigPut(new) => of_layer(&new.id),
@@ -33,10 +37,12 @@ impl State {
             Event::EnvironmentDefined(new)
                 if self.environment(&new.id).is_some_and(|old| old.base() != new.base.as_ref()) =>
             {
-                self.subtree(&new.id).iter().flat_map(|one| self.contracts_in(one)).collect()
+                self.subtree(&new.id).iter().flat_map(|environment| self.contracts_in(environment)).collect()
             }
             _ => Vec::new(),
         });
+
+        // The start of a rollout writes no config, but consumers will read its candidates.
         let candidates =
             self.starting(events).into_iter().flat_map(ChangeRequest::changed_layers).flat_map(of_layer);
         let reached: BTreeMap<_, _> =
@@ -54,7 +60,7 @@ impl State {
     ) -> bool {
         chain.iter().any(|below| {
             let layer = below.config(&id.key);
-            self.environment(below).is_none_or(|found| found.linked() > since)
+            self.environment(below).is_none_or(|environment| environment.linked() > since)
                 || (!ignored.contains(&layer) && self.layer_changed(&layer) > Some(since))
         })
     }
@@ -79,6 +85,8 @@ impl State {
         if reached.is_empty() {
             return Ok(());
         }
+
+        // A command without verdicts was not checked, for example because the first contract is newer than its check.
         let Command::Contract(ContractCommand::Checked { verdicts, .. }) = &proposal.command else {
             return if planted!(StaleContract) {
                 Ok(())
@@ -86,6 +94,7 @@ impl State {
                 Err(ReviewRefusal::ContractsOutdated.into())
             };
         };
+
         // What the change overwrites was no input of the check.
         let mut overwritten = BTreeSet::new();
         let mut new_chain = Vec::new();
@@ -107,6 +116,7 @@ impl State {
         if reached.iter().any(is_outdated) && !planted!(StaleContract) {
             return Err(ReviewRefusal::ContractsOutdated.into());
         }
+
         let starting = self.starting(events);
         let (is_emergency, request) = match review_outcome(events) {
             Some((id, review_outcome)) => {
@@ -114,13 +124,17 @@ impl State {
             }
             None => (false, starting),
         };
+        // The review outcome must stay the last event, so it is taken off here and put back at the end.
         let passed = if review_outcome(events).is_some() { events.pop() } else { None };
+
+        // Only an emergency change or a waiver may break a contract that is in force.
         let mut resumed = Vec::new();
         let mut causes = Vec::new();
         for Contract { id, is_suspended, .. } in &reached {
             match (verdicts.broken.contains(id), is_suspended) {
                 (true, false)
-                    if is_emergency || request.is_some_and(|one| one.waive.contains(&id.consumer)) =>
+                    if is_emergency
+                        || request.is_some_and(|request| request.waive.contains(&id.consumer)) =>
                 {
                     events.push(Event::Contract(ContractEvent::Suspended(id.clone())));
                     let message = format!(
@@ -133,7 +147,7 @@ impl State {
                         message,
                     ));
                 }
-                // The check took it for suspended.
+                // The proposer let the change pass because it saw the contract suspended, but it is in force now.
                 (true, false) => return Err(ReviewRefusal::ContractsOutdated.into()),
                 // During a rollout, the stable document still breaks it.
                 (false, true) if starting.is_none() => {
@@ -143,6 +157,9 @@ impl State {
                 _ => {}
             }
         }
+
+        // An environment has one alert for all its contracts, which a new suspension keeps open. The contracts are
+        // sorted by id, so the causes of one environment are adjacent.
         causes.dedup_by(|later, earlier| later.environment == earlier.environment);
         resumed.retain(|id| {
             causes.iter().all(|cause| cause.environment.as_ref() != Some(&id.config.environment))
@@ -157,7 +174,7 @@ impl State {
     pub(super) fn end_of_suspensions(&self, ended: &[&ContractId]) -> Vec<Event> {
         let environments: BTreeSet<_> = ended.iter().map(|id| id.config.environment_id()).collect();
         let is_clear = |id: &&EnvironmentId| {
-            self.contracts_in(id).all(|one| !one.is_suspended || ended.contains(&&one.id))
+            self.contracts_in(id).all(|contract| !contract.is_suspended || ended.contains(&&contract.id))
         };
         environments
             .iter()

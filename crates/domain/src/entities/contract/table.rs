@@ -23,14 +23,14 @@ impl State {
     /// The contracts of a config, sorted by consumer.
     pub fn contracts_of(&self, id: &ConfigId) -> impl Iterator<Item = &Contract> + use<'_> {
         let id = id.clone();
-        self.contracts_from(id.clone()).take_while(move |one| one.id.config == id)
+        self.contracts_from(id.clone()).take_while(move |contract| contract.id.config == id)
     }
 
     /// The contracts of an environment, sorted by key.
     pub fn contracts_in(&self, id: &EnvironmentId) -> impl Iterator<Item = &Contract> + use<'_> {
         let id = id.clone();
         self.contracts_from(id.config(&ConfigKey::min()))
-            .take_while(move |one| one.id.config.environment_id() == id)
+            .take_while(move |contract| contract.id.config.environment_id() == id)
     }
 
     pub(crate) fn project_contracts(
@@ -39,7 +39,7 @@ impl State {
     ) -> impl Iterator<Item = &Contract> + use<'_> {
         let first = EnvironmentId { project: project.clone(), name: EnvironmentName::min() };
         self.contracts_from(first.config(&ConfigKey::min()))
-            .take_while(move |one| one.id.config.project == first.project)
+            .take_while(move |contract| contract.id.config.project == first.project)
     }
 
     pub fn has_contracts(&self, project: &ProjectName) -> bool {
@@ -48,7 +48,7 @@ impl State {
 
     /// The numbers of contracts that are in force, and that are suspended.
     pub fn contract_counts(&self) -> (u64, u64) {
-        let suspended = self.all_contracts().filter(|one| one.is_suspended).count();
+        let suspended = self.all_contracts().filter(|contract| contract.is_suspended).count();
         ((self.contracts.len() - suspended) as u64, suspended as u64)
     }
 }

@@ -27,7 +27,7 @@ impl PolicyClause<'_> {
 impl PolicyRules {
     /// The clause for a config with this key and this schema.
     pub fn clause_for(&self, key: &ConfigKey, schema: Option<&SchemaName>) -> PolicyClause<'_> {
-        match self.exceptions().iter().position(|one| one.covers(key, schema)) {
+        match self.exceptions().iter().position(|exception| exception.covers(key, schema)) {
             Some(index) => self.exception_clause(index),
             None => {
                 PolicyClause { exception: None, approvals: self.approvals, min_plan: self.min_plan.as_ref() }

@@ -53,10 +53,12 @@ impl PolicyException {
             let id = environment.config(key);
             self.matches(state, &id) && state.stack(&id).exists()
         };
+
         if let Some(name) = self.schema.clone() {
             let bound = state.bound.get(&SchemaId { project: environment.project.clone(), name });
             return bound.into_iter().flatten().any(|layer| is_match(&layer.key));
         }
+
         let chain = state.chain(environment);
         let has_prefix = |prefix: &String| {
             let start =
@@ -98,7 +100,8 @@ impl PolicyRules {
         environment: &EnvironmentId,
     ) -> BTreeSet<&'a ConfigKey> {
         let chain = state.chain(environment);
-        let schemas: BTreeSet<_> = self.exceptions().iter().filter_map(|one| one.schema.clone()).collect();
+        let schemas: BTreeSet<_> =
+            self.exceptions().iter().filter_map(|exception| exception.schema.clone()).collect();
         let bound = |name| state.bound.get(&SchemaId { project: environment.project.clone(), name });
         let is_in_chain = |layer: &&ConfigId| chain.iter().any(|below| below.name == layer.environment);
         schemas.into_iter().filter_map(bound).flatten().filter(is_in_chain).map(|layer| &layer.key).collect()
@@ -112,6 +115,6 @@ impl PolicyRules {
         self.exceptions()
             .iter()
             .zip(1..)
-            .find_map(|(one, number)| Some(format!("exception {number} {}", one.fault()?)))
+            .find_map(|(exception, number)| Some(format!("exception {number} {}", exception.fault()?)))
     }
 }

@@ -71,7 +71,9 @@ impl PolicyRules {
 
     /// The minimum plans of the policy and of its exceptions.
     pub fn plans(&self) -> impl Iterator<Item = &RolloutPlan> {
-        self.min_plan.iter().chain(self.exceptions().iter().filter_map(|one| one.min_plan.as_ref()))
+        self.min_plan
+            .iter()
+            .chain(self.exceptions().iter().filter_map(|exception| exception.min_plan.as_ref()))
     }
 
     /// Takes from `old` each member of format version 4 that these rules lack. Older clients do not send them.
@@ -97,13 +99,13 @@ impl PolicyRules {
 
     /// The most approvals that any change needs.
     fn most_approvals(&self) -> u32 {
-        self.exceptions().iter().filter_map(|one| one.approvals).fold(self.approvals, u32::max)
+        self.exceptions().iter().filter_map(|exception| exception.approvals).fold(self.approvals, u32::max)
     }
 
     /// The freeze at this time; of several, the one that ends last.
     pub fn freeze_at(&self, at: Timestamp) -> Option<Freeze> {
-        let weekly = self.next_weekly_freeze(at).filter(|one| one.from <= at);
-        weekly.into_iter().chain(self.dated_freeze_at(at).cloned()).max_by_key(|one| one.until)
+        let weekly = self.next_weekly_freeze(at).filter(|freeze| freeze.from <= at);
+        weekly.into_iter().chain(self.dated_freeze_at(at).cloned()).max_by_key(|freeze| freeze.until)
     }
 
     /// As [`Self::freeze_at`], but it lasts until the first moment that no freeze covers.
@@ -116,11 +118,14 @@ impl PolicyRules {
     /// The period of a weekly freeze that is in force and ends last, or else the next one.
     pub fn next_weekly_freeze(&self, at: Timestamp) -> Option<Freeze> {
         let periods = self.weekly_freezes().iter().filter_map(|weekly| weekly.period_from(at));
-        periods.min_by_key(|one| (one.from.max(at), std::cmp::Reverse(one.until)))
+        periods.min_by_key(|freeze| (freeze.from.max(at), std::cmp::Reverse(freeze.until)))
     }
 
     fn dated_freeze_at(&self, at: Timestamp) -> Option<&Freeze> {
-        self.freezes.iter().filter(|one| (one.from..one.until).contains(&at)).max_by_key(|one| one.until)
+        self.freezes
+            .iter()
+            .filter(|freeze| (freeze.from..freeze.until).contains(&at))
+            .max_by_key(|freeze| freeze.until)
     }
 
     pub fn counts(&self, user: &UserId) -> bool {
@@ -135,6 +140,7 @@ impl PolicyRules {
             (None, Some(_)) => old.most_approvals() == 0,
             (Some(new), Some(listed)) => old.most_approvals() == 0 || new.is_subset(listed),
         };
+        // Several adjoining freezes may cover an old one together. The part that has passed need not be covered.
         let stays_frozen = |freeze: &Freeze| {
             let ends =
                 std::iter::successors(Some(freeze.from.max(at)), |at| Some(self.dated_freeze_at(*at)?.until));
@@ -144,15 +150,16 @@ impl PolicyRules {
             .min_plan
             .as_ref()
             .is_none_or(|old| self.min_plan.as_ref().is_some_and(|new| new.shortfall(old, place).is_none()));
+        let stays_frozen_weekly =
+            |old: &WeeklyFreeze| self.weekly_freezes().iter().any(|new| new.includes(old, at));
+
+        // Every change to the exceptions counts as a loosening.
         self.approvals >= old.approvals
             && keeps_plan
             && self.exceptions() == old.exceptions()
             && has_no_new_approver
             && old.freezes.iter().all(stays_frozen)
-            && old
-                .weekly_freezes()
-                .iter()
-                .all(|old| self.weekly_freezes().iter().any(|new| new.includes(old, at)))
+            && old.weekly_freezes().iter().all(stays_frozen_weekly)
     }
 }
 

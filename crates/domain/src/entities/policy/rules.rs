@@ -24,6 +24,7 @@ impl PolicyRules {
         ] {
             within(limit, count.saturating_sub(1), max)?;
         }
+
         if listed.is_some_and(|listed| listed < approvals.max(1)) {
             return Err(ReviewRefusal::TooFewApprovers { approvals: self.most_approvals().max(1) }.into());
         }
@@ -33,6 +34,7 @@ impl PolicyRules {
         if let Some(fault) = self.exception_fault() {
             return Err(ReviewRefusal::InvalidException(fault).into());
         }
+
         // An environment of a present plan may have been deleted. That must not prevent a freeze.
         let is_new = |plan: &&RolloutPlan| {
             state.policy(id).is_none_or(|old| old.rules.plans().all(|old| old != *plan))
@@ -117,6 +119,9 @@ impl State {
     /// The policies of a project, sorted by environment.
     pub fn policies<'a>(&'a self, project: &'a ProjectName) -> impl Iterator<Item = &'a Policy> + 'a {
         let start = EnvironmentId { project: project.clone(), name: EnvironmentName::min() };
-        self.policies.range(start..).map(|(_, one)| one).take_while(move |one| one.id.project == *project)
+        self.policies
+            .range(start..)
+            .map(|(_, policy)| policy)
+            .take_while(move |policy| policy.id.project == *project)
     }
 }

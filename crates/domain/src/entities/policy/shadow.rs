@@ -22,8 +22,8 @@ impl PolicyRules {
         }
         let all = self.exceptions();
         let shadowed = |(index, later): (usize, &PolicyException)| {
-            all[..index].iter().zip(1..).find_map(|(one, earlier)| {
-                Some(ShadowedException { number: index + 1, earlier, scope: one.shadow_on(later)? })
+            all[..index].iter().zip(1..).find_map(|(exception, earlier)| {
+                Some(ShadowedException { number: index + 1, earlier, scope: exception.shadow_on(later)? })
             })
         };
         all.iter().enumerate().filter_map(shadowed).collect()
@@ -38,7 +38,8 @@ impl PolicyRules {
         key: &ConfigKey,
         schema: Option<&SchemaName>,
     ) -> Vec<ShadowedException> {
-        let mut matching = self.exceptions().iter().enumerate().filter(|(_, one)| one.covers(key, schema));
+        let mut matching =
+            self.exceptions().iter().enumerate().filter(|(_, exception)| exception.covers(key, schema));
         let Some((first_index, first)) = matching.next() else { return Vec::new() };
         let applied = self.exception_clause(first_index);
 

@@ -123,7 +123,7 @@ impl WeeklyFreeze {
 
     /// The offset at this time in milliseconds, and the later changes.
     fn offsets_from(&self, at: Timestamp) -> (i64, &[ZoneOffset]) {
-        let (past, later) = self.offsets.split_at(self.offsets.partition_point(|one| one.from <= at));
-        (past.last().or(later.first()).map_or(0, |one| i64::from(one.seconds) * 1000), later)
+        let (past, later) = self.offsets.split_at(self.offsets.partition_point(|offset| offset.from <= at));
+        (past.last().or(later.first()).map_or(0, |offset| i64::from(offset.seconds) * 1000), later)
     }
 }

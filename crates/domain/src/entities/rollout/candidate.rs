@@ -25,7 +25,9 @@ impl State {
             Command::Transact { operations, message } => (operations.clone(), message),
             _ => return Err(ReviewRefusal::NotOfDocuments.into()),
         };
+
         let proposal = Proposal {
+            // A placeholder: the operations are decided one by one, and none of them reads this command.
             command: Command::Migrate,
             actor: Actor::System,
             request_id: RequestId::parse("candidate").expect("a word is an id"),
@@ -35,6 +37,7 @@ impl State {
             user_rights: None,
             provenance: Provenance::default(),
         };
+        // No change is newer than this revision. The locks of the rollout keep the inputs of the real check fixed.
         let checked = Some(Revision(u64::MAX));
         let decision = Decision {
             state: self,
@@ -43,8 +46,12 @@ impl State {
             checked,
             overwrites: None,
         };
+
         let mut events = Vec::new();
-        for mut operation in operations.into_iter().filter(|one| !matches!(one, Operation::Check { .. })) {
+        let writes = operations.into_iter().filter(|operation| !matches!(operation, Operation::Check { .. }));
+        for mut operation in writes {
+            // The stored command names the schema version at its submission, which may no longer be the newest. The
+            // start of the rollout has validated the document again.
             if let Operation::Put(write) = &mut operation {
                 let binding = match &write.binding {
                     BindingChange::Keep => self.config(&write.id).and_then(|config| config.binding.as_ref()),
@@ -55,11 +62,14 @@ impl State {
             }
             events.extend(decision.operation(&operation, message)?);
         }
+
+        // A new config got the artificial time of the proposal above.
         for event in &mut events {
             if let crate::Event::ConfigPut(new) = event {
                 new.created_at = new.created_at.min(rollout.started_at);
             }
         }
+
         let mut commit = Commit {
             revision: self.revision().next(),
             at: rollout.started_at,

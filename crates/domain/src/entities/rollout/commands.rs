@@ -1,4 +1,8 @@
 //! The steps of a rollout. Its start and its end as an applied change are commands of its request.
+//!
+//! The leader judges the instances, whose reports are not in the state. The state enforces the order of the steps, the
+//! minimum bake and the pauses. A step that changes the cohort names the revision of the step before, so it is refused
+//! if it arrives twice, or after a pause that its proposer had not seen.
 
 use super::events::{RolloutEvent, RolloutStep};
 use crate::entities::rules::{Decision, EntityCommand, within};
@@ -62,6 +66,7 @@ pub struct CohortPlacement {
 
 impl<'a> EntityCommand<'a> for &'a RolloutCommand {
     fn properties(&self) -> CommandProperties<'a> {
+        // Whatever stops a rollout is upkeep, so that it works on full disks and in a read-only cluster.
         let weight = match self.action {
             RolloutAction::Place(_)
             | RolloutAction::Admit(_)
@@ -74,6 +79,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
             | RolloutAction::FailGuard { .. }
             | RolloutAction::ReportPause => CommandWeight::Upkeep,
         };
+
         let version = match &self.action {
             RolloutAction::Admit(_) | RolloutAction::ReportPause => COHORT_FORMAT_VERSION,
             RolloutAction::AbortAtOnce { findings, .. }
@@ -95,6 +101,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
         let who = decision.proposal.principal();
         let at = decision.proposal.at;
         let request = state.visible_change(who, &self.id, at)?;
+
         match self.action {
             RolloutAction::Place(_)
             | RolloutAction::Admit(_)
@@ -107,6 +114,7 @@ impl<'a> EntityCommand<'a> for &'a RolloutCommand {
                 state.may_stop(who, request, at)?;
             }
         }
+
         let is_stopped = request.ending_at(at) == Some(Ending::Aborted) || request.is_undone();
         let step = match &self.action {
             RolloutAction::Place(placement) => placed(request, *placement, at)?,
@@ -158,6 +166,7 @@ fn baked<'a>(
     if at < end { Err(ReviewRefusal::Baking(end)) } else { Ok(stage) }
 }
 
+/// The step that sets the threshold of a stage. It may begin the next stage, or widen the present one.
 fn placed(
     request: &ChangeRequest,
     placement: CohortPlacement,
@@ -170,32 +179,38 @@ fn placed(
     if after != rollout.stepped || !is_in_order || stage >= plan.stages.len() || rollout.cohort.is_some() {
         return Err(ReviewRefusal::StepOutdated);
     }
+
     if rollout.is_paused {
         return Err(ReviewRefusal::StageHeld);
     }
     if stage > 0 && stage == rollout.stages.len() {
         request.require_stage_ended(after, at)?;
     }
+
     let threshold = if plan.stages[stage].percent == 100 { u64::MAX } else { threshold };
     Ok(RolloutStep::Placed { stage, start: StageStart { threshold, expected, at } })
 }
 
+/// The step that admits instances by name, to the present stage or to the next one.
 fn admitted(request: &ChangeRequest, wave: &CohortWave, at: Timestamp) -> Result<RolloutStep, ReviewRefusal> {
     let (plan, rollout) = request.require_rolling(at)?;
     let begins = wave.stage == rollout.stages.len();
     let is_in_order = wave.stage < plan.stages.len()
         && (begins || wave.stage + 1 == rollout.stages.len())
         && (!wave.opens || wave.stage + 1 == plan.stages.len());
+    // A rollout that began with thresholds keeps them. A cohort by name would replace the instances that they select.
     let has_thresholds = rollout.cohort.is_none() && !rollout.stages.is_empty();
     if wave.after != rollout.stepped || !is_in_order || has_thresholds {
         return Err(ReviewRefusal::StepOutdated);
     }
+
     if rollout.is_paused {
         return Err(ReviewRefusal::StageHeld);
     }
     if begins && wave.stage > 0 {
         request.require_stage_ended(wave.after, at)?;
     }
+
     Ok(RolloutStep::Admitted { wave: Box::new(wave.clone()), begins, at })
 }
 
@@ -248,11 +263,14 @@ impl Decision<'_> {
                 ROLLOUTS_PER_ENVIRONMENT_MAX,
             )?;
         }
+
+        // These schemas are locked until the rollout ends, so that the candidates stay valid.
         let mut schemas = BTreeSet::new();
         for event in planned {
             match event {
                 Event::ConfigPut(new) => {
-                    schemas.extend(new.near.iter().chain(new.schema.iter().map(|one| &one.name)).cloned());
+                    schemas
+                        .extend(new.near.iter().chain(new.schema.iter().map(|schema| &schema.name)).cloned());
                 }
                 Event::ConfigDeleted(gone) => schemas.extend(gone.near.iter().cloned()),
                 _ => {}

@@ -67,6 +67,7 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
         if matches!(self.step, RolloutStep::Started { .. }) {
             state.update_reach(&self.label.id);
         }
+
         let guard = |state, reason, ends_at| {
             Some(RolloutGuard { state, reason, ends_at, revision: committed.revision })
         };
@@ -88,6 +89,8 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                     pause: None,
                 })
             });
+
+            // Every step, even a pause, outdates the commands that the leader has based on the step before.
             rollout.stepped = committed.revision;
             match &self.step {
                 RolloutStep::Started { schemas } => rollout.schemas.clone_from(schemas),
@@ -96,10 +99,12 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                         rollout.stages.get(*stage).is_some_and(|old| old.threshold == start.threshold);
                     rollout.stages.truncate(*stage);
                     rollout.stages.push(*start);
+                    // A manual stage was released for the cohort that it had. A wider one must be released again.
                     rollout.is_released &= is_same;
                 }
                 RolloutStep::Admitted { wave, begins, at: now } => {
-                    // The clock of the leader before may have been ahead.
+                    // A later wave keeps the start of its stage. The start only moves back, in case the clock of the
+                    // previous leader was ahead.
                     let at = rollout.stages.get(wave.stage).map_or(*now, |begun| begun.at.min(*now));
                     rollout.stages.truncate(wave.stage);
                     rollout.stages.push(StageStart { threshold: 0, expected: wave.expected, at });
@@ -131,6 +136,8 @@ impl<'a> EntityEvent<'a> for &'a Box<RolloutEvent> {
                 }
             }
         });
+
+        // The mark tells watches that an instance may now get other documents, although no config was written.
         if self.spreads() {
             state.mark_rollout(&self.label.id, committed.revision);
         }

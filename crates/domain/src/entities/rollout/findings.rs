@@ -185,9 +185,10 @@ impl CohortStanding {
 impl StageFindings {
     /// Roughly its size, in bytes.
     pub(crate) fn bytes(&self) -> usize {
-        let members = self.members.iter().map(|one| 256 + one.reason.as_ref().map_or(0, String::len));
-        let checks = self.checks.iter().map(|one| 256 + one.query.len() + 64 * one.history.len());
-        let signals = self.groups.iter().flat_map(|one| &one.signals).map(|one| 256 + 64 * one.history.len());
+        let members = self.members.iter().map(|member| 256 + member.reason.as_ref().map_or(0, String::len));
+        let checks = self.checks.iter().map(|check| 256 + check.query.len() + 64 * check.history.len());
+        let signals = self.groups.iter().flat_map(|group| &group.signals);
+        let signals = signals.map(|signal| 256 + 64 * signal.history.len());
         let measures = self
             .groups
             .iter()
@@ -203,7 +204,7 @@ impl StageFindings {
         earlier.find(|version| self.clone().in_format(*version) == *self).unwrap_or(STOP_CODE_FORMAT_VERSION)
     }
 
-    /// Without what this format version cannot store.
+    /// The findings without the parts that this format version cannot store.
     #[must_use]
     pub fn in_format(mut self, version: u32) -> Self {
         if version < STOP_CODE_FORMAT_VERSION {
@@ -218,7 +219,7 @@ impl StageFindings {
         if version < COHORT_FORMAT_VERSION {
             self.groups.clear();
             self.counts.sick = 0;
-            self.members.retain(|one| one.standing != CohortStanding::Sick);
+            self.members.retain(|member| member.standing != CohortStanding::Sick);
             for member in &mut self.members {
                 member.group = None;
             }

@@ -74,12 +74,16 @@ impl Decision<'_> {
         Ok(events)
     }
 
-    /// The proposer has read the earlier documents: `decide` cannot read the archive.
+    /// Undoes a request during its guard. `command` has the earlier documents, because `decide` cannot read the
+    /// archive.
     pub(crate) fn undo(&self, undo: &GuardUndo, command: &Command) -> Result<Vec<Event>, Rejection> {
         let who = self.proposal.principal();
         let request = self.state.visible_change(who, &undo.id, self.proposal.at)?;
         self.state.may_stop(who, request, self.proposal.at)?;
         request.require_guarded()?;
+
+        // An undo needs no right to write, and passes every policy. So it must restore exactly the targets of the
+        // request, in their order. Only flags may follow them.
         let operations = command.properties().operations;
         let targets = || request.targets.iter().filter(|target| target.is_guarded);
         // A flag may have begun to use a segment of the request since then.
@@ -88,12 +92,14 @@ impl Decision<'_> {
                 && self.state.has_built_in(operation.id(), crate::FLAG_SCHEMA)
                 && matches!(operation, Operation::Put(write) if write.sealing.unsealed.is_empty())
         };
-        if operations.is_empty()
-            || !operations.get(targets().count()..).is_some_and(|rest| rest.iter().all(follows_segment))
-            || !operations.iter().zip(targets()).all(|(operation, target)| restores(operation, target))
-        {
+        let only_flags_follow =
+            || operations.get(targets().count()..).is_some_and(|rest| rest.iter().all(follows_segment));
+        let restores_targets =
+            || operations.iter().zip(targets()).all(|(operation, target)| restores(operation, target));
+        if operations.is_empty() || !only_flags_follow() || !restores_targets() {
             return Err(ReviewRefusal::DigestMismatch(undo.id.number).into());
         }
+
         let mut events = Decision { authority: Authority::Granted, ..*self }.events(command)?;
         if request.has_measure_rules() {
             let reason = format!("it builds on change request {}, which was undone", undo.id.number);
@@ -105,6 +111,7 @@ impl Decision<'_> {
 
         let message = format!("change request {} was undone", undo.id.number);
         self.alert_about(request, AlertKind::ChangeUndone, with_reason(message, &undo.reason), &mut events);
+        // The end of the guard comes last: that is how `undone` recognises an undo for the gate and the locks.
         events.extend(ended(request, GuardState::Undone, &undo.reason, &undo.findings));
         Ok(events)
     }

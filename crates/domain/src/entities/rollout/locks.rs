@@ -21,6 +21,7 @@ struct RolloutLock<'a> {
 
 impl<'a> RolloutLock<'a> {
     fn of(state: &'a State, request: &'a ChangeRequest) -> Self {
+        // Preconditions on other configs lock nothing. Otherwise the right to read a key would be enough to lock it.
         Self::on(state, request, request.layers())
     }
 
@@ -29,6 +30,7 @@ impl<'a> RolloutLock<'a> {
         for layer in layers {
             written.entry(layer.environment_id()).or_default().push(&layer.key);
         }
+
         let mut keys: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
         for (environment, written) in &written {
             for near in state.near(environment) {
@@ -49,10 +51,12 @@ impl<'a> RolloutLock<'a> {
     /// Why the event ends the guard of the request. A write in an environment that is newer than the rollout does not.
     fn overtaking(&self, event: &Event) -> Option<String> {
         let is_new = |id: &ConfigId| {
-            let created = self.state.environment(&id.environment_id()).map(|found| found.revision);
+            let created =
+                self.state.environment(&id.environment_id()).map(|environment| environment.revision);
             created > self.request.rollout.as_ref().map(|rollout| rollout.revision)
         };
         let written = |id: &ConfigId| (!is_new(id)).then(|| format!("{} was changed again", id.key));
+
         match event {
             _ if locked_project(event) != Some(&self.request.id.project) || !self.blocks(event) => None,
             Event::ConfigPut(new) => written(&new.id),
@@ -67,7 +71,7 @@ impl<'a> RolloutLock<'a> {
         }
     }
 
-    /// An event of another kind changes no document, base or schema. The project is the same.
+    /// Whether the event changes something that is locked. The caller has checked that it is in the same project.
     fn blocks(&self, event: &Event) -> bool {
         match event {
             Event::ConfigPut(new) => self.has_layer(&new.id),
@@ -105,28 +109,26 @@ impl State {
         if !self.has_rollouts() || planted!(RolloutWithoutLock) {
             return Ok(());
         }
-        // Such an undo aborts the rollouts in its way.
-        if super::guard::undone(events)
-            .and_then(|id| self.change(id))
-            .is_some_and(ChangeRequest::has_measure_rules)
-        {
+
+        // An emergency change aborts the rollouts in its way, and so does the undo of a request of format version 5 or
+        // later.
+        let undone_request = super::guard::undone(events).and_then(|id| self.change(id));
+        if undone_request.is_some_and(ChangeRequest::has_measure_rules) {
             return Ok(());
         }
         let own = match review_outcome(events) {
             Some((_, ReviewOutcome::Emergency { .. })) => return Ok(()),
             other => other.map(|(id, _)| id),
         };
+
         let projects: BTreeSet<&ProjectName> = events.iter().filter_map(locked_project).collect();
-        for request in projects
-            .into_iter()
-            .flat_map(|project| self.rollouts_of(project))
-            .filter(|one| Some(&one.id) != own)
-        {
+        let rollouts = projects.into_iter().flat_map(|project| self.rollouts_of(project));
+        // The end of a rollout writes the very layers that it has locked.
+        for request in rollouts.filter(|request| Some(&request.id) != own) {
             let lock = RolloutLock::of(self, request);
-            if events
-                .iter()
-                .any(|event| locked_project(event) == Some(&request.id.project) && lock.blocks(event))
-            {
+            let is_blocked =
+                |event: &Event| locked_project(event) == Some(&request.id.project) && lock.blocks(event);
+            if events.iter().any(is_blocked) {
                 return Err(ReviewRefusal::RolloutInProgress(request.id.number).into());
             }
         }
@@ -146,7 +148,8 @@ impl State {
         let projects: BTreeSet<&ProjectName> = events.iter().filter_map(locked_project).collect();
         let overtaken = |request: &ChangeRequest| {
             let lock = RolloutLock::on(self, request, request.changed_layers());
-            Some(request.guard_overtaken(&events.iter().find_map(|event| lock.overtaking(event))?))
+            let cause = events.iter().find_map(|event| lock.overtaking(event))?;
+            Some(request.guard_overtaken(&cause))
         };
         let guards = projects.into_iter().flat_map(|project| self.guards_of(project));
         guards

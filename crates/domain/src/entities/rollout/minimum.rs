@@ -22,20 +22,23 @@ impl RolloutPlan {
             Some(UntestedRule::Refuse) => 2,
         };
         let has_check = |check| self.checks.iter().any(|own| own.is_as_tight_as(check));
-        let at_most = |member: &str, own: u32, most: u32| {
-            (own > most).then(|| format!("{member} is {own}, and must be at most {most}"))
+        let at_most = |field: &str, own: u32, most: u32| {
+            (own > most).then(|| format!("{field} is {own}, and must be at most {most}"))
         };
-        let at_least = |member: &str, own: Option<u32>, least: Option<u32>| {
+        let at_least = |field: &str, own: Option<u32>, least: Option<u32>| {
             let own = own.unwrap_or(0);
             let least = least.unwrap_or(0);
-            (own < least).then(|| format!("{member} is {own}, and must be at least {least}"))
+            (own < least).then(|| format!("{field} is {own}, and must be at least {least}"))
         };
-        let set = |member: &str, own: bool, is_demanded: bool| {
-            (is_demanded && !own).then(|| format!("{member} must be true"))
+        let set = |field: &str, own: bool, is_demanded: bool| {
+            (is_demanded && !own).then(|| format!("{field} must be true"))
         };
+
         let untested = if min.untested.is_some() { "must be refuse" } else { "must not be allow" };
         let is_demanded = |measure: &&Measure| min.judges_signals() && !min.ignores(**measure);
         let wrongly_ignored = self.ignore.iter().flatten().find(is_demanded);
+
+        // The first shortfall becomes a part of the refusal, so this order must not change.
         let shortfalls = [
             self.missing_stage(min, place),
             at_most("abort_after_failures", self.abort_after_failures, min.abort_after_failures),
@@ -58,7 +61,8 @@ impl RolloutPlan {
         shortfalls.into_iter().flatten().next()
     }
 
-    /// `None` if it reaches nobody beyond a stage of `min` before a cohort that stands for that stage has baked as long.
+    /// The first stage of `min` that this plan skips, in words. The plan may go beyond a stage of `min` only after one
+    /// of its own stages has [stood for it](PlanStage::stands_for). It may have further stages in between.
     fn missing_stage(&self, min: &Self, place: PlanPlace<'_>) -> Option<String> {
         let is_here = |stage: &&PlanStage| stage.reaches(place.environment);
         let mut passed = 0;
@@ -73,11 +77,13 @@ impl RolloutPlan {
                     next.demand_text()
                 ));
             }
+
             // Only the last stage stands for the last one of `min`, which is everyone.
             let is_in_turn = passed + 1 < min.stages.len() || at + 1 == self.stages.len();
             let before = min.stages[..passed].iter().rfind(is_here);
             passed += usize::from(is_in_turn && stage.stands_for(next, before, place));
         }
+
         min.stages.get(passed).map(|next| format!("at their end, its stages need {}", next.demand_text()))
     }
 }

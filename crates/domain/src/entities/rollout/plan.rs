@@ -133,7 +133,7 @@ impl MetricCheck {
             || self.query.len() > CHECK_QUERY_BYTES_MAX
         {
             format!("a query of 1 to {CHECK_QUERY_BYTES_MAX} bytes")
-        } else if self.query.chars().any(|one| one.is_control() && !one.is_whitespace()) {
+        } else if self.query.chars().any(|character| character.is_control() && !character.is_whitespace()) {
             "a query without control characters".to_owned()
         } else if !(1..=CHECK_INTERVAL_SECONDS_MAX).contains(&self.interval_seconds) {
             format!("an interval of 1 to {CHECK_INTERVAL_SECONDS_MAX} seconds")
@@ -227,8 +227,11 @@ impl RolloutPlan {
     /// Why the plan cannot be used; `None` if it can.
     pub fn fault(&self) -> Option<String> {
         let any = |is_wrong: fn(&PlanStage) -> bool| self.stages.iter().any(is_wrong);
-        let is_repeated =
-            |(at, one): (usize, &MetricCheck)| self.checks[..at].iter().any(|other| other.name == one.name);
+        let is_repeated = |(at, check): (usize, &MetricCheck)| {
+            self.checks[..at].iter().any(|other| other.name == check.name)
+        };
+
+        // The first broken rule becomes a part of the refusal, so this order must not change.
         let rules = [
             (
                 !(1..=STAGES_PER_PLAN_MAX).contains(&self.stages.len()),
@@ -285,6 +288,7 @@ impl RolloutPlan {
             ),
             (self.min_events > Some(0) && !self.judges_signals(), "min_events needs signals".to_owned()),
         ];
+
         let broken = rules.into_iter().find_map(|(is_broken, rule)| is_broken.then_some(rule));
         broken.or_else(|| self.checks.iter().find_map(MetricCheck::fault))
     }

@@ -160,9 +160,9 @@ mod tests {
             };
             (0..10_000).filter(|number| rank(number) < u64::MAX / 20).collect()
         };
-        let one = first_tenth(41);
-        let other = first_tenth(42);
-        assert!((900..1100).contains(&one.len()), "{}", one.len());
-        assert!((60..140).contains(&one.intersection(&other).count()));
+        let first = first_tenth(41);
+        let second = first_tenth(42);
+        assert!((900..1100).contains(&first.len()), "{}", first.len());
+        assert!((60..140).contains(&first.intersection(&second).count()));
     }
 }

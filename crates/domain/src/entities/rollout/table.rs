@@ -45,8 +45,10 @@ impl State {
 
     /// Does nothing unless the request is rolling.
     pub(crate) fn mark_rollout(&mut self, id: &ChangeRequestId, revision: Revision) {
-        let names =
-            self.change(id).filter(|request| request.is_rolling()).map(|one| one.environments.clone());
+        let names = self
+            .change(id)
+            .filter(|request| request.is_rolling())
+            .map(|request| request.environments.clone());
         for name in names.into_iter().flatten() {
             let environment = EnvironmentId { project: id.project.clone(), name };
             if self.environment(&environment).is_some() {
@@ -66,8 +68,9 @@ impl State {
     /// Takes a deleted environment out of rollouts and guards: a later one of the same name must not get their candidates.
     pub(crate) fn leave_rollouts(&mut self, id: &EnvironmentId) {
         let active = self.rollouts_of(&id.project).chain(self.guards_of(&id.project));
-        let reaching = active.filter(|one| one.has_cohort_rules && one.environments.contains(&id.name));
-        for request in reaching.map(|one| one.id.clone()).collect::<Vec<_>>() {
+        let reaching =
+            active.filter(|request| request.has_cohort_rules && request.environments.contains(&id.name));
+        for request in reaching.map(|request| request.id.clone()).collect::<Vec<_>>() {
             self.edit_change(&request, |request| request.environments.retain(|name| *name != id.name));
         }
     }
