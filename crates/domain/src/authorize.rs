@@ -72,6 +72,9 @@ pub fn authorize(
             grants.iter().map(|grant| (grant.scope(), &grant.permissions)).collect()
         }
     };
+
+    // One grant must have both the scope and the permission. Otherwise a viewer of one project who is an editor of
+    // another could write to both.
     let mut reached = rights.iter().filter(|(scope, _)| reaches(*scope, permission, resource)).peekable();
     if reached.peek().is_none() {
         return Err(Denial::OutOfScope);
@@ -106,13 +109,15 @@ pub fn authorize_somewhere(
     at: Timestamp,
 ) -> Result<(), Denial> {
     let has = |scope: Scope<'_>, held: &BTreeSet<Permission>| {
-        scope.project.is_none_or(|own| own == project) && permissions.iter().any(|one| held.contains(one))
+        scope.project.is_none_or(|own| own == project)
+            && permissions.iter().any(|permission| held.contains(permission))
     };
     let allowed = match rights(state, who, at)? {
         EffectiveRights::All => true,
         EffectiveRights::Key(key) => has(key.scope(), &key.permissions),
         EffectiveRights::Grants(grants) => grants.iter().any(|grant| has(grant.scope(), &grant.permissions)),
     };
+
     match permissions.first() {
         Some(first) if !allowed => Err(Denial::MissingPermission(*first)),
         _ => Ok(()),
@@ -136,6 +141,7 @@ fn reaches(scope: Scope<'_>, permission: Permission, resource: Resource<'_>) -> 
             .key_prefixes
             .is_none_or(|allowed| allowed.iter().any(|prefix| text.starts_with(prefix.as_str())))
     };
+
     match resource {
         Resource::Platform => scope.project.is_none() && (whole_project || permission.reads_project()),
         Resource::Project(project) => owns(project) && (whole_project || permission.reads_project()),

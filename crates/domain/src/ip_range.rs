@@ -36,6 +36,7 @@ impl IpRange {
             Some(_) => return None,
             None => all_bits,
         };
+
         let is_first = left_aligned(first).checked_shl(prefix_bits).unwrap_or(0) == 0;
         (prefix_bits <= all_bits && is_first && first == first.to_canonical())
             .then_some(Self { first, prefix_bits })

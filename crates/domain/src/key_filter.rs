@@ -54,6 +54,7 @@ impl KeyFilter {
         if self.is_everything() {
             return vec![KeyRange { text: String::new(), exact: false }];
         }
+
         let mut ranges: Vec<KeyRange> = Vec::new();
         for prefix in &self.prefixes {
             // Skip a prefix that a shorter prefix covers. The prefixes are sorted, so that shorter prefix can only be
@@ -62,6 +63,7 @@ impl KeyFilter {
                 ranges.push(KeyRange { text: prefix.clone(), exact: false });
             }
         }
+
         let covered = |key: &str| self.prefixes.iter().any(|prefix| key.starts_with(prefix));
         let keys = self.keys.iter().map(ConfigKey::as_str).filter(|key| !covered(key));
         ranges.extend(keys.map(|key| KeyRange { text: key.to_owned(), exact: true }));
@@ -130,10 +132,10 @@ mod tests {
         assert_eq!(range.start(Some(&key("a-z"))), Some(Bound::Included(key("a/0"))));
         assert_eq!(range.start(Some(&key("a/x"))), Some(Bound::Excluded(key("a/x"))));
         assert_eq!(range.start(Some(&key("b"))), None);
-        let one = KeyRange { text: "b".to_owned(), exact: true };
-        assert_eq!(one.start(Some(&key("a"))), Some(Bound::Included(key("b"))));
-        assert_eq!(one.start(Some(&key("b"))), Some(Bound::Excluded(key("b"))));
-        assert_eq!(one.start(Some(&key("b/c"))), None);
+        let exact_range = KeyRange { text: "b".to_owned(), exact: true };
+        assert_eq!(exact_range.start(Some(&key("a"))), Some(Bound::Included(key("b"))));
+        assert_eq!(exact_range.start(Some(&key("b"))), Some(Bound::Excluded(key("b"))));
+        assert_eq!(exact_range.start(Some(&key("b/c"))), None);
     }
 
     #[test]

@@ -49,7 +49,9 @@ impl BuiltInRole {
 
     /// The permissions of the role while the format version `version` is active.
     pub fn permissions_in(self, version: u32) -> BTreeSet<Permission> {
-        let is_included = |one: &Permission| one.least_role() <= self && one.format_version() <= version;
+        let is_included = |permission: &Permission| {
+            permission.least_role() <= self && permission.format_version() <= version
+        };
         Permission::ALL.iter().copied().filter(is_included).collect()
     }
 }

@@ -66,12 +66,14 @@ impl RecordedChange {
         if self.action()? == ChangeAction::ChangeEmergency {
             return Some(RecordedSubject::Emergency);
         }
+
         let (_, path) = self.resource.split_once('/')?;
         let number = || path.rsplit_once('/')?.1.parse().ok();
         let config = |path: &str| {
             let (environment, key) = path.split_once('/')?;
             EnvironmentName::parse(environment).ok().zip(ConfigKey::parse(key).ok())
         };
+
         match self.action.split_once('.')?.0 {
             "alert" => number().map(RecordedSubject::Alert),
             "change" | "rollout" => number().map(RecordedSubject::ChangeRequest),

@@ -52,6 +52,7 @@ impl Decision<'_> {
     fn prune_audit(&self, through: ChainAnchor) -> Result<Vec<Event>, Rejection> {
         self.require_system()?;
         let header = &self.state.header;
+        // Webhooks are delivered from the chain, so entries that one of them still needs must stay.
         let is_retained = header.audit_pruned() < through.revision
             && through.revision <= self.state.delivered_revision()
             && header.gaps.has(through.revision.0);

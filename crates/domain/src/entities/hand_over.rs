@@ -28,7 +28,7 @@ pub enum HandOverItem {
         hash: Digest,
         prefix: String,
     },
-    /// A trust rule, or a join token, which keeps its instances and enrols no more.
+    /// A trust rule or a join token. The token keeps its instances, but cannot enrol new ones.
     Rule(KeyRef),
     Webhook {
         id: WebhookId,
@@ -86,7 +86,7 @@ impl<'a> EntityCommand<'a> for &'a HandOver {
 }
 
 impl Decision<'_> {
-    /// The events after which a join token enrols no more. A trust rule has no secret, and needs none.
+    /// The events that stop a join token from enrolling instances. A trust rule has no secret, and needs no events.
     fn close_rule(&self, key: &KeyRef) -> Result<Vec<Event>, Rejection> {
         let missing = || Rejection::ApiKeyNotFound(key.id.clone());
         let project = key.project.clone().ok_or_else(missing)?;

@@ -85,7 +85,8 @@ impl<'a> CommandProperties<'a> {
 
     /// Whether the command changes this project or anything in it.
     pub fn is_about(&self, project: &ProjectName) -> bool {
-        self.project == Some(project) || self.operations.iter().any(|one| one.id().project == *project)
+        self.project == Some(project)
+            || self.operations.iter().any(|operation| operation.id().project == *project)
     }
 }
 

@@ -93,7 +93,9 @@ impl HarmSymptom {
 impl SuspectChange {
     /// Whether the layer is as this change left it, perhaps under a later version.
     pub fn is_in_force(&self, state: &State) -> bool {
-        state.environment(&self.id.environment_id()).is_some_and(|found| found.revision <= self.revision)
+        state
+            .environment(&self.id.environment_id())
+            .is_some_and(|environment| environment.revision <= self.revision)
             && state.layer_content(&self.id) == self.written
     }
 }

@@ -63,6 +63,8 @@ impl<'a> EntityCommand<'a> for &'a AlertCommand {
                 return Ok(decision.state.raise_alerts(&environment.project, &Actor::System, vec![cause]));
             }
         };
+
+        // A missing alert is reported only after the permissions, so that a stranger cannot find out which exist.
         let alert = decision.state.alert(id);
         let environment = alert.and_then(Alert::environment);
         let resource = environment.as_ref().map_or(Resource::Project(&id.project), Resource::Environment);
@@ -70,10 +72,12 @@ impl<'a> EntityCommand<'a> for &'a AlertCommand {
         decision.require(Permission::EnvironmentRead, resource)?;
         decision.existing_project(&id.project)?;
         let alert = alert.ok_or(ReviewRefusal::NoAlert(id.number))?;
+
         let Actor::User(user) = &decision.proposal.actor else { return Err(ReviewRefusal::NotAUser.into()) };
         if alert.cause.excluded.contains(user) {
             return Err(ReviewRefusal::OwnEmergency.into());
         }
+
         let event = Event::Alert(AlertEvent::Acknowledged { id: id.clone(), cause: alert.cause.clone() });
         Ok((alert.state == AlertState::Open).then_some(event).into_iter().collect())
     }
@@ -187,6 +191,8 @@ impl State {
         if causes.is_empty() {
             return;
         }
+
+        // The state does not have the alerts of the earlier events yet, but their numbers are taken.
         let mut last = self.last_numbers(project).alert;
         let mut count = self.alerts(project).count();
         for event in events.iter() {
@@ -197,6 +203,7 @@ impl State {
                 count += 1;
             }
         }
+
         let mut raised = Vec::new();
         for cause in causes {
             let is_same = |alert: &&Alert| {
@@ -217,6 +224,8 @@ impl State {
             };
             raised.push((id, cause));
         }
+
+        // The sort is stable, so the oldest alerts go first, and open ones only if no others are left.
         let mut old: Vec<&Alert> =
             self.alerts(project).filter(|alert| raised.iter().all(|(id, _)| *id != alert.id)).collect();
         old.sort_by_key(|alert| alert.state == AlertState::Open);
@@ -259,8 +268,10 @@ impl State {
     /// The open alerts of the cluster, for each kind.
     pub fn open_alert_counts(&self) -> Vec<(AlertKind, u64)> {
         let count = |kind| {
-            self.alerts.values().filter(|one| (one.state, one.cause.kind) == (AlertState::Open, kind)).count()
-                as u64
+            self.alerts
+                .values()
+                .filter(|alert| (alert.state, alert.cause.kind) == (AlertState::Open, kind))
+                .count() as u64
         };
         AlertKind::ALL.into_iter().map(|kind| (kind, count(kind))).collect()
     }

@@ -27,7 +27,7 @@ impl Decision<'_> {
             // Nothing would resolve a warning about a rollout that has just ended.
             let request = self.state.change(&ChangeRequestId { project: project.clone(), number });
             request
-                .filter(|one| one.is_rolling() || one.is_guarded())
+                .filter(|request| request.is_rolling() || request.is_guarded())
                 .ok_or(ReviewRefusal::NotRolling(number))?;
         }
 

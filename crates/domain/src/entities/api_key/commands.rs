@@ -81,6 +81,7 @@ impl Decision<'_> {
         if let Some(name) = &key.project {
             self.existing_project(name)?;
         }
+
         let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
         if !self.state.needs_migration() {
             self.within_own_rights(present)?;
@@ -89,6 +90,7 @@ impl Decision<'_> {
         if self.proposal.actor != Actor::System && self.state.is_last_administrator_key(present) {
             return Err(Rejection::LastAdministratorKey(key.id.clone()));
         }
+
         let author = Actor::ApiKey(key.clone());
         Ok([Event::ApiKeyRevoked { key: key.clone() }]
             .into_iter()
@@ -103,6 +105,7 @@ impl Decision<'_> {
         if let Some(name) = &key.project {
             self.existing_project(name)?;
         }
+
         let present = self.state.api_key(key).ok_or_else(|| Rejection::ApiKeyNotFound(key.id.clone()))?;
         if self.state.enrolment_rule(key).is_some() {
             return Err(EnrolmentRefusal::NoSecret.into());
@@ -116,6 +119,7 @@ impl Decision<'_> {
             let max = API_KEY_OVERLAP_MS_MAX;
             return Err(Rejection::LimitReached { limit, max });
         }
+
         let overlap = i64::try_from(overlap_ms).ok().filter(|overlap| *overlap > 0);
         let previous_until = overlap.map(|overlap| Timestamp(self.proposal.at.0.saturating_add(overlap)));
         let key = key.clone();

@@ -26,6 +26,8 @@ impl State {
             let maker = key.origin.clone().map_or_else(|| key.created_by.clone(), Actor::User);
             by_maker.entry(maker).or_default().push(key);
         }
+
+        // Keys without an origin are found through the keys that created them.
         let mut made = by_maker.remove(&Actor::User(user.clone())).unwrap_or_default();
         let mut at = 0;
         while let Some(key) = made.get(at) {

@@ -59,12 +59,13 @@ impl State {
     fn activate(&mut self, version: u32) {
         let added = self.header.active_version + 1..=version;
         let gained = Permission::ALL.iter().filter(|permission| added.contains(&permission.format_version()));
-        let first: Vec<ApiKey> =
+        let administrators: Vec<ApiKey> =
             self.api_keys(None).filter(|key| self.gains_new_permissions(key)).cloned().collect();
-        for mut key in first {
+        for mut key in administrators {
             key.permissions.extend(gained.clone());
             self.insert_api_key(key);
         }
+        // The version is raised last: administrator keys are recognised by the permissions of the active version.
         self.header.active_version = version;
     }
 

@@ -163,6 +163,7 @@ impl Decision<'_> {
         for name in new.environments.iter().flatten() {
             self.existing_environment(&EnvironmentId { project: project.clone(), name: name.clone() })?;
         }
+
         let rules = || state.enrolment_rules(project);
         match terms {
             EnrolmentTerms::Join(_) => {
@@ -180,6 +181,7 @@ impl Decision<'_> {
                 )?;
             }
         }
+
         let rule =
             Box::new(EnrolmentRule { key: key.key.clone(), labels: labels.clone(), terms: terms.clone() });
         let expired = rules()
@@ -205,21 +207,25 @@ impl Decision<'_> {
             key.project.as_ref() == Some(project) && identify(state, self.proposal.principal(), at).is_ok()
         });
         let terms = terms.ok_or(EnrolmentRefusal::UnknownToken)?;
-        let present = state.enrolled_in(project).find(|one| one.id.name == *name);
+
+        // A retry is recognised first, because its first attempt may have spent the token's last use.
+        let present = state.enrolled_in(project).find(|instance| instance.id.name == *name);
         let refusal = match present {
-            Some(one) if one.id.key == *key && one.public_key == public_key => {
+            Some(instance) if instance.id.key == *key && instance.public_key == public_key => {
                 Some(EnrolmentRefusal::Repeated(name.clone()))
             }
             _ if terms.is_deleted => Some(EnrolmentRefusal::UnknownToken),
             // Before the expiry, so that a host that comes late still learns that its token was used.
             _ if terms.is_spent() => Some(EnrolmentRefusal::Spent),
             _ if terms.expires_at <= at => Some(EnrolmentRefusal::Expired(terms.expires_at)),
-            Some(one) => {
-                Some(EnrolmentRefusal::NameTaken { name: name.clone(), by_same_token: one.id.key == *key })
-            }
+            Some(instance) => Some(EnrolmentRefusal::NameTaken {
+                name: name.clone(),
+                by_same_token: instance.id.key == *key,
+            }),
             None => None,
         };
         refusal.map_or(Ok(()), Err)?;
+
         within(Limit::EnrolledInstances, state.enrolled_in(project).count(), EnrolmentRule::ENROLLED_MAX)?;
         Ok(vec![Event::Enrolment(EnrolmentEvent::Enrolled(Box::new(EnrolledInstance {
             id: EnrolledId { key: key.clone(), name: name.clone() },
@@ -240,6 +246,7 @@ impl Decision<'_> {
         if !terms.is_alert_due(self.proposal.at) {
             return Err(EnrolmentRefusal::Spent.into());
         }
+
         let only = owned.environments.as_ref().filter(|named| named.len() == 1).and_then(BTreeSet::first);
         let message = format!(
             "join token {} was presented again with another key, for instance {name}; check that the instances that \
@@ -255,8 +262,9 @@ impl Decision<'_> {
     fn deregister(&self, project: &ProjectName, name: &InstanceName) -> Result<Vec<Event>, Rejection> {
         let state = self.state;
         self.may_manage_enrolment(project)?;
-        let found = state.enrolled_in(project).find(|one| one.id.name == *name);
-        let id = &found.ok_or_else(|| EnrolmentRefusal::NotEnrolled(name.clone()))?.id;
+        let enrolled = state.enrolled_in(project).find(|instance| instance.id.name == *name);
+        let id = &enrolled.ok_or_else(|| EnrolmentRefusal::NotEnrolled(name.clone()))?.id;
+
         let is_usable = |terms: &JoinTerms| terms.is_usable(self.proposal.at);
         let is_needed = state.enrolment_rule(&id.key).and_then(EnrolmentRule::join).is_some_and(is_usable)
             || state.enrolled_by(&id.key).nth(1).is_some();

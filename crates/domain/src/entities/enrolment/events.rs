@@ -72,6 +72,7 @@ impl EnrolmentEvent {
             Self::Deregistered(id) => (A::InstanceDeregister, E::Delete, K::Instance, &id.key, &id.name),
             Self::Reused(_) | Self::Removed(_) => return None,
         };
+
         let collection = match kind {
             K::JoinToken => "join-tokens",
             K::TrustRule => "trust-rules",

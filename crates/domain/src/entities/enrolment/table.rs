@@ -63,14 +63,14 @@ impl State {
         &'a self,
         project: &'a ProjectName,
     ) -> impl Iterator<Item = &'a EnrolledInstance> + 'a {
-        let all = self.enrolled.range(first_enrolled(first_key(project))..).map(|(_, one)| one);
-        all.take_while(move |one| one.id.key.project.as_ref() == Some(project))
+        let all = self.enrolled.range(first_enrolled(first_key(project))..).map(|(_, instance)| instance);
+        all.take_while(move |instance| instance.id.key.project.as_ref() == Some(project))
     }
 
     /// The instances that a join token has enrolled.
     pub fn enrolled_by<'a>(&'a self, key: &'a KeyRef) -> impl Iterator<Item = &'a EnrolledInstance> + 'a {
-        let all = self.enrolled.range(first_enrolled(key.clone())..).map(|(_, one)| one);
-        all.take_while(move |one| one.id.key == *key)
+        let all = self.enrolled.range(first_enrolled(key.clone())..).map(|(_, instance)| instance);
+        all.take_while(move |instance| instance.id.key == *key)
     }
 
     /// Whether an instance of this name is enrolled under the key. Under a trust rule, every name is.
@@ -92,7 +92,9 @@ impl State {
     pub(super) fn join_token_deletion(&self, key: &KeyRef, deregisters: bool) -> Vec<Event> {
         let mut events = vec![EnrolmentEvent::JoinTokenDeleted(key.clone())];
         if deregisters {
-            events.extend(self.enrolled_by(key).map(|one| EnrolmentEvent::Deregistered(one.id.clone())));
+            events.extend(
+                self.enrolled_by(key).map(|instance| EnrolmentEvent::Deregistered(instance.id.clone())),
+            );
         }
         if deregisters || self.enrolled_by(key).next().is_none() {
             events.push(EnrolmentEvent::Removed(key.clone()));
@@ -103,7 +105,7 @@ impl State {
     /// Removes the join token or the trust rule that owns this key, and its enrolments.
     pub(crate) fn remove_enrolment_rule(&mut self, key: &KeyRef) {
         if self.enrolment_rules.remove(key).is_some() {
-            let ids: Vec<EnrolledId> = self.enrolled_by(key).map(|one| one.id.clone()).collect();
+            let ids: Vec<EnrolledId> = self.enrolled_by(key).map(|instance| instance.id.clone()).collect();
             for id in &ids {
                 self.enrolled.remove(id);
             }

@@ -65,15 +65,18 @@ impl Decision<'_> {
             self.require(Permission::ProjectWrite, Resource::Project(name))?;
         }
         if quotas.is_some() {
+            // Quotas belong to the platform: the administrators of a project must not raise their own.
             self.require(Permission::QuotaWrite, Resource::Platform)?;
         }
         self.existing_project(name)?;
         let present = self.state.project(name).ok_or_else(|| Rejection::ProjectNotFound(name.clone()))?;
+
         let mut events = Vec::new();
         if let Some(display_name) = display_name {
             events.push(Event::ProjectUpdated { name: name.clone(), display_name: display_name.clone() });
         }
         if quotas.is_some() || retention.is_some() {
+            // The kept fields are merged here, not by the proposer, so that a concurrent change to them is not lost.
             let ProjectUpdate { quotas, retention, .. } = change.clone().over(present);
             let quotas = quotas.unwrap_or(present.quotas);
             let retention = retention.unwrap_or(present.retention);
@@ -91,19 +94,25 @@ impl Decision<'_> {
         if self.state.environments(name).any(|environment| self.holds_configs(&environment.id)) {
             return Err(Rejection::ProjectNotEmpty(name.clone()));
         }
+
         let keys = self.state.api_keys(Some(name)).map(|key| Event::ApiKeyRevoked { key: key.key.clone() });
         let schemas = self
             .state
             .schemas(name)
             .map(|schema| Event::SchemaDeleted { id: schema.id.clone(), version: schema.latest });
-        let environments =
-            self.state.environments(name).map(|e| Event::EnvironmentDeleted { id: e.id.clone() });
+        let environments = self
+            .state
+            .environments(name)
+            .map(|environment| Event::EnvironmentDeleted { id: environment.id.clone() });
         let changes = self.state.changes(name).map(crate::ChangeRequest::removed);
         let alerts =
-            self.state.alerts(name).map(|one| Event::Alert(AlertEvent::Removed { id: one.id.clone() }));
-        let webhooks =
-            self.state.webhooks(name).map(|one| Event::Webhook(WebhookEvent::Deleted(one.id.clone())));
+            self.state.alerts(name).map(|alert| Event::Alert(AlertEvent::Removed { id: alert.id.clone() }));
+        let webhooks = self
+            .state
+            .webhooks(name)
+            .map(|webhook| Event::Webhook(WebhookEvent::Deleted(webhook.id.clone())));
         let last = std::iter::once(Event::ProjectDeleted { name: name.clone() });
+
         Ok(keys
             .chain(schemas)
             .chain(self.state.project_contracts(name).map(crate::Contract::deleted))

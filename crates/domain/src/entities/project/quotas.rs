@@ -27,6 +27,7 @@ impl Decision<'_> {
             let Some(project) = self.state.project(name) else { continue };
             let used = self.state.usage(name);
             let quotas = &project.quotas;
+
             let grown = |limit: Limit, max: u64, used: u64, more: i64| {
                 if more > 0 && used.saturating_add_signed(more) > max {
                     exceeded(name, limit, max, used)
@@ -39,6 +40,8 @@ impl Decision<'_> {
             if growth.inherited > 0 {
                 self.room_for_effective(name, growth.documents + growth.inherited)?;
             }
+
+            // A deletion adds to the history too, but must stay possible in a project that is full.
             if !growth.writes || self.state.needs_migration() {
                 continue;
             }
@@ -64,6 +67,7 @@ impl Decision<'_> {
             };
             let before = self.state.config(id).map(|config| i64::from(config.bytes));
             let now = bytes.map(|bytes| i64::try_from(bytes).unwrap_or(i64::MAX));
+
             let own = growth.entry(&id.project).or_default();
             own.documents += i64::from(now.is_some()) - i64::from(before.is_some());
             own.inherited += (i64::from(now.is_some()) - i64::from(before.is_some()))

@@ -64,7 +64,8 @@ impl State {
         is_preview: bool,
     ) -> Result<(), Rejection> {
         let CommandProperties { project, operations, .. } = proposal.command.properties();
-        let others = operations.iter().map(|one| &one.id().project).filter(|name| Some(*name) != project);
+        let others =
+            operations.iter().map(|operation| &operation.id().project).filter(|name| Some(*name) != project);
         match project.into_iter().chain(others).find(|name| self.is_suspended(name)) {
             Some(name) if !is_exempt(proposal, events) && !self.is_containment(proposal, is_preview) => {
                 Err(Rejection::ProjectSuspended(name.clone()))

@@ -45,6 +45,7 @@ impl Decision<'_> {
         within(Limit::SchemasPerProject, self.state.schemas(&id.project).count(), SCHEMAS_PER_PROJECT_MAX)?;
         self.references_hold(id, uses)?;
         self.room_for_schema(&id.project, schema)?;
+
         Ok(vec![Event::SchemaRegistered(NewSchemaVersion {
             id: id.clone(),
             version: self
@@ -65,6 +66,7 @@ impl Decision<'_> {
         self.require(Permission::SchemaWrite, Resource::Project(&id.project))?;
         let current = self.expected_schema(id, *expected)?;
         self.require_secrets(self.state.secrets_checked_by(id))?;
+
         let mode = mode.unwrap_or(current.mode);
         if mode == SchemaMode::Strict
             && (current.bound_changed > *checked || self.state.is_relinked(&id.project, *checked))
@@ -73,6 +75,7 @@ impl Decision<'_> {
         }
         self.references_hold(id, uses)?;
         self.room_for_schema(&id.project, schema)?;
+
         Ok(vec![Event::SchemaRegistered(NewSchemaVersion {
             id: id.clone(),
             version: self.next_schema_version(current.latest),
@@ -113,10 +116,12 @@ impl Decision<'_> {
             let max = SCHEMA_REFS_MAX as u64;
             return Err(Rejection::LimitReached { limit, max });
         }
-        let other = |one: &SchemaUse| SchemaId { project: id.project.clone(), name: one.name.clone() };
-        let holds = |one: &SchemaUse| {
-            self.state.schema(&other(one)).is_some_and(|schema| {
-                schema.has(one.version) && (!one.newest || one.version == schema.latest)
+
+        let other =
+            |reference: &SchemaUse| SchemaId { project: id.project.clone(), name: reference.name.clone() };
+        let holds = |reference: &SchemaUse| {
+            self.state.schema(&other(reference)).is_some_and(|schema| {
+                schema.has(reference.version) && (!reference.newest || reference.version == schema.latest)
             })
         };
         if uses.iter().all(holds) && !self.state.schemas_lead_to(uses.iter().map(other), id) {

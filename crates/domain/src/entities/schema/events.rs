@@ -84,6 +84,7 @@ fn register_schema(state: &mut State, committed: &Commit, new: &NewSchemaVersion
     let mut all_uses = earlier.map(|schema| schema.uses.clone()).unwrap_or_default();
     all_uses.extend(uses.iter().map(|used| used.name.clone()));
     let bytes = earlier.map_or(0, |schema| schema.bytes).saturating_add(content.as_str().len() as u64);
+
     let schema = Schema {
         id: id.clone(),
         latest: *version,
@@ -100,6 +101,7 @@ fn register_schema(state: &mut State, committed: &Commit, new: &NewSchemaVersion
         gaps: earlier
             .map_or_else(NumberGaps::default, |schema| schema.gaps.continued(schema.latest.0, version.0)),
     };
+
     state.retired_schemas.remove(id);
     state.insert_schema(schema);
 }
@@ -120,7 +122,10 @@ impl State {
     pub fn schemas<'a>(&'a self, project: &'a ProjectName) -> impl Iterator<Item = &'a Schema> + 'a {
         let first = crate::SchemaName::min();
         let start = SchemaId { project: project.clone(), name: first };
-        self.schemas.range(start..).map(|(_, s)| s).take_while(move |s| s.id.project == *project)
+        self.schemas
+            .range(start..)
+            .map(|(_, schema)| schema)
+            .take_while(move |schema| schema.id.project == *project)
     }
 
     /// Whether any schema in `from` is `to` or refers to `to`, directly or indirectly. References in all versions

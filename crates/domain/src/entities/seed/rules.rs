@@ -34,6 +34,7 @@ impl<'a> EntityCommand<'a> for &'a SeedCommand {
             decision.require(Permission::ClusterWrite, Resource::Platform)?;
             Ok::<_, Rejection>(state.seed(&change.project).filter(|old| old.seed == change.expected))
         };
+
         let event = match *self {
             SeedCommand::Create { project, seed } => {
                 decision.require_system()?;
@@ -56,9 +57,11 @@ impl<'a> EntityCommand<'a> for &'a SeedCommand {
                 SeedEvent::Replaced(ProjectSeed { seed, revision, earlier: Vec::new(), ..old.clone() })
             }),
             SeedCommand::Renew { change, previous } => {
-                expected(change)?.filter(|old| old.is_renewable() && old.seed.id != change.seed.id).map(
-                    |old| SeedEvent::Rewrapped(old.renewed(change.seed.clone(), previous.clone(), revision)),
-                )
+                let renewable =
+                    expected(change)?.filter(|old| old.is_renewable() && old.seed.id != change.seed.id);
+                let renewed =
+                    renewable.map(|old| old.renewed(change.seed.clone(), previous.clone(), revision));
+                renewed.map(SeedEvent::Rewrapped)
             }
         };
         Ok(event.map(Event::Seed).into_iter().collect())

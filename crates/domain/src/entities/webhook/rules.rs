@@ -97,6 +97,7 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
             WebhookCommand::Delete { id } => (Some(&id.project), CommandWeight::Upkeep),
             WebhookCommand::Advance { .. } => (None, CommandWeight::Upkeep),
         };
+
         let version = match *self {
             WebhookCommand::Create { secret, .. } | WebhookCommand::Rotate { secret, .. }
                 if secret.expose().starts_with(CIPHERTEXT_PREFIX) =>
@@ -119,6 +120,7 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
         let who = decision.proposal.principal();
         let at = decision.proposal.at;
         let revision = state.revision().next();
+
         match *self {
             WebhookCommand::Create { project, settings, secret } => {
                 decision.may_set_up(project, settings, &BTreeSet::new())?;
@@ -131,6 +133,7 @@ impl<'a> EntityCommand<'a> for &'a WebhookCommand {
                     settings: settings.clone(),
                     secret: secret.clone(),
                     previous: None,
+                    // A new webhook gets only the changes after its creation.
                     cursor: revision,
                     failing_since: None,
                     disabled: None,
@@ -281,12 +284,14 @@ impl State {
 
     /// Never moves a cursor back, because an earlier leader's progress may arrive late.
     fn advances(&self, progress: &[WebhookProgress]) -> Vec<Event> {
-        let advanced = progress.iter().filter_map(|one| {
-            let old = self.webhook(&one.id).filter(|old| old.disabled.is_none())?;
-            let mut new = Webhook { cursor: old.cursor.max(one.cursor.min(self.revision())), ..old.clone() };
-            if one.seen == old.revision {
-                new.failing_since = one.failing_since;
-                new.disabled = one.disabled;
+        let advanced = progress.iter().filter_map(|report| {
+            let old = self.webhook(&report.id).filter(|old| old.disabled.is_none())?;
+            let mut new =
+                Webhook { cursor: old.cursor.max(report.cursor.min(self.revision())), ..old.clone() };
+            // A failure from before the last change says nothing about the webhook as it is now.
+            if report.seen == old.revision {
+                new.failing_since = report.failing_since;
+                new.disabled = report.disabled;
             }
             Some(new)
         });
