@@ -88,12 +88,15 @@ impl Plans {
             warnings: Vec::new(),
             change_warnings: Vec::new(),
         };
+
         let inner = self.engine.clone();
         let real = view.state.clone();
         let engine = Arc::new(PlanEngine { inner, real, planned: Mutex::default() });
         let writer = self.writer.on_trial(Trial::new(&self.replica, view, &ctx.route), engine.clone());
         let trial = Self { replica: writer.replica.clone(), writer, engine };
+        // The steps are no dry runs, because each must see those before it. Their commits reach only the copy.
         let ctx = RequestContext { dry_run: false, idempotency: None, ..ctx.clone() };
+
         let deadline = Timestamp(self.replica.now().0.saturating_add(DURATION_MS_MAX));
         for (number, step) in steps.into_iter().enumerate() {
             yield_now().await;
@@ -155,6 +158,7 @@ impl Plans {
                 Transactions::new(writer).transact(ctx, transaction).await?.changed()?.warnings
             }
         };
+
         add_warnings(&mut checked.change_warnings, warnings);
         Ok(())
     }
@@ -168,6 +172,7 @@ fn within_limits(steps: &[PlanStep]) -> Result<(), Error> {
     if steps.len() > PLAN_STEPS_MAX {
         return invalid(format!("has {} items, at most {PLAN_STEPS_MAX} are allowed", steps.len()));
     }
+
     for step in steps {
         match step {
             PlanStep::PutSchema(change) if schemas.contains(&&change.id) => {
@@ -181,6 +186,7 @@ fn within_limits(steps: &[PlanStep]) -> Result<(), Error> {
             PlanStep::CreateEnvironment(_) | PlanStep::UpdateEnvironment(_) => {}
         }
     }
+
     if transactions > TRANSACTIONS_MAX || operations > OPERATIONS_MAX {
         return invalid(format!(
             "has {transactions} transactions with {operations} operations, at most {TRANSACTIONS_MAX} with \

@@ -53,31 +53,33 @@ impl<'a> ExaminedDocument<'a> {
         before: Option<&Self>,
         is_written: bool,
     ) -> Vec<ChangeWarning> {
-        let mut found = match before {
-            _ if self.is_flag => {
-                flag_warnings(&id.key, &self.root, before.filter(|one| one.is_flag).map(|one| &one.root))
-            }
+        let mut warnings = match before {
+            _ if self.is_flag => flag_warnings(
+                &id.key,
+                &self.root,
+                before.filter(|before| before.is_flag).map(|before| &before.root),
+            ),
             Some(before) => size_warnings(&before.root, &self.root),
             None => Vec::new(),
         };
         if self.is_segment {
-            found.extend(segment_warnings(
+            warnings.extend(segment_warnings(
                 &self.root,
-                before.filter(|one| one.is_segment).map(|one| &one.root),
+                before.filter(|before| before.is_segment).map(|before| &before.root),
             ));
         }
         if is_written && let Some(places) = self.plaintext_secrets(id, before) {
             let text = format!("{places}; every reader sees a value that is not stored as a secret");
-            found.push((WarningCode::PlaintextSecret, text));
+            warnings.push((WarningCode::PlaintextSecret, text));
         }
         if is_written && self.is_unbound_flag() && !before.is_some_and(Self::is_unbound_flag) {
             let text =
                 "this looks like a flag, but is not evaluated as one until it has the schema guardian.flag";
-            found.push((WarningCode::UnboundFlag, text.to_owned()));
+            warnings.push((WarningCode::UnboundFlag, text.to_owned()));
         }
 
         let ConfigId { environment, key, .. } = id;
-        found
+        warnings
             .into_iter()
             .map(|(code, text)| ChangeWarning::new(code, format!("{environment}/{key}: {text}")).about(id))
             .collect()
@@ -106,7 +108,7 @@ impl<'a> ExaminedDocument<'a> {
             let name = named.as_ref().map_or(own_name, String::as_str);
             let plain = place.scalars().filter(|value| !value.starts_with(CIPHERTEXT_PREFIX));
             if let Some(reason) =
-                plain.filter_map(|value| suspicion(name, &value)).find(|one| !one.is_encrypted())
+                plain.filter_map(|value| suspicion(name, &value)).find(|reason| !reason.is_encrypted())
                 && !secrets().any(|secret| is_within(place.pointer, &secret.pointer))
             {
                 places.push(format!("{} {}", place_name(place.pointer), reason.text()));

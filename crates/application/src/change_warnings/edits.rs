@@ -85,7 +85,7 @@ impl LayerEdits {
     pub(super) fn chain(&self, state: &State, id: &EnvironmentId) -> Vec<EnvironmentId> {
         let mut chain = state.chain(id);
         if let Some((rebased, bases)) = &self.rebased
-            && let Some(at) = chain.iter().position(|one| one == rebased)
+            && let Some(at) = chain.iter().position(|environment| environment == rebased)
         {
             chain.truncate(at + 1);
             chain.extend_from_slice(bases);

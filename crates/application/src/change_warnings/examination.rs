@@ -108,7 +108,8 @@ impl ChangeExamination<'_> {
     fn examine_key(&mut self, key: &ConfigKey, origins: &BTreeSet<EnvironmentId>) -> bool {
         let state = &self.view.state;
         let reached: BTreeSet<_> = origins.iter().flat_map(|origin| state.subtree(origin)).collect();
-        let mut chains: Vec<_> = reached.iter().map(|one| self.edits.chain(state, one)).collect();
+        let mut chains: Vec<_> =
+            reached.iter().map(|environment| self.edits.chain(state, environment)).collect();
         chains.sort_by_key(Vec::len);
 
         let mut findings: BTreeMap<&EnvironmentId, ConfigFinding> = BTreeMap::new();
@@ -197,9 +198,10 @@ impl ChangeExamination<'_> {
         }
 
         let summary = match self.occasion {
-            WarningOccasion::Preview => {
-                change_summary(before.as_ref().map(|one| &one.root), after.as_ref().map(|one| &one.root))
-            }
+            WarningOccasion::Preview => change_summary(
+                before.as_ref().map(|document| &document.root),
+                after.as_ref().map(|document| &document.root),
+            ),
             WarningOccasion::Write => None,
         };
         if before.is_some() && !is_written && new_stack.lacks_base() && !old_stack.lacks_base() {

@@ -20,7 +20,7 @@ pub(super) fn idle_rollback(view: &View, edits: &LayerEdits, id: &ConfigId) -> O
     }
 
     // A flag gets the present copies of its segments, whichever it had in that version.
-    let earlier = view.archive.config_revision(id, version).ok().flatten().and_then(|found| found.content);
+    let earlier = view.archive.config_revision(id, version).ok().flatten().and_then(|stored| stored.content);
     let refreshed =
         earlier.map(|earlier| flag_rules::refreshed_segments(earlier.as_str(), written.content.as_str()));
     let mut segments = ShortList::default();

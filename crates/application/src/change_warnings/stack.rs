@@ -54,8 +54,9 @@ impl<'a> EditedStack<'a> {
                 Some(BindingChange::Set(binding)) => bindings.push(binding.as_ref()),
                 Some(BindingChange::Inherit) => {}
                 Some(BindingChange::Keep) | None => {
-                    bindings
-                        .extend(stored.filter(|one| !one.inherits_binding).map(|one| one.binding.as_ref()));
+                    bindings.extend(
+                        stored.filter(|layer| !layer.inherits_binding).map(|layer| layer.binding.as_ref()),
+                    );
                 }
             }
             if !is_complete {
@@ -108,8 +109,8 @@ impl<'a> EditedStack<'a> {
             let content = match source {
                 LayerSource::Edited(content) => Content::clone(content),
                 LayerSource::Stored(config) => {
-                    let found = view.archive.config_revision(&config.id, config.version).ok().flatten();
-                    found.and_then(|found| found.content).ok_or(UnreadableStack)?
+                    let stored = view.archive.config_revision(&config.id, config.version).ok().flatten();
+                    stored.and_then(|stored| stored.content).ok_or(UnreadableStack)?
                 }
             };
             contents.push((*mode, content));

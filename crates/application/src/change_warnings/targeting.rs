@@ -15,10 +15,10 @@ pub(super) fn flag_warnings(
     flag: &JsonNode<'_>,
     before: Option<&JsonNode<'_>>,
 ) -> Vec<(WarningCode, String)> {
-    let mut found = Vec::new();
+    let mut warnings = Vec::new();
     if has_equal_branches(flag) && !before.is_some_and(has_equal_branches) {
         let text = "the flag serves the same to everyone, whether its rules match or not";
-        found.push((WarningCode::EqualBranches, text.to_owned()));
+        warnings.push((WarningCode::EqualBranches, text.to_owned()));
     }
 
     let all = doubtful_rules(flag);
@@ -26,10 +26,10 @@ pub(super) fn flag_warnings(
     for doubt in [RuleDoubt::Everyone, RuleDoubt::Unreachable, RuleDoubt::LateBlock, RuleDoubt::IdleSplit] {
         let rules: Vec<_> = all.iter().filter(|rule| rule.doubt == doubt).collect();
         if rules.iter().any(|rule| !known.contains(rule)) {
-            found.push((WarningCode::UnreachableRule, rules_text(key, doubt, &rules)));
+            warnings.push((WarningCode::UnreachableRule, rules_text(key, doubt, &rules)));
         }
     }
-    found
+    warnings
 }
 
 /// Leaves out what was true of the earlier segment too.
@@ -68,15 +68,15 @@ pub(super) fn segment_warnings(
         };
         Some((code, text.to_owned()))
     };
-    let mut found: Vec<_> = segment_doubts(segment, before).into_iter().filter_map(warning).collect();
+    let mut warnings: Vec<_> = segment_doubts(segment, before).into_iter().filter_map(warning).collect();
 
     let mut users = ShortList::default();
     for (index, oddity) in odd_users(segment, before) {
         users.push(format!("/users/{index} {oddity}"));
     }
     let advice = "each item is one user, exactly as written; `guardian segment set --add-file` reads a list";
-    found.extend(users.text().map(|users| (WarningCode::OddUser, format!("{users}; {advice}"))));
-    found
+    warnings.extend(users.text().map(|users| (WarningCode::OddUser, format!("{users}; {advice}"))));
+    warnings
 }
 
 fn rules_text(key: &ConfigKey, doubt: RuleDoubt, rules: &[&DoubtfulRule]) -> String {

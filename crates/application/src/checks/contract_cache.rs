@@ -27,6 +27,7 @@ impl ContractCache {
             let largest = all.iter().max_by_key(|(_, own)| own.len()).map(|(name, _)| name.clone());
             all.retain(|name, _| Some(name) != largest.as_ref());
         }
+
         let own = all.entry(project.clone()).or_default();
         if own.len() >= PROJECT_CONTRACTS_MAX {
             own.pop_first();

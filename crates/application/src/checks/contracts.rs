@@ -47,6 +47,8 @@ impl ContractChecks {
             let view = ScheduledView::of(ctx, view, &proposal.command.layers(), proposal.at).await?.view;
             let (after, applied) = apply_to_copy(ctx, &view, proposal, ctx.route.authority()).await?;
             let Some(committed) = applied.committed else { continue };
+
+            // A violation ends the request without `decide`, so a linearizable view must confirm it.
             let results = match self.results(ctx, &view, &after, &committed).await {
                 Err(Error::ContractViolated(_)) if freshness == Freshness::STALE => continue,
                 results => results?,
@@ -54,7 +56,8 @@ impl ContractChecks {
             if results.is_empty() {
                 break;
             }
-            let broken = results.into_iter().filter(|one| !one.is_satisfied).map(|one| one.id).collect();
+            let broken =
+                results.into_iter().filter(|result| !result.is_satisfied).map(|result| result.id).collect();
             return Ok(Some(ContractVerdicts { checked: view.state.revision(), broken }));
         }
         Ok(None)
@@ -73,9 +76,12 @@ impl ContractChecks {
         if reached.is_empty() {
             return Ok(results);
         }
+
+        // The new versions are not committed, so their merges must stay out of the cache of the node.
         let archive = Arc::new(TrialArchive::with_configs(view.archive.clone(), committed));
         let after = View { state: Arc::new(after.clone()), archive, stale_for_ms: None };
         let cache = Arc::default();
+
         for contract in reached {
             let config = &contract.id.config;
             if after.state.environment(&config.environment_id()).is_none() {
@@ -83,7 +89,7 @@ impl ContractChecks {
             }
             let document = present(&after, config, Merger { cache: &cache, ctx })
                 .await?
-                .and_then(|found| found.config.content);
+                .and_then(|resolved| resolved.config.content);
             let violations = match document {
                 Some(document) => {
                     let validator = self.validator_of(view, contract).await?;
@@ -94,8 +100,9 @@ impl ContractChecks {
                 }
                 None => Vec::new(),
             };
+
             let is_satisfied = violations.is_empty();
-            if !(is_satisfied || contract.is_suspended || may_break(ctx, &view.state, &contract.id.consumer))
+            if !is_satisfied && !contract.is_suspended && !may_break(ctx, &view.state, &contract.id.consumer)
             {
                 return Err(self.violated(ctx, view, &contract.id, violations, None));
             }

@@ -35,15 +35,14 @@ impl EffectiveArchive {
 
 impl Archive for EffectiveArchive {
     fn config_revision(&self, id: &ConfigId, _: Version) -> Result<Option<ConfigRevision>, ArchiveError> {
-        let mut found = present_blocking(&self.view, id, &self.cache)?.map(|found| found.config);
-        if let Some(content) =
-            found.as_mut().and_then(|found| found.content.as_mut()).filter(|one| one.has_secrets())
-        {
+        let mut config = present_blocking(&self.view, id, &self.cache)?.map(|resolved| resolved.config);
+        let content = config.as_mut().and_then(|config| config.content.as_mut());
+        if let Some(content) = content.filter(|content| content.has_secrets()) {
             *content = self.opener.open(id, content).map_err(|error| ArchiveError(Box::new(error)))?;
             let places = Content::empty().with_secrets(content.secrets().to_vec());
             self.opened.lock().unwrap_or_else(PoisonError::into_inner).insert(id.clone(), places);
         }
-        Ok(found)
+        Ok(config)
     }
 
     fn config_history(

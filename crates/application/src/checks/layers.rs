@@ -56,7 +56,7 @@ impl DocumentChecks {
         self.check_effects(ctx, view, command, since).await
     }
 
-    /// Checks a command as it is.
+    /// Checks the effective documents after a command, without refreshing any copies of segments.
     pub(super) async fn check_effects(
         &self,
         ctx: &RequestContext,
@@ -79,6 +79,8 @@ impl DocumentChecks {
             };
             return Ok(CheckedChange::without_effects(command));
         }
+
+        // `decide` rejects the command if a layer or a base near it has changed after the revision `checked`.
         let command = with_digests(ctx, command).await?;
         let mut command = Command::Layered {
             checked: view.state.revision(),
@@ -86,9 +88,10 @@ impl DocumentChecks {
             overwrites: None,
             segments: None,
         };
-        let alone = RequestContext { idempotency: None, ..ctx.clone() };
+
+        let without_key = RequestContext { idempotency: None, ..ctx.clone() };
         let active = view.state.header().active_version;
-        let proposal = Arc::new(self.replica.env.proposal_in(active, &alone, command.clone()));
+        let proposal = Arc::new(self.replica.env.proposal_in(active, &without_key, command.clone()));
         let (state, applied) = apply_to_copy(ctx, view, &proposal, ctx.route.authority()).await?;
         if let Outcome::Rejected { rejection, .. } = applied.outcome {
             return Err(self.replica.refusal(ctx, rejection).await);
@@ -96,6 +99,7 @@ impl DocumentChecks {
         let Some(committed) = applied.committed else {
             return Ok(CheckedChange::without_effects(command));
         };
+
         // Before format version 3, `decide` does not apply this rule. It does refuse the command if a binding has
         // changed since this view.
         if ctx.route.authority() != domain::Authority::Granted {
@@ -104,6 +108,7 @@ impl DocumentChecks {
         if let Some(below) = committed.events.iter().find_map(|event| hides_nothing(&state, event)) {
             return Err(Error::Rejected(Rejection::ConfigNotFound(below)));
         }
+
         let archive: Arc<dyn Archive> =
             Arc::new(TrialArchive::with_configs(view.archive.clone(), &committed));
         let after = View { state: Arc::new(state), archive, stale_for_ms: None };
@@ -113,6 +118,9 @@ impl DocumentChecks {
         if comparison.breaks.total > 0 {
             return Err(refusal(&command, comparison.breaks));
         }
+
+        // Concurrent puts to one layer need not outdate each other, unless the check has used the old document. It has
+        // if a violation was tolerated (ADR 0026).
         if let Command::Layered { command, overwrites, .. } = &mut command
             && active >= OVERWRITES_VERSION
             && !comparison.has_violations
@@ -138,7 +146,7 @@ fn concerns_layers(state: &State, command: &Command) -> bool {
         Command::PutConfig { write, .. } => state.is_layered(&write.id.environment_id()),
         Command::DeleteConfig(DeletionRequest { id, .. }) => state.is_layered(&id.environment_id()),
         Command::Transact { operations, .. } => {
-            operations.iter().any(|one| state.is_layered(&one.id().environment_id()))
+            operations.iter().any(|operation| state.is_layered(&operation.id().environment_id()))
         }
         _ => false,
     }
@@ -177,14 +185,17 @@ fn refusal(command: &Command, mut breaks: BrokenDocuments) -> Error {
     let Command::Layered { command, .. } = command else { return Error::ChangeBreaksDocuments(breaks) };
     match &**command {
         Command::PutConfig { write, .. }
-            if all_listed && breaks.failures.iter().all(|one| one.id == write.id) =>
+            if all_listed && breaks.failures.iter().all(|failure| failure.id == write.id) =>
         {
             let violations = breaks.failures.swap_remove(0).violations;
             Error::ValidationFailed { schema: "its schema".to_owned(), violations }
         }
         Command::Transact { operations, .. } if all_listed => {
             let step = |failure: &DocumentFailure| {
-                let is_own = |one: &Operation| matches!(one, Operation::Put(write) if write.id == failure.id);
+                let is_own = |operation: &Operation| match operation {
+                    Operation::Put(write) => write.id == failure.id,
+                    Operation::Delete { .. } | Operation::Check { .. } => false,
+                };
                 let step = operations.iter().position(is_own)?;
                 Some(StepFailure { step, violations: failure.violations.clone() })
             };

@@ -23,13 +23,16 @@ pub(crate) fn check_variables(query: &str) -> Result<(), String> {
             ));
         }
     }
+
     // Queries are often copied from dashboards and templates, which have these forms.
     let words = query.split('$').skip(1).chain(query.split("{{").skip(1).map(str::trim_start));
-    let mut names =
-        words.filter_map(|rest| rest.split(|one: char| !one.is_alphanumeric() && one != '_').next());
+    let mut names = words.filter_map(|rest| {
+        rest.split(|character: char| !character.is_alphanumeric() && character != '_').next()
+    });
     if let Some(name) = names.find(|name| VARIABLES.contains(name) && !is_group(name)) {
         return Err(format!("the variable {name} must be written as ${{{name}}}"));
     }
+
     if query.matches("${instances}").count() > COHORT_USES_MAX {
         return Err(format!("the query has ${{instances}} more than {COHORT_USES_MAX} times"));
     }

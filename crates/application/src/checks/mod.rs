@@ -1,6 +1,15 @@
 //! The checks that are too expensive for the replicated log: documents against their schemas, the effective documents
 //! of every environment above a changed layer, and contracts. A command carries what was checked, and `decide` refuses
 //! it if that has moved.
+//!
+//! | Check | What the command carries | Rejection if that is outdated |
+//! |---|---|---|
+//! | a document against its schema | `ConfigWrite::checked`, the schema version | `CheckOutdated` |
+//! | which values are sealed | `SealTerms::stamp` | `CheckOutdated` |
+//! | effective documents | `Command::Layered`, with the revision of the view | `LayersChanged`, `TreeChanged` |
+//! | contracts | `ContractVerdicts`, with the revision of the view | `ContractsOutdated` |
+//!
+//! After each of these rejections, `write::Attempts` repeats the checks on a linearizable view.
 
 mod compare;
 mod contract_cache;

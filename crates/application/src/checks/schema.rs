@@ -36,9 +36,12 @@ impl DocumentChecks {
         let Some(schema) = view.state.effective_schema(id, binding.as_ref()).map_err(Error::Rejected)? else {
             return Ok(None);
         };
+
         let validator = engine.committed(&id.schema_id(&schema.name), schema.version, &*view.archive).await?;
         let content = &secrets.opened(ctx, view, id, &write.content).await?;
         let mut violations = validator.violations(content).await?;
+
+        // The limits apply only to new numbers, so check again with those of the stored document allowed.
         if stored_numbers::hit_limit(&violations) {
             // A document that only gets its binding is a new segment.
             let is_new_segment = view.state.binds_built_in(id, binding.as_ref(), SEGMENT_SCHEMA)
@@ -53,6 +56,7 @@ impl DocumentChecks {
                 violations = validator.violations_allowing(content, &stored).await?;
             }
         }
+
         if violations.is_empty() {
             Ok(Some(schema))
         } else {

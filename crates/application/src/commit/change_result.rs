@@ -57,16 +57,20 @@ impl<T> ChangeResult<T> {
         if let Some(after) = &self.after {
             return Ok(after.clone());
         }
+
+        // The outcome may come from the leader before this node has applied the change.
         Ok(replica.view(Freshness { min_revision: Some(self.revision), ..Freshness::STALE }).await?.state)
     }
 
     /// Adds the effects on effective documents to the result.
-    pub(crate) fn with_layers(mut self, found: LayerEffects) -> Self {
-        self.unbound = found.unbound;
+    pub(crate) fn with_layers(mut self, layers: LayerEffects) -> Self {
+        self.unbound = layers.unbound;
         if let CommitMode::DryRun(effects) = &mut self.mode {
-            let configs = effects.iter().enumerate().filter(|(_, own)| own.kind == ResourceKind::Config);
-            let places: BTreeMap<String, usize> = configs.map(|(at, own)| (own.name.clone(), at)).collect();
-            for effect in found.effects {
+            let configs =
+                effects.iter().enumerate().filter(|(_, effect)| effect.kind == ResourceKind::Config);
+            let places: BTreeMap<String, usize> =
+                configs.map(|(at, effect)| (effect.name.clone(), at)).collect();
+            for effect in layers.effects {
                 // The existing effect describes only the layer, so replace it with the effect on the effective
                 // document.
                 match places.get(&effect.name) {

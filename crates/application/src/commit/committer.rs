@@ -46,6 +46,7 @@ impl Committer {
             if !ctx.dry_run {
                 return self.append(ctx, proposal, bytes).await;
             }
+
             let preview =
                 Box::pin(ChangePreview::new(&self.replica, ctx, &Arc::new(proposal), Authority::Own)).await?;
             preview.before.state.require_unlocked(preview.events()).map_err(Error::Rejected)?;
@@ -62,6 +63,7 @@ impl Committer {
     ) -> Result<Proposal<Command>, Error> {
         let needed = command.properties().format_version;
         self.replica.require_version(needed).await?;
+
         // Overriding a suspension is a platform operation, like resuming.
         if ctx.is_outside_admin_networks
             && command.overrides_suspension()
@@ -70,6 +72,8 @@ impl Committer {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             ctx.check_network_of_override(&view.state, project, self.replica.now())?;
         }
+
+        // A stale view can only show an older format version, which every member can decode too.
         if ctx.user_rights.is_none() {
             return Ok(self.replica.env.proposal(ctx, command));
         }
@@ -78,6 +82,9 @@ impl Committer {
     }
 
     /// Appends a proposal with `bytes` of documents to the log, and waits for its outcome.
+    ///
+    /// Proposes once. After [`Error::OutcomeUnknown`] the command may still be committed, so the caller must not take
+    /// that error for a refusal.
     pub(crate) async fn append(
         &self,
         ctx: &RequestContext,
@@ -92,14 +99,16 @@ impl Committer {
         {
             return Err(self.replica.refusal(ctx, rejection).await);
         }
-        let watched = self
-            .replica
-            .view(Freshness::STALE)
-            .await
-            .ok()
-            .map(|view| WatchedSchedule::before(ctx, &view.state, &proposal.command));
+
+        // Only a comparison with the state before the command shows which scheduled requests it stops.
+        let watched = match self.replica.view(Freshness::STALE).await {
+            Ok(view) => Some(WatchedSchedule::before(ctx, &view.state, &proposal.command)),
+            Err(_) => None,
+        };
+
         let outcome = self.consensus.propose(Arc::unwrap_or_clone(proposal)).await?;
         let mut changed = ChangeResult::of(&self.replica, ctx, outcome).await?;
+
         // The change is made, so a node that lags must not fail it.
         if let Some(watched) = watched.filter(|watched| !watched.is_empty())
             && let Ok(after) = Box::pin(changed.state_after(&self.replica)).await
@@ -141,6 +150,7 @@ fn is_large(proposal: &Proposal<Command>, bytes: usize) -> bool {
     if proposal.actor == Actor::System || command.writes_documents() {
         return false;
     }
+
     // The encoding stops as soon as the buffer is full.
     let mut buffer = [0_u8; LARGE_COMMAND_BYTES];
     serde_json::to_writer(buffer.as_mut_slice(), command).is_err_and(|error| error.is_io())

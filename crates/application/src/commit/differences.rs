@@ -14,11 +14,12 @@ const BATCH_BYTES: usize = 256 * 1024;
 
 /// Gives each effect its diff, or marks it as too large.
 pub(crate) async fn add_differences(ctx: &RequestContext, effects: &mut [Effect]) -> Result<(), Error> {
-    let mut waiting: Vec<&mut Effect> = effects.iter_mut().filter(|one| is_comparable(one)).collect();
+    let mut waiting: Vec<&mut Effect> = effects.iter_mut().filter(|effect| is_comparable(effect)).collect();
     // A few large documents must not use up the budget of many small ones.
-    waiting.sort_by_key(|one| one.bytes());
-    let mut compared = 0;
-    let mut text = 0;
+    waiting.sort_by_key(|effect| effect.bytes());
+
+    let mut compared_bytes = 0;
+    let mut text_bytes = 0;
     let mut rest = waiting.as_mut_slice();
     while !rest.is_empty() {
         let mut count = 0;
@@ -29,17 +30,20 @@ pub(crate) async fn add_differences(ctx: &RequestContext, effects: &mut [Effect]
         }
         let batch;
         (batch, rest) = rest.split_at_mut(count);
-        compared += bytes;
-        let mut found = Vec::new();
-        if compared <= COMPARED_BYTES_MAX && text < TEXT_BYTES_MAX {
-            let all: Vec<Versions> = batch.iter().map(|one| versions(one)).collect();
-            found = ctx.work(bytes, move || differences(&all, TEXT_BYTES_MAX - text)).await??;
-            text += found.iter().map(|one| one.text.len()).sum::<usize>();
+        compared_bytes += bytes;
+
+        let mut diffs = Vec::new();
+        if compared_bytes <= COMPARED_BYTES_MAX && text_bytes < TEXT_BYTES_MAX {
+            let pairs: Vec<Versions> = batch.iter().map(|effect| versions(effect)).collect();
+            diffs = ctx.work(bytes, move || differences(&pairs, TEXT_BYTES_MAX - text_bytes)).await??;
+            text_bytes += diffs.iter().map(|diff| diff.text.len()).sum::<usize>();
             yield_now().await;
         }
-        let mut found = found.into_iter();
+
+        // The loop goes on after the budget is used up, so that every remaining effect is marked.
+        let mut diffs = diffs.into_iter();
         for effect in batch {
-            effect.difference = found.next();
+            effect.difference = diffs.next();
             effect.is_too_large = effect.difference.is_none();
         }
     }
@@ -61,15 +65,15 @@ fn versions(effect: &Effect) -> Versions {
 }
 
 /// The first differences, until their texts fill `room` bytes.
-fn differences(all: &[Versions], mut room: usize) -> Result<Vec<Difference>, Error> {
-    let mut found = Vec::new();
-    for versions in all {
+fn differences(pairs: &[Versions], mut room: usize) -> Result<Vec<Difference>, Error> {
+    let mut diffs = Vec::new();
+    for versions in pairs {
         if room == 0 {
             break;
         }
-        let one = difference(versions)?;
-        room = room.saturating_sub(one.text.len());
-        found.push(one);
+        let diff = difference(versions)?;
+        room = room.saturating_sub(diff.text.len());
+        diffs.push(diff);
     }
-    Ok(found)
+    Ok(diffs)
 }

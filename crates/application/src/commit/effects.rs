@@ -63,29 +63,32 @@ pub(crate) fn effects(
     let mut effects = Vec::new();
     let mut bytes = 0;
     let events = committed.into_iter().flat_map(|committed| &committed.events);
-    for found in events.filter_map(|event| event.effect(&view.state)) {
-        let is_readable = found.needs.is_none_or(|(permission, resource)| may_read(permission, resource));
-        if !is_readable && ![NamedEffects::All, NamedEffects::Only(found.kind)].contains(&command.named) {
+    for effect in events.filter_map(|event| event.effect(&view.state)) {
+        let is_readable = effect.needs.is_none_or(|(permission, resource)| may_read(permission, resource));
+        let is_named = [NamedEffects::All, NamedEffects::Only(effect.kind)].contains(&command.named);
+        if !is_readable && !is_named {
             continue;
         }
+
         let has_room = bytes < EARLIER_BYTES_MAX || !command.is_large_transaction();
-        let before = match found.before.filter(|_| is_readable && has_room) {
+        let before = match effect.before.filter(|_| is_readable && has_room) {
             Some(ArchivedContent::Config(id, version)) => {
-                view.archive.config_revision(id, version)?.and_then(|found| found.content)
+                view.archive.config_revision(id, version)?.and_then(|stored| stored.content)
             }
             Some(ArchivedContent::Schema(id, version)) => {
-                view.archive.schema_revision(id, version)?.map(|found| found.schema)
+                view.archive.schema_revision(id, version)?.map(|stored| stored.schema)
             }
             None => None,
         };
         bytes += before.as_ref().map_or(0, |before| before.as_str().len());
+
         effects.push(Effect {
-            from_version: found.from_version.filter(|_| is_readable),
-            to_version: found.to_version.filter(|_| is_readable || found.action != EffectAction::Delete),
+            from_version: effect.from_version.filter(|_| is_readable),
+            to_version: effect.to_version.filter(|_| is_readable || effect.action != EffectAction::Delete),
             before,
-            after: found.after.cloned(),
+            after: effect.after.cloned(),
             is_too_large: is_readable && !has_room,
-            ..Effect::plain(found.action, found.kind, found.name)
+            ..Effect::plain(effect.action, effect.kind, effect.name)
         });
     }
     Ok(effects)

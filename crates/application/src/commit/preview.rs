@@ -32,10 +32,12 @@ impl ChangePreview {
         proposal: &Arc<Proposal<Command>>,
         authority: Authority,
     ) -> Result<Self, Error> {
+        // No commit follows that would detect a stale view, so the view must be linearizable.
         let present = replica.view(Freshness::LINEARIZABLE).await?;
         let before =
             ScheduledView::of(ctx, present.clone(), &proposal.command.layers(), proposal.at).await?.view;
         let (after, applied) = apply_to_copy(ctx, &before, proposal, authority).await?;
+
         let may_read = |permission: Permission, resource: Resource<'_>| {
             ctx.require(&before, permission, resource, proposal.at).is_ok()
         };
@@ -44,6 +46,7 @@ impl ChangePreview {
         let mut effects = effects(&before, &proposal.command, applied.committed.as_ref(), &may_read)?;
         add_differences(ctx, &mut effects).await?;
         result.mode = CommitMode::DryRun(effects);
+
         // A scheduled change is a step among the others, and does not stop those that follow it.
         let is_unscheduled = match &ctx.route {
             ChangeRoute::Review(id) => {
@@ -52,11 +55,8 @@ impl ChangePreview {
             route => route.schedule().is_none() && authority != Authority::Granted,
         };
         if is_unscheduled {
-            result.warnings = WatchedSchedule::before(ctx, &before.state, &proposal.command).warnings(
-                ctx,
-                &after,
-                proposal.at,
-            );
+            let watched = WatchedSchedule::before(ctx, &before.state, &proposal.command);
+            result.warnings = watched.warnings(ctx, &after, proposal.at);
         }
         Ok(Self { present, before, after, committed: applied.committed, result })
     }

@@ -26,11 +26,12 @@ impl ScheduledView {
     ) -> Result<Self, Error> {
         let state = view.state.clone();
         let near = || state.layers_near(layers.iter().copied().chain(state.segment_inputs(layers)));
+
         let mut steps = Vec::new();
         if let ChangeRoute::Review(id) = &ctx.route {
             steps = state.steps_on(&near(), None);
             steps.retain(|step| {
-                state.change(id).is_some_and(|own| own.awaited().any(|one| one == step.id.number))
+                state.change(id).is_some_and(|own| own.awaited().any(|number| number == step.id.number))
             });
         } else if let Some(terms) = ctx.route.schedule() {
             let near = near();
@@ -47,9 +48,12 @@ impl ScheduledView {
         if steps.is_empty() {
             return Ok(Self { view, present: None });
         }
+
+        // The view would show the caller the documents of that step.
         if let Some(hidden) = steps.iter().find(|step| !state.may_read_change(ctx.principal(), step, now)) {
             return Err(Error::Rejected(ReviewRefusal::HiddenStep(hidden.id.number).into()));
         }
+
         let bytes =
             usize::try_from(steps.iter().map(|step| step.body_bytes).sum::<u64>()).unwrap_or(usize::MAX);
         let steps: Vec<_> = steps.into_iter().cloned().collect();
@@ -66,8 +70,8 @@ impl ScheduledView {
             .is_some_and(|present| present.layer_changed(id) != self.view.state.layer_changed(id))
     }
 
-    /// The precondition to store. After earlier steps, it may name the present config or the one that they leave. From
-    /// then on, staleness takes its place.
+    /// The precondition to store. If there are earlier steps, the caller may name the present version or the one that
+    /// they leave. Either becomes `Any`: the request is protected by becoming stale if its config changes otherwise.
     pub(crate) fn expected(&self, id: &ConfigId, given: Precondition) -> Precondition {
         let is_met = |present: &Arc<State>| present.meets(id, given) || self.view.state.meets(id, given);
         if self.present.as_ref().is_some_and(is_met) { Precondition::Any } else { given }
@@ -80,11 +84,15 @@ fn after_steps(view: View, steps: &[ChangeRequest], near: &BTreeSet<ConfigId>) -
     for step in steps {
         let mut command = view.archive.change_body(&step.id.body())?.ok_or(Error::Contended)?.command;
         // Its document may be shown only once it is applied.
-        if command.writes_mut().iter().any(|one| near.contains(&one.id) && !one.sealing.unsealed.is_empty()) {
+        if command
+            .writes_mut()
+            .iter()
+            .any(|write| near.contains(&write.id) && !write.sealing.unsealed.is_empty())
+        {
             return Err(Error::Rejected(ReviewRefusal::UnsealingStep(step.id.number).into()));
         }
         let documents =
-            command.writes_mut().into_iter().map(|one| (one.id.clone(), one.content.clone())).collect();
+            command.writes_mut().into_iter().map(|write| (write.id.clone(), write.content.clone())).collect();
         let commit = state.anticipate(step, near, &documents);
         versions.extend(commit.config_revisions().map(|made| ((made.id.clone(), made.version), made)));
     }

@@ -22,22 +22,23 @@ impl WatchedSchedule {
             }
             (_, Some(project)) => state.scheduled(project).collect(),
             (Command::RevokeApiKey { .. }, None) => {
-                state.open_changes().filter(|one| one.window.not_before.is_some()).collect()
+                state.open_changes().filter(|request| request.window.not_before.is_some()).collect()
             }
             (_, None) => Vec::new(),
         };
         if scheduled.is_empty() || (command.writes_documents() && !shares_key(command, &scheduled)) {
             return Self(Vec::new());
         }
+
         // The preview of a proposal has the bare change, which does not name the request that it replaces.
         let replaced = if let ChangeRoute::Propose(terms) = &ctx.route { terms.replaces } else { None };
-        let is_watched = |one: &&ChangeRequest| {
-            !one.is_rolling()
-                && command.ended_request().or(replaced) != Some(one.id.number)
-                && !state.is_stale(one)
-                && !is_overtaken(state, one)
+        let is_watched = |request: &&ChangeRequest| {
+            !request.is_rolling()
+                && command.ended_request().or(replaced) != Some(request.id.number)
+                && !state.is_stale(request)
+                && !is_overtaken(state, request)
         };
-        Self(scheduled.into_iter().filter(is_watched).map(|one| one.id.clone()).collect())
+        Self(scheduled.into_iter().filter(is_watched).map(|request| request.id.clone()).collect())
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -57,6 +58,7 @@ impl WatchedSchedule {
             warning.message.push_str(condition);
             Some(warning)
         };
+
         let mut warnings: Vec<_> = self.0.iter().filter_map(|id| warning(after.change(id)?)).collect();
         if warnings.len() > NAMED_MAX {
             let all = format!("this change stops {} scheduled requests in all", warnings.len());
@@ -81,11 +83,11 @@ pub(crate) fn stop_warning(
     ChangeWarning::new(WarningCode::ScheduleStopped, message)
 }
 
-/// Keeps the cost of a schedule away from writes to other keys.
+/// Whether a scheduled request may concern a key of the command. Writes to other keys skip the costlier checks.
 fn shares_key(command: &Command, scheduled: &[&ChangeRequest]) -> bool {
     let keys: BTreeSet<_> = command.layers().into_iter().map(|id| &id.key).collect();
     let has_key = |target: &ChangeTarget| target.layer().is_none_or(|id| keys.contains(&id.key));
-    scheduled.iter().flat_map(|one| &one.targets).any(has_key)
+    scheduled.iter().flat_map(|request| &request.targets).any(has_key)
 }
 
 /// Whether the end of a rollout will make the request stale.

@@ -14,7 +14,7 @@ pub(crate) type PlannedSchemas = BTreeMap<(SchemaId, SchemaVersion), SchemaRevis
 pub(crate) type PlannedConfigs = BTreeMap<(ConfigId, Version), ConfigRevision>;
 
 pub(crate) fn planned_configs(planned: &Commit) -> Arc<PlannedConfigs> {
-    Arc::new(planned.config_revisions().map(|found| ((found.id.clone(), found.version), found)).collect())
+    Arc::new(planned.config_revisions().map(|config| ((config.id.clone(), config.version), config)).collect())
 }
 
 pub(crate) struct TrialArchive {

@@ -85,16 +85,19 @@ impl Configs {
             ctx.require_keys(&request.filter, &view, Permission::DocumentRead, environment, now)?;
             require_environment(&view, environment)?;
         }
+
+        // A later page reads at the revision of the first one, whatever was written since.
         let mut instant = request.moment.seen(&view, now)?;
         instant.revision = instant.revision.min(page.at.unwrap_or(instant.revision));
         let filter = request.filter.clone();
         let own = request.own;
         let moment = request.moment;
         let listed = ConfigList { filter, with_content: true, moment, deleted: false, own };
+
         let revision = instant.revision;
         let stale_for_ms = view.stale_for_ms;
         let empty = Page { items: Vec::new(), next: None, revision, stale_for_ms };
-        let mut found = DifferingConfigs { page: empty, equal: 0 };
+        let mut differing = DifferingConfigs { page: empty, equal: 0 };
         let mut last = page.after;
         let mut bytes = 0;
         let merger = self.replica.merger(ctx);
@@ -105,6 +108,7 @@ impl Configs {
                 list_resolved(&view, &request.from, &listed, &wanted, instant, BATCH_COST, merger).await?;
             let to = list_resolved(&view, &request.to, &listed, &wanted, instant, BATCH_COST, merger).await?;
             examined += content_bytes(from.items.iter().chain(&to.items).map(|side| &side.config));
+
             // The two batches may end at different keys. Compare only up to the smaller of these keys; the next batches
             // start there.
             let end = from.next.iter().chain(&to.next).min().cloned();
@@ -114,40 +118,45 @@ impl Configs {
                 }
                 let key = config.key.clone();
                 if config.is_equal(own) {
-                    found.equal += 1;
+                    differing.equal += 1;
                 } else {
-                    let items = &mut found.page.items;
+                    let items = &mut differing.page.items;
                     bytes += config.bytes();
                     if items.len() == page.size || (bytes > COMPARED_BYTES_MAX && !items.is_empty()) {
-                        found.page.next = last;
-                        return Ok(found);
+                        // `last` is still the key before this config, so the next page begins with it.
+                        differing.page.next = last;
+                        return Ok(differing);
                     }
                     items.push(config);
                 }
                 last = Some(key);
             }
+
             if end.is_none() {
-                return Ok(found);
+                return Ok(differing);
             }
             last = end;
             if examined > EXAMINED_BYTES_MAX {
                 break;
             }
         }
-        found.page.next = last;
-        Ok(found)
+
+        differing.page.next = last;
+        Ok(differing)
     }
 }
 
 /// Pairs the configs of both lists by key.
 fn paired(from: Vec<ResolvedConfig>, to: Vec<ResolvedConfig>) -> impl Iterator<Item = ComparedConfig> {
-    let mut all: BTreeMap<ConfigKey, ComparedConfig> = BTreeMap::new();
-    for (is_from, side) in
-        from.into_iter().map(|side| (true, side)).chain(to.into_iter().map(|side| (false, side)))
-    {
-        let key = side.id.key.clone();
-        let config = all.entry(key.clone()).or_insert(ComparedConfig { key, from: None, to: None });
-        *(if is_from { &mut config.from } else { &mut config.to }) = Some(side);
+    let mut by_key: BTreeMap<ConfigKey, ComparedConfig> = BTreeMap::new();
+    let unpaired = |key: &ConfigKey| ComparedConfig { key: key.clone(), from: None, to: None };
+    for side in from {
+        let config = by_key.entry(side.id.key.clone()).or_insert_with_key(unpaired);
+        config.from = Some(side);
     }
-    all.into_values()
+    for side in to {
+        let config = by_key.entry(side.id.key.clone()).or_insert_with_key(unpaired);
+        config.to = Some(side);
+    }
+    by_key.into_values()
 }

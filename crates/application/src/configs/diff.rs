@@ -20,11 +20,12 @@ impl Configs {
     ) -> Result<AtRevision<Versions>, Error> {
         let view = self.readable(ctx, id, freshness).await?;
         let to = to.unwrap_or(history::newest(&view, id)?);
+        // Version numbers have gaps after a restore, so the previous version is not always `to - 1`.
         let gaps = view.state.version_gaps(id);
         let from = from.unwrap_or(Version(gaps.member(gaps.rank(to.0).saturating_sub(1))));
         let content = |version: Version| match version {
             Version(0) => Ok(None),
-            version => Self::read_version(&view, id, version).map(|found| found.item.content),
+            version => Self::read_version(&view, id, version).map(|stored| stored.item.content),
         };
         let versions = Versions { from, from_content: content(from)?, to, to_content: content(to)? };
         Ok(AtRevision::new(versions, &view))

@@ -104,9 +104,9 @@ impl Configs {
         freshness: Freshness,
     ) -> Result<AtRevision<ConfigRevision>, Error> {
         let view = self.readable(ctx, id, freshness).await?;
-        let mut found = Self::read_version(&view, id, version)?;
-        self.secrets.reveal_if_asked(ctx, &view, &mut found.item).await?;
-        Ok(found)
+        let mut stored = Self::read_version(&view, id, version)?;
+        self.secrets.reveal_if_asked(ctx, &view, &mut stored.item).await?;
+        Ok(stored)
     }
 
     /// Deletes a config; its history stays. Returns the version of the deletion.
@@ -122,12 +122,15 @@ impl Configs {
             Receipt::Versions(versions) if !versions.is_empty() => Ok(versions[0]),
             _ => Err(Error::unexpected_receipt()),
         };
-        // A retry must not be taken for the step after itself.
+
+        // The retry of a scheduled deletion would find its own first request among the earlier steps. Other retries
+        // need no lookup here: they get their receipt when the command is applied.
         if ctx.route.schedule().is_some()
             && let Some(earlier) = self.writer.replayed(ctx).await?
         {
             return earlier.map(version);
         }
+
         let check = |freshness| async move {
             let ahead = self.scheduled_view(ctx, self.replica.view(freshness).await?, id).await?;
             let expected = ahead.expected(id, *expected);
@@ -149,6 +152,8 @@ impl Configs {
         ScheduledView::of(ctx, view, &[id], self.replica.now()).await
     }
 
+    /// A view in which the caller may read the config. The permission is checked first, so that a caller without it
+    /// does not learn whether the environment exists.
     async fn readable(
         &self,
         ctx: &RequestContext,
@@ -169,7 +174,7 @@ impl Configs {
         let config = view
             .archive
             .config_revision(id, version)?
-            .filter(|found| history::visible(view, found))
+            .filter(|stored| history::visible(view, stored))
             .ok_or_else(|| {
                 let key = &id.key;
                 let environment = &id.environment;

@@ -141,6 +141,7 @@ impl Configs {
             let answer = |earlier| self.answer_replay(ctx, &request.id, request.expected, earlier);
             return earlier.and_then_async(answer).await;
         }
+
         // With `Present`, the patch applies to whichever version is current, so a concurrent change causes a retry.
         let is_outdated = match request.expected {
             Precondition::Present => |rejection: &Rejection| {
@@ -168,6 +169,7 @@ impl Configs {
         // The response contains the document, and a `test` operation reveals its values.
         ctx.require(&view, Permission::DocumentRead, resource, self.replica.now())?;
         require_environment(&view, &id.environment_id())?;
+
         let ahead = self.scheduled_view(ctx, view, id).await?;
         let view = ahead.view.clone();
         let mut put = if is_based(&view, &id.environment_id()) {
@@ -177,10 +179,12 @@ impl Configs {
             let version = expected(ahead.expected(id, request.expected), config)?;
             let current = Self::read_version(&view, id, version)?.item.content;
             let content = request.patch.apply(ctx, &current.ok_or_else(unreadable)?).await?;
+            // The result is only right for this version. Under a weaker precondition it could undo a concurrent write.
             put_of(request, content, None, Precondition::Version(version))
         };
         let (Patch::Merge(patch) | Patch::Operations(patch)) = &request.patch;
         put.content = put.content.with_secrets(patch.secrets().to_vec());
+
         // Use the same view for the check as for the patch, so that the commit detects any later change.
         let prepared = self.prepare(ctx, &ahead, &put, &ChangeKind::Patch).await?;
         Ok(prepared.map(|prepared| (put, prepared)))
@@ -206,12 +210,14 @@ async fn patched_layer(ctx: &RequestContext, view: &View, request: &PatchConfig)
     if !view.state.stack(id).exists() {
         return Err(Error::no_config(id));
     }
+
     let layer = view.state.config(id);
     let mode = layer.map_or(LayerMode::Merge, |layer| layer.mode);
     let current = match layer {
         Some(layer) => Configs::read_version(view, id, layer.version)?.item.content.ok_or_else(unreadable)?,
         None => Content::empty(),
     };
+
     let content = match (&request.patch, layer) {
         (Patch::Merge(patch), None) => patch.clone(),
         (Patch::Merge(patch), Some(_)) if mode == LayerMode::Merge => {
@@ -228,8 +234,8 @@ async fn patched_layer(ctx: &RequestContext, view: &View, request: &PatchConfig)
 /// Combines a merge patch with a layer that is itself a merge patch. If the patch removes a member, the layer keeps the
 /// `null`, so the member stays removed.
 fn composed(layer: &Content, patch: &Content) -> Result<Content, Error> {
-    let parts = parse(layer.as_str()).zip(parse(patch.as_str())).ok_or_else(unreadable)?;
-    let after = compose(parts.0, parts.1).ok_or_else(|| {
+    let (layer, patch) = parse(layer.as_str()).zip(parse(patch.as_str())).ok_or_else(unreadable)?;
+    let after = compose(layer, patch).ok_or_else(|| {
         let message = "has an object where the layer has a non-object value, so the two cannot be combined \
                        into one merge patch; write the config with a `mode`";
         Error::Invalid { field: "patch", message: message.to_owned() }

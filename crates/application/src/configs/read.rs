@@ -1,4 +1,8 @@
 //! Reading configs, current and at an earlier moment. Secrets stay sealed unless the request asks to reveal them.
+//!
+//! A read takes one view, and finds the permission, the version and the document in it. So the response is as fresh as
+//! that view. [`StateReader::view`](crate::ports::StateReader::view) says why a linearizable one is never stale. The
+//! caches on the way are keyed by versions, which never change, so they cannot make the response older.
 
 use super::Configs;
 use crate::candidates::PageSelection;
@@ -35,24 +39,26 @@ impl Configs {
     ) -> Result<AtRevision<ResolvedConfig>, Error> {
         let view = self.readable(ctx, id, moment.freshness(freshness)).await?;
         let instant = moment.seen(&view, self.replica.now())?;
-        let mut found = if moment != Moment::Now {
-            let found = past(&view, id, instant, Some(self.replica.merger(ctx)), &mut 0).await?;
-            let item = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+
+        let mut resolved = if moment != Moment::Now {
+            let earlier = past(&view, id, instant, Some(self.replica.merger(ctx)), &mut 0).await?;
+            let item = earlier.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
             AtRevision { item, revision: instant.revision, stale_for_ms: view.stale_for_ms }
         } else if ctx.instance.is_some()
             && let Some(candidate) = Box::pin(self.staged_config(ctx, &view, id)).await?
         {
             AtRevision::new(candidate, &view)
         } else if is_based(&view, &id.environment_id()) {
-            let found = present(&view, id, self.replica.merger(ctx))
+            let current = present(&view, id, self.replica.merger(ctx))
                 .await
                 .map_err(|error| read_error(&view, error))?;
-            AtRevision::new(found.ok_or_else(|| Error::no_config(id))?, &view)
+            AtRevision::new(current.ok_or_else(|| Error::no_config(id))?, &view)
         } else {
             own_now(&view, id)?
         };
-        self.secrets.reveal_if_asked(ctx, &view, &mut found.item.config).await?;
-        Ok(found)
+
+        self.secrets.reveal_if_asked(ctx, &view, &mut resolved.item.config).await?;
+        Ok(resolved)
     }
 
     /// A config, or its own layer, as a proposal on the route of the context will find it. Secrets stay sealed.
@@ -67,9 +73,9 @@ impl Configs {
         if is_layer {
             return own_now(&view, id);
         }
-        let found =
+        let resolved =
             present(&view, id, self.replica.merger(ctx)).await.map_err(|error| read_error(&view, error))?;
-        Ok(AtRevision::new(found.ok_or_else(|| Error::no_config(id))?, &view))
+        Ok(AtRevision::new(resolved.ok_or_else(|| Error::no_config(id))?, &view))
     }
 
     /// The candidate that the caller's instance reads instead of the config, if it has one.
@@ -95,15 +101,15 @@ impl Configs {
     ) -> Result<AtRevision<ResolvedConfig>, Error> {
         let view = self.readable(ctx, id, moment.freshness(freshness)).await?;
         let instant = moment.seen(&view, self.replica.now())?;
-        let mut found = if moment == Moment::Now {
+        let mut resolved = if moment == Moment::Now {
             own_now(&view, id)?
         } else {
-            let found = history::as_of(&view, id, instant).await?;
-            let config = found.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
+            let earlier = history::as_of(&view, id, instant).await?;
+            let config = earlier.ok_or_else(|| Error::not_found(ResourceKind::Config, moment.of(id)))?;
             AtRevision { item: config.into(), revision: instant.revision, stale_for_ms: view.stale_for_ms }
         };
-        self.secrets.reveal_if_asked(ctx, &view, &mut found.item.config).await?;
-        Ok(found)
+        self.secrets.reveal_if_asked(ctx, &view, &mut resolved.item.config).await?;
+        Ok(resolved)
     }
 
     /// The changes to the effective document of a config, the newest first.
@@ -115,11 +121,11 @@ impl Configs {
         freshness: Freshness,
     ) -> Result<Page<EffectiveChange, Revision>, Error> {
         let view = self.readable(ctx, id, freshness).await?;
-        let found = effective_history(&view, id, &page, self.replica.merger(ctx)).await?;
-        if page.after.is_none() && found.items.is_empty() && found.next.is_none() {
+        let changes = effective_history(&view, id, &page, self.replica.merger(ctx)).await?;
+        if page.after.is_none() && changes.items.is_empty() && changes.next.is_none() {
             return Err(Error::no_config(id));
         }
-        Ok(found)
+        Ok(changes)
     }
 
     /// A version of a config, with its document. Fails if that version is a deletion.
@@ -162,17 +168,17 @@ impl Configs {
         freshness: Freshness,
         is_cached: &IsCached<'_>,
     ) -> Result<(Page<ResolvedConfig, ConfigKey>, Vec<u64>), Error> {
-        let (mut found, candidates) = self.list_sealed(ctx, environment, list, page, freshness).await?;
+        let (mut listed, candidates) = self.list_sealed(ctx, environment, list, page, freshness).await?;
         if ctx.reveal == Some(true) {
             let view = self.replica.view(Freshness::STALE).await?;
             ctx.require_keys(&list.filter, &view, Permission::SecretRead, environment, self.replica.now())?;
-            if list.with_content && !is_cached(&found, &candidates) {
-                for item in &mut found.items {
+            if list.with_content && !is_cached(&listed, &candidates) {
+                for item in &mut listed.items {
                     self.secrets.serve(ctx, &view, &mut item.config).await?;
                 }
             }
         }
-        Ok((found, candidates))
+        Ok((listed, candidates))
     }
 
     async fn list_sealed(
@@ -183,15 +189,20 @@ impl Configs {
         page: PageRequest<ConfigKey>,
         freshness: Freshness,
     ) -> Result<(Page<ResolvedConfig, ConfigKey>, Vec<u64>), Error> {
+        // A later page may be asked of another node, which must first reach the revision of the first page.
         let freshness = list.moment.freshness(freshness);
         let freshness = Freshness { min_revision: freshness.min_revision.max(page.at), ..freshness };
         let permission = Permission::DocumentRead;
+
         let mut attempts = PRESENT_ATTEMPTS_MAX;
         loop {
             let view = self.replica.view(freshness).await?;
             ctx.require_keys(&list.filter, &view, permission, environment, self.replica.now())?;
             require_environment(&view, environment)?;
-            page.at.map_or(Ok(()), |first| require_retained(&view, first))?;
+
+            if let Some(first_page) = page.at {
+                require_retained(&view, first_page)?;
+            }
             let mut instant = list.moment.seen(&view, self.replica.now())?;
             instant.revision = instant.revision.min(page.at.unwrap_or(instant.revision));
             let listed = list_resolved(
@@ -204,23 +215,29 @@ impl Configs {
                 self.replica.merger(ctx),
             )
             .await;
+
+            // A newer view helps only if the caller has not fixed the revision, by a moment or by an earlier page.
             attempts -= 1;
-            let passed = matches!(listed, Err(Error::HistoryPruned { .. }));
-            if !passed || attempts == 0 || page.at.is_some() || list.moment != Moment::Now {
-                let mut listed = listed?;
-                if !is_present(list) || !self.candidates.takes_part(ctx, &view, environment) {
-                    return Ok((listed, Vec::new()));
-                }
-                if view.state.rollout_mark(environment) > instant.revision {
-                    return Err(Error::CandidatesChanged);
-                }
-                let staged =
-                    self.candidates.staged(ctx, &view, environment, |key| list.filter.covers(key)).await?;
-                let bytes_max = if list.with_content { PageCost::LIST.content_bytes_max } else { usize::MAX };
-                let selection = PageSelection { environment, filter: &list.filter, asked: &page, bytes_max };
-                Box::pin(staged.overlay(ctx, &view, selection, &mut listed)).await?;
-                return Ok((listed, staged.numbers()));
+            let was_pruned = matches!(listed, Err(Error::HistoryPruned { .. }));
+            let may_use_newer_view = page.at.is_none() && list.moment == Moment::Now;
+            if was_pruned && may_use_newer_view && attempts > 0 {
+                continue;
             }
+            let mut listed = listed?;
+            if !is_present(list) || !self.candidates.takes_part(ctx, &view, environment) {
+                return Ok((listed, Vec::new()));
+            }
+
+            // Candidates have no history. After a step of a rollout, this page could disagree with the earlier ones.
+            if view.state.rollout_mark(environment) > instant.revision {
+                return Err(Error::CandidatesChanged);
+            }
+            let staged =
+                self.candidates.staged(ctx, &view, environment, |key| list.filter.covers(key)).await?;
+            let bytes_max = if list.with_content { PageCost::LIST.content_bytes_max } else { usize::MAX };
+            let selection = PageSelection { environment, filter: &list.filter, asked: &page, bytes_max };
+            Box::pin(staged.overlay(ctx, &view, selection, &mut listed)).await?;
+            return Ok((listed, staged.numbers()));
         }
     }
 
@@ -237,6 +254,7 @@ impl Configs {
         let permission = Permission::DocumentRead;
         ctx.require_keys(&list.filter, &view, permission, environment, self.replica.now())?;
         require_environment(&view, environment)?;
+
         let stable = if is_based(&view, environment) && !list.own && !list.deleted {
             fingerprint_layered(&view, environment, list, size)
         } else {
@@ -245,6 +263,8 @@ impl Configs {
         if ctx.instance.is_none() {
             return Ok(stable);
         }
+
+        // A step of a rollout changes what an instance reads, although it changes no version.
         Ok(Digest::of(&[&stable.0, &view.state.rollout_mark(environment).0.to_be_bytes()]))
     }
 }

@@ -31,18 +31,18 @@ impl Configs {
                 && ctx.require(&view, Permission::DocumentRead, Resource::Config(&version.id), now).is_ok()
         };
 
-        let mut found = vec![Vec::new(); versions.len()];
-        for (version, segments) in versions.iter().zip(&mut found) {
+        let mut refreshed = vec![Vec::new(); versions.len()];
+        for (version, segments) in versions.iter().zip(&mut refreshed) {
             let Some(version) = version.filter(is_examined) else { continue };
             yield_now().await;
             let mut pair = view.archive.config_history(&version.id, Some(version.version.next()), 2)?;
-            pair.retain(|one| history::visible(&view, one));
+            pair.retain(|stored| history::visible(&view, stored));
             if let Ok([after, before]) = <[ConfigRevision; 2]>::try_from(pair) {
                 let bytes = text(&after).len();
                 *segments = ctx.work(bytes, move || refreshed_between(&before, &after)).await?;
             }
         }
-        Ok(found)
+        Ok(refreshed)
     }
 }
 

@@ -48,9 +48,11 @@ impl Configs {
         expected: Precondition,
         earlier: ChangeResult<Receipt>,
     ) -> Result<ChangeResult<WrittenConfig>, Error> {
+        // The receipt may come from the leader before this node has applied its revision.
         let revision = earlier.revision;
         let freshness = Freshness { min_revision: Some(revision), ..Freshness::STALE };
         let view = self.replica.view(freshness).await?;
+
         let (version, unchanged) = match &earlier.item {
             Receipt::Config(config) => (config.version, false),
             Receipt::ConfigUnchanged(config) => (config.version, true),
@@ -60,24 +62,27 @@ impl Configs {
         };
         let oldest = view.state.oldest_retained(id);
         // Versions of an earlier project or environment of the same name do not count.
-        let found = view.archive.config_revision(id, version)?;
-        let found = found.filter(|found| history::visible(&view, found));
+        let stored = view.archive.config_revision(id, version)?;
+        let stored = stored.filter(|stored| history::visible(&view, stored));
         let pruned = || Error::ReplayPruned { config: id.clone(), version, revision, oldest };
-        let own = found.ok_or_else(pruned)?;
+        let own = stored.ok_or_else(pruned)?;
+
+        // The response describes the revision of the write, even if the config has changed again since.
         let instant = Instant { revision, time: None };
-        let base = base_at(&view, &id.environment_id(), instant)?.is_some();
-        let new = match expected {
+        let has_base = base_at(&view, &id.environment_id(), instant)?.is_some();
+        let is_new = match expected {
             // Writing the first layer of an inherited config counts as a change, not as a creation.
-            _ if base => {
+            _ if has_base => {
                 let before = Instant { revision: Revision(revision.0.saturating_sub(1)), time: None };
                 matches!(past(&view, id, before, None, &mut 0).await, Ok(None))
             }
             Precondition::Any => own.kind == ChangeKind::Create,
             expected => expected == Precondition::Absent,
         };
+
         let now = self.replica.now();
         let may_read =
-            base && ctx.require(&view, Permission::DocumentRead, Resource::Config(id), now).is_ok();
+            has_base && ctx.require(&view, Permission::DocumentRead, Resource::Config(id), now).is_ok();
         let effective = if may_read {
             past(&view, id, instant, Some(self.replica.merger(ctx)), &mut 0).await?
         } else {
@@ -85,10 +90,10 @@ impl Configs {
         };
         let item = match effective {
             Some(effective) => effective,
-            None if base => ResolvedConfig::layer_alone(own),
+            None if has_base => ResolvedConfig::layer_alone(own),
             None => own.into(),
         };
         let document = AtRevision { item, revision, stale_for_ms: None };
-        earlier.map(|_| Ok(WrittenConfig { created: new && !unchanged, unchanged, document }))
+        earlier.map(|_| Ok(WrittenConfig { created: is_new && !unchanged, unchanged, document }))
     }
 }

@@ -40,6 +40,7 @@ impl Configs {
             let answer = |earlier| self.answer_replay(ctx, &request.id, request.expected, earlier);
             return earlier.and_then_async(answer).await;
         }
+
         let prepare = |freshness| self.prepare_rollback(ctx, &request, freshness);
         let attempts = Attempts::linearizable(&self.writer, ctx);
         let ((put, prepared), outcome) = attempts.commit(prepare, |(_, put)| &put.command, |_| false).await?;
@@ -62,11 +63,12 @@ impl Configs {
         require_environment(&view, &id.environment_id())?;
         let ahead = self.scheduled_view(ctx, view, &id).await?;
         let view = ahead.view.clone();
+
         let rolling = view
             .state
             .rollouts_changing(&id.environment_id(), |key| *key == id.key)
             .next()
-            .map(|one| one.id.number);
+            .map(|rollout| rollout.id.number);
         if let Some(number) = rolling {
             let stable = view.state.config(&id).filter(|_| matches!(ctx.route, ChangeRoute::Emergency(_)));
             let stable =
@@ -85,6 +87,7 @@ impl Configs {
             let prepared = self.prepare(ctx, &ahead, &put, &ChangeKind::Update).await?;
             return Ok(prepared.map(|prepared| (put, prepared)));
         }
+
         // In an environment with a base, the precondition treats an inherited config as existing.
         let has_base = is_based(&view, &id.environment_id());
         // With the precondition `Absent`, the rollback succeeds only if the config is deleted.
@@ -93,6 +96,7 @@ impl Configs {
             history::newest(&view, &id)?;
             return Err(Error::ConfigDeleted(id));
         }
+
         let earlier = Self::read_version(&view, &id, from)?.item;
         if earlier.kind == ChangeKind::Delete {
             let message = format!("version {from} is a deletion and has no document");
@@ -101,6 +105,7 @@ impl Configs {
         if earlier.mode == LayerMode::Hide {
             ctx.require(&view, Permission::DocumentDelete, resource, self.replica.now())?;
         }
+
         let kind =
             if current.is_some() { ChangeKind::Rollback { from } } else { ChangeKind::Undelete { from } };
         let binding = restored_binding(current, Some(&earlier));

@@ -51,6 +51,9 @@ impl Configs {
         if let Some(earlier) = self.writer.replayed(ctx).await? {
             return earlier.and_then_async(|earlier| self.answer_stored(ctx, request, earlier)).await;
         }
+
+        // A stale view saves a round trip to the leader. It is safe, because `decide` verifies the permission, the
+        // precondition and the checked schema again.
         let prepare = |freshness| async move {
             let view = self.authorize(ctx, request, freshness).await?;
             let ahead = self.scheduled_view(ctx, view, &request.id).await?;
@@ -58,6 +61,7 @@ impl Configs {
         };
         let attempts = Attempts::stale_first(&self.writer, ctx);
         let (put, outcome) = attempts.commit(prepare, |put| &put.command, |_| false).await?;
+
         outcome.and_then_async(|changed| self.answer(ctx, request, put, changed)).await
     }
 
@@ -98,6 +102,8 @@ impl Configs {
             digest: None,
             sealing: SealTerms::default(),
         };
+
+        // Sealing comes first, so that the command which is checked is the one that enters the log.
         if self.writer.sealer(ctx, view).seal(&mut write, &[]).await? == SealOutcome::NeedsSeed {
             self.writer.create_seed(ctx, &id.project).await?;
             return Ok(Preparation::SeedCreated);
@@ -123,6 +129,7 @@ impl Configs {
             write.checked = self.writer.checks.check_document(ctx, view, &write).await?;
             write.checked.clone()
         };
+
         let kind = write.kind.clone();
         let command = Command::PutConfig { write, message: request.message.clone() };
         let is_new =
@@ -134,7 +141,9 @@ impl Configs {
         } else {
             CheckedChange::without_effects(command)
         };
-        let content = command.writes_mut().first().map_or_else(Content::empty, |own| own.content.clone());
+
+        // The check may have refreshed the copies of segments, so the response takes the document from the command.
+        let content = command.writes_mut().first().map_or_else(Content::empty, |write| write.content.clone());
         let effective = match after {
             Some(after) => Box::pin(self.effective(ctx, view, &after, id)).await?,
             None => None,
@@ -174,10 +183,13 @@ impl Configs {
         put: PreparedPut,
         changed: ChangeResult<Receipt>,
     ) -> Result<ChangeResult<WrittenConfig>, Error> {
+        // The command can be replayed although `Writer::replayed` found nothing, if the first request reached the log
+        // in between. Then the prepared document is not the one that was stored.
         if matches!(changed.mode, CommitMode::Replayed) || matches!(changed.item, Receipt::ConfigUnchanged(_))
         {
             return self.answer_stored(ctx, request, changed).await;
         }
+
         let revision = changed.revision;
         let config = match (&changed.item, &changed.after) {
             (Receipt::Config(config), _) => config,
@@ -187,6 +199,8 @@ impl Configs {
             }
             _ => return self.answer_stored(ctx, request, changed.with_layers(put.effects)).await,
         };
+
+        // With `Any`, a concurrent write may have created or deleted the config since the view, so the history decides.
         let created = match request.expected {
             _ if put.effective.is_some() => put.is_new,
             Precondition::Absent => true,
@@ -194,8 +208,9 @@ impl Configs {
             Precondition::Any if ctx.dry_run => put.is_new,
             Precondition::Any => self.is_first(config).await?,
         };
-        let made = WriteDetails { content: put.content, schema: put.schema, kind: put.kind, created };
-        let own = written(request, config.clone(), &made);
+
+        let details = WriteDetails { content: put.content, schema: put.schema, kind: put.kind, created };
+        let own = written(request, config.clone(), &details);
         let item = match put.effective {
             // The layers below have not changed since the check, so the checked document is still valid. Only the
             // metadata comes from the commit.
@@ -219,8 +234,8 @@ impl Configs {
     async fn is_first(&self, config: &Config) -> Result<bool, Error> {
         let freshness = Freshness { min_revision: Some(config.revision), ..Freshness::STALE };
         let view = self.replica.view(freshness).await?;
-        let found = view.archive.config_revision(&config.id, config.version)?;
-        Ok(found.is_some_and(|found| found.kind == ChangeKind::Create))
+        let stored = view.archive.config_revision(&config.id, config.version)?;
+        Ok(stored.is_some_and(|stored| stored.kind == ChangeKind::Create))
     }
 }
 
@@ -231,17 +246,18 @@ pub(crate) fn layer_mode(view: &View, id: &ConfigId, given: Option<LayerMode>) -
         return Err(Error::Rejected(Rejection::BaseRequired(id.clone())));
     }
     let Some(base) = base.filter(|_| given.is_none()) else { return Ok(given.unwrap_or_default()) };
+
     let below = ConfigId { environment: base.clone(), ..id.clone() };
-    let is_clear = match view.state.config(id).map(|layer| layer.mode) {
+    let inherits_nothing = match view.state.config(id).map(|layer| layer.mode) {
         Some(LayerMode::Replace) => true,
         Some(LayerMode::Merge) => false,
         Some(LayerMode::Hide) | None => !view.state.stack(&below).exists(),
     };
-    if is_clear { Ok(LayerMode::Replace) } else { Err(Error::LayerModeRequired(id.clone())) }
+    if inherits_nothing { Ok(LayerMode::Replace) } else { Err(Error::LayerModeRequired(id.clone())) }
 }
 
-fn written(request: &PutConfig, config: Config, made: &WriteDetails) -> ConfigRevision {
-    let WriteDetails { content, schema, kind, created } = made;
+fn written(request: &PutConfig, config: Config, details: &WriteDetails) -> ConfigRevision {
+    let WriteDetails { content, schema, kind, created } = details;
     let is_created = *created && !matches!(kind, ChangeKind::Undelete { .. });
     ConfigRevision {
         id: config.id,

@@ -251,7 +251,6 @@ pub enum Error {
         step: usize,
         error: Box<Error>,
     },
-
     /// A URL leads to an address that the operator does not allow.
     #[error("{0}")]
     AddressNotAllowed(String),
@@ -289,7 +288,8 @@ pub enum Error {
         at: Revision,
         wanted: Revision,
     },
-    /// The change may or may not have been committed.
+    /// The change may or may not have been committed, and a new leader may still commit it. A retry with the same
+    /// idempotency key is safe: it gets the stored receipt, or makes the change.
     #[error("the outcome of the change is unknown")]
     OutcomeUnknown,
     /// Wrong e-mail address or password, or a deactivated user; the response does not say which.

@@ -124,6 +124,7 @@ impl RequestContext {
         let Some(threads) = self.threads.as_ref().filter(|_| bytes > INLINE_BYTES_MAX) else {
             return Ok(work().0);
         };
+
         // Not a channel, which would be compiled for each type of result.
         let slot = Arc::new(Mutex::new(None));
         let filled = slot.clone();
@@ -132,6 +133,7 @@ impl RequestContext {
             *filled.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
             was_needed
         };
+
         threads.run(bytes, Box::new(detached)).await?;
         let result = slot.lock().unwrap_or_else(PoisonError::into_inner).take();
         result.ok_or_else(|| Error::Internal("the work on a document did not run".into()))
@@ -180,12 +182,14 @@ impl RequestContext {
         now: Timestamp,
     ) -> Result<(), Error> {
         self.check_credential(view, now)?;
+
         let permission = if self.route.is_proposal() { permission.for_proposer() } else { permission };
         let needed = permission.format_version();
         let active = view.state.header().active_version;
         if needed > active {
             return Err(Error::VersionNotActive { needed, active });
         }
+
         authorize(&view.state, self.principal(), permission, resource, now)?;
         self.check_network_of(permission, resource)
     }
@@ -224,6 +228,7 @@ impl RequestContext {
 
 /// The longest prefix of all keys that the filter names; `None` unless it names several.
 fn shared_prefix(filter: &KeyFilter) -> Option<&str> {
+    // The keys are sorted, so a prefix of the first and the last one is a prefix of all.
     let mut sorted = filter.keys().iter();
     let first = sorted.next()?.as_str();
     let last = sorted.next_back()?.as_str();

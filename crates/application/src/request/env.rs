@@ -30,8 +30,11 @@ impl Env {
         ctx: &RequestContext,
         command: Command,
     ) -> Proposal<Command> {
-        let user_rights = ctx.user_rights.as_ref().map(|all| Arc::new(all.about(&command).in_format(active)));
+        let user_rights =
+            ctx.user_rights.as_ref().map(|rights| Arc::new(rights.about(&command).in_format(active)));
         let at = self.clock.now();
+
+        // Nothing can be erased from the log, so it gets only a digest of a user's address.
         let mut provenance = ctx.origin.provenance();
         if let (Some(book), Actor::User(user)) = (&ctx.address_book, &ctx.actor)
             && active >= PERSONAL_FORMAT_VERSION
@@ -39,6 +42,7 @@ impl Env {
             provenance.address_digest =
                 provenance.address.take().map(|address| book.enter(user, address, at));
         }
+
         Proposal {
             command,
             actor: ctx.actor.clone(),

@@ -16,8 +16,8 @@ impl EnrolledCaller {
     /// Whether the enrolment that the credential was issued for still exists. Under a trust rule there is only the key.
     pub(crate) fn exists(&self, state: &State, key: &KeyRef) -> bool {
         self.name.as_ref().is_none_or(|name| {
-            let found = state.enrolled(&EnrolledId { key: key.clone(), name: name.clone() });
-            found.is_some_and(|found| Some(found.revision) == self.revision)
+            let enrolment = state.enrolled(&EnrolledId { key: key.clone(), name: name.clone() });
+            enrolment.is_some_and(|enrolment| Some(enrolment.revision) == self.revision)
         })
     }
 }

@@ -39,6 +39,7 @@ impl<T, K> Page<T, K> {
         view: &View,
         key: impl Fn(&T) -> K,
     ) -> Self {
+        // One more item than fits shows whether there is a next page.
         let mut items: Vec<T> = items.take(size.saturating_add(1)).collect();
         let more = items.len() > size;
         items.truncate(size);

@@ -42,6 +42,8 @@ impl Transactions {
             };
             return earlier.and_then_async(answer).await;
         }
+
+        // Each operation expects the version that was read. A concurrent write is then a conflict, and is read again.
         let bind = || async {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             let steps = self.binding_steps(ctx, &view, &request).await?;
@@ -66,14 +68,15 @@ impl Transactions {
         ctx.require_keys(filter, view, Permission::DocumentWrite, environment, now)?;
         require_environment(view, environment)?;
         require_first_step(ctx, &view.state, environment, |key| filter.covers(key))?;
+
         let max = view.state.header().transaction_operations_max();
         let mut steps = Vec::new();
         let mut capacity = Capacity::new("prefix", &request.portion, max);
         for config in differing(view, request) {
             yield_now().await;
             // The version is missing only if a concurrent write replaced it and it was then pruned.
-            let found = view.archive.config_revision(&config.id, config.version)?.ok_or(Error::Contended)?;
-            let content = found.content.unwrap_or_else(Content::empty);
+            let stored = view.archive.config_revision(&config.id, config.version)?.ok_or(Error::Contended)?;
+            let content = stored.content.unwrap_or_else(Content::empty);
             if !capacity.admits(Some(&content))? {
                 break;
             }
@@ -92,7 +95,7 @@ impl Transactions {
 
 /// The live configs that match the filter and have a different binding, sorted by key.
 fn differing(view: &View, request: &BindConfigs) -> Vec<Config> {
-    let mut found = Vec::new();
+    let mut selected = Vec::new();
     for range in request.filter.ranges() {
         let Some(from) = range.start(None) else { continue };
         let configs = view.state.configs_from(&request.environment, from.as_ref());
@@ -101,7 +104,8 @@ fn differing(view: &View, request: &BindConfigs) -> Vec<Config> {
             .filter(|config| request.portion.covers(&config.id.key))
             .filter(|config| config.binding != request.binding || config.inherits_binding)
             .filter(|config| config.mode != LayerMode::Hide);
-        found.extend(others.take(TRANSACTION_OPERATIONS_MAX + 1 - found.len()).cloned());
+        // One more than fits, so that `Capacity` notices an excess.
+        selected.extend(others.take(TRANSACTION_OPERATIONS_MAX + 1 - selected.len()).cloned());
     }
-    found
+    selected
 }

@@ -107,10 +107,12 @@ impl Transactions {
         request: &CopyConfig,
     ) -> Result<Vec<EnvironmentId>, Error> {
         let now = self.replica.now();
-        let all: Vec<_> = view.state.environments(&request.project).map(|one| one.id.clone()).collect();
+        let all: Vec<_> =
+            view.state.environments(&request.project).map(|environment| environment.id.clone()).collect();
         let may_read = |id: ConfigId| self.require_read(ctx, view, &id).is_ok();
-        let may_read_both =
-            |one: &EnvironmentId| may_read(one.config(&request.from)) && may_read(one.config(&request.to));
+        let may_read_both = |environment: &EnvironmentId| {
+            may_read(environment.config(&request.from)) && may_read(environment.config(&request.to))
+        };
 
         if all.is_empty() || !all.iter().all(may_read_both) {
             // This refusal names no environment.
@@ -135,7 +137,10 @@ impl Transactions {
         request: &CopyConfig,
     ) -> Result<Vec<Step>, Error> {
         let environments = self.copied_environments(ctx, view, request)?;
-        if !environments.iter().any(|one| view.state.config(&one.config(&request.from)).is_some()) {
+        if !environments
+            .iter()
+            .any(|environment| view.state.config(&environment.config(&request.from)).is_some())
+        {
             return Err(Error::not_found(ResourceKind::Config, &request.from));
         }
 

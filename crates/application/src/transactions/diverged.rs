@@ -52,11 +52,13 @@ impl Transactions {
         let freshness = Freshness::LINEARIZABLE;
         let view = self.replica.authorized_view(ctx, freshness, Permission::DocumentRead, resource).await?;
         require_environment(&view, &request.id)?;
+
         let instant = Moment::Revision(request.to_revision).seen(&view, self.replica.now())?;
         history::require_unpurged(&view, &request.id, instant)?;
         if let Some(expected) = request.expected {
             require_unchanged(&view, request, expected)?;
         }
+
         let max = max.min(view.state.header().transaction_operations_max());
         let mut diverged = Vec::new();
         let mut capacity = Capacity::new("rollback", &request.portion, max);
@@ -76,6 +78,7 @@ impl Transactions {
             if same {
                 continue;
             }
+
             if let Some(expected) = request.expected {
                 unchanged_since(&view, &id, Some(&id), expected)?;
             }
@@ -84,6 +87,7 @@ impl Transactions {
             }
             diverged.push(DivergedConfig { id, current, wanted });
         }
+
         if !diverged.is_empty() {
             require_created(&view, request)?;
         }
@@ -93,7 +97,8 @@ impl Transactions {
 
 /// Fails if the environment did not exist at the revision. The rollback would take that for an empty environment.
 fn require_created(view: &View, request: &RestoreEnvironment) -> Result<(), Error> {
-    let created = view.state.environment(&request.id).map(|found| found.revision).unwrap_or_default();
+    let created =
+        view.state.environment(&request.id).map(|environment| environment.revision).unwrap_or_default();
     if created <= request.to_revision {
         return Ok(());
     }

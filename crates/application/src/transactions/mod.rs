@@ -3,7 +3,6 @@
 mod bind;
 mod copy;
 mod diverged;
-
 mod portion;
 mod promote;
 mod rollback;
@@ -144,9 +143,11 @@ impl Transactions {
         if request.steps.len() > SMALL_TRANSACTION_OPERATIONS_MAX {
             self.replica.require_version(LARGE_TRANSACTIONS_VERSION).await?;
         }
+
         if let Some(earlier) = self.writer.replayed(ctx).await? {
             return results(&request.steps, earlier);
         }
+
         let writes = request.steps.iter().any(|step| !matches!(step, Step::Check { .. }));
         // A transaction that has only checks changes nothing, so it is not committed.
         let asked = ctx;
@@ -172,14 +173,14 @@ impl Transactions {
         let revision = earlier.revision;
         let freshness = Freshness { min_revision: Some(revision), ..Freshness::STALE };
         let view = self.replica.view(freshness).await?;
-        let made = history::made_by(&view, id, revision).await?;
-        let result = |made: ConfigRevision| StepResult {
-            step: if made.kind == ChangeKind::Delete { StepKind::Delete } else { StepKind::Put },
-            id: made.id,
-            version: made.version,
+        let written = history::made_by(&view, id, revision).await?;
+        let result = |written: ConfigRevision| StepResult {
+            step: if written.kind == ChangeKind::Delete { StepKind::Delete } else { StepKind::Put },
+            id: written.id,
+            version: written.version,
             unchanged: false,
         };
-        let results = made.into_iter().map(result).collect();
+        let results = written.into_iter().map(result).collect();
         earlier.map(|_| Ok(TransactionResult { results, secrets_left_out: Vec::new() }))
     }
 
@@ -197,6 +198,7 @@ impl Transactions {
         let layers: Vec<_> = request.steps.iter().map(Step::id).collect();
         let ahead = ScheduledView::of(ctx, view, &layers, now).await?;
         let view = ahead.view.clone();
+
         let mut operations = Vec::with_capacity(request.steps.len());
         let mut failures = Vec::new();
         for (number, step) in request.steps.iter().enumerate() {
@@ -217,6 +219,7 @@ impl Transactions {
                 ctx.require(&view, permission, Resource::Config(step.id()), now).map_err(failed)?;
             }
             require_environment(&view, &step.id().environment_id()).map_err(failed)?;
+
             operations.push(match step.clone() {
                 Step::Check { id, expected } => {
                     Operation::Check { expected: own_version(&view, &id, ahead.expected(&id, expected)), id }
@@ -241,6 +244,7 @@ impl Transactions {
                     match self.seal_and_check(ctx, &view, &mut write, &request.steps).await {
                         Ok(Preparation::Ready(())) => Operation::Put(write),
                         Ok(Preparation::SeedCreated) => return Ok(Preparation::SeedCreated),
+                        // Go on, so that the refusal names every invalid document.
                         Err(Error::ValidationFailed { mut violations, .. }) => {
                             // This bounds the size of the refusal.
                             if failures.len() >= SMALL_TRANSACTION_OPERATIONS_MAX {
@@ -249,7 +253,6 @@ impl Transactions {
                             failures.push(StepFailure { step: number, violations });
                             continue;
                         }
-
                         Err(error) => return Err(failed(error)),
                     }
                 }
@@ -258,6 +261,7 @@ impl Transactions {
         if !failures.is_empty() {
             return Err(Error::StepsInvalid(failures));
         }
+
         let command = Command::Transact { operations, message: request.message.clone() };
         self.writer.checks.check_layers(ctx, &view, command, None).await.map(Preparation::Ready)
     }
@@ -287,8 +291,9 @@ impl Transactions {
 /// The bindings that the transaction gives to the layers above and below the written one. They may mark secrets.
 fn bindings_near(state: &State, write: &ConfigWrite, steps: &[Step]) -> Vec<Binding> {
     let near = state.seed(&write.id.project).map(|_| state.near(&write.id.environment_id()));
-    let is_near =
-        |id: &ConfigId| id.key == write.id.key && near.iter().flatten().any(|one| one.name == id.environment);
+    let is_near = |id: &ConfigId| {
+        id.key == write.id.key && near.iter().flatten().any(|environment| environment.name == id.environment)
+    };
     let others = near.iter().flat_map(|_| steps).filter_map(|step| match step {
         Step::Put { id, binding, .. } if is_near(id) && *binding != BindingChange::Keep => {
             state.binding_with(id, binding).cloned()
@@ -360,6 +365,7 @@ fn results(steps: &[Step], changed: WriteOutcome<Receipt>) -> Result<WriteOutcom
             Receipt::Nothing => Vec::new(),
             _ => return Err(Error::unexpected_receipt()),
         };
+
         let mut writes = writes.into_iter();
         let result = |step: &Step| {
             let write = match step {

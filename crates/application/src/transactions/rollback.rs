@@ -54,6 +54,7 @@ impl Transactions {
             };
             return earlier.and_then_async(answer).await;
         }
+
         let restore = || async {
             let diverged = self.diverged(ctx, &request, TRANSACTION_OPERATIONS_MAX).await?;
             self.stop_later_rollouts(ctx, &request).await?;
@@ -87,9 +88,12 @@ impl Transactions {
         require_first_step(ctx, &state, &request.id, selects)?;
         let later: Vec<_> = state
             .rollouts_changing(&request.id, selects)
-            .filter(|one| one.rollout.as_ref().is_some_and(|rollout| rollout.revision > request.to_revision))
-            .map(|one| one.id.clone())
+            .filter(|change| {
+                change.rollout.as_ref().is_some_and(|rollout| rollout.revision > request.to_revision)
+            })
+            .map(|change| change.id.clone())
             .collect();
+
         for id in later {
             let ChangeRoute::Emergency(reason) = &ctx.route else {
                 return Err(Error::Rejected(ReviewRefusal::RollbackOfCandidate(id.number).into()));
@@ -98,8 +102,9 @@ impl Transactions {
             self.replica.authorized_view(ctx, Freshness::STALE, Permission::EmergencyWrite, resource).await?;
             let reason = Message::parse(reason.as_str()).unwrap_or_default();
             let action = RolloutAction::Abort { reason, findings: StageFindings::default() };
-            let alone = RequestContext { idempotency: None, ..ctx.clone() };
-            self.writer.commit(&alone, Command::Rollout(RolloutCommand { id, action })).await?;
+            // The idempotency key belongs to the rollback, which would otherwise get the receipt of this abort.
+            let without_key = RequestContext { idempotency: None, ..ctx.clone() };
+            self.writer.commit(&without_key, Command::Rollout(RolloutCommand { id, action })).await?;
         }
         Ok(())
     }
@@ -114,11 +119,11 @@ fn put_back(diverged: DivergedConfig) -> Step {
         Some(ConfigRevision { version: from, content, mode, .. }) => {
             let content = content.unwrap_or_else(Content::empty);
             let mode = Some(mode);
-            let back = expected == Precondition::Absent;
-            let kind = if back { ChangeKind::Undelete { from } } else { ChangeKind::Rollback { from } };
+            let is_deleted = expected == Precondition::Absent;
+            let kind = if is_deleted { ChangeKind::Undelete { from } } else { ChangeKind::Rollback { from } };
             // `Absent` would fail if the config is inherited from a base. Version 0 only requires that the environment
             // has no layer of its own.
-            let expected = if back { Precondition::Version(Version(0)) } else { expected };
+            let expected = if is_deleted { Precondition::Version(Version(0)) } else { expected };
             Step::Put { id, content, mode, binding, expected, kind }
         }
         None => Step::Delete { id, expected },

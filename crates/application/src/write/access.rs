@@ -11,7 +11,7 @@ use domain::{Actor, ApiKey, ConfigKey, EnvironmentId, Permission, Resource};
 use std::collections::BTreeSet;
 
 impl ProtectionCheck<'_> {
-    /// For the layers of one config that gets a new key.
+    /// Names the credentials that lose or gain access. `copies` are the layers of one config that gets a new key.
     pub(super) fn access_changed(self, copies: &[&CopiedLayer<'_>]) -> Vec<ChangeWarning> {
         let Some(first) = copies.first() else { return Vec::new() };
         let state = &self.view.state;
@@ -19,12 +19,12 @@ impl ProtectionCheck<'_> {
             copies.iter().flat_map(|copy| state.subtree(&copy.from.environment_id())).collect();
         let is_flag = copies.iter().any(|copy| is_flag_layer(state, copy.from));
 
-        let only_for = |one: &ConfigKey, other: &ConfigKey| {
+        let only_for = |included: &ConfigKey, excluded: &ConfigKey| {
             let all = state.api_keys(Some(&first.from.project)).chain(state.api_keys(None));
             let differing = all.filter(|credential| {
-                has_prefix_of(credential, one)
-                    && !has_prefix_of(credential, other)
-                    && environments.iter().any(|place| self.may_use(credential, place, one, is_flag))
+                has_prefix_of(credential, included)
+                    && !has_prefix_of(credential, excluded)
+                    && environments.iter().any(|place| self.may_use(credential, place, included, is_flag))
             });
             self.names(&differing.collect::<Vec<_>>())
         };
@@ -75,8 +75,11 @@ impl ProtectionCheck<'_> {
                 credential.key.project.as_ref().map_or(Resource::Platform, Resource::Project),
             )
         };
-        let mut names: Vec<_> =
-            credentials.iter().filter(is_listed).map(|one| one.name.as_str().to_owned()).collect();
+        let mut names: Vec<_> = credentials
+            .iter()
+            .filter(is_listed)
+            .map(|credential| credential.name.as_str().to_owned())
+            .collect();
         names.sort();
 
         let others = if names.len() < credentials.len() { ", and others that you may not list" } else { "" };
@@ -91,5 +94,5 @@ fn has_prefix_of(credential: &ApiKey, key: &ConfigKey) -> bool {
     credential
         .key_prefixes
         .as_ref()
-        .is_none_or(|all| all.iter().any(|prefix| key.as_str().starts_with(prefix)))
+        .is_none_or(|prefixes| prefixes.iter().any(|prefix| key.as_str().starts_with(prefix)))
 }

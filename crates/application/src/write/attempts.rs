@@ -10,6 +10,10 @@
 //! - A change to layers takes such a hold itself after [`HOLD_AFTER_ATTEMPTS`] outdated attempts: on its key if it
 //!   changes one config, otherwise on the project.
 //! - After [`ATTEMPTS_MAX`] attempts the change fails with [`Error::Contended`].
+//!
+//! A command is proposed again only after a rejection, which proves that it changed nothing. Any other error of the
+//! commit ends the attempts. In particular, after [`Error::OutcomeUnknown`] a new leader may still commit the command,
+//! so another attempt could make the change twice.
 
 use super::outcome::WriteOutcome;
 use super::queues::QueuePlace;
@@ -102,9 +106,12 @@ impl Attempts {
         loop {
             let prepared = prepare(self.start()?).await;
             let Some(Preparation::Ready(prepared)) = self.prepared(prepared).await? else { continue };
+
+            // The changes that this one has waited for have probably outdated its preparation.
             if self.queue(command(&prepared)).await? {
                 continue;
             }
+
             let changed = self.writer.commit(&self.ctx, command(&prepared).clone()).await;
             if let Some(changed) = self.committed(changed, is_outdated).await? {
                 return Ok((prepared, changed));
@@ -134,6 +141,8 @@ impl Attempts {
         if self.count == ATTEMPTS_MAX {
             return Err(Error::Contended);
         }
+
+        // The last attempt may have failed only because this node lags, and another stale view could fail again.
         if self.count > 0 {
             self.freshness = Freshness::LINEARIZABLE;
         }
@@ -170,9 +179,10 @@ impl Attempts {
             Ok(done) => Ok(Some(done)),
             Err(error) => self.outdated(error, is_outdated).await.map(|()| None),
         };
-        if !matches!(done, Ok(None))
-            && let Some(scope) = self.held.take()
-        {
+
+        // A hold must last through the retries, because it is what lets one of them succeed.
+        let will_retry = matches!(done, Ok(None));
+        if !will_retry && let Some(scope) = self.held.take() {
             // The hold expires by itself; this only releases it earlier.
             drop(self.commit_hold(&scope, false).await);
         }
@@ -181,11 +191,14 @@ impl Attempts {
 
     /// Succeeds if the change can be attempted again; otherwise fails with the error.
     async fn outdated(&mut self, error: Error, is_outdated: fn(&Rejection) -> bool) -> Result<(), Error> {
+        // Only a rejection is retried. A command whose outcome is unknown may be in the log already.
         let Error::Rejected(rejection) = &error else { return Err(error) };
         let (rejection, is_transaction) = match rejection {
             Rejection::Operation { rejection, .. } => (&**rejection, true),
             rejection => (rejection, false),
         };
+
+        // Every arm but the last allows a retry, and names what a hold would have to block for it to succeed.
         let scope = match rejection {
             Rejection::CheckOutdated(_) => None,
             Rejection::Review(refusal) if **refusal == domain::ReviewRefusal::ContractsOutdated => None,
@@ -213,18 +226,22 @@ impl Attempts {
             rejection if is_outdated(rejection) => None,
             _ => return Err(error),
         };
+
         if self.count == ATTEMPTS_MAX {
             // Fail here and not in `start`, so that a hold is released.
             return Err(Error::Contended);
         }
-        match scope.filter(|_| !self.ctx.dry_run && self.count >= HOLD_AFTER_ATTEMPTS) {
-            Some(scope) => self.hold(scope).await,
-            None => Ok(()),
+
+        // Retries alone could starve, because a node near the leader wins every race (ADR 0026).
+        match scope {
+            Some(scope) if !self.ctx.dry_run && self.count >= HOLD_AFTER_ATTEMPTS => self.hold(scope).await,
+            _ => Ok(()),
         }
     }
 
     /// Does not count the current attempt, which only had to wait.
     fn discount_wait(&mut self) {
+        // The count may drop to 0, and then `start` would keep the stale view.
         self.freshness = Freshness::LINEARIZABLE;
         if self.waits < WAITS_MAX {
             self.waits += 1;
@@ -243,6 +260,7 @@ impl Attempts {
         if self.place.is_some() || self.held.is_some() {
             return Ok(false);
         }
+
         let place = self.writer.queues.join(id);
         let began = self.writer.replica.now();
         let has_waited = place.turn().await;
@@ -253,6 +271,7 @@ impl Attempts {
             }
             self.discount_wait();
         }
+
         self.place = Some(place);
         Ok(has_waited)
     }
@@ -280,6 +299,7 @@ impl Attempts {
     }
 
     async fn commit_hold(&self, scope: &HoldScope, hold: bool) -> Result<(), Error> {
+        // The idempotency key belongs to the change. If the hold used it, the change would get the hold's receipt.
         let ctx = RequestContext { idempotency: None, ..self.ctx.clone() };
         let command = match scope.clone() {
             HoldScope::Key(id) => Command::HoldKey { id, hold },
@@ -296,9 +316,11 @@ fn contended_layer(command: &Command) -> Option<&ConfigId> {
     match &**command {
         Command::PutConfig { write, .. } => Some(&write.id),
         Command::DeleteConfig(DeletionRequest { id, .. }) => Some(id),
-        Command::Transact { operations, .. } => {
-            operations.iter().filter(|one| !matches!(one, Operation::Check { .. })).map(Operation::id).min()
-        }
+        Command::Transact { operations, .. } => operations
+            .iter()
+            .filter(|operation| !matches!(operation, Operation::Check { .. }))
+            .map(Operation::id)
+            .min(),
         _ => None,
     }
 }

@@ -29,13 +29,17 @@ impl Writer {
         let proposal = Arc::new(self.proposal(ctx, shown).await?);
         let mut preview = ChangePreview::new(&self.replica, ctx, &proposal, authority).await?;
         let mut contracts = self.previewed_contracts(ctx, &command, &preview).await?;
+
+        // The preview ignores the locks of rollouts. A proposal meets them only when it is applied, and a rolling
+        // request must not be refused for its own.
         let view = &preview.before;
         let mut request = if let ChangeRoute::Review(id) = &ctx.route { view.state.change(id) } else { None };
-        if !ctx.route.is_proposal()
-            && !request.is_some_and(|own| own.is_rolling() || own.awaited().next().is_some())
-        {
+        let is_rolling_or_waiting = |own: &ChangeRequest| own.is_rolling() || own.awaited().next().is_some();
+        if !ctx.route.is_proposal() && !request.is_some_and(is_rolling_or_waiting) {
             view.state.require_unlocked(preview.events()).map_err(Error::Rejected)?;
         }
+
+        // These need the state after the change itself, which the next step may replace.
         let keys = affected(ctx, &command, &preview).await?;
         let without_secret_permission = crate::secrets::readers_without_permission(
             ctx,
@@ -46,6 +50,8 @@ impl Writer {
             proposal.at,
         );
         let mut impact = view.state.impact(&proposal, preview.events());
+
+        // The submission can be refused even if the change is valid, so it is previewed too.
         if self.becomes_request(ctx, &command) && changes_something(preview.events()) {
             let (after, id) = self.previewed_submission(ctx, &preview.present, &command).await?;
             if ctx.route.schedule().is_some() {
@@ -58,6 +64,7 @@ impl Writer {
             let lacks_writer = request.is_some_and(ChangeRequest::lacks_writer);
             impact.approvals_needed = impact.approvals_needed.max(lacks_writer.into());
         }
+
         let Some(project) = proposal.command.properties().project.filter(|_| command.is_reviewable()) else {
             return Ok(preview.into_result());
         };
@@ -68,10 +75,16 @@ impl Writer {
         warnings.extend(freeze_warnings(ctx, &view.state, &impact, request, proposal.at));
         warnings.extend(self.new_key_warnings(ctx, view, &command).await?);
         preview.result.warnings.extend(warnings);
+
         if command.writes_documents() || !contracts.is_empty() {
-            contracts.retain(|one| {
-                ctx.require(view, Permission::DocumentRead, Resource::Config(&one.id.config), proposal.at)
-                    .is_ok()
+            contracts.retain(|contract| {
+                ctx.require(
+                    view,
+                    Permission::DocumentRead,
+                    Resource::Config(&contract.id.config),
+                    proposal.at,
+                )
+                .is_ok()
             });
             impact.readers = Some(Readers {
                 contracts,

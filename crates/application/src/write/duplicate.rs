@@ -22,7 +22,7 @@ enum ProposedLayer<'a> {
     Checked,
 }
 
-/// Names the newest such request that has the same time, and that the caller may read.
+/// Names the newest open request with the same change and the same scheduled time, if the caller may read it.
 pub(super) async fn duplicate_warning(
     ctx: &RequestContext,
     view: &View,
@@ -32,19 +32,21 @@ pub(super) async fn duplicate_warning(
 ) -> Result<Option<ChangeWarning>, Error> {
     let Some(project) = command.properties().project else { return Ok(None) };
     let layers: BTreeSet<_> = command.layers().into_iter().collect();
-    let is_related = |one: &&ChangeRequest| {
-        one.ending_at(now).is_none()
-            && one.window.not_before == terms.window.not_before
-            && terms.replaces != Some(one.id.number)
-            && !matches!(&ctx.route, ChangeRoute::Review(own) if *own == one.id)
-            && one.targets.len() == layers.len().max(1)
-            && one
-                .targets
-                .iter()
-                .map(ChangeTarget::layer)
-                .all(|id| id.map_or(layers.is_empty(), |id| layers.contains(id)))
-            && view.state.may_read_change(ctx.principal(), one, now)
-            && !view.state.is_stale(one)
+
+    // The state alone rules out most requests, so that few commands are read from the archive.
+    let is_own_target = |target: &ChangeTarget| match target.layer() {
+        Some(id) => layers.contains(id),
+        None => layers.is_empty(),
+    };
+    let is_related = |request: &&ChangeRequest| {
+        request.ending_at(now).is_none()
+            && request.window.not_before == terms.window.not_before
+            && terms.replaces != Some(request.id.number)
+            && !matches!(&ctx.route, ChangeRoute::Review(own) if *own == request.id)
+            && request.targets.len() == layers.len().max(1)
+            && request.targets.iter().all(is_own_target)
+            && view.state.may_read_change(ctx.principal(), request, now)
+            && !view.state.is_stale(request)
     };
     let related: Vec<_> = view.state.changes(project).rev().filter(is_related).take(COMPARED_MAX).collect();
     if related.is_empty() {
@@ -61,8 +63,8 @@ pub(super) async fn duplicate_warning(
         return Ok(None);
     }
 
-    let bytes: u64 = related.iter().map(|one| one.body_bytes).sum();
-    let ids: Vec<_> = related.iter().map(|one| one.id.clone()).collect();
+    let bytes: u64 = related.iter().map(|request| request.body_bytes).sum();
+    let ids: Vec<_> = related.iter().map(|request| request.id.clone()).collect();
     let view = view.clone();
     let compare = move || first_duplicate(&view, &ids, &command);
     ctx.work(usize::try_from(bytes).unwrap_or(usize::MAX), compare).await?
@@ -85,13 +87,13 @@ fn first_duplicate(
     Ok(None)
 }
 
-fn is_same_change(one: &Command, other: &Command) -> bool {
-    match (one, other) {
-        (Command::UpdateSchema(one), Command::UpdateSchema(other)) => {
-            one.id == other.id && one.schema == other.schema && one.mode == other.mode
+fn is_same_change(open: &Command, proposed: &Command) -> bool {
+    match (open, proposed) {
+        (Command::UpdateSchema(open), Command::UpdateSchema(proposed)) => {
+            open.id == proposed.id && open.schema == proposed.schema && open.mode == proposed.mode
         }
-        _ if one.writes_documents() => proposed_layers(one) == proposed_layers(other),
-        _ => one == other,
+        _ if open.writes_documents() => proposed_layers(open) == proposed_layers(proposed),
+        _ => open == proposed,
     }
 }
 
@@ -99,7 +101,12 @@ fn proposed_layers(command: &Command) -> BTreeMap<&ConfigId, ProposedLayer<'_>> 
     match command {
         Command::PutConfig { write, .. } => [(&write.id, ProposedLayer::of_write(write))].into(),
         Command::DeleteConfig(deletion) => [(&deletion.id, ProposedLayer::Deleted)].into(),
-        other => other.properties().operations.iter().map(|one| (one.id(), ProposedLayer::of(one))).collect(),
+        other => other
+            .properties()
+            .operations
+            .iter()
+            .map(|operation| (operation.id(), ProposedLayer::of(operation)))
+            .collect(),
     }
 }
 

@@ -29,7 +29,7 @@ pub(crate) async fn unreachable_exceptions(
     }
     let check = ProtectionCheck { ctx, view, now };
     let mut shadowed: BTreeMap<_, _> =
-        rules.shadowed_exceptions().into_iter().map(|one| (one.number, one)).collect();
+        rules.shadowed_exceptions().into_iter().map(|exception| (exception.number, exception)).collect();
 
     // Without a schema, the text of two exceptions already shows whether they overlap.
     for (number, key) in rules.keys_with_schemas(&view.state, id).into_iter().enumerate() {
@@ -37,13 +37,13 @@ pub(crate) async fn unreachable_exceptions(
             yield_now().await;
         }
         let config = id.config(key);
-        for one in rules.shadowed_for(&id.name, key, schema_of(&view.state, &config)) {
-            if !shadowed.contains_key(&one.number) && check.may_read(&config) {
-                shadowed.insert(one.number, one);
+        for exception in rules.shadowed_for(&id.name, key, schema_of(&view.state, &config)) {
+            if !shadowed.contains_key(&exception.number) && check.may_read(&config) {
+                shadowed.insert(exception.number, exception);
             }
         }
     }
-    shadowed.values().map(|one| shadow_warning(id, one)).collect()
+    shadowed.values().map(|exception| shadow_warning(id, exception)).collect()
 }
 
 /// One warning for each exception that matches no config. Empty unless the caller may read all configs there.
@@ -81,7 +81,7 @@ impl<'a> ProtectionCheck<'a> {
         for Policy { id, rules, .. } in self.policies_above(from) {
             let old = id.config(&from.key);
             let new = id.config(&write.id.key);
-            // The highest layer speaks for its config.
+            // A config may have several copied layers. Only the highest one gets the warning.
             let highest =
                 state.chain(id).into_iter().find(|below| state.config(&below.config(&from.key)).is_some());
             if highest != Some(from.environment_id()) || !state.stack(&old).exists() || !self.may_read(&new) {
@@ -114,7 +114,8 @@ impl<'a> ProtectionCheck<'a> {
     /// Names the policies that demand less of a config once it has its new schema, and the exceptions that it then misses.
     pub(super) async fn rebinding_warnings(self, writes: &[&ConfigWrite]) -> Vec<ChangeWarning> {
         let state = &self.view.state;
-        let names_schema = |policy: &Policy| policy.rules.exceptions().iter().any(|one| one.schema.is_some());
+        let names_schema =
+            |policy: &Policy| policy.rules.exceptions().iter().any(|exception| exception.schema.is_some());
         if !writes.first().is_some_and(|first| state.policies(&first.id.project).any(names_schema)) {
             return Vec::new();
         }
@@ -135,9 +136,11 @@ impl<'a> ProtectionCheck<'a> {
             yield_now().await;
             let schema = state.binding_with(&write.id, &write.binding).map(|binding| &binding.schema);
             for policy in self.policies_above(&write.id) {
-                let mut above =
-                    state.chain(&policy.id).into_iter().take_while(|one| one.name != write.id.environment);
-                if !above.any(|one| decides_binding(one.config(&write.id.key))) {
+                let mut above = state
+                    .chain(&policy.id)
+                    .into_iter()
+                    .take_while(|environment| environment.name != write.id.environment);
+                if !above.any(|environment| decides_binding(environment.config(&write.id.key))) {
                     warnings.extend(rebound(state, policy, &policy.id.config(&write.id.key), schema));
                 }
             }
@@ -171,7 +174,7 @@ fn rebound(
         return Vec::new();
     }
     let shadowed = rules.shadowed_for(&id.name, &config.key, schema);
-    let mut warnings: Vec<_> = shadowed.iter().map(|one| shadow_warning(id, one)).collect();
+    let mut warnings: Vec<_> = shadowed.iter().map(|exception| shadow_warning(id, exception)).collect();
 
     let before = rules.clause_for(&config.key, old_schema);
     let after = rules.clause_for(&config.key, schema);

@@ -29,6 +29,7 @@ impl Writer {
     }
 
     async fn wait_while(&self, is_held: impl Fn(&State) -> bool) -> Result<(), Error> {
+        // A stale view may not have the hold yet, and the wait would end at once.
         let mut view = self.replica.view(Freshness::LINEARIZABLE).await?;
         while is_held(&view.state) {
             let next = Some(view.state.revision().next());

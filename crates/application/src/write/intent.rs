@@ -16,7 +16,7 @@ use domain::{
 const LONG_FREEZE_HOURS: i64 = 120;
 
 impl Writer {
-    /// Reads nothing for a plain write of documents.
+    /// The warnings about a proposal, a review or a change of a policy. Reads nothing for any other write.
     pub(super) async fn intent_warnings(
         &self,
         ctx: &RequestContext,
@@ -76,7 +76,11 @@ fn dropped_terms(
     let plan = old.plan.as_deref().filter(|plan| {
         // A request without a plan gets the minimum plan again.
         new.plan.is_none()
-            && state.impact_of_change(old, now).demands.iter().all(|one| one.min_plan.as_ref() != Some(*plan))
+            && state
+                .impact_of_change(old, now)
+                .demands
+                .iter()
+                .all(|demand| demand.min_plan.as_ref() != Some(*plan))
     });
 
     let mut dropped = Vec::new();
@@ -90,7 +94,7 @@ fn dropped_terms(
     Some(ChangeWarning::new(WarningCode::TermsDropped, message))
 }
 
-/// Only for the weekly freezes that the present policy lacks.
+/// Warns of very long weekly freezes, except those that the present policy has already.
 fn long_freezes(
     state: &State,
     id: &EnvironmentId,

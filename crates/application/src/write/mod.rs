@@ -2,6 +2,30 @@
 //!
 //! A use case authorises the caller and prepares a command. With the [`Writer`], it then seals the secrets, checks the
 //! documents and commits. [`Attempts`] repeats these steps if the state has moved meanwhile.
+//!
+//! # Why a check on an old state is safe
+//!
+//! A command is prepared outside the log, on a view that may be stale. It carries its precondition and what it was
+//! checked against (the module `checks` lists that). Every member passes the command to `domain::decide` in the order
+//! of the log, which verifies the permission, the precondition and these records again. An outdated command is rejected
+//! and changes nothing. So a write does not depend on which node prepared it, or on which was the leader then.
+//!
+//! # Why a write is safe when its leader is lost
+//!
+//! [`Consensus::propose`](crate::ports::Consensus::propose) ends in one of three ways:
+//!
+//! 1. With an outcome. The command is on the disks of a majority, so every later leader has it.
+//! 2. With an error such as `NoLeader`. The command is in no log, and the client may send it again.
+//! 3. With `OutcomeUnknown`. A new leader may commit the command or drop it. The node does not propose it again, and
+//!    tells the client that the outcome is unknown. A failure while the node stops is just as uncertain.
+//!
+//! The client resolves the third case by a retry with the same idempotency key, on any node. The receipt of a change is
+//! stored under that key by the same log entry, so there is never a change without its receipt. [`Writer::replayed`]
+//! looks for it before the checks, and `State::apply` looks again before `decide`. If both requests reach the log, the
+//! first one makes the change and the second one gets its receipt.
+//!
+//! This holds as long as the receipt is kept: for `domain::limits::RECEIPT_LIFETIME_MS`, unless newer receipts evict
+//! it. Without a key, only a precondition on the version keeps a retry from making the change again.
 
 mod access;
 mod attempts;

@@ -39,7 +39,9 @@ impl ProtectionCheck<'_> {
             Command::PutConfig { write, .. } => vec![write],
             Command::Transact { operations, .. } => operations
                 .iter()
-                .filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None })
+                .filter_map(
+                    |operation| if let Operation::Put(write) = operation { Some(write) } else { None },
+                )
                 .collect(),
             _ => return Vec::new(),
         };

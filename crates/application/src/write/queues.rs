@@ -63,6 +63,8 @@ impl Drop for QueuePlace {
         if queue.get().is_empty() {
             queue.remove();
         }
+
+        // The woken change takes this lock first, so release it before the wake.
         drop(queues);
         if let Some(next) = next {
             next.wake();

@@ -16,7 +16,7 @@ const COMPARED_MAX: usize = 5;
 type WrittenLayers = BTreeMap<ConfigId, Option<LayerContent>>;
 
 impl Writer {
-    /// Names the newest such request that the caller may read.
+    /// Names the newest stopped request that wrote the same content, if the caller may read it.
     pub(super) async fn repetition_warning(
         &self,
         ctx: &RequestContext,
@@ -43,12 +43,12 @@ impl Writer {
 
         let related: Vec<ChangeRequest> = stopped
             .into_iter()
-            .filter(|one| one.changed_layers().any(|id| written.contains_key(id)))
-            .filter(|one| view.state.may_read_change(ctx.principal(), one, now))
+            .filter(|request| request.changed_layers().any(|id| written.contains_key(id)))
+            .filter(|request| view.state.may_read_change(ctx.principal(), request, now))
             .take(COMPARED_MAX)
             .cloned()
             .collect();
-        let bytes: u64 = related.iter().map(|one| one.body_bytes).sum();
+        let bytes: u64 = related.iter().map(|request| request.body_bytes).sum();
         let view = view.clone();
         let compare = move || first_repetition(&view, &related, &written);
         Box::pin(ctx.work(usize::try_from(bytes).unwrap_or(usize::MAX), compare)).await?

@@ -9,14 +9,16 @@ pub(super) fn routed(ctx: &RequestContext, command: Command) -> Command {
     if ctx.route == ChangeRoute::Direct || !command.is_reviewable() {
         return command;
     }
+
     Command::Change(match &ctx.route {
         ChangeRoute::Direct | ChangeRoute::Review(_) => return command,
         ChangeRoute::Propose(terms) => {
-            let own = match command.unlayered() {
+            let own_message = match command.unlayered() {
                 Command::PutConfig { message, .. } | Command::Transact { message, .. } => Some(message),
                 _ => None,
             };
-            let message = own.or(ctx.origin.message.as_ref()).cloned().unwrap_or_default();
+            let message = own_message.or(ctx.origin.message.as_ref()).cloned().unwrap_or_default();
+
             let RequestTerms { window, replaces, plan, waive, retries, schedule_revision: _, direction: _ } =
                 RequestTerms::clone(terms);
             let command = Box::new(command);

@@ -7,7 +7,8 @@ use crate::commit::{ChangeWarning, WarningCode};
 use domain::{ChangeKind, ConfigId, ConfigWrite, State, is_within};
 
 impl ProtectionCheck<'_> {
-    /// For the layers of one config that gets a new key. A deleted layer is not copied, so its seals stay behind too.
+    /// Names the seals that a config loses with its new key. `copies` are its layers. A deleted layer is not copied, so
+    /// its seals stay behind too.
     pub(super) fn seals_left(self, copies: &[&CopiedLayer<'_>]) -> Vec<ChangeWarning> {
         let state = &self.view.state;
         let Some(first) = copies.first().filter(|first| state.seed(&first.from.project).is_some()) else {
@@ -35,7 +36,7 @@ impl ProtectionCheck<'_> {
         warnings
     }
 
-    /// For the write of a promotion, which takes neither secrets nor seals along.
+    /// Names the seals that the target of a promotion lacks. A promotion takes neither secrets nor seals along.
     pub(super) fn seals_not_promoted(self, write: &ConfigWrite) -> Option<ChangeWarning> {
         let ChangeKind::Promote { environment, .. } = &write.kind else { return None };
         let to = &write.id;

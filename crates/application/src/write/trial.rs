@@ -66,6 +66,8 @@ impl Trial {
 impl Consensus for Trial {
     async fn propose(&self, proposal: Proposal<Command>) -> Result<Outcome, ConsensusError> {
         let mut planned = self.planned();
+
+        // A preview ignores the locks of rollouts. They are checked on its events, so keep a state to return to.
         let before = (self.meets_locks && planned.state.has_rollouts()).then(|| planned.state.clone());
         let applied = planned.state.preview(&proposal, self.authority);
         if let Some((before, committed)) = before.zip(applied.committed.as_ref())
@@ -74,6 +76,8 @@ impl Consensus for Trial {
             planned.state = before;
             return Ok(Outcome::Rejected { revision: planned.state.revision(), rejection });
         }
+
+        // The state has no documents, and later changes may need to read those of this one.
         if let Some(committed) = &applied.committed {
             for schema in committed.schema_revisions() {
                 Arc::make_mut(&mut planned.schemas).insert((schema.id.clone(), schema.version), schema);

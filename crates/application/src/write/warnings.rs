@@ -11,7 +11,8 @@ use domain::{Authority, ChangeSubject, Command};
 use std::sync::Arc;
 
 impl Writer {
-    /// Uses the state that this node has applied, so that a plain write waits for no other member.
+    /// The warnings about the documents of a command. Uses the state that this node has applied, so that a plain write
+    /// waits for no other member.
     pub(super) async fn write_warnings(
         &self,
         ctx: &RequestContext,
@@ -37,7 +38,7 @@ impl Writer {
         Ok(warnings)
     }
 
-    /// A freeze does not refuse the changes of a trial.
+    /// Warns of the freezes that the command would meet, because on a trial state they do not refuse it.
     fn freezes_of_trial(&self, ctx: &RequestContext, view: &View, command: &Command) -> Vec<ChangeWarning> {
         let Some(project) = command.properties().project else { return Vec::new() };
         let now = self.replica.now();

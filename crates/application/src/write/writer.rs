@@ -83,15 +83,23 @@ impl Writer {
 
     /// The stored receipt of an earlier request with the same idempotency key. It is returned even if the request would
     /// now be refused.
+    ///
+    /// A use case asks before its checks, because the change of the first request could make them fail. `None` does not
+    /// prove that the first request is lost: it may still be on its way into the log. The replicated state therefore
+    /// looks up the key again when it applies the command.
     pub(crate) async fn replayed(
         &self,
         ctx: &RequestContext,
     ) -> Result<Option<WriteOutcome<Receipt>>, Error> {
         let Some(own) = ctx.idempotency.filter(|_| !ctx.dry_run) else { return Ok(None) };
+
+        // The first request may have gone through another node, and a stale view could lack its receipt.
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
         let now = self.replica.now();
         ctx.check_credential(&view, now)?;
         let Some(answer) = view.state.answer(&own.key, now) else { return Ok(None) };
+
+        // If the request had secrets, the state has only a keyed digest of it; see `Self::proposal`.
         let is_same = answer.request == own.request
             || match answer.project.as_ref().filter(|project| view.state.seed(project).is_some()) {
                 Some(project) => {
@@ -103,6 +111,7 @@ impl Writer {
         if !is_same {
             return Err(Error::Rejected(Rejection::IdempotencyKeyReused));
         }
+
         let earlier = ChangeResult::new(answer.receipt.clone(), answer.revision, CommitMode::Replayed);
         self.outcome(ctx, earlier).await.map(Some)
     }
@@ -142,33 +151,42 @@ impl Writer {
             ctx.check_network_of_command(&command)?;
             let bytes = checked_size(&command)?;
             let command = with_digests(ctx, command).await?;
+
             let mut about_intent = self.intent_warnings(ctx, &command).await?;
             about_intent.extend(self.repetition_warning(ctx, &command).await?);
             if ctx.dry_run {
-                let mut tried = Box::pin(self.dry_run(ctx, command)).await?;
-                add_warnings(&mut tried.warnings, about_intent);
-                return Ok(WriteOutcome::Changed(tried));
+                let mut preview = Box::pin(self.dry_run(ctx, command)).await?;
+                add_warnings(&mut preview.warnings, about_intent);
+                return Ok(WriteOutcome::Changed(preview));
             }
+
             if self.becomes_request(ctx, &command) {
                 if let Some(done) = Box::pin(self.without_new_request(ctx, &command)).await? {
                     return Ok(done);
                 }
                 self.check_proposed_plan(ctx, &command)?;
             }
+
+            // These compare the change with the state before it, so they must precede the commit.
             let about_documents = Box::pin(self.write_warnings(ctx, &command)).await?;
+            // If this node does not know of a new contract yet, `decide` rejects the command as outdated.
             let verdicts = if may_reach_contracts(&self.replica, &command).await? {
                 Box::pin(self.check_contracts(ctx, &command)).await?
             } else {
                 None
             };
+
             let mut command = self.routed(ctx, command);
             // A change request meets the contracts again when it is applied.
             if let Some(verdicts) = verdicts.filter(|_| !self.is_trial && !ctx.route.is_proposal()) {
                 command =
                     Command::Contract(ContractCommand::Checked { verdicts, command: Box::new(command) });
             }
+
+            // Nothing has changed so far. Once `append` has returned a result, the change is durable.
             let proposal = self.proposal(ctx, command).await?;
             let mut changed = self.committer.append(ctx, proposal, bytes).await?;
+
             // A replayed change met an earlier state.
             if matches!(changed.mode, CommitMode::Committed) {
                 changed.warnings.extend(about_documents);
@@ -191,14 +209,16 @@ impl Writer {
         if let Some(earlier) = self.replayed(ctx).await? {
             return Ok(Some(earlier));
         }
-        let alone = RequestContext { idempotency: None, ..ctx.clone() };
-        let proposal = Arc::new(self.proposal(&alone, command.clone()).await?);
+
+        let without_key = RequestContext { idempotency: None, ..ctx.clone() };
+        let proposal = Arc::new(self.proposal(&without_key, command.clone()).await?);
         let view = self.replica.view(Freshness::LINEARIZABLE).await?;
         let view = ScheduledView::of(ctx, view, &command.layers(), proposal.at).await?.view;
         let (_, applied) = apply_to_copy(ctx, &view, &proposal, Authority::Proposer).await?;
         if applied.committed.is_some_and(|committed| changes_something(&committed.events)) {
             return Ok(None);
         }
+
         let mut unchanged = ChangeResult::of(&self.replica, ctx, applied.outcome).await?;
         // A kill that is proposed again still misses the same environments.
         add_warnings(&mut unchanged.warnings, self.write_warnings(ctx, command).await?);
@@ -258,7 +278,9 @@ impl Writer {
             submission.has_cohort_rules = active >= COHORT_FORMAT_VERSION;
             submission.direction = (active >= MEASURE_FORMAT_VERSION).then(|| ctx.route.direction());
         }
+
         let mut proposal = self.committer.proposal(ctx, command).await?;
+        // The log would otherwise have a plain digest of the secrets, against which its readers could test guesses.
         if let Some(own) = &mut proposal.idempotency
             && let Some(sealed) =
                 proposal.command.writes_mut().into_iter().find(|write| write.content.has_secrets())
@@ -281,6 +303,7 @@ impl Writer {
         let state = changed.state_after(&self.replica).await?;
         let request =
             state.change(id).ok_or_else(|| Error::not_found(ResourceKind::ChangeRequest, id.number))?;
+
         let now = self.replica.now();
         let mut proposed = changed.map(|_| Ok(summary(ctx, &state, request, now)))?;
         add_warnings(

@@ -29,6 +29,7 @@ impl Comparison<'_> {
         if !self.ctx.dry_run && !is_unbound {
             return;
         }
+
         if self.may_read(id) {
             self.changed.extend(is_listed.then(|| id.clone()));
             self.unbound.extend(is_unbound.then(|| id.clone()));
@@ -51,6 +52,7 @@ impl Comparison<'_> {
             if before == after && !unbound {
                 continue;
             }
+
             let action = match (&before, &after) {
                 (None, _) => EffectAction::Create,
                 (_, None) => EffectAction::Delete,
@@ -68,6 +70,8 @@ impl Comparison<'_> {
                 ..Effect::plain(action, ResourceKind::Config, id.to_string())
             });
         }
+
+        // The diffs need the contents, so they are made before the contents beyond the limit are dropped.
         add_differences(self.ctx, &mut effects).await?;
         let mut listed = 0;
         for effect in &mut effects {
@@ -78,6 +82,7 @@ impl Comparison<'_> {
                 effect.after = None;
             }
         }
+
         effects.extend(self.unreadable.map(|(project, unreadable)| Effect {
             unreadable,
             ..Effect::plain(EffectAction::Update, ResourceKind::Environment, format!("{project}/*"))

@@ -63,7 +63,6 @@ pub(super) struct Comparison<'a> {
     /// The new versions in `after` are not committed, so a concurrent change may commit other documents under the same
     /// numbers.
     cache: Arc<MergeCache>,
-
     /// The configs to check against each schema version. The configs in one inner list have equal documents.
     pending: BTreeMap<SchemaKey, Vec<Vec<ConfigId>>>,
     count: usize,
@@ -91,7 +90,6 @@ impl<'a> Comparison<'a> {
             since,
             written: BTreeSet::new(),
             authored: BTreeSet::new(),
-
             after,
             cache,
             pending: BTreeMap::new(),
@@ -128,6 +126,7 @@ impl<'a> Comparison<'a> {
                         // check.
                         near.extend(self.before.state.chain(id));
                     }
+
                     if let Some(since) = self.since {
                         for key in self.keys_changed_after(&near, since).await {
                             self.compare(&key, &viewers).await?;
@@ -141,6 +140,8 @@ impl<'a> Comparison<'a> {
                 _ => {}
             }
         }
+
+        // Each key is compared once, even if the command writes several of its layers.
         for (key, viewers) in keys {
             self.compare(key, &viewers).await?;
         }
@@ -166,9 +167,9 @@ impl<'a> Comparison<'a> {
     /// not count, because it changes no document.
     fn is_relinked(&self, id: &EnvironmentId) -> bool {
         let link = |view: &View| {
-            view.state
-                .environment(id)
-                .map(|found| (found.base().cloned(), found.is_abstract(), found.inherits_secrets()))
+            view.state.environment(id).map(|environment| {
+                (environment.base().cloned(), environment.is_abstract(), environment.inherits_secrets())
+            })
         };
         link(self.before) != link(&self.after)
     }
@@ -189,6 +190,7 @@ impl<'a> Comparison<'a> {
             let Some(source) = self.changed(&id)? else { continue };
             distinct.entry(source).or_default().push(id);
         }
+
         for (source, ids) in distinct {
             match source.schema {
                 Some(schema) => {
@@ -212,6 +214,7 @@ impl<'a> Comparison<'a> {
         if self.since.is_some_and(|since| !self.changed_after(id, since)) {
             return Ok(None);
         }
+
         let source = |state: &State| {
             let stack = state.stack(id);
             let schema = state.effective_schema(id, stack.binding()).map_err(Error::Rejected)?;
@@ -227,6 +230,7 @@ impl<'a> Comparison<'a> {
                 .count();
             Ok::<_, Error>(DocumentSource { layers: layers.collect(), is_merged, withheld, schema })
         };
+
         let now = source(&self.after.state)?;
         let earlier = source(&self.before.state)?;
         if now == earlier {
@@ -255,6 +259,7 @@ impl<'a> Comparison<'a> {
             Err(EffectiveFault::Threads(error)) => return Err(error),
             Err(EffectiveFault::Layers(error)) => error,
         };
+
         let named = ids.iter().find(|id| self.written.contains(*id) || self.may_read(id));
         if named.is_none() && error.0.is::<MergeFault>() {
             let total = ids.len() as u64;
@@ -273,9 +278,10 @@ impl<'a> Comparison<'a> {
             let validator = self.checks.engine.committed(&id, schema.version, &*self.after.archive).await?;
             let opener = self.checks.secrets.opener(&self.after.state, &id.project).await;
             let effective = EffectiveArchive::new(self.after.clone(), self.cache.clone(), opener);
+
             let firsts = documents.iter().filter_map(|ids| ids.first());
             let firsts: Vec<_> = firsts.map(|id| (id.clone(), Version::default())).collect();
-            let found = match validator.survey(&(effective.clone() as _), firsts).await {
+            let surveyed = match validator.survey(&(effective.clone() as _), firsts).await {
                 Err(CheckFault::Archive(error)) => {
                     // One of the documents cannot be merged. Find that document, so that the error can name it.
                     for ids in &documents {
@@ -283,16 +289,19 @@ impl<'a> Comparison<'a> {
                     }
                     return Err(error.into());
                 }
-                found => found?,
+                surveyed => surveyed?,
             };
-            for (ids, violations) in documents.into_iter().zip(found) {
+
+            for (ids, violations) in documents.into_iter().zip(surveyed) {
                 let violations = effective.redacted(&ids[0], violations.ok_or(Error::Contended)?);
                 self.has_violations |= !violations.is_empty();
                 for id in ids.into_iter().filter(|_| !violations.is_empty()) {
                     let violations = self.allowing_stored_numbers(&*validator, &id, &violations).await?;
-                    if !violations.is_empty()
-                        && (self.written.contains(&id) || !self.failed_before(&id, &schema).await?)
-                    {
+                    if violations.is_empty() {
+                        continue;
+                    }
+                    // A document that only inherits the change may stay invalid. A written one must be valid.
+                    if self.written.contains(&id) || !self.failed_before(&id, &schema).await? {
                         self.report(id, &violations);
                     }
                 }
@@ -310,6 +319,7 @@ impl<'a> Comparison<'a> {
         if self.breaks.failures.len() == FAILURES_LISTED_MAX || !(is_own || self.may_read(&id)) {
             return;
         }
+
         let mut violations = violations.to_vec();
         self.checks.replica.withhold_rules(self.ctx, self.before, &id.project, &mut violations);
         let version = self.before.state.config(&id).map(|config| config.version).unwrap_or_default();
@@ -320,12 +330,12 @@ impl<'a> Comparison<'a> {
     async fn document_before(&self, id: &ConfigId) -> Result<Option<Content>, EffectiveFault> {
         Ok(present(self.before, id, self.checks.replica.merger(self.ctx))
             .await?
-            .and_then(|found| found.config.content))
+            .and_then(|resolved| resolved.config.content))
     }
 
     async fn document_after(&self, id: &ConfigId) -> Result<Option<Content>, EffectiveFault> {
         let merger = Merger { cache: &self.cache, ctx: self.ctx };
-        Ok(present(&self.after, id, merger).await?.and_then(|found| found.config.content))
+        Ok(present(&self.after, id, merger).await?.and_then(|resolved| resolved.config.content))
     }
 
     fn may_read(&self, id: &ConfigId) -> bool {

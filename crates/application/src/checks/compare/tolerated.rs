@@ -22,6 +22,7 @@ impl Comparison<'_> {
         if is_new_segment || !stored_numbers::hit_limit(violations) {
             return Ok(violations.to_vec());
         }
+
         let after = self.document_after(id).await?;
         let stored =
             if self.authored.contains(&id.key) { self.document_before(id).await? } else { after.clone() };
@@ -41,17 +42,13 @@ impl Comparison<'_> {
         if state.effective_schema(id, binding).map_err(Error::Rejected)?.as_ref() != Some(schema) {
             return Ok(false);
         }
+
         let Some(document) = self.document_before(id).await? else { return Ok(false) };
-        let validator = self
-            .checks
-            .engine
-            .committed(&id.schema_id(&schema.name), schema.version, &*self.before.archive)
-            .await?;
-        Ok(!self
-            .checks
-            .secrets
-            .stored_violations(self.ctx, self.before, id, &document, &*validator)
-            .await?
-            .is_empty())
+        let schema_id = id.schema_id(&schema.name);
+        let validator =
+            self.checks.engine.committed(&schema_id, schema.version, &*self.before.archive).await?;
+        let secrets = &self.checks.secrets;
+        let violations = secrets.stored_violations(self.ctx, self.before, id, &document, &*validator).await?;
+        Ok(!violations.is_empty())
     }
 }

@@ -17,8 +17,13 @@ impl SegmentCheck<'_> {
     fn reached(&self) -> BTreeSet<ConfigId> {
         let mut reached = BTreeSet::new();
         for id in self.command.layers() {
-            reached
-                .extend(self.after.state.subtree(&id.environment_id()).iter().map(|one| one.config(&id.key)));
+            reached.extend(
+                self.after
+                    .state
+                    .subtree(&id.environment_id())
+                    .iter()
+                    .map(|environment| environment.config(&id.key)),
+            );
         }
         reached
     }
@@ -81,6 +86,7 @@ impl SegmentCheck<'_> {
         let own_names = used_segments(self.ctx, &own).await?;
         let earlier =
             used_segments(self.ctx, &document(self.ctx, self.before, flag, FLAG_SCHEMA).await?).await?;
+
         let mut conditions = SegmentConditions::new();
         let mut bytes = 0;
         for name in names {
@@ -95,6 +101,7 @@ impl SegmentCheck<'_> {
                 self.require_inherited(flag, &segment)?;
                 continue;
             }
+
             // A kill needs no right to a segment that the flag already shows.
             let is_shown = earlier.contains(name) && self.may(Permission::DocumentRead, flag);
             let is_asked = !earlier.contains(name) || self.command.layers().contains(&flag);
@@ -103,6 +110,7 @@ impl SegmentCheck<'_> {
                     format!("a flag gets a copy of segment {name}, which needs the right to read it");
                 return Err(SegmentRefusal::Forbidden(message).into());
             }
+
             let condition = self.condition(&segment).await?.ok_or_else(|| self.missing(flag, &segment))?;
             bytes += condition.len();
             if bytes > DOCUMENT_BYTES_MAX {
@@ -178,12 +186,10 @@ impl SegmentCheck<'_> {
                 return Err(SegmentRefusal::Unusable(message).into());
             }
         }
+
         for write in writes(self.command) {
-            let seals_rule = write
-                .content
-                .secrets()
-                .iter()
-                .any(|one| one.pointer.is_empty() || one.pointer.starts_with("/targeting"));
+            let mut pointers = write.content.secrets().iter().map(|place| &place.pointer);
+            let seals_rule = pointers.any(|pointer| pointer.is_empty() || pointer.starts_with("/targeting"));
             if seals_rule && self.after.state.has_built_in(&write.id, FLAG_SCHEMA) {
                 let opened =
                     self.checks.secrets.opened(self.ctx, self.before, &write.id, &write.content).await?;
@@ -207,10 +213,11 @@ impl SegmentCheck<'_> {
         };
         let state = &self.before.state;
         let Some(project) = self.command.properties().project else { return Ok(()) };
-        let rolling: Vec<_> = state.rollouts_of(project).filter(|one| Some(&one.id) != own).collect();
+        let rolling: Vec<_> = state.rollouts_of(project).filter(|request| Some(&request.id) != own).collect();
         if rolling.is_empty() {
             return Ok(());
         }
+
         let used = self.sources(self.command).await?;
         for request in rolling {
             let mut is_locked = request.changed_layers().any(|id| used.contains(id));

@@ -23,19 +23,22 @@ use domain::{
 /// Whether the command may change a segment, or a flag that uses one. Reads no stored document.
 pub(crate) fn concerns_segments(state: &State, command: &Command) -> bool {
     let has_segments = command.properties().project.is_some_and(|project| state.has_segments(project));
-    let writes_one = writes(command).into_iter().any(|write| {
+    let writes_segment_or_copy = writes(command).into_iter().any(|write| {
         let binding = state.binding_with(&write.id, &write.binding);
         let content = &write.content;
         state.binds_built_in(&write.id, binding, SEGMENT_SCHEMA)
             || (state.binds_built_in(&write.id, binding, FLAG_SCHEMA)
                 && (has_segments || content.has_secrets() || flag_rules::may_copy_segment(content.as_str())))
     });
-    let is_one =
+    if writes_segment_or_copy {
+        return true;
+    }
+
+    let is_flag_or_segment =
         |id: &ConfigId| state.has_built_in(id, FLAG_SCHEMA) || state.has_built_in(id, SEGMENT_SCHEMA);
-    writes_one
-        || (has_segments
-            && (matches!(command, Command::DefineEnvironment(_))
-                || state.layers_near(command.layers()).iter().any(is_one)))
+    has_segments
+        && (matches!(command, Command::DefineEnvironment(_))
+            || state.layers_near(command.layers()).iter().any(is_flag_or_segment))
 }
 
 fn writes(command: &Command) -> Vec<&domain::ConfigWrite> {
@@ -43,7 +46,9 @@ fn writes(command: &Command) -> Vec<&domain::ConfigWrite> {
         return vec![write];
     }
     let operations = command.properties().operations.iter();
-    operations.filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None }).collect()
+    operations
+        .filter_map(|operation| if let Operation::Put(write) = operation { Some(write) } else { None })
+        .collect()
 }
 
 /// One change, with the views around it.
@@ -73,6 +78,7 @@ impl DocumentChecks {
         {
             return Ok(checked);
         }
+
         let after = checked.after.clone().unwrap_or_else(|| view.clone());
         let check = SegmentCheck { checks: self, ctx, before: view, after: &after, command: &command };
         let segments = check.changed_segments();

@@ -18,24 +18,23 @@ pub(crate) async fn segment_users(
     if !state.has_built_in(segment, SEGMENT_SCHEMA) {
         return Ok(Vec::new());
     }
+
     let top = state.stack(segment).layers.first().map(|layer| &layer.id);
+    let sees_segment = |environment: &EnvironmentId| {
+        state.stack(&environment.config(&segment.key)).layers.iter().any(|layer| Some(&layer.id) == top)
+    };
     let mut environments = state.subtree(&segment.environment_id());
-    environments.retain(|one| {
-        state.stack(&one.config(&segment.key)).layers.iter().any(|layer| Some(&layer.id) == top)
-    });
+    environments.retain(sees_segment);
     let flags = flags_in(state, &environments);
     let layers: BTreeSet<_> =
-        flags.iter().flat_map(|flag| state.stack(flag).layers).map(|one| &one.id).collect();
+        flags.iter().flat_map(|flag| state.stack(flag).layers).map(|layer| &layer.id).collect();
 
     let mut users = Vec::new();
     for id in layers {
         yield_now().await;
-        let is_same = state
-            .stack(&id.environment_id().config(&segment.key))
-            .layers
-            .iter()
-            .any(|one| Some(&one.id) == top);
-        if is_same && used_segments(ctx, &layer(view, id)?).await?.contains(segment.key.as_str()) {
+        if sees_segment(&id.environment_id())
+            && used_segments(ctx, &layer(view, id)?).await?.contains(segment.key.as_str())
+        {
             users.push(id.clone());
         }
     }
@@ -44,10 +43,13 @@ pub(crate) async fn segment_users(
 
 /// The flags that these environments of one project have or inherit.
 pub(super) fn flags_in(state: &State, environments: &[EnvironmentId]) -> BTreeSet<ConfigId> {
-    let bound =
-        environments.first().into_iter().flat_map(|one| state.bound_to_built_in(&one.project, FLAG_SCHEMA));
+    let bound = environments
+        .first()
+        .into_iter()
+        .flat_map(|environment| state.bound_to_built_in(&environment.project, FLAG_SCHEMA));
     let keys: BTreeSet<_> = bound.map(|layer| &layer.id.key).collect();
-    let configs = keys.into_iter().flat_map(|key| environments.iter().map(move |one| one.config(key)));
+    let configs =
+        keys.into_iter().flat_map(|key| environments.iter().map(move |environment| environment.config(key)));
     configs.filter(|id| state.has_built_in(id, FLAG_SCHEMA)).collect()
 }
 
@@ -60,8 +62,8 @@ pub(super) async fn used_segments(ctx: &RequestContext, flag: &Content) -> Resul
 /// The document of an environment's own layer; empty without one.
 pub(super) fn layer(view: &View, id: &ConfigId) -> Result<Content, Error> {
     let Some(layer) = view.state.config(id) else { return Ok(Content::empty()) };
-    let found = view.archive.config_revision(id, layer.version)?.ok_or(Error::Contended)?;
-    Ok(found.content.unwrap_or_else(Content::empty))
+    let stored = view.archive.config_revision(id, layer.version)?.ok_or(Error::Contended)?;
+    Ok(stored.content.unwrap_or_else(Content::empty))
 }
 
 /// The effective document; empty unless the config has this built-in schema.
@@ -76,7 +78,7 @@ pub(super) async fn document(
     }
     // Versions that are not committed must stay out of the cache of the node.
     let cache = Arc::default();
-    let found =
+    let resolved =
         present(view, id, Merger { cache: &cache, ctx }).await.map_err(|fault| read_error(view, fault))?;
-    Ok(found.and_then(|found| found.config.content).unwrap_or_else(Content::empty))
+    Ok(resolved.and_then(|resolved| resolved.config.content).unwrap_or_else(Content::empty))
 }

@@ -30,6 +30,7 @@ impl SegmentCheck<'_> {
             write.digest = None;
             self.validate(write).await?;
         }
+
         let mut others = Vec::new();
         for (id, content) in flags {
             let mut write = self.write_of(id, content)?;
@@ -56,6 +57,7 @@ impl SegmentCheck<'_> {
                 "{name} uses a segment that differs in the new base; give the environment its own segment first"
             )));
         }
+
         let is_stored = match &self.ctx.route {
             ChangeRoute::Apply(_) | ChangeRoute::Finish(..) | ChangeRoute::Review(_) => true,
             // A retry that keeps the approvals of its request must also keep its content.
@@ -88,6 +90,7 @@ impl SegmentCheck<'_> {
             let message = format!("{name} changes with its segment, so the transaction cannot only check it");
             return Err(SegmentRefusal::InUse(message).into());
         }
+
         let layer = self.before.state.config(&id).ok_or_else(|| Error::no_config(&id))?;
         // Staleness protects a scheduled request, whose earlier steps have no versions yet.
         let is_scheduled = self.ctx.route.schedule().is_some();
@@ -107,7 +110,8 @@ impl SegmentCheck<'_> {
         Ok(write)
     }
 
-    /// In a layered environment, the effective documents are checked instead.
+    /// Checks a rewritten flag against its schema. In a layered environment, the effective documents are checked
+    /// instead.
     async fn validate(&self, write: &mut ConfigWrite) -> Result<(), Error> {
         if !self.before.state.is_layered(&write.id.environment_id()) {
             write.checked = match self.checks.check_document(self.ctx, self.before, write).await {

@@ -19,8 +19,8 @@ pub(super) struct ConflictList {
 
 impl ConflictList {
     /// Adds conflicting values of a config.
-    pub(super) fn add(&mut self, id: &ConfigId, found: Vec<MergeConflict>) {
-        self.total += found.len() as u64;
+    pub(super) fn add(&mut self, id: &ConfigId, conflicts: Vec<MergeConflict>) {
+        self.total += conflicts.len() as u64;
         let short = |text: Option<String>| text.filter(|text| text.len() <= VALUE_BYTES_MAX);
         let conflict = |MergeConflict { pointer, theirs, ours, .. }| PromotionConflict {
             key: id.key.clone(),
@@ -30,7 +30,7 @@ impl ConflictList {
             killed_in: Vec::new(),
         };
         let room = CONFLICTS_LISTED_MAX - self.conflicts.len();
-        self.conflicts.extend(found.into_iter().take(room).map(conflict));
+        self.conflicts.extend(conflicts.into_iter().take(room).map(conflict));
     }
 
     /// Adds a config whose layers cannot be merged.

@@ -42,6 +42,8 @@ impl PromotedLayer<'_> {
         if kept.contains("") {
             return Ok(None);
         }
+
+        // The three sides of the merge: `base` is the common ancestor, `theirs` the source, and `ours` the target.
         let base = self.base().await?.map(|base| self.without_copies(base));
         let Some(source) = state.config(&self.from) else {
             return self.deletion(base.as_ref(), prefer, conflicts);
@@ -50,10 +52,12 @@ impl PromotedLayer<'_> {
         if base.as_ref().is_some_and(|base| is_same(base, &theirs)) && !self.copies() {
             return Ok(None);
         }
+
         let secrets = self.secrets(&theirs, left_out).await?;
         if secrets.contains("") {
             return Ok(None);
         }
+
         let target = state.config(&self.to);
         let ours = target.map(|target| self.read(target)).transpose()?;
         // If the target itself deleted the config, the changes of the source conflict with the deletion.
@@ -65,6 +69,7 @@ impl PromotedLayer<'_> {
         if is_deleted && prefer == Some(MergeSide::Ours) {
             return Ok(None);
         }
+
         // If the target has no layer, merge without a common ancestor, so that the target gets the source's whole
         // layer.
         let base = base.filter(|_| ours.is_some());
@@ -74,6 +79,7 @@ impl PromotedLayer<'_> {
         {
             return Ok(None);
         }
+
         let bytes = content_bytes(base.iter().chain([&theirs]).chain(&ours));
         let to = self.to.clone();
         let exclude = &self.request.exclude | &kept;
@@ -81,18 +87,21 @@ impl PromotedLayer<'_> {
         let is_flag = is_flag_layer(state, &self.from) || is_flag_layer(state, &self.to);
         let merge =
             LayerMerge { to, exclude, copies, is_flag, secrets, prefer, base, theirs, ours: ours.clone() };
+        // The merge may run on another thread, so it takes the list of conflicts and gives it back.
         let mut listed = std::mem::take(conflicts);
         let merged;
         (merged, *conflicts) =
             self.ctx.work(bytes, move || (merge.without_secrets(&mut listed), listed)).await?;
         let Some((mode, content)) = merged? else { return Ok(None) };
-        if self.copies()
-            && ours.as_ref().is_some_and(|ours| {
-                ours.mode == mode && ours.content.as_ref().map(Content::as_str) == Some(content.as_str())
-            })
-        {
+
+        let is_unchanged = |ours: &ConfigRevision| {
+            ours.mode == mode && ours.content.as_ref().map(Content::as_str) == Some(content.as_str())
+        };
+        if self.copies() && ours.as_ref().is_some_and(is_unchanged) {
             return Ok(None);
         }
+
+        // The merge is only right for this version of the target. Version 0 requires that it still has no layer.
         let expected = target.map(|target| target.version).unwrap_or_default();
         Ok(Some(Step::Put {
             id: self.to.clone(),
@@ -122,8 +131,9 @@ impl PromotedLayer<'_> {
         let pointers = secrets::secret_pointers(&self.view.state, &self.from, &self.to);
         if let Some(source) = theirs.content.clone().filter(|_| !pointers.is_empty()) {
             let all = pointers.clone();
-            let found = self.ctx.work(source.as_str().len(), move || secrets::left_out(&source, all)).await?;
-            left_out.extend(found.into_iter().map(|pointer| (self.from.key.clone(), pointer)));
+            let with_value =
+                self.ctx.work(source.as_str().len(), move || secrets::left_out(&source, all)).await?;
+            left_out.extend(with_value.into_iter().map(|pointer| (self.from.key.clone(), pointer)));
         }
         Ok(pointers)
     }
@@ -133,8 +143,8 @@ impl PromotedLayer<'_> {
     }
 
     fn read(&self, layer: &Config) -> Result<ConfigRevision, Error> {
-        let found = self.view.archive.config_revision(&layer.id, layer.version)?.ok_or(Error::Contended)?;
-        Ok(self.without_copies(found))
+        let stored = self.view.archive.config_revision(&layer.id, layer.version)?.ok_or(Error::Contended)?;
+        Ok(self.without_copies(stored))
     }
 
     /// A flag's copies of segments are no changes to promote: the write takes them from the target's segments.
@@ -160,12 +170,12 @@ impl PromotedLayer<'_> {
         if let Some(revision) = self.request.since {
             return match history::as_of(self.view, &self.from, Instant { revision, time: None }).await {
                 Err(Error::HistoryPruned { .. } | Error::HistoryPurged { .. }) => Ok(None),
-                found => found,
+                stored => stored,
             };
         }
         let Some(last) = self.last_promoted().await? else { return Ok(None) };
-        let found = self.view.archive.config_revision(&self.from, last)?;
-        Ok(found.filter(|found| history::visible(self.view, found)))
+        let stored = self.view.archive.config_revision(&self.from, last)?;
+        Ok(stored.filter(|stored| history::visible(self.view, stored)))
     }
 
     /// The version of the source's layer at its last promotion to the target.
@@ -176,8 +186,8 @@ impl PromotedLayer<'_> {
             let batch = self.view.archive.config_history(&self.to, Some(before), VERSIONS_BATCH)?;
             yield_now().await;
             let Some(oldest) = batch.last().map(|version| version.version) else { return Ok(None) };
-            for found in batch.into_iter().filter(|found| history::visible(self.view, found)) {
-                if let ChangeKind::Promote { environment, from } = found.kind
+            for stored in batch.into_iter().filter(|stored| history::visible(self.view, stored)) {
+                if let ChangeKind::Promote { environment, from } = stored.kind
                     && environment == self.from.environment
                 {
                     return Ok(Some(from));
@@ -196,7 +206,7 @@ impl PromotedLayer<'_> {
             let batch = self.view.archive.config_history(&self.from, Some(before), VERSIONS_BATCH)?;
             yield_now().await;
             let Some(oldest) = batch.last().map(|version| version.version) else { break };
-            if batch.iter().any(|found| found.version > base.version && found.kind == ChangeKind::Delete) {
+            if batch.iter().any(|stored| stored.version > base.version && stored.kind == ChangeKind::Delete) {
                 return Ok(true);
             }
             before = oldest;
@@ -267,6 +277,7 @@ impl LayerMerge {
         let prefer = self.prefer;
         let whole =
             |layer: &ConfigRevision| (layer.mode, layer.content.clone().unwrap_or_else(Content::empty));
+
         if let Some(ours) = ours.filter(|ours| ours.mode != theirs.mode) {
             // Layers with different modes cannot be merged.
             let is_behind = base.is_some_and(|base| is_same(base, ours));
@@ -283,6 +294,7 @@ impl LayerMerge {
         if theirs.mode == LayerMode::Hide {
             return Ok(Some(whole(theirs)));
         }
+
         // To copy, use the target as the common ancestor, so that the merge applies every difference.
         let base = if self.copies { ours } else { base.filter(|base| base.mode == theirs.mode) };
         let excluded = &self.exclude | &self.secrets;
@@ -293,6 +305,7 @@ impl LayerMerge {
         if self.is_flag {
             merge.keep_whole(TARGETING);
         }
+
         let base = tree(base);
         let changed = tree(Some(theirs));
         let ours = tree(ours);
@@ -309,17 +322,17 @@ impl LayerMerge {
 }
 
 /// Whether both versions have the same mode and the same content.
-fn is_same(one: &ConfigRevision, other: &ConfigRevision) -> bool {
-    (one.mode, &one.content) == (other.mode, &other.content)
+fn is_same(left: &ConfigRevision, right: &ConfigRevision) -> bool {
+    (left.mode, &left.content) == (right.mode, &right.content)
 }
 
 /// Like `is_same`, but ignores the order of object members.
-fn is_equal(one: &ConfigRevision, other: &ConfigRevision) -> bool {
-    let same = match (tree(Some(one)), tree(Some(other))) {
-        (Some(one), Some(other)) => one.equals(&other),
-        (one, other) => one.is_none() && other.is_none(),
+fn is_equal(left: &ConfigRevision, right: &ConfigRevision) -> bool {
+    let same = match (tree(Some(left)), tree(Some(right))) {
+        (Some(left), Some(right)) => left.equals(&right),
+        (left, right) => left.is_none() && right.is_none(),
     };
-    same && one.mode == other.mode
+    same && left.mode == right.mode
 }
 
 /// The content of a layer.

@@ -89,6 +89,7 @@ impl Transactions {
             });
         }
         request.check_kept()?;
+
         if let Some(earlier) = self.writer.replayed(ctx).await? {
             let answer = |earlier| async {
                 let view = self.replica.view(Freshness::LINEARIZABLE).await?;
@@ -97,6 +98,7 @@ impl Transactions {
             };
             return earlier.and_then_async(answer).await;
         }
+
         let promote = || async {
             let view = self.replica.view(Freshness::LINEARIZABLE).await?;
             self.may_promote(ctx, &view, &request)?;
@@ -141,6 +143,7 @@ async fn promoted_steps(
         Some(PromotionStrategy::To) => Some(MergeSide::Ours),
         None => None,
     };
+
     let mut steps = Vec::new();
     let mut conflicts = ConflictList::default();
     let max = view.state.header().transaction_operations_max();
@@ -158,6 +161,7 @@ async fn promoted_steps(
         if let Some(expected) = request.expected {
             unchanged_since(view, &layer.from, step.as_ref().map(Step::id), expected)?;
         }
+
         let Some(step) = step else { continue };
         let content = if let Step::Put { content, .. } = &step { Some(content) } else { None };
         if !capacity.admits(content)? {
@@ -165,6 +169,8 @@ async fn promoted_steps(
         }
         steps.push(if request.expected.is_some() { guarded(view, step) } else { step });
     }
+
+    // A conflict does not end the loop, so that the refusal can name the others too.
     conflicts.finish().map(|()| steps)
 }
 
@@ -176,6 +182,7 @@ fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, E
     if let Some(revision) = request.expected {
         require_unpurged(view, from, Instant { revision, time: None })?;
     }
+
     for range in request.filter.ranges() {
         let Some(start) = range.start(None) else { continue };
         let live = view.state.configs_from(from, start.as_ref()).map(|layer| &layer.id.key);
@@ -188,6 +195,7 @@ fn changed_keys(view: &View, request: &Promote) -> Result<BTreeSet<ConfigKey>, E
             keys.extend(gone.filter(|(_, gone)| is_wanted(gone.revision)).map(|(id, _)| id.key.clone()));
         }
     }
+
     match request.filter.keys().iter().find(|key| !keys.contains(*key)) {
         Some(missing) => Err(Error::no_config(&from.config(missing))),
         None => Ok(keys),

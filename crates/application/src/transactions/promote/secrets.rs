@@ -16,13 +16,13 @@ pub(super) fn left_out(source: &Content, pointers: BTreeSet<String>) -> Vec<Stri
     let Some(document) = parse(source.as_str()) else {
         return Vec::new();
     };
-    let mut found = Vec::<String>::new();
+    let mut outermost = Vec::<String>::new();
     for pointer in pointers {
-        if document.place(&pointer).is_ok() && !found.iter().any(|outer| is_within(&pointer, outer)) {
-            found.push(pointer);
+        if document.place(&pointer).is_ok() && !outermost.iter().any(|outer| is_within(&pointer, outer)) {
+            outermost.push(pointer);
         }
     }
-    found
+    outermost
 }
 
 /// The text of the promoted layer with the target's own values at the pointers; `None` if it has no document.
