@@ -48,6 +48,8 @@ impl<K: Clone + Ord, V: Clone, const PROJECT_BYTES_MAX: usize, const NODE_BYTES_
         if let Some((value, _)) = young.entries.get(key) {
             return Some(value.clone());
         }
+
+        // An entry in use is copied to the young generation, so that it outlives the old one. `keep` locks again.
         let (value, bytes) = old.entries.get(key)?.clone();
         drop(all);
         self.keep(project, key.clone(), value.clone(), bytes);
@@ -65,6 +67,7 @@ impl<K: Clone + Ord, V: Clone, const PROJECT_BYTES_MAX: usize, const NODE_BYTES_
         young.entries.insert(key, (value, bytes));
         young.bytes += bytes;
         all.bytes += bytes;
+
         if all.bytes > NODE_BYTES_MAX {
             let sizes =
                 all.projects.iter().map(|(name, [young, old])| (young.bytes + old.bytes, name.clone()));

@@ -129,9 +129,10 @@ impl CandidateCache {
         if let Some((_, slot)) = slots.get(&key) {
             return slot.clone();
         }
+
         let mut sizes: BTreeMap<ProjectName, u64> = BTreeMap::new();
-        for ((id, _), (bytes, _)) in &*slots {
-            *sizes.entry(id.project.clone()).or_default() += bytes;
+        for ((id, _), (command_bytes, _)) in &*slots {
+            *sizes.entry(id.project.clone()).or_default() += command_bytes;
         }
         if sizes.values().sum::<u64>() + request.body_bytes > NODE_BYTES_MAX {
             let largest = sizes.into_iter().max_by_key(|(_, bytes)| *bytes).map(|(project, _)| project);
@@ -143,6 +144,7 @@ impl CandidateCache {
     /// Drops the candidates of rollouts that have ended in this state.
     pub(crate) fn prune(&self, state: &State) {
         let goes_on = |id: &ChangeRequestId| state.change(id).is_some_and(ChangeRequest::is_rolling);
+        // A reader with a newer view may have added a rollout that this state does not have yet.
         self.slots().retain(|(id, start), _| *start > state.revision() || goes_on(id));
     }
 

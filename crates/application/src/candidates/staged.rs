@@ -61,20 +61,19 @@ impl Candidates {
         tag: &mut Option<CohortTag>,
     ) -> Result<StagedConfigs, Error> {
         let mut staged = Vec::new();
-        let Some(instance) = ctx
-            .instance
-            .as_deref()
-            .filter(|_| view.state.has_rollouts() && self.takes_part(ctx, view, environment))
-        else {
+        let Some(instance) = ctx.instance.as_deref() else { return Ok(StagedConfigs(staged)) };
+        if !view.state.has_rollouts() || !self.takes_part(ctx, view, environment) {
             return Ok(StagedConfigs(staged));
-        };
+        }
+
         let tag =
             *tag.get_or_insert_with(|| CohortTag::of_instance(&environment.name, &ctx.actor, &instance.name));
-        let is_in_cohort = |one: &&ChangeRequest| {
-            one.covers(tag, &instance.name, &instance.labels, instance.is_enrolled)
+        let is_in_cohort = |request: &&ChangeRequest| {
+            request.covers(tag, &instance.name, &instance.labels, instance.is_enrolled)
                 || domain::is_cohort_ignored()
         };
         let requests: Vec<_> = view.state.rollouts_in(environment).filter(is_in_cohort).collect();
+
         let may_reveal = |key: &ConfigKey| {
             let id = environment.config(key);
             ctx.require(view, Permission::SecretRead, Resource::Config(&id), self.clock.now()).is_ok()
@@ -99,9 +98,12 @@ impl Candidates {
     ) -> Result<Arc<Candidate>, Error> {
         let start = request.rollout.as_ref().map(|rollout| rollout.revision).unwrap_or_default();
         let slot = self.cache.slot(request, start);
+        // Another reader may hold the lock while it derives the candidate. For a large one, that wait belongs on a
+        // blocking thread.
         if let Some(ready) = slot.try_lock().ok().and_then(|ready| ready.clone()) {
             return Ok(ready);
         }
+
         let view = view.clone();
         let request = request.clone();
         // A small layer may be merged into large documents.
@@ -140,17 +142,19 @@ impl Candidate {
         view: &View,
         id: &ConfigId,
     ) -> Result<Option<ResolvedConfig>, Error> {
-        let found = present(&self.view(view), id, Merger { cache: &self.merged, ctx }).await?;
+        let resolved = present(&self.view(view), id, Merger { cache: &self.merged, ctx }).await?;
         let stable =
             |layer: &ConfigId| view.state.config(layer).map(|config| config.version).unwrap_or_default();
-        Ok(found.map(|mut found| {
-            found.config.version = stable(id);
-            found.config.revision = self.start;
-            found.config.review_outcome = Some(Box::new(ReviewOutcome::Candidate { number: self.number }));
-            for layer in found.layers.iter_mut().flatten() {
+
+        // The versions of a candidate are not committed, and may later belong to other documents.
+        Ok(resolved.map(|mut resolved| {
+            resolved.config.version = stable(id);
+            resolved.config.revision = self.start;
+            resolved.config.review_outcome = Some(Box::new(ReviewOutcome::Candidate { number: self.number }));
+            for layer in resolved.layers.iter_mut().flatten() {
                 layer.version = stable(&ConfigId { environment: layer.environment.clone(), ..id.clone() });
             }
-            found
+            resolved
         }))
     }
 }
@@ -191,6 +195,9 @@ impl StagedConfigs {
         if self.0.is_empty() {
             return Ok(());
         }
+
+        // `Ok` is a stable config, and `Err` the candidate that replaces or adds the key. A key after the end of the
+        // stable page belongs to a later page.
         let stable = std::mem::take(&mut page.items).into_iter();
         let mut sources: BTreeMap<_, _> = stable.map(|item| (item.id.key.clone(), Ok(item))).collect();
         let from = asked.after.as_ref().map_or(Bound::Unbounded, Bound::Excluded);
@@ -204,6 +211,8 @@ impl StagedConfigs {
                 keys.filter(|key| filter.covers(key) && page.next.as_ref().is_none_or(|last| *key <= last));
             sources.extend(keys.map(|key| (key.clone(), Err(candidate))));
         }
+
+        // Candidates can add keys and bytes, so the page may have to end earlier.
         let mut bytes = 0;
         for (key, source) in sources {
             if page.items.len() >= asked.size || bytes > bytes_max {

@@ -63,6 +63,7 @@ pub fn difference_between(
         (None, Some(to)) => vec![replacement(to)],
         (Some(_), None) => vec![replacement(&JsonNode::null())],
     };
+
     let (from, to) = masked([(from, first.content), (to, second.content)]);
     let (text, truncated) = unified(&side(first.title, from.as_ref()), &side(second.title, to.as_ref()));
     Ok(Difference { patch, text, truncated })
@@ -75,6 +76,7 @@ fn masked<'a>(
     let [secret, changed, hidden] = MASKS;
     let before = first.map_or(&[][..], Content::secrets);
     let after = second.map_or(&[][..], Content::secrets);
+
     if let Some(to) = &mut to {
         for place in after {
             let text = |document: &JsonNode<'_>| document.place(&place.pointer).ok().map(JsonNode::text);
@@ -83,6 +85,7 @@ fn masked<'a>(
             to.set_place(&place.pointer, JsonNode::Scalar(if is_changed { changed } else { secret }));
         }
     }
+
     if let Some(from) = &mut from {
         for place in before {
             from.set_place(&place.pointer, JsonNode::Scalar(secret));
@@ -123,16 +126,16 @@ mod tests {
 
     /// The patch as JSON text, and the unified diff.
     fn differs(from: Option<&str>, to: Option<&str>) -> (String, String) {
-        let found = difference(&versions(from, to)).expect("documents");
-        (patch_text(&found.patch), found.text)
+        let diff = difference(&versions(from, to)).expect("documents");
+        (patch_text(&diff.patch), diff.text)
     }
 
     fn patch_text(changes: &[JsonChange]) -> String {
-        let one = |change: &JsonChange| {
+        let operation = |change: &JsonChange| {
             let value = change.value.as_ref().map(|value| format!(",\"value\":{value}")).unwrap_or_default();
             format!("{{\"op\":\"{}\",\"path\":{}{value}}}", change.op, Value::from(change.path.as_str()))
         };
-        format!("[{}]", changes.iter().map(one).collect::<Vec<_>>().join(","))
+        format!("[{}]", changes.iter().map(operation).collect::<Vec<_>>().join(","))
     }
 
     #[test]
@@ -196,7 +199,7 @@ mod tests {
             let inner = vec![n.to_string(); 200_000].join(",");
             format!("{}{inner}{}", "[".repeat(NESTING_MAX), "]".repeat(NESTING_MAX))
         };
-        let found = difference(&versions(Some(&deep(1)), Some(&deep(2)))).expect("documents");
-        assert!(found.truncated && found.text.len() <= DOCUMENT_BYTES_MAX && found.text.ends_with('\n'));
+        let diff = difference(&versions(Some(&deep(1)), Some(&deep(2)))).expect("documents");
+        assert!(diff.truncated && diff.text.len() <= DOCUMENT_BYTES_MAX && diff.text.ends_with('\n'));
     }
 }

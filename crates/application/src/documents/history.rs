@@ -16,6 +16,7 @@ pub const LIST_CONTENT_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// Maximum number of versions that are read for one page. At this limit the page ends early, possibly empty, with a
 /// continuation key.
 const PAGE_READS_MAX: usize = 10_000;
+
 /// The limits of one page of a list.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PageCost {
@@ -53,18 +54,18 @@ pub(crate) struct Instant {
 }
 
 impl Instant {
-    fn covers(self, found: &ConfigRevision) -> bool {
-        found.revision <= self.revision && self.time.is_none_or(|time| found.at <= time)
+    fn covers(self, stored: &ConfigRevision) -> bool {
+        stored.revision <= self.revision && self.time.is_none_or(|time| stored.at <= time)
     }
 }
 
 /// Whether a version is visible in the view. The version must not be newer than the view, must not be pruned, and must
 /// not belong to an earlier project or environment of the same name. The archive can still contain versions that fail
 /// these conditions.
-pub(crate) fn visible(view: &View, found: &ConfigRevision) -> bool {
-    found.revision <= view.state.revision()
-        && found.version >= view.state.oldest_retained(&found.id)
-        && belongs(view, &found.id.environment_id(), found.revision)
+pub(crate) fn visible(view: &View, stored: &ConfigRevision) -> bool {
+    stored.revision <= view.state.revision()
+        && stored.version >= view.state.oldest_retained(&stored.id)
+        && belongs(view, &stored.id.environment_id(), stored.revision)
 }
 
 /// Whether a change at this revision belongs to the current environment, and not to a deleted environment of the same
@@ -106,8 +107,8 @@ pub(crate) async fn as_of(
     id: &ConfigId,
     instant: Instant,
 ) -> Result<Option<ConfigRevision>, Error> {
-    let found = layer_at(view, id, instant, &mut 0).await?;
-    Ok(found.filter(|found| found.kind != ChangeKind::Delete))
+    let stored = layer_at(view, id, instant, &mut 0).await?;
+    Ok(stored.filter(|stored| stored.kind != ChangeKind::Delete))
 }
 
 /// The version of a config's own layer at an instant, which may be a deletion; `None` if there was no layer. `reads`
@@ -118,14 +119,15 @@ pub(crate) async fn layer_at(
     instant: Instant,
     reads: &mut usize,
 ) -> Result<Option<ConfigRevision>, Error> {
-    let found = match latest(view, id) {
+    let stored = match latest(view, id) {
         Some((newest, revision)) => version_at(view, id, newest, revision, instant, reads).await?,
         None => None,
     };
-    if found.is_none() {
+    // A purge leaves no trace of a config, so finding none does not prove that there was none.
+    if stored.is_none() {
         require_unpurged(view, &id.environment_id(), instant)?;
     }
-    Ok(found.filter(|found| visible(view, found)))
+    Ok(stored.filter(|stored| visible(view, stored)))
 }
 
 /// A page of a config's versions, the newest first. Starts from the newest version in the view, because the archive may
@@ -168,22 +170,24 @@ pub(crate) async fn list_at(
 ) -> Result<Page<ConfigRevision, ConfigKey>, Error> {
     require_unpurged(view, environment, instant)?;
     let matching = candidates(view, environment, list, page.after.as_ref(), instant, cost.reads_max);
+
     let mut items = Vec::new();
     let mut size = page.size;
     let mut bytes = 0;
     let mut reads = 0;
     let mut cut = None;
     let count = matching.len();
-    for (n, (id, version, revision)) in matching.into_iter().enumerate() {
+    for (index, (id, version, revision)) in matching.into_iter().enumerate() {
         if items.len() > size {
             break;
         }
-        let found = version_at(view, &id, version, revision, instant, &mut reads).await?;
-        let wanted = |found: &ConfigRevision| (found.kind == ChangeKind::Delete) == list.deleted;
-        let item = found.filter(|found| wanted(found) && visible(view, found));
+        let stored = version_at(view, &id, version, revision, instant, &mut reads).await?;
+        let wanted = |stored: &ConfigRevision| (stored.kind == ChangeKind::Delete) == list.deleted;
+        let item = stored.filter(|stored| wanted(stored) && visible(view, stored));
         if let Some(mut item) = item {
             if list.with_content {
                 bytes += item.content.as_ref().map_or(0, |content| content.as_str().len());
+                // The item that exceeds the limit is still added. `Page::take` drops it, and so knows of a next page.
                 if bytes > cost.content_bytes_max && !items.is_empty() {
                     size = size.min(items.len());
                 }
@@ -192,12 +196,15 @@ pub(crate) async fn list_at(
             }
             items.push(item);
         }
-        let cut_off = count == cost.reads_max && n + 1 == count;
+
+        // If the keys were cut at the limit, more may follow the last one, even if the page is not full.
+        let cut_off = count == cost.reads_max && index + 1 == count;
         if (reads > cost.reads_max || cut_off) && items.len() <= size {
             cut = Some(id.key);
             break;
         }
     }
+
     let mut page = Page::take(items.into_iter(), size, view, |config| config.id.key.clone());
     page.revision = instant.revision;
     page.next = page.next.or(cut);
@@ -221,14 +228,15 @@ pub(crate) fn candidates(
     let gone = |changed| list.deleted || later(changed);
     // Skip live configs when listing the deleted configs at the newest revision.
     let live_wanted = !list.deleted || later(view.state.revision());
-    let mut found = Vec::new();
+
+    let mut entries = Vec::new();
     for range in list.filter.ranges() {
         let Some(from) = range.start(after) else { continue };
         let walked = walk(view, environment, from.as_ref(), live_wanted, live, gone);
-        let walked = walked.take_while(|(id, ..)| range.covers(&id.key)).take(max - found.len());
-        found.extend(walked.map(|(id, version, revision)| (id.clone(), version, revision)));
+        let walked = walked.take_while(|(id, ..)| range.covers(&id.key)).take(max - entries.len());
+        entries.extend(walked.map(|(id, version, revision)| (id.clone(), version, revision)));
     }
-    found
+    entries
 }
 
 /// A digest of the keys and versions on the first page of a current list. Reads no documents.
@@ -239,9 +247,9 @@ pub(crate) fn fingerprint(
     size: usize,
 ) -> Digest {
     let instant = Instant { revision: view.state.revision(), time: None };
-    let found = candidates(view, environment, list, None, instant, size.saturating_add(1));
+    let entries = candidates(view, environment, list, None, instant, size.saturating_add(1));
     let mut text = Vec::new();
-    for (id, version, _) in found {
+    for (id, version, _) in entries {
         text.extend_from_slice(id.key.as_str().as_bytes());
         text.push(0);
         text.extend_from_slice(&version.0.to_be_bytes());
@@ -299,22 +307,28 @@ async fn version_at(
     let gaps = view.state.version_gaps(id);
     let mut read = async |rank: u64| {
         *reads += 1;
-        let found = view.archive.config_revision(id, Version(gaps.member(rank)))?;
-        let bytes = found.as_ref().and_then(|found| found.content.as_ref()).map_or(0, |it| it.as_str().len());
+        let stored = view.archive.config_revision(id, Version(gaps.member(rank)))?;
+        let bytes = stored
+            .as_ref()
+            .and_then(|stored| stored.content.as_ref())
+            .map_or(0, |content| content.as_str().len());
         if bytes > QUICK_READ_BYTES_MAX || *reads % READS_PER_TURN == 1 {
             yield_now().await;
         }
-        Ok::<_, Error>(found)
+        Ok::<_, Error>(stored)
     };
     let gone =
         |rank: u64| Error::HistoryPruned { config: id.clone(), oldest: Version(gaps.member(rank + 1)) };
+
+    // A config that has not changed since the instant needs only one read.
     let newest = gaps.rank(newest.0);
     if revision <= instant.revision {
-        let found = read(newest).await?.ok_or_else(|| gone(newest))?;
-        if instant.covers(&found) {
-            return Ok(Some(found));
+        let stored = read(newest).await?.ok_or_else(|| gone(newest))?;
+        if instant.covers(&stored) {
+            return Ok(Some(stored));
         }
     }
+
     // `low` is at or before the instant (0 is before the first version), `high` is after it.
     let oldest = view.state.oldest_retained(id).max(Version(1));
     let mut low = gaps.rank(oldest.0 - 1);
@@ -322,21 +336,23 @@ async fn version_at(
     let mut current = None;
     while high - low > 1 {
         let middle = low + (high - low) / 2;
-        let found = read(middle).await?;
-        if found.as_ref().is_none_or(|found| instant.covers(found)) {
+        let stored = read(middle).await?;
+        if stored.as_ref().is_none_or(|stored| instant.covers(stored)) {
             low = middle;
-            current = found;
+            current = stored;
         } else {
             high = middle;
         }
     }
+
     if instant.time.is_some() {
         for rank in high + 1..newest.min(high + SKEWED_VERSIONS_MAX) {
-            if let Some(found) = read(rank).await?.filter(|found| instant.covers(found)) {
-                current = Some(found);
+            if let Some(stored) = read(rank).await?.filter(|stored| instant.covers(stored)) {
+                current = Some(stored);
             }
         }
     }
+
     if current.is_none() && low > 0 {
         return Err(gone(low));
     }
@@ -360,8 +376,8 @@ pub(crate) async fn made_by(
     for (id, newest, changed) in later {
         yield_now().await;
         let instant = Instant { revision, time: None };
-        let found = version_at(view, id, newest, changed, instant, &mut 0).await?;
-        made.extend(found.filter(|found| found.revision == revision));
+        let stored = version_at(view, id, newest, changed, instant, &mut 0).await?;
+        made.extend(stored.filter(|stored| stored.revision == revision));
     }
     Ok(made)
 }

@@ -21,8 +21,8 @@ pub(crate) async fn survey(
     archive: &Arc<dyn Archive>,
     documents: &[(ConfigId, Version)],
 ) -> Result<Vec<Option<Vec<Violation>>>, CheckFault> {
-    let mut found = validator.survey(archive, documents.to_vec()).await?;
-    for ((id, version), violations) in documents.iter().zip(&mut found) {
+    let mut results = validator.survey(archive, documents.to_vec()).await?;
+    for ((id, version), violations) in documents.iter().zip(&mut results) {
         if violations.as_deref().is_some_and(hit_limit) {
             *violations = match content(&**archive, id, *version)? {
                 Some(stored) => Some(validator.violations_allowing(&stored, &stored).await?),
@@ -30,7 +30,7 @@ pub(crate) async fn survey(
             };
         }
     }
-    Ok(found)
+    Ok(results)
 }
 
 /// The document of a version; `None` if the archive does not have it.

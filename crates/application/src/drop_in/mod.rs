@@ -167,16 +167,16 @@ impl ProjectReading<'_> {
         at: Option<Revision>,
     ) -> Result<Option<ResolvedConfig>, Error> {
         let id = self.readable(environment, key)?;
-        let mut found = if let Some(revision) = at {
+        let mut resolved = if let Some(revision) = at {
             let instant = Moment::Revision(revision).seen(&self.view, self.now)?;
             past(&self.view, &id, instant, Some(self.replica.merger(self.ctx)), &mut 0).await?
         } else {
             self.present(&id).await?
         };
-        if let Some(found) = &mut found {
-            self.reveal(found).await?;
+        if let Some(resolved) = &mut resolved {
+            self.reveal(resolved).await?;
         }
-        Ok(found)
+        Ok(resolved)
     }
 
     /// A config to evaluate as a flag. For a caller who may only evaluate flags, other configs do not exist.
@@ -195,6 +195,7 @@ impl ProjectReading<'_> {
         if !reads_all && !self.is_flag(&id) {
             return Ok(None);
         }
+
         let found = self.present(&id).await?;
         let found =
             found.filter(|config| reads_all || config.schema.as_ref().is_some_and(SchemaRef::is_flag));
@@ -231,7 +232,7 @@ impl ProjectReading<'_> {
     }
 
     async fn present(&self, id: &ConfigId) -> Result<Option<ResolvedConfig>, Error> {
-        let found = present(&self.view, id, self.replica.merger(self.ctx)).await;
-        found.map_err(|fault| read_error(&self.view, fault))
+        let resolved = present(&self.view, id, self.replica.merger(self.ctx)).await;
+        resolved.map_err(|fault| read_error(&self.view, fault))
     }
 }

@@ -34,23 +34,24 @@ impl ProjectReading<'_> {
             let whole = LayerPart { environment: environment.clone(), json: effective.as_str().to_owned() };
             return Ok(Some(vec![whole]));
         };
+
         let mut texts = Vec::new();
         for layer in &layers {
             let id = ConfigId { environment: layer.environment.clone(), ..config.id.clone() };
-            let found =
-                self.view.archive.config_revision(&id, layer.version)?.and_then(|found| found.content);
+            let stored =
+                self.view.archive.config_revision(&id, layer.version)?.and_then(|stored| stored.content);
             let oldest = self.view.state.oldest_retained(&id).next();
-            texts.push(found.ok_or(Error::HistoryPruned { config: id, oldest })?);
+            texts.push(stored.ok_or(Error::HistoryPruned { config: id, oldest })?);
         }
+
         let bytes = texts.iter().map(|text| text.as_str().len()).sum();
         let parts = self.ctx.work(bytes, move || split(&effective, &texts)).await?;
         let parts = parts.ok_or_else(|| Error::Internal("a stored document is not JSON".into()))?;
-        let owned = layers.into_iter().zip(parts);
-        Ok(Some(
-            owned
-                .filter_map(|(layer, json)| Some(LayerPart { environment: layer.environment, json: json? }))
-                .collect(),
-        ))
+        let supplied = layers
+            .into_iter()
+            .zip(parts)
+            .filter_map(|(layer, json)| Some(LayerPart { environment: layer.environment, json: json? }));
+        Ok(Some(supplied.collect()))
     }
 }
 
@@ -72,13 +73,17 @@ fn by_origin<'a>(value: &JsonNode<'a>, layers: &[Option<&JsonNode<'_>>]) -> Vec<
             return (0..layers.len()).map(|at| (at == highest).then(|| value.clone())).collect();
         }
     };
+
     let by_name: Vec<BTreeMap<_, _>> = layers
         .iter()
         .map(|layer| match layer {
-            Some(JsonNode::Object(members)) => members.iter().map(|one| (one.name(), &one.value)).collect(),
+            Some(JsonNode::Object(members)) => {
+                members.iter().map(|member| (member.name(), &member.value)).collect()
+            }
             _ => BTreeMap::new(),
         })
         .collect();
+
     let mut parts = vec![Vec::new(); layers.len()];
     for member in members {
         let name = member.name();

@@ -27,8 +27,8 @@ impl ProjectReading<'_> {
     /// because a client would take a config that is left out for a deleted one.
     pub async fn documents(&self, selection: &KeySelection) -> Result<Vec<ResolvedConfig>, Error> {
         let mut configs = self.sealed_documents(selection).await?;
-        for found in &mut configs {
-            if self.reveal(found).await? {
+        for config in &mut configs {
+            if self.reveal(config).await? {
                 yield_now().await;
             }
         }
@@ -59,8 +59,8 @@ impl ProjectReading<'_> {
     }
 
     /// Replaces the ciphertext in a config with plaintext. Returns whether there was any.
-    pub(super) async fn reveal(&self, found: &mut ResolvedConfig) -> Result<bool, Error> {
-        let config = &mut found.config;
+    pub(super) async fn reveal(&self, resolved: &mut ResolvedConfig) -> Result<bool, Error> {
+        let config = &mut resolved.config;
         let Some(sealed) = config.content.take_if(|content| content.has_secrets()) else { return Ok(false) };
         config.content =
             Some(Box::pin(self.secrets.revealed(self.ctx, &self.view, &config.id, &sealed)).await?);

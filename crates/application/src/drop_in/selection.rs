@@ -67,6 +67,7 @@ impl ProjectReading<'_> {
         let environment = self.environment(environment);
         let prefixes = self.narrowed(Permission::DocumentRead, &environment, prefix)?;
         self.enter(&environment)?;
+
         let chain = self.view.state.chain(&environment);
         let mut keys = BTreeSet::new();
         let mut deleted = Revision::default();
@@ -84,15 +85,17 @@ impl ProjectReading<'_> {
         let evaluable = self.narrowed(Permission::FlagEvaluate, &environment, "").unwrap_or_default();
         let readable = match self.narrowed(Permission::DocumentRead, &environment, "") {
             Err(refusal) if evaluable.is_empty() => return Err(refusal),
-            found => found.unwrap_or_default(),
+            prefixes => prefixes.unwrap_or_default(),
         };
         self.enter(&environment)?;
+
         let state = &self.view.state;
         let mut keys = BTreeSet::new();
         let chain = state.chain(&environment);
         for prefix in &readable {
             keys.extend(self.live_keys(&chain, prefix)?);
         }
+
         let is_evaluable = |key: &&ConfigKey| evaluable.iter().any(|prefix| key.as_str().starts_with(prefix));
         for layer in chain.iter().filter(|_| !evaluable.is_empty() && readable != [""]) {
             let bound = bounded(self.flag_keys(layer).filter(is_evaluable))?;
@@ -130,6 +133,7 @@ impl ProjectReading<'_> {
             self.ctx.require(&self.view, permission, Resource::Configs(environment, prefix), self.now)
         };
         let Err(refusal) = check(prefix) else { return Ok(vec![prefix.to_owned()]) };
+
         let of_key = match &self.ctx.actor {
             Actor::ApiKey(key) => self.view.state.api_key(key).and_then(|key| key.key_prefixes.as_ref()),
             Actor::User(_) | Actor::System => None,
@@ -183,13 +187,15 @@ impl ProjectReading<'_> {
         if keys.len() > SELECTED_KEYS_MAX {
             return Err(too_many(&format!("{SELECTED_KEYS_MAX} configs")));
         }
+
         let state = &self.view.state;
         // A new environment or base may change any key, and a purge forgets which key was deleted.
         let floor = |id: &EnvironmentId| {
-            let own = state.environment(id).map(|found| found.revision.max(found.linked()));
+            let own = state.environment(id).map(|present| present.revision.max(present.linked()));
             own.max(state.purge_mark(id).map(|mark| mark.revision))
         };
         let changed = state.chain(&environment).iter().filter_map(floor).max().unwrap_or_default();
+
         let mut selection = KeySelection { environment, keys: Vec::new(), changed, bytes: 0, is_narrowed };
         for (at, key) in keys.iter().enumerate() {
             if at % KEYS_PER_TURN == KEYS_PER_TURN - 1 {

@@ -34,9 +34,9 @@ impl MergeCache {
         if first.mode == LayerMode::Replace {
             return first.content.clone();
         }
-        let found = self.documents.get(&first.id.project, &key(first, layers))?;
+        let content = self.documents.get(&first.id.project, &key(first, layers))?;
         self.hits.fetch_add(1, Ordering::Relaxed);
-        Some(found)
+        Some(content)
     }
 
     /// Merges the layers on this thread, and keeps the result. They are ordered from the environment itself down

@@ -32,7 +32,7 @@ type ChangedLayers = BTreeMap<ChangeKey, Arc<ConfigRevision>>;
 pub(crate) fn is_relinked(view: &View, id: &EnvironmentId, since: Revision) -> bool {
     let changed = |below: &EnvironmentId| {
         let environment = view.state.environment(below);
-        environment.is_some_and(|found| !found.links.is_empty() && found.linked() > since)
+        environment.is_some_and(|environment| !environment.links.is_empty() && environment.linked() > since)
     };
     view.state.chain(id).iter().any(changed)
 }
@@ -48,6 +48,7 @@ pub(crate) async fn layered_changes(
     merger: Merger<'_>,
 ) -> Result<Changes, Error> {
     let Some((layers, end)) = changed_layers(view, wanted)? else { return Ok(Changes::Gone) };
+
     let mut changes = Vec::<ConfigChange>::new();
     let mut bytes = 0;
     for (done, (key, layer)) in layers.into_iter().enumerate() {
@@ -62,6 +63,7 @@ pub(crate) async fn layered_changes(
             Ok(Some(config)) => config,
             Err(error) => return Err(error),
         };
+
         let revision = key.revision;
         let index = match changes.last_mut().filter(|last| last.position.revision == revision) {
             Some(last) => {
@@ -70,6 +72,7 @@ pub(crate) async fn layered_changes(
             }
             None => 0,
         };
+
         let size = config.content.as_ref().map_or(0, |content| content.as_str().len());
         bytes = if index == 0 { size } else { bytes + size };
         if bytes > REVISION_BYTES_MAX {
@@ -83,8 +86,9 @@ pub(crate) async fn layered_changes(
 
 /// The changes to all layers in the chain, and the last revision that was read; `None` if some changes were pruned.
 fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(ChangedLayers, Revision)>, Error> {
-    let mut found = ChangedLayers::new();
+    let mut changed = ChangedLayers::new();
     let mut end = wanted.through;
+    // The chain begins with the environment itself, so the first change that is kept for a key is the topmost.
     for environment in &view.state.chain(wanted.environment) {
         let mut after = wanted.after;
         while after < ChangePosition::end_of(end) {
@@ -95,7 +99,7 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
             for change in changes {
                 let id =
                     ConfigId { environment: wanted.environment.name.clone(), ..change.config.id.clone() };
-                found.entry(ChangeKey { revision: change.position.revision, id }).or_insert(change.config);
+                changed.entry(ChangeKey { revision: change.position.revision, id }).or_insert(change.config);
             }
             // If the read stopped early, end the result at the revision that it reached. The loop reads the rest of
             // that revision.
@@ -103,8 +107,11 @@ fn changed_layers(view: &View, wanted: &ChangeQuery<'_>) -> Result<Option<(Chang
             after = up_to;
         }
     }
-    found.retain(|key, _| key.revision <= end);
-    Ok(Some((found, end)))
+
+    // A base may have lowered `end` after a higher layer was read beyond it. Those changes come with the next read;
+    // sent now, they would overtake changes of that base.
+    changed.retain(|key, _| key.revision <= end);
+    Ok(Some((changed, end)))
 }
 
 /// The change to the effective document that the new version `layer` causes. One watcher derives the change, and the
@@ -127,6 +134,8 @@ async fn change(
             },
         }
     }
+
+    // If this future fails or is dropped, the guard lets a waiting watcher take over.
     let _pending = PendingChange { changes: &merger.cache.changes, key };
     let change = derive(view, key, layer, merger).await?;
     merger.cache.changes.finish(key, change.clone());

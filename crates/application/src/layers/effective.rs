@@ -16,8 +16,8 @@ pub(super) struct LayerRevisions {
 }
 
 /// The metadata of the effective document, without its content and its digest; `None` if there is no layer.
-pub(super) fn effective(id: &ConfigId, found: &LayerRevisions) -> Option<ResolvedConfig> {
-    let LayerRevisions { layers, bound, revision } = found;
+pub(super) fn effective(id: &ConfigId, revisions: &LayerRevisions) -> Option<ResolvedConfig> {
+    let LayerRevisions { layers, bound, revision } = revisions;
     let newest = layers.iter().max_by_key(|layer| layer.revision)?;
     let first = layers.first()?;
     let own = (first.id.environment == id.environment).then_some(first.version);

@@ -64,6 +64,7 @@ pub(crate) async fn effective_history(
     let mut reads = 0;
     let mut bytes = 0;
     let mut cut = None;
+
     let newest = page.after.map_or(view.state.revision(), before);
     let mut now = state_at(view, id, newest, merger, &mut reads).await?;
     while let Some((PastLayers { found, cause: Some(cause) }, config)) = now {
@@ -72,6 +73,7 @@ pub(crate) async fn effective_history(
         if document != Some(config.as_ref().map(seen)) {
             changes.push(EffectiveChange::from(cause));
         }
+
         if changes.len() > page.size {
             break;
         }
@@ -82,6 +84,7 @@ pub(crate) async fn effective_history(
         }
         now = earlier;
     }
+
     let mut page = Page::take(changes.into_iter(), page.size, view, EffectiveChange::revision);
     page.next = page.next.or(cut);
     Ok(page)

@@ -44,14 +44,15 @@ async fn list_layered(
     cost: PageCost,
     merger: Merger<'_>,
 ) -> Result<Page<ResolvedConfig, ConfigKey>, Error> {
-    let found = candidate_keys(view, environment, list, page.after.as_ref(), instant, cost.reads_max)?;
-    let end = found.keys.last().cloned();
+    let candidates = candidate_keys(view, environment, list, page.after.as_ref(), instant, cost.reads_max)?;
+    let end = candidates.keys.last().cloned();
+
     let mut items = Vec::new();
     let mut size = page.size;
     let mut bytes = 0;
     let mut reads = 0;
     let mut cut = None;
-    for key in found.keys {
+    for key in candidates.keys {
         if items.len() > size {
             break;
         }
@@ -61,17 +62,20 @@ async fn list_layered(
         let config = past(view, &id, instant, list.with_content.then_some(merger), &mut reads).await?;
         if let Some(config) = config {
             bytes += config.content.as_ref().map_or(0, |content| content.as_str().len());
+            // The item that exceeds the limit is still added. `Page::take` drops it, and so knows of a next page.
             if bytes > cost.content_bytes_max && !items.is_empty() {
                 size = size.min(items.len());
             }
             items.push(config);
         }
-        let cut_off = found.cut && end.as_ref() == Some(&key);
+
+        let cut_off = candidates.cut && end.as_ref() == Some(&key);
         if (reads > cost.reads_max || cut_off) && items.len() <= size {
             cut = Some(key);
             break;
         }
     }
+
     let mut page = Page::take(items.into_iter(), size, view, |config| config.id.key.clone());
     page.revision = instant.revision;
     page.next = page.next.or(cut);
@@ -93,14 +97,15 @@ pub(crate) fn candidate_keys(
     let mut end: Option<ConfigKey> = None;
     while let Some(below) = next {
         history::require_unpurged(view, &below, instant)?;
-        let found = history::candidates(view, &below, list, after, instant, max);
-        if let Some((id, ..)) = found.last().filter(|_| found.len() == max) {
+        let layers = history::candidates(view, &below, list, after, instant, max);
+        if let Some((id, ..)) = layers.last().filter(|_| layers.len() == max) {
             // This environment may have more keys, so the result is complete only up to the last key read from it.
             end = end.filter(|end| *end < id.key).or(Some(id.key.clone()));
         }
-        keys.extend(found.into_iter().map(|(id, ..)| id.key));
+        keys.extend(layers.into_iter().map(|(id, ..)| id.key));
         next = base_at(view, &below, instant)?;
     }
+
     if let Some(end) = &end {
         keys.retain(|key| key <= end);
     }

@@ -41,6 +41,7 @@ pub(crate) fn merged_contents(layers: &[(LayerMode, Content)]) -> Result<Content
     if let [(LayerMode::Replace, only)] = layers {
         return Ok(only.clone());
     }
+
     let mut secrets: Vec<SecretPlace> = Vec::new();
     let mut node = JsonNode::Object(Vec::new());
     for (mode, text) in layers.iter().rev() {
@@ -53,8 +54,9 @@ pub(crate) fn merged_contents(layers: &[(LayerMode, Content)]) -> Result<Content
             _ => return Err(MergeFault::NotAnObject),
         };
     }
+
     let text = node.text();
-    secrets.sort_by(|one, other| one.pointer.cmp(&other.pointer));
+    secrets.sort_by(|left, right| left.pointer.cmp(&right.pointer));
     let content =
         Content::from_compact(&text).map_err(|error| MergeFault::TooLarge { bytes: error.bytes })?;
     Ok(content.with_secrets(secrets))

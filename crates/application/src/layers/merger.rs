@@ -39,10 +39,10 @@ impl Merger<'_> {
     pub(super) async fn effective(
         self,
         id: &ConfigId,
-        found: &LayerRevisions,
+        revisions: &LayerRevisions,
     ) -> Result<Option<ResolvedConfig>, EffectiveFault> {
-        let Some(mut resolved) = effective(id, found) else { return Ok(None) };
-        resolved.config.content = Some(self.merged(&found.layers).await?);
+        let Some(mut resolved) = effective(id, revisions) else { return Ok(None) };
+        resolved.config.content = Some(self.merged(&revisions.layers).await?);
         Ok(Some(resolved))
     }
 
@@ -63,5 +63,9 @@ impl Merger<'_> {
 
 /// The size of the documents of these versions, in bytes.
 pub(crate) fn content_bytes<'a>(versions: impl IntoIterator<Item = &'a ConfigRevision>) -> usize {
-    versions.into_iter().filter_map(|one| one.content.as_ref()).map(|content| content.as_str().len()).sum()
+    versions
+        .into_iter()
+        .filter_map(|version| version.content.as_ref())
+        .map(|content| content.as_str().len())
+        .sum()
 }

@@ -50,7 +50,8 @@ pub(crate) fn base_at(
     else {
         return Ok(None);
     };
-    let present = view.state.environment(&base).filter(|found| found.revision <= since);
+    // An environment that is younger than the link only has the name of the deleted base.
+    let present = view.state.environment(&base).filter(|environment| environment.revision <= since);
     if present.is_none() {
         return Err(Error::BaseDeleted { environment: id.clone(), base: base.name });
     }
@@ -67,8 +68,8 @@ pub(crate) async fn past(
     reads: &mut usize,
 ) -> Result<Option<ResolvedConfig>, Error> {
     if base_at(view, &id.environment_id(), instant)?.is_none() {
-        let found = history::layer_at(view, id, instant, reads).await?;
-        return Ok(found.filter(|found| found.kind != ChangeKind::Delete).map(ResolvedConfig::from));
+        let layer = history::layer_at(view, id, instant, reads).await?;
+        return Ok(layer.filter(|layer| layer.kind != ChangeKind::Delete).map(ResolvedConfig::from));
     }
     let past = layers_at(view, id, instant, reads).await?;
     match merger {
@@ -91,29 +92,33 @@ pub(super) async fn layers_at(
 ) -> Result<PastLayers, Error> {
     let mut past = PastLayers::default();
     let mut at = id.clone();
-    let mut decided = false;
+    // A layer that replaces or hides completes the document. Below it, only the binding is still looked for.
+    let mut is_complete = false;
     for _ in 0..ENVIRONMENTS_PER_CHAIN_MAX {
         let layer = history::layer_at(view, &at, instant, reads).await?;
-        if let Some(layer) = layer.as_ref().filter(|_| !decided) {
+        if let Some(layer) = layer.as_ref().filter(|_| !is_complete) {
             past.see(layer.revision, || LayerCause::Layer(layer.clone()));
         }
+
         let live = layer.filter(|layer| layer.kind != ChangeKind::Delete);
         let mode = live.as_ref().map(|layer| layer.mode);
         let binds = live.as_ref().is_some_and(|layer| !layer.inherits_binding);
         match live {
-            Some(layer) if !decided && layer.mode != LayerMode::Hide => past.found.layers.push(layer),
+            Some(layer) if !is_complete && layer.mode != LayerMode::Hide => past.found.layers.push(layer),
             Some(layer) if binds => past.found.bound = Some(layer),
             _ => {}
         }
-        decided |= mode.is_some_and(|mode| mode != LayerMode::Merge);
+
+        is_complete |= mode.is_some_and(|mode| mode != LayerMode::Merge);
         let is_bound = binds || past.found.layers.iter().any(|layer| !layer.inherits_binding);
-        if mode == Some(LayerMode::Hide) || (decided && is_bound) {
+        if mode == Some(LayerMode::Hide) || (is_complete && is_bound) {
             break;
         }
+
         let environment = at.environment_id();
         // Removing a base also changes the document. So the revision that last set or removed the base counts as a
         // change, even if the environment had no base at the instant.
-        if let Some(link) = link_at(view, &environment, instant).filter(|_| !decided) {
+        if let Some(link) = link_at(view, &environment, instant).filter(|_| !is_complete) {
             past.see(link.revision, || LayerCause::Base(environment.clone(), link.clone()));
         }
         let Some(base) = base_at(view, &environment, instant)? else { break };

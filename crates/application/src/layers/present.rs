@@ -26,8 +26,8 @@ pub(crate) async fn present(
     if !is_based(view, &id.environment_id()) {
         return own(view, id).map_err(EffectiveFault::Layers);
     }
-    let found = layers(view, id).map_err(EffectiveFault::Layers)?;
-    merger.effective(id, &found).await
+    let revisions = layers(view, id).map_err(EffectiveFault::Layers)?;
+    merger.effective(id, &revisions).await
 }
 
 /// As [`present`], but merges on this thread, which must not serve requests.
@@ -39,10 +39,10 @@ pub(crate) fn present_blocking(
     if !is_based(view, &id.environment_id()) {
         return own(view, id);
     }
-    let found = layers(view, id)?;
-    let Some(mut resolved) = effective(id, &found) else { return Ok(None) };
+    let revisions = layers(view, id)?;
+    let Some(mut resolved) = effective(id, &revisions) else { return Ok(None) };
     resolved.config.content =
-        Some(cache.ready(&found.layers).map_or_else(|| cache.merge(&found.layers), Ok)?);
+        Some(cache.ready(&revisions.layers).map_or_else(|| cache.merge(&revisions.layers), Ok)?);
     Ok(Some(resolved))
 }
 
@@ -69,6 +69,6 @@ fn layers(view: &View, id: &ConfigId) -> Result<LayerRevisions, ArchiveError> {
 }
 
 fn read(view: &View, layer: &Config) -> Result<ConfigRevision, ArchiveError> {
-    let found = view.archive.config_revision(&layer.id, layer.version)?;
-    found.ok_or_else(|| ArchiveError(Box::new(PrunedLayer(layer.id.clone()))))
+    let stored = view.archive.config_revision(&layer.id, layer.version)?;
+    stored.ok_or_else(|| ArchiveError(Box::new(PrunedLayer(layer.id.clone()))))
 }

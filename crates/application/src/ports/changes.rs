@@ -111,6 +111,7 @@ impl<'a> ChangeSelector<'a> {
         if position.revision > self.wanted.through {
             return Ok(false);
         }
+
         let full = self.picked.len() >= CHANGES_READ_MAX || self.bytes >= CHANGES_READ_BYTES_MAX;
         let enough = full || self.examined >= CHANGES_EXAMINED_MAX;
         // Stop here only at the start of a new revision. Within a revision, keep examining, to find out whether the
@@ -119,6 +120,7 @@ impl<'a> ChangeSelector<'a> {
             self.cut = true;
             return Ok(false);
         }
+
         self.examined += 1;
         if self.wanted.cover(id) {
             if let Some(before) =
@@ -126,10 +128,13 @@ impl<'a> ChangeSelector<'a> {
             {
                 before.last_of_revision = false;
             }
+            // `self.at` stays before this change, so the next read begins with it.
             if full {
                 self.cut = true;
                 return Ok(false);
             }
+
+            // Skipping a pruned version would leave a gap that the watcher cannot see.
             let Some(config) = load()? else {
                 self.gone = true;
                 return Ok(false);
@@ -151,6 +156,7 @@ impl<'a> ChangeSelector<'a> {
         if self.gone {
             return Changes::Gone;
         }
+        // Unless a limit ended the read, every change through that revision was offered.
         let up_to = if self.cut { self.at } else { ChangePosition::end_of(self.wanted.through) };
         Changes::Retained { changes: self.picked, up_to }
     }

@@ -87,7 +87,7 @@ impl AttemptCause {
 
     /// The cause with this name.
     pub fn parse(text: &str) -> Option<Self> {
-        [Self::Event, Self::Test, Self::Redelivery].into_iter().find(|one| one.as_str() == text)
+        [Self::Event, Self::Test, Self::Redelivery].into_iter().find(|cause| cause.as_str() == text)
     }
 }
 

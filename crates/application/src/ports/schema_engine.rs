@@ -133,15 +133,15 @@ pub trait Validator: Send + Sync {
         archive: &Arc<dyn Archive>,
         documents: Vec<(ConfigId, Version)>,
     ) -> Result<Vec<Option<Vec<Violation>>>, CheckFault> {
-        let mut found = Vec::with_capacity(documents.len());
+        let mut results = Vec::with_capacity(documents.len());
         for (id, version) in documents {
             let content = archive.config_revision(&id, version)?.and_then(|revision| revision.content);
-            found.push(match content {
+            results.push(match content {
                 Some(content) => Some(self.violations(&content).await?),
                 None => None,
             });
         }
-        Ok(found)
+        Ok(results)
     }
 }
 

@@ -36,6 +36,7 @@ impl Freshness {
     pub const LINEARIZABLE: Self = Self { consistency: Consistency::Linearizable, min_revision: None };
 }
 
+/// A node that has heard no leader for this long counts as cut off; see [`View::is_cut_off`].
 const CUT_OFF_AFTER_MS: u64 = 3000;
 
 /// A consistent snapshot of the state and the archive.
@@ -68,6 +69,11 @@ impl fmt::Debug for View {
 #[async_trait]
 pub trait StateReader: Send + Sync {
     /// A view of the required freshness. Waits at most for the node's read time-out.
+    ///
+    /// For a linearizable view, a majority must confirm the leader after this call has begun, and this node must apply
+    /// all that the leader had committed by then. The view is taken only after both. A write is acknowledged after its
+    /// commit, so the view has every write that was acknowledged before the call. A leader that was replaced without
+    /// noticing gets no majority, so it cannot pass off its old state as current.
     ///
     /// - Fails with [`ConsensusError::NoLeader`] if a linearizable view cannot be confirmed and a stale one is not
     ///   acceptable.

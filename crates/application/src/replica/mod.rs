@@ -41,6 +41,8 @@ impl LocalReplica {
     }
 
     /// A view in which the caller has `permission` on `resource`.
+    ///
+    /// Credentials are part of the state, so a linearizable view also has every acknowledged revocation.
     pub(crate) async fn authorized_view(
         &self,
         ctx: &RequestContext,

@@ -69,6 +69,8 @@ impl ActiveWatch {
             if let Some(part) = self.ready().await? {
                 return Ok(Some(part));
             }
+
+            // The signal remembers a change that came after the view of `ready`, so this wait cannot sleep through it.
             if !self.signal.changed().await {
                 return Ok(None);
             }
@@ -100,11 +102,15 @@ impl ActiveWatch {
     /// The next part, if there is one. Checks the permission of the caller each time.
     async fn ready(&mut self) -> Result<Option<WatchPart>, Error> {
         loop {
+            // A stale view only delays changes: it has every change up to its revision, and the position never passes a
+            // revision that was not read.
             let view = self.replica.view(Freshness::STALE).await?;
             require_watchable(&self.ctx, &view, &self.environment, &self.filter, self.replica.now())?;
             if let Some(change) = self.pending.pop_front() {
                 return Ok(Some(WatchPart::Changed(change)));
             }
+
+            // An arm changes the stage only after the reads that it waits for, so a dropped future skips nothing.
             match &self.stage {
                 Stage::ResetDue => {
                     // This revision is never lower than the revision that was reported when the watch was opened.
@@ -114,10 +120,12 @@ impl ActiveWatch {
                     return Ok(Some(WatchPart::ResetBegins(at)));
                 }
                 Stage::Resetting(at, after) => {
+                    // Every page is read at `at`, although the view is newer, so that the pages form one state.
                     let request = reset_request(*at, after.clone());
                     let environment = &self.environment;
                     let merger = self.replica.merger(&self.ctx);
                     let mut page = stable_page(&view, environment, &self.filter, &request, merger).await?;
+
                     if let Some(staged) = &self.staged {
                         let bytes_max = RESET_COST.content_bytes_max;
                         let selection =
@@ -127,6 +135,7 @@ impl ActiveWatch {
                     for item in &mut page.items {
                         self.secrets.serve(&self.ctx, &view, &mut item.config).await?;
                     }
+
                     self.stage = match page.next {
                         Some(key) => Stage::Resetting(*at, Some(key)),
                         None => Stage::ResetDone(*at),
@@ -135,6 +144,7 @@ impl ActiveWatch {
                     return Ok(Some(WatchPart::ResetItems(items)));
                 }
                 Stage::ResetDone(at) => {
+                    // The changes that came while the snapshot was sent are after `at`, so they follow now.
                     let at = *at;
                     self.stage = Stage::Following(ChangePosition::end_of(at));
                     return Ok(Some(WatchPart::ResetEnds(at)));
@@ -145,18 +155,24 @@ impl ActiveWatch {
                     if after >= ChangePosition::end_of(through) {
                         return Ok(None);
                     }
+
+                    // Candidates are not among the stored changes. Only a snapshot can bring or withdraw them.
                     if self.has_other_candidates(&view, after).await? {
                         self.stage = Stage::ResetDue;
                         continue;
                     }
+
                     // Skip the read if the signal reports no newer change. This is safe: the signal is checked after
                     // the view was taken, so the signal covers all changes in the view.
                     if after.is_end() && self.signal.newest() <= after.revision {
                         self.stage = Stage::Following(ChangePosition::end_of(through));
                         return Ok(None);
                     }
+
                     self.read(&view, after, through).await?;
-                    if !matches!(self.stage, Stage::Following(at) if at >= ChangePosition::end_of(through)) {
+                    let has_caught_up =
+                        matches!(self.stage, Stage::Following(at) if at >= ChangePosition::end_of(through));
+                    if !has_caught_up {
                         yield_now().await;
                     }
                 }
@@ -164,21 +180,24 @@ impl ActiveWatch {
         }
     }
 
+    /// Reads the next changes into `pending`, which must be empty. If they cannot be had, a snapshot is due instead.
     async fn read(&mut self, view: &View, after: ChangePosition, through: Revision) -> Result<(), Error> {
         let wanted = ChangeQuery { environment: &self.environment, filter: &self.filter, after, through };
         match stable_changes(view, &wanted, self.replica.merger(&self.ctx)).await? {
             Changes::Retained { mut changes, up_to } => {
                 for change in &mut changes {
-                    if change.config.content.as_ref().is_some_and(domain::Content::has_secrets)
-                        && Box::pin(self.secrets.serve(&self.ctx, view, Arc::make_mut(&mut change.config)))
-                            .await
-                            .is_err()
-                    {
+                    if !change.config.content.as_ref().is_some_and(domain::Content::has_secrets) {
+                        continue;
+                    }
+                    let config = Arc::make_mut(&mut change.config);
+                    if Box::pin(self.secrets.serve(&self.ctx, view, config)).await.is_err() {
                         // The reset ends the watch, unless the secret is only in the past.
                         self.stage = Stage::ResetDue;
                         return Ok(());
                     }
                 }
+
+                // No wait separates these two, so the position never passes a change that is not pending.
                 self.pending = changes.into();
                 self.stage = Stage::Following(up_to);
             }

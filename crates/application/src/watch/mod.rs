@@ -2,6 +2,20 @@
 //!
 //! A watch holds its position and a few changes; everything else is read when the next part is requested. A slow
 //! watcher therefore costs little, and affects no other watcher.
+//!
+//! # Why a watcher misses nothing
+//!
+//! - Changes are read from the stored history, after the watcher's position. The signal carries no change and only ends
+//!   a wait, so notifications may be late or merged.
+//! - The signal exists before the view that the watcher reads, and it remembers a notification. So a change is either
+//!   in that view or ends the next wait.
+//! - All pages of a snapshot show one revision, and the changes continue at the end of that revision.
+//! - Every member applies the same committed changes under the same revisions. So a watcher can resume on any node,
+//!   also after a change of the leader, once that node has reached the watcher's revision.
+//! - If the changes after the position cannot be read, for example because they were pruned, the watcher gets a new
+//!   snapshot in their place.
+//!
+//! [`ActiveWatch`] sends each change. [`StateWatch`] reads in the same way, but combines what a slow reader has missed.
 
 mod active;
 mod report_wait;
@@ -104,12 +118,16 @@ impl Watches {
     pub async fn open(&self, ctx: &RequestContext, request: OpenWatch) -> Result<ActiveWatch, Error> {
         let view = self.first_view(ctx, &request).await?;
         let OpenWatch { environment, filter, after, .. } = request;
+
         // If the project or environment was recreated since `after`, the watch cannot resume and starts with a reset.
         let resume_after = after.filter(|after| history::belongs(&view, &environment, after.next()));
         let takes_part = self.candidates.takes_part(ctx, &view, &environment);
         // Only the connection that sent a snapshot knows which candidates the client has.
         let resume_after =
             resume_after.filter(|_| !takes_part || view.state.rollouts_in(&environment).next().is_none());
+
+        // A change may come between `view` and the creation of the signal. It is not lost, because the watch takes a
+        // new view before its first wait.
         let present =
             view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
         let created_at = present.revision;
@@ -129,6 +147,8 @@ impl Watches {
             opened_at: (view.state.revision(), view.stale_for_ms),
             created_at,
         };
+
+        // Once the stream has begun, it can no longer tell the client why a secret is refused.
         if view.state.seed(&watch.environment.project).is_some() {
             watch.servable_in(&view).await?;
         }
@@ -138,9 +158,11 @@ impl Watches {
     /// A view that is fresh enough for the start of a watch, and in which the caller may watch.
     async fn first_view(&self, ctx: &RequestContext, request: &OpenWatch) -> Result<View, Error> {
         let OpenWatch { ref environment, ref filter, after, consistency } = *request;
+        // A resumed watch needs no leader, but this node must not be behind what the watcher has received elsewhere.
         let resumed = Freshness { consistency: Consistency::Stale, min_revision: after };
         let mut freshness =
             if after.is_some() { resumed } else { Freshness { consistency, min_revision: None } };
+
         loop {
             let view = self.replica.view(freshness).await?;
             match require_watchable(ctx, &view, environment, filter, self.replica.now()) {
@@ -176,6 +198,7 @@ impl Watches {
         let view =
             self.replica.authorized_view(ctx, Freshness::STALE, Permission::DocumentRead, resource).await?;
         require_environment(&view, &id.environment_id())?;
+
         if ctx.instance.is_some()
             && let Some(candidate) =
                 self.candidates.staged(ctx, &view, &id.environment_id(), |key| *key == id.key).await?.first()
@@ -184,6 +207,7 @@ impl Watches {
             let tag = ConfigTag { version, revision: Some(candidate.start), is_candidate: true };
             return Ok(candidate.view(&view).state.stack(id).exists().then_some(tag));
         }
+
         if is_based(&view, &id.environment_id()) {
             let tag = view.state.layer_tag(id);
             return Ok(tag.map(|tag| ConfigTag {

@@ -66,6 +66,7 @@ impl ReportWaits {
         if let Some(tree) = trees.get(root).filter(|tree| now < tree.expires) {
             return tree.clone();
         }
+
         trees.retain(|_, tree| now < tree.expires);
         let samples = fleet.samples(&view.state.subtree(root));
         let tree =
@@ -77,15 +78,18 @@ impl ReportWaits {
 
 impl TreeAudiences {
     fn audience(&self, view: &View, revision: Revision) -> Result<u64, Error> {
+        // The lock is held during the estimate, so that the other streams wait for it and do not repeat it.
         let mut by_change = locked(&self.by_change);
         if let Some(audience) = by_change.get(&revision) {
             return Ok(*audience);
         }
+
         let layers: BTreeSet<_> = self.samples.keys().flat_map(|id| view.state.chain(id)).collect();
         let mut written = BTreeMap::new();
         for layer in &layers {
             written.insert(layer, written_keys(view, layer, revision)?);
         }
+
         let mut audience = 0;
         for (environment, sample) in &self.samples {
             // A change does not pass a layer that replaces the document.

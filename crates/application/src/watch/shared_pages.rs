@@ -50,19 +50,22 @@ impl SharedPages {
         merger: Merger<'_>,
     ) -> Result<Arc<SharedPage>, Error> {
         let SharedPageQuery { environment, filter, after, at, last_change } = wanted;
-        // The last change names the page, so that writes to other keys do not outdate it. An older page has no name.
+        // The cache key has the last change in place of `at`, so that writes to other keys do not outdate the page. A
+        // page from before that change is not cached.
         let key = (last_change <= at)
             .then(|| (last_change, environment.name.clone(), after.cloned(), filter.clone()));
-        let known = || self.0.get(&environment.project, key.as_ref()?);
-        if let Some(page) = known() {
+        let cached = || self.0.get(&environment.project, key.as_ref()?);
+        if let Some(page) = cached() {
             return Ok(page);
         }
+
         let request = reset_request(at, after.cloned());
         let read = Box::pin(stable_page(view, environment, filter, &request, merger)).await?;
         // Another reader may have been quicker.
-        if let Some(page) = known() {
+        if let Some(page) = cached() {
             return Ok(page);
         }
+
         let bytes = content_bytes(read.items.iter().map(|item| &item.config))
             + (read.items.len() + 1) * ENTRY_BYTES
             + (filter.keys().len() + filter.prefixes().len()) * CONFIG_KEY_BYTES_MAX;

@@ -44,6 +44,7 @@ pub(super) async fn stable_changes(
     wanted: &ChangeQuery<'_>,
     merger: Merger<'_>,
 ) -> Result<Changes, Error> {
+    // A new base changes effective documents without a change to any layer, so the stored changes do not show it.
     if is_relinked(view, wanted.environment, wanted.after.revision) {
         Ok(Changes::Gone)
     } else if is_based(view, wanted.environment) {

@@ -114,22 +114,26 @@ impl Watches {
         if let Some(known) = known {
             let local = self.replica.view(Freshness::STALE).await?;
             // A revision of another cluster cannot be compared, but no state is newer than a linearizable one.
-            request.after = (known.scope
-                == scope_digest(ctx, &local, &request.environment, &request.filter, now))
-            .then_some(known.revision);
+            let local_scope = scope_digest(ctx, &local, &request.environment, &request.filter, now);
+            request.after = (known.scope == local_scope).then_some(known.revision);
             request.consistency = Consistency::Linearizable;
         }
+
         // The permission for secrets is checked for each key.
         let view = self.first_view(&RequestContext { reveal: None, ..ctx.clone() }, &request).await?;
         let scope = scope_digest(ctx, &view, &request.environment, &request.filter, now);
         let lacks_permission = ctx
             .require_keys(&request.filter, &view, Permission::SecretRead, &request.environment, now)
             .is_err();
+
+        // Changes suffice only if the reader's state is of this environment and this scope. The scope is compared
+        // again, because the first comparison used a view that may be older.
         let OpenWatch { environment, filter, after, .. } = request;
         let after = after.filter(|after| {
             history::belongs(&view, &environment, after.next())
                 && known.is_none_or(|known| known.scope == scope)
         });
+
         let present =
             view.state.environment(&environment).ok_or_else(|| Error::no_environment(&environment))?;
         let takes_part = self.candidates.takes_part(ctx, &view, &environment);
@@ -190,7 +194,8 @@ impl StateWatch {
 
     /// Drops a full state of which nothing was read yet, so that the next read begins with the newest one.
     pub fn skip_to_newest(&mut self) {
-        let unread = self.transfer.take_if(|one| matches!(one.cursor, TransferCursor::Configs(None)));
+        let unread =
+            self.transfer.take_if(|transfer| matches!(transfer.cursor, TransferCursor::Configs(None)));
         self.is_full_due |= unread.is_some();
     }
 
@@ -215,6 +220,7 @@ impl StateWatch {
             return Err(Error::no_environment(&self.environment));
         }
         self.is_leaderless = view.stale_for_ms.is_none() || view.is_cut_off();
+
         loop {
             let mut transfer = match self.transfer.take() {
                 Some(transfer) => transfer,
@@ -224,6 +230,7 @@ impl StateWatch {
                 TransferCursor::Candidate { .. } if !transfer.differs => StatePart::default(),
                 _ => Box::pin(self.fill(&view, &mut transfer)).await?,
             };
+            // The changes were not retained. Drop this transfer, and begin a full one.
             if self.is_full_due {
                 continue;
             }
@@ -231,6 +238,8 @@ impl StateWatch {
                 self.transfer = Some(transfer);
                 return Ok(Some(part));
             }
+
+            // The mark moves only with the last part, so a reader that is cut off earlier resumes before this state.
             self.mark.revision = transfer.revision;
             self.mark.candidates = candidates_digest(&transfer.staged);
             // The end of a candidate and the undo of a guard come in the first state that is no longer urgent.
@@ -239,6 +248,8 @@ impl StateWatch {
                 let Watches { report_waits, fleet, .. } = &self.watches;
                 part.report_within_ms = report_waits.wait_ms(fleet, &view, &self.environment, news)?;
             }
+
+            // A transfer may have begun in an older view. If it brought nothing, go on to the state of this view.
             part.is_newest = transfer.revision >= view.state.revision();
             if transfer.differs || part.is_newest {
                 return Ok(transfer.differs.then_some(part));
@@ -261,17 +272,19 @@ impl StateWatch {
             || view
                 .state
                 .guards_of(&environment.project)
-                .any(|one| one.environments.contains(&environment.name));
+                .any(|guard| guard.environments.contains(&environment.name));
+
+        // Documents that were unreadable have not changed, so only a full state brings them once they are readable.
         let now = watches.replica.now();
-        if self
-            .lacking
-            .take_if(|one| ctx.require_keys(filter, view, *one, environment, now).is_ok())
-            .is_some()
-        {
+        let is_granted = |permission: &mut Permission| {
+            ctx.require_keys(filter, view, *permission, environment, now).is_ok()
+        };
+        if self.lacking.take_if(is_granted).is_some() {
             self.mark.scope = scope_digest(ctx, view, environment, filter, now);
             self.is_full_due = true;
         }
         let is_full = std::mem::take(&mut self.is_full_due) || has_key_again;
+
         let cursor = if is_full {
             self.mark.lacks_root_key = false;
             TransferCursor::Configs(None)
@@ -281,6 +294,7 @@ impl StateWatch {
         } else {
             TransferCursor::Changes(ChangePosition::end_of(self.mark.revision))
         };
+
         let differs = is_full || candidates_digest(&staged) != self.mark.candidates;
         Ok(StateTransfer {
             revision: view.state.revision(),
@@ -296,6 +310,8 @@ impl StateWatch {
     async fn fill(&mut self, view: &View, transfer: &mut StateTransfer) -> Result<StatePart, Error> {
         let mut part = StatePart { revision: transfer.revision, ..StatePart::default() };
         while !part.is_large() {
+            // The cursor is already past the pending configs, so they go first. A later change to a key replaces an
+            // earlier one in the part.
             if let Some(config) = transfer.pending.pop_front() {
                 transfer.differs = true;
                 let key = config.id.key.clone();
@@ -303,6 +319,7 @@ impl StateWatch {
                 part.stable.insert(key, entry);
                 continue;
             }
+
             let Self { ref watches, ref ctx, ref environment, ref filter, .. } = *self;
             let merger = watches.replica.merger(ctx);
             transfer.cursor = match transfer.cursor {
@@ -326,6 +343,7 @@ impl StateWatch {
                         self.is_full_due = true;
                         return Ok(part);
                     };
+
                     if let Some(newest) = changes.last() {
                         transfer.news = Some(StableNews::Change(newest.position.revision));
                     }
@@ -338,12 +356,14 @@ impl StateWatch {
                     else {
                         return Ok(part);
                     };
+
                     let mut keys =
                         candidate.keys.get(&environment.name).into_iter().flatten().enumerate().skip(skipped);
                     if let Some((at, key)) = keys.find(|(_, key)| filter.covers(key)) {
-                        let found = Box::pin(candidate.config(ctx, view, &environment.config(key))).await?;
-                        let entry = part.counted(match found {
-                            Some(found) => self.served(view, Arc::new(found.config)).await?,
+                        let resolved =
+                            Box::pin(candidate.config(ctx, view, &environment.config(key))).await?;
+                        let entry = part.counted(match resolved {
+                            Some(resolved) => self.served(view, Arc::new(resolved.config)).await?,
                             None => StateEntry::Absent,
                         });
                         part.candidates.entry(candidate.number).or_default().insert(key.clone(), entry);
@@ -353,10 +373,12 @@ impl StateWatch {
                     }
                 }
             };
+
             if !matches!(transfer.cursor, TransferCursor::Candidate { .. }) {
                 yield_now().await;
             }
         }
+
         part.has_more = true;
         Ok(part)
     }

@@ -48,7 +48,7 @@ pub(super) fn scope_digest(
     now: Timestamp,
 ) -> u64 {
     let header = view.state.header();
-    let created = view.state.environment(environment).map(|found| found.revision);
+    let created = view.state.environment(environment).map(|present| present.revision);
     // A user may have the permission for only some of the keys.
     let grants: &[_] = ctx.user_rights.as_ref().map_or(&[], |rights| &rights.grants);
     let limited =
@@ -58,7 +58,7 @@ pub(super) fn scope_digest(
 
 /// The documents of a candidate never change, so its request and its start name them.
 pub(super) fn candidates_digest(staged: &StagedConfigs) -> u64 {
-    let names: Vec<_> = staged.all().iter().map(|one| (one.number, one.start)).collect();
+    let names: Vec<_> = staged.all().iter().map(|candidate| (candidate.number, candidate.start)).collect();
     if names.is_empty() { 0 } else { digest(&names) }
 }
 

@@ -31,7 +31,7 @@ impl AuditOutcome {
 
     /// Parses the wire form; `None` if there is no such outcome.
     pub fn parse(text: &str) -> Option<Self> {
-        [Self::Success, Self::Denied, Self::Failure].into_iter().find(|one| one.as_str() == text)
+        [Self::Success, Self::Denied, Self::Failure].into_iter().find(|outcome| outcome.as_str() == text)
     }
 }
 
