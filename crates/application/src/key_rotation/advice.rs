@@ -50,15 +50,13 @@ pub(super) fn next_step(keys: &[KeyStanding], reported: &ReportedKeys) -> Option
     });
 
     // A missing key may stay missing for long, so it must not hide the steps of a later rotation.
-    let steps: Vec<String> = in_stage(KeyStage::Missing)
-        .map(|standing| bring_back(&standing.key))
-        .chain(
-            spread(&wanted, reported)
-                .or_else(|| wait_for_reports(keys, reported))
-                .or_else(|| switch_to(&wanted.last()?.key, reported))
-                .or_else(|| in_stage(KeyStage::Old).min_by_key(|old| old.needs.len()).map(retire)),
-        )
-        .collect();
+    let mut steps: Vec<String> =
+        in_stage(KeyStage::Missing).map(|standing| bring_back(&standing.key)).collect();
+    let rotation_step = spread(&wanted, reported)
+        .or_else(|| wait_for_reports(keys, reported))
+        .or_else(|| switch_to(&wanted.last()?.key, reported))
+        .or_else(|| in_stage(KeyStage::Old).min_by_key(|old| old.needs.len()).map(retire));
+    steps.extend(rotation_step);
     (!steps.is_empty()).then(|| steps.join(" "))
 }
 

@@ -115,6 +115,7 @@ impl Job for MissingKeysJob {
                     |name: &String| held.iter().any(|key| key.kind == kind && key.reference == *name);
                 missing.extend(counts.into_keys().filter(|name| !is_held(name)));
             }
+
             if missing.is_empty() {
                 return Ok(None);
             }

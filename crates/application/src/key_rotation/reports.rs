@@ -87,6 +87,8 @@ impl ReportedKeys {
                     .collect()
             })
             .collect();
+
+        // Each member gets the size of its group. If more members have the largest size than one group holds, two tie.
         let sizes: Vec<usize> =
             sets.iter().map(|own| sets.iter().filter(|set| *set == own).count()).collect();
         let largest = sizes.iter().copied().max().unwrap_or_default();

@@ -41,6 +41,7 @@ impl ResealJob {
                 let Some(last) = factors.last() else { break };
                 after = Some(last.user.clone());
 
+                // A member that lacks the current key could no longer check the codes of these users.
                 let awaited = ReportedKeys::of(self.members.status().await).not_using(current);
                 if !awaited.is_empty() {
                     return Ok(Some(format!("waiting for {} to use {}", awaited.join(", "), current.name)));

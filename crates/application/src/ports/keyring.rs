@@ -14,15 +14,24 @@ pub enum KeyFault {
     Unavailable(String),
 }
 
+/// The result of [`Keyring::renew`].
+#[derive(Debug)]
+pub struct RenewedSeed {
+    /// The new seed, wrapped by the root key.
+    pub seed: WrappedSeed,
+    /// The seed that it replaces, wrapped by the new seed, so that the values sealed so far can still be opened.
+    pub previous: String,
+}
+
 /// The root keys of a node, and the seeds that it has unwrapped.
 #[async_trait]
 pub trait Keyring: Send + Sync {
     /// A new random seed, wrapped by the current root key. `others` are the seeds that the cluster has.
     async fn create(&self, project: &ProjectName, others: &[&WrappedSeed]) -> Result<WrappedSeed, KeyFault>;
 
-    /// A new random seed under the root key of this name, and the project's present seed wrapped by the new one. Both
-    /// were unwrapped once, as a test.
-    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<(WrappedSeed, String), KeyFault>;
+    /// Makes a random successor of the project's seed, under the root key of this name. Both seeds of the result were
+    /// unwrapped once, as a test.
+    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<RenewedSeed, KeyFault>;
 
     /// The cipher of a project. Waits, with a deadline, only until the node has tried once to unwrap its seed.
     async fn cipher(&self, row: &ProjectSeed) -> Result<Arc<dyn ValueCipher>, KeyFault>;
@@ -41,7 +50,10 @@ pub trait ValueCipher: Send + Sync {
     /// `None` unless the text is exactly a result of [`Self::seal`] for this place, with the current or an earlier seed.
     fn open(&self, place: &[u8], sealed: &str) -> Option<String>;
 
-    /// A digest of the digest that nobody can compute without the current seed.
+    /// A message authentication code (MAC) of `digest`, with a key that is derived from the current seed.
+    ///
+    /// The log stores it in place of the digest of a request that has secrets. It still identifies a retry, but nobody
+    /// can test guesses of a secret against it without the seed.
     fn keyed(&self, digest: &Digest) -> Digest;
 
     /// Whether `keyed` is the result of [`Self::keyed`] for the digest, with the current or an earlier seed.

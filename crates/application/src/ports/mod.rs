@@ -41,7 +41,7 @@ pub use held_keys::{
 };
 pub use ids::IdGenerator;
 pub use key_mint::{KeyMint, MintedKey};
-pub use keyring::{KeyFault, Keyring, ValueCipher};
+pub use keyring::{KeyFault, Keyring, RenewedSeed, ValueCipher};
 pub use metrics::MetricSource;
 pub use overload::Overload;
 pub use root_keys::{KeyReport, KeyService, RootKeyFault, RootKeyNames, RootKeys, SeedState};

@@ -96,8 +96,8 @@ pub struct RootKeyNames {
 
 impl RootKeyNames {
     /// Whether two names differ at most in their versions.
-    pub fn is_same(one: &str, other: &str) -> bool {
-        one.split('@').next() == other.split('@').next()
+    pub fn is_same(name: &str, other: &str) -> bool {
+        name.split('@').next() == other.split('@').next()
     }
 
     pub fn has(&self, name: &str) -> bool {

@@ -30,8 +30,10 @@ impl WrittenValues {
                 rewritten.push(pointer.clone());
             }
         }
-        let outermost =
-            all.iter().filter(|one| !all.iter().any(|outer| outer != *one && is_within(one, outer)));
+
+        let outermost = all
+            .iter()
+            .filter(|pointer| !all.iter().any(|outer| outer != *pointer && is_within(pointer, outer)));
         let content = self.sealed(outermost.map(|pointer| (*pointer).clone()).collect(), true)?;
         let digest = content.digest();
         Ok((content, DeferredUnseal { digest, secrets, rewritten }))
@@ -49,15 +51,17 @@ impl WriteSealer<'_> {
             let (mut places, released): (Vec<_>, Vec<_>) =
                 stored.secrets().iter().cloned().partition(|place| deferred.secrets.contains(&place.pointer));
             let plain = opener.open(&id, &stored.with_secrets(released))?;
+
             let mut inner = Vec::new();
             let mut document = tree(&plain)?;
             // A part of an unsealed value may stay secret.
             for pointer in
-                deferred.secrets.iter().filter(|one| places.iter().all(|kept| kept.pointer != **one))
+                deferred.secrets.iter().filter(|pointer| places.iter().all(|kept| kept.pointer != **pointer))
             {
                 let value = document.place(pointer).map_err(|_| SecretError::Lost(id.clone()))?;
                 inner.push((pointer, format!("\"{}\"", opener.seal_value(&id, pointer, &value.text())?)));
             }
+
             for (pointer, string) in &inner {
                 document.set_place(pointer, JsonNode::Scalar(string));
                 places.push(SecretPlace {
@@ -68,6 +72,7 @@ impl WriteSealer<'_> {
             places.sort_by(|a, b| a.pointer.cmp(&b.pointer));
             Ok(text_of(&document)?.with_secrets(places))
         };
+
         write.content = self.ctx.work(effort(&write.content), unseal).await??;
         write.digest = None;
         Ok(())

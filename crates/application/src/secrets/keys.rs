@@ -7,7 +7,8 @@ use crate::debug::debug_by_name;
 use crate::error::{Error, SecretError};
 use crate::jobs::Job;
 use crate::ports::{
-    ClusterView, Freshness, KeyFault, KeyReport, Keyring, RootKeyNames, RootKeys, SeedState, View,
+    ClusterView, Freshness, KeyFault, KeyReport, Keyring, RenewedSeed, RootKeyNames, RootKeys, SeedState,
+    View,
 };
 use crate::replica::LocalReplica;
 use crate::request::{AtRevision, RequestContext};
@@ -93,12 +94,14 @@ impl SecretKeys {
         let (view, roots) = self.begin(ctx).await?;
         let root_key = self.member_keys(&view.state).await.agreed_key(skip_unreported)?;
         require_unretired(&view.state, &root_key)?;
+
         let is_due = |row: &&ProjectSeed| match roots.state(row) {
             SeedState::Open | SeedState::Pending => row.seed.root_key != root_key,
             SeedState::MemoryOnly(_) => true,
             SeedState::Unavailable(_) => false,
         };
         let is_unavailable = |row: &&ProjectSeed| matches!(roots.state(row), SeedState::Unavailable(_));
+
         let clock = &self.replica.env.clock;
         let mut proposed = BTreeMap::new();
         let deadline = clock.steady() + ROTATION_TIME_MAX;
@@ -114,6 +117,7 @@ impl SecretKeys {
             if !is_due(&row) {
                 continue;
             }
+
             let (seed, previous) = match self.next_seed(roots, &view.state, row, &root_key).await {
                 Err(_) if is_unavailable(&row) => continue,
                 next => next.map_err(SecretError::KeyUnavailable)?,
@@ -126,6 +130,9 @@ impl SecretKeys {
             };
             self.committer.commit(ctx, Command::Seed(command)).await?;
         }
+
+        // A command whose `expected` seed is outdated is accepted, but changes nothing. Only the state shows which
+        // seeds were replaced.
         let state = self.replica.view(Freshness::LINEARIZABLE).await?.state;
         let item = RootKeyRotation {
             rewrapped: state.seeds().filter(|row| proposed.get(&row.project) == Some(&row.seed)).count()
@@ -150,7 +157,7 @@ impl SecretKeys {
             return Ok((roots.rewrap(row, root_key).await?, None));
         }
         let keyring = self.keyring.as_ref().ok_or(KeyFault::NotConfigured)?;
-        let (seed, previous) = keyring.renew(row, root_key).await?;
+        let RenewedSeed { seed, previous } = keyring.renew(row, root_key).await?;
         Ok((seed, Some(previous)))
     }
 
@@ -166,6 +173,8 @@ impl SecretKeys {
         let Some(row) = view.state.seed(project) else {
             return refuse(format!("project {project} has no seed"));
         };
+
+        // The secrets cannot be brought back, so try the seed once more. An outage of the key service is no loss.
         match roots.retry(row).await {
             state if state.is_lost() => {}
             SeedState::Unavailable(fault) => {
@@ -179,10 +188,13 @@ impl SecretKeys {
         members.require_lost(project)?;
         let root_key = members.agreed_key(skip_unreported)?;
         require_unretired(&view.state, &root_key)?;
+
         let seed = roots.generate(project, &root_key).await.map_err(SecretError::KeyUnavailable)?;
         let change = SeedChange { project: project.clone(), expected: row.seed.clone(), seed: seed.clone() };
         let revision =
             self.committer.commit(ctx, Command::Seed(SeedCommand::Replace(change))).await?.revision;
+
+        // The command changes nothing if another one came first. Without this read, it is not known which happened.
         let state =
             self.replica.view(Freshness::LINEARIZABLE).await.map_err(|_| Error::OutcomeUnknown)?.state;
         if state.seed(project).is_none_or(|now| now.seed.id != seed.id) {
@@ -229,6 +241,7 @@ impl MemberKeys {
                 return refuse(format!("{name} cannot use all its root keys: {fault}"));
             }
         }
+
         let own = self.own.keys.current.clone().ok_or(SecretError::NotConfigured)?;
         for (name, KeyReport { keys, .. }) in &self.reports {
             let current = keys.current.as_deref().filter(|current| keys.has(current));
@@ -240,6 +253,7 @@ impl MemberKeys {
                 ));
             }
         }
+
         if !skip_unreported && !self.unreported.is_empty() {
             let names = self.unreported.join(", ");
             return refuse(format!(

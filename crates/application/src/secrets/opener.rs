@@ -72,6 +72,7 @@ impl Opener {
         if !content.has_secrets() {
             return Ok(content.clone());
         }
+
         let lost = || SecretError::Lost(id.clone());
         let reader = id.environment_id();
         let mut places = content.secrets().to_vec();
@@ -86,6 +87,7 @@ impl Opener {
                 *form = SecretForm::Open;
             }
         }
+
         for (pointer, json) in &values {
             document.set_place(pointer, JsonNode::Scalar(json));
         }
@@ -116,6 +118,7 @@ pub(crate) fn redacted(opened: &Content, violations: Vec<Violation>) -> Vec<Viol
         if opened.secrets().iter().any(|place| place.form != SecretForm::Open && met(place)) {
             continue;
         }
+
         let secret = opened.secrets().iter().find(|place| is_within(pointer, &place.pointer));
         if let Some(secret) = secret {
             pointer.clone_from(&secret.pointer);

@@ -28,7 +28,8 @@ pub(crate) fn readers_without_permission(
     // The dry run of a project's first secret creates no seed.
     let layer = layers.find(|id| after.seed(&id.project).is_some() || after.marks(id).is_some());
     let Some(ConfigId { project, .. }) = layer else { return Vec::new() };
-    let mut found = BTreeSet::new();
+
+    let mut names = BTreeSet::new();
     for (name, keys) in changed_keys(&view.state, after, events) {
         let environment = EnvironmentId { project: project.clone(), name };
         let mut sealed: Vec<_> = keys.iter().map(|key| environment.config(key)).collect();
@@ -39,6 +40,7 @@ pub(crate) fn readers_without_permission(
         if sealed.is_empty() {
             continue;
         }
+
         for instance in fleet.instances(&view.state, &environment) {
             let reader = Principal { actor: &instance.credential, user_rights: None };
             // The scope of an API key is the same for all its permissions, so one config decides.
@@ -47,11 +49,11 @@ pub(crate) fn readers_without_permission(
                 && let Some(id) = sealed.iter().find(|id| instance.report.reads.covers(&id.key))
                 && authorize(&view.state, reader, Permission::SecretRead, Resource::Config(id), now).is_err()
             {
-                found.insert(format!("{}/{}", environment.name, instance.report.identity.name));
+                names.insert(format!("{}/{}", environment.name, instance.report.identity.name));
             }
         }
     }
-    found.into_iter().take(LISTED_MAX).collect()
+    names.into_iter().take(LISTED_MAX).collect()
 }
 
 fn has_secrets(state: &State, id: &ConfigId) -> bool {

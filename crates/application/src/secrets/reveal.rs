@@ -129,7 +129,9 @@ impl SecretValues {
         if ctx.reveal == Some(false) || view.state.seed(&environment.project).is_none() {
             return Ok(());
         }
-        let candidates: Vec<_> = staged.all().iter().map(|one| (one.view(view), Some(one))).collect();
+
+        let candidates: Vec<_> =
+            staged.all().iter().map(|candidate| (candidate.view(view), Some(candidate))).collect();
         for (seen, candidate) in [(view.clone(), None)].into_iter().chain(candidates) {
             let mut keys = BTreeSet::new();
             for below in seen.state.chain(environment) {
@@ -142,15 +144,15 @@ impl SecretValues {
                     candidate.keys.get(&environment.name).is_some_and(|own| own.contains(*key))
                 });
             }
+
             for key in keys {
                 let id = environment.config(key);
-                let found = match candidate {
+                let resolved = match candidate {
                     Some(candidate) => candidate.config(ctx, view, &id).await?,
                     None => present(view, &id, replica.merger(ctx)).await?,
                 };
-                if let Some(content) =
-                    found.and_then(|found| found.config.content).filter(Content::has_secrets)
-                {
+                let content = resolved.and_then(|resolved| resolved.config.content);
+                if let Some(content) = content.filter(Content::has_secrets) {
                     ctx.reveal.ok_or_else(|| SecretError::RevealRequired(id.clone()))?;
                     self.wholly_opened(ctx, view, &id, &content).await?;
                 }

@@ -54,6 +54,9 @@ impl WriteSealer<'_> {
         {
             return Ok(SealOutcome::NeedsSeed);
         }
+
+        // A write without secrets gets the stamp too, so that `decide` rejects it if one of its values was marked
+        // since.
         write.sealing.stamp = state.seal_stamp(write);
         Ok(SealOutcome::Sealed)
     }
@@ -79,21 +82,25 @@ impl WriteSealer<'_> {
         let unsealing = write.content.secrets().iter().filter(|place| place.form == SecretForm::Unsealing);
         write.sealing.unsealed = unsealing.map(|place| place.pointer.clone()).collect();
         secrets.require_secrets(ctx, view, &view.state.secrets_reached(write))?;
+
         let bindings = bindings_of(&view.state, write, others);
         let schemas = marking(engine, view, id, &bindings).await?;
         if !has_traces && schemas.is_empty() && !view.state.is_marked(id) {
             return Ok(SealOutcome::Sealed);
         }
+
         let values = self.values(write).await?;
         let bytes = effort(&write.content) + values.before.as_ref().map_or(0, effort);
         let is_stored = matches!(write.kind, ChangeKind::Rollback { .. } | ChangeKind::Undelete { .. });
         let values = ctx.work(bytes, move || values.open(is_stored)).await??;
+
         let mut denial = secrets.require_secrets(ctx, view, [id]).err();
         let may_compare = denial.is_none();
         let is_allowed = may_compare || self.meets_only_allowed_schemas(write, &values, &bindings).await?;
         if let Some(denial) = denial.take_if(|_| !is_allowed) {
             return Err(denial);
         }
+
         let marked = marked_pointers(&schemas, &values.content).await?;
         let own = values.clone();
         let pointers = ctx.work(bytes, move || own.pointers(&marked)).await??;
@@ -103,6 +110,7 @@ impl WriteSealer<'_> {
         {
             return Err(denial);
         }
+
         if !pointers.is_empty() && self.needs_seed(&id.project).await? {
             return Ok(SealOutcome::NeedsSeed);
         }
@@ -126,7 +134,8 @@ impl WriteSealer<'_> {
         let Self { replica, secrets, ctx, view, .. } = self;
         let id = &write.id;
         let before = present(view, id, replica.merger(ctx)).await.map_err(|fault| read_error(view, fault))?;
-        let before = before.and_then(|found| found.config.content);
+        let before = before.and_then(|resolved| resolved.config.content);
+
         let mut implied = view.state.marks(id).map(|marks| marks.pointers.clone()).unwrap_or_default();
         implied.extend(before.iter().flat_map(Content::secrets).map(|place| place.pointer.clone()));
         let mut settled = BTreeSet::new();
@@ -137,6 +146,7 @@ impl WriteSealer<'_> {
                 pointers.extend(marks.pointers.iter().cloned());
             }
         }
+
         let named = write.content.secrets().iter().filter(|place| place.form != SecretForm::Unsealing);
         let named: BTreeSet<String> = named.map(|place| place.pointer.clone()).collect();
         Ok(WrittenValues {
@@ -164,14 +174,15 @@ impl WriteSealer<'_> {
         let state = &self.view.state;
         let id = &write.id;
         let carried = values.carried.values().map(|(ciphertext, _)| ciphertext.clone()).collect();
-        let mut strange = self.not_in(values.before.clone(), carried).await?;
+        let mut unverified = self.not_in(values.before.clone(), carried).await?;
         let has_contract =
             |above: &domain::EnvironmentId| state.contracts_of(&above.config(&id.key)).next().is_some();
-        if strange.is_empty()
+        if unverified.is_empty()
             || (bindings.is_empty() && !state.subtree(&id.environment_id()).iter().any(has_contract))
         {
             return Ok(true);
         }
+
         let current = state.config(id);
         let newest = current
             .map(|layer| layer.version)
@@ -184,17 +195,17 @@ impl WriteSealer<'_> {
         };
         let only_schema =
             if let [only] = bindings { state.effective_schema(id, Some(only)).ok().flatten() } else { None };
-        for version in
-            copied.into_iter().chain((newest.0.saturating_sub(RECENT_VERSIONS) + 1..=newest.0).rev())
-        {
+
+        let recent = (newest.0.saturating_sub(RECENT_VERSIONS) + 1..=newest.0).rev();
+        for version in copied.into_iter().chain(recent) {
             yield_now().await;
-            let Some(found) = self.view.archive.config_revision(id, Version(version))? else { continue };
-            if current.is_some_and(|layer| layer.created_at == found.created_at)
-                || (only_schema.is_some() && found.schema == only_schema)
+            let Some(stored) = self.view.archive.config_revision(id, Version(version))? else { continue };
+            if current.is_some_and(|layer| layer.created_at == stored.created_at)
+                || (only_schema.is_some() && stored.schema == only_schema)
             {
-                strange = self.not_in(found.content, strange).await?;
+                unverified = self.not_in(stored.content, unverified).await?;
             }
-            if strange.is_empty() {
+            if unverified.is_empty() {
                 return Ok(true);
             }
         }
@@ -210,19 +221,17 @@ impl WriteSealer<'_> {
         let Some(stored) = stored.filter(|stored| stored.has_secrets() && !ciphertexts.is_empty()) else {
             return Ok(ciphertexts);
         };
-        self.ctx
-            .work(effort(&stored), move || {
-                let document = exact_json::parse(stored.as_str());
-                for known in stored
-                    .secrets()
-                    .iter()
-                    .filter_map(|place| ciphertext_at(document.as_ref()?, &place.pointer))
-                {
-                    ciphertexts.remove(known);
-                }
-                ciphertexts
-            })
-            .await
+
+        let bytes = effort(&stored);
+        let remove_stored = move || {
+            let document = exact_json::parse(stored.as_str());
+            let places = stored.secrets().iter();
+            for known in places.filter_map(|place| ciphertext_at(document.as_ref()?, &place.pointer)) {
+                ciphertexts.remove(known);
+            }
+            ciphertexts
+        };
+        self.ctx.work(bytes, remove_stored).await
     }
 
     /// Prepares the write of a change request for another check. Returns whether it is still sealed as it must be: a
@@ -238,6 +247,7 @@ impl WriteSealer<'_> {
         if write.content.has_secrets() && state.config(&write.id).and(state.marks(&write.id)).is_none() {
             return Ok(false);
         }
+
         let schemas = marking(self.engine, self.view, &write.id, &bindings_of(state, write, &[])).await?;
         // The seed may have been replaced.
         self.secrets.opened(self.ctx, self.view, &write.id, &write.content).await?;

@@ -69,6 +69,7 @@ impl WrittenValues {
             before.as_ref().is_none_or(|before| before.place(pointer).ok().is_none_or(JsonNode::is_null))
         };
         self.implied.extend(std::mem::take(&mut self.settled).into_iter().filter(is_absent));
+
         let mut suspects = 0;
         document.try_strings(&mut |pointer, text| {
             let is_secret = self.named.contains(pointer) || (!is_stored && self.implied.contains(pointer));
@@ -78,11 +79,14 @@ impl WrittenValues {
             if !is_secret && (is_stored || !has_form) {
                 return Ok(());
             }
+
+            // A text with the end of the stored ciphertext is a damaged copy of it. It must be refused, or it would be
+            // sealed as the new value.
             let earlier = before.as_ref().and_then(|before| ciphertext_at(before, pointer));
             let owner = self.owner_before(pointer);
             let tail = earlier
                 .filter(|_| owner.is_some())
-                .and_then(|all| all.get(all.len().checked_sub(TELLING_CHARS)?..));
+                .and_then(|ciphertext| ciphertext.get(ciphertext.len().checked_sub(TELLING_CHARS)?..));
             suspects += usize::from(has_form);
             if suspects > SECRETS_PER_CONFIG_MAX {
                 return Err(too_many(pointer));
@@ -91,22 +95,20 @@ impl WrittenValues {
             if is_ordinary || !(has_form || tail.is_some_and(|tail| text.contains(tail))) {
                 return Ok(());
             }
+
             let owner = owner.filter(|_| earlier == Some(text));
             let value = self.value_of(pointer, text, owner)?.filter(|_| document.place(pointer).is_ok());
-            values.push((
-                pointer.to_owned(),
-                value.ok_or_else(|| {
-                    if owner.is_some() || is_stored {
-                        SecretError::Lost(self.id.clone())
-                    } else {
-                        SecretError::invalid(pointer, FOREIGN)
-                    }
-                })?,
-            ));
+            let value = match value {
+                Some(value) => value,
+                None if owner.is_some() || is_stored => return Err(SecretError::Lost(self.id.clone())),
+                None => return Err(SecretError::invalid(pointer, FOREIGN)),
+            };
+            values.push((pointer.to_owned(), value));
             carried
                 .insert(pointer.to_owned(), (text.to_owned(), owner.unwrap_or(&self.id.environment).clone()));
             Ok(())
         })?;
+
         for (pointer, json) in &values {
             document.set_place(pointer, JsonNode::Scalar(json));
         }
@@ -154,10 +156,16 @@ impl WrittenValues {
             Err(PlaceFault::InArray) => Some("is inside an array; seal the whole array".to_owned()),
             Err(PlaceFault::Absent) => Some("has no value in the written document".to_owned()),
         };
-        if let Some((pointer, rule)) = self.named.iter().find_map(|one| Some((one, lack(one)?))) {
+        if let Some((pointer, rule)) = self.named.iter().find_map(|pointer| Some((pointer, lack(pointer)?))) {
             return Err(SecretError::invalid(pointer, rule).into());
         }
-        let kept = self.implied.iter().chain(self.carried.keys()).filter(|one| !self.unsealed.contains(*one));
+
+        // In sorted order, a pointer comes before those that lead into it.
+        let kept = self
+            .implied
+            .iter()
+            .chain(self.carried.keys())
+            .filter(|pointer| !self.unsealed.contains(*pointer));
         let mut outermost: Vec<String> = Vec::new();
         for pointer in kept.chain(marked).chain(&self.named).collect::<BTreeSet<_>>() {
             if outermost.iter().any(|outer| is_within(pointer, outer)) || lack(pointer).is_some() {
@@ -172,6 +180,7 @@ impl WrittenValues {
             }
             outermost.push(pointer.clone());
         }
+
         for pointer in &self.unsealed {
             let is_inherited = self.owner_before(pointer).is_some_and(|owner| *owner != self.id.environment);
             let rule = if marked.iter().any(|outer| is_within(pointer, outer)) {
@@ -197,6 +206,7 @@ impl WrittenValues {
         let mut strings = Vec::new();
         let mut document = tree(&self.content)?;
         let before = self.before.as_ref().map(tree).transpose()?;
+
         for pointer in &pointers {
             let json =
                 document.place(pointer).map_err(|_| Error::Internal("a secret has no value".into()))?.text();
@@ -207,18 +217,22 @@ impl WrittenValues {
                 )
                 .into());
             }
+
             let earlier = before.as_ref().filter(|_| may_compare && self.owner_before(pointer) == Some(own));
             let earlier = earlier.filter(|_| !self.unsealed.contains(pointer));
-            let ciphertext =
-                match (self.carried.get(pointer), earlier.and_then(|all| ciphertext_at(all, pointer))) {
-                    (Some((ciphertext, owner)), _) if owner == own => ciphertext.clone(),
-                    (_, Some(same)) if self.value_of(pointer, same, None)?.as_ref() == Some(&json) => {
-                        same.to_owned()
-                    }
-                    _ => self.opener.seal_value(&self.id, pointer, &json)?,
-                };
+            let ciphertext = match (
+                self.carried.get(pointer),
+                earlier.and_then(|before| ciphertext_at(before, pointer)),
+            ) {
+                (Some((ciphertext, owner)), _) if owner == own => ciphertext.clone(),
+                (_, Some(same)) if self.value_of(pointer, same, None)?.as_ref() == Some(&json) => {
+                    same.to_owned()
+                }
+                _ => self.opener.seal_value(&self.id, pointer, &json)?,
+            };
             strings.push(format!("\"{ciphertext}\""));
         }
+
         for (pointer, string) in pointers.iter().zip(&strings) {
             document.set_place(pointer, JsonNode::Scalar(string));
         }

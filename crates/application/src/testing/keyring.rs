@@ -1,6 +1,6 @@
 //! A keyring without cryptography or randomness. All its instances open each other's values.
 
-use crate::ports::{KeyFault, Keyring, RootKeyNames, RootKeys, SeedState, ValueCipher};
+use crate::ports::{KeyFault, Keyring, RenewedSeed, RootKeyNames, RootKeys, SeedState, ValueCipher};
 use async_trait::async_trait;
 use domain::{Digest, ProjectName, ProjectSeed, WrappedSeed};
 use std::fmt::Write as _;
@@ -37,8 +37,8 @@ impl Keyring for FakeKeyring {
         self.generate(project, &self.current()).await
     }
 
-    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<(WrappedSeed, String), KeyFault> {
-        Ok((self.generate(&row.project, root_key).await?, row.seed.id.clone()))
+    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<RenewedSeed, KeyFault> {
+        Ok(RenewedSeed { seed: self.generate(&row.project, root_key).await?, previous: row.seed.id.clone() })
     }
 
     async fn cipher(&self, row: &ProjectSeed) -> Result<Arc<dyn ValueCipher>, KeyFault> {

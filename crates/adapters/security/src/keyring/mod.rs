@@ -11,8 +11,8 @@ mod tests;
 pub use files::RootKeyFiles;
 
 use application::ports::{
-    ClusterView, KeyFault, KeyReport, KeyService, Keyring, RootKeyFault, RootKeyNames, RootKeys, SeedState,
-    ValueCipher,
+    ClusterView, KeyFault, KeyReport, KeyService, Keyring, RenewedSeed, RootKeyFault, RootKeyNames, RootKeys,
+    SeedState, ValueCipher,
 };
 use async_trait::async_trait;
 use cipher::{KeyBytes, SeedCipher, random, wrap_earlier};
@@ -186,7 +186,7 @@ impl Keyring for NodeKeyring {
         self.generate(project, &root_key).await
     }
 
-    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<(WrappedSeed, String), KeyFault> {
+    async fn renew(&self, row: &ProjectSeed, root_key: &str) -> Result<RenewedSeed, KeyFault> {
         let present = self.open(row).await?;
         let next = random();
         let previous = wrap_earlier(row, &present.seed, &next);
@@ -194,7 +194,7 @@ impl Keyring for NodeKeyring {
 
         let renewed = row.renewed(seed.clone(), previous.clone(), row.revision);
         SeedCipher::of_project(&renewed, &next).ok_or_else(|| unavailable(EARLIER_DAMAGED))?;
-        Ok((seed, previous))
+        Ok(RenewedSeed { seed, previous })
     }
 
     async fn cipher(&self, row: &ProjectSeed) -> Result<Arc<dyn ValueCipher>, KeyFault> {

@@ -156,7 +156,7 @@ async fn reads_share_one_attempt_and_only_the_job_retries() {
 /// The row after a rotation to the newest root key.
 async fn rotated(keyring: &NodeKeyring, row: &ProjectSeed) -> ProjectSeed {
     keyring.reload().await;
-    let (seed, previous) =
+    let RenewedSeed { seed, previous } =
         keyring.renew(row, &keyring.names().current.expect("a key")).await.expect("a seed");
     row.renewed(seed, previous, row.revision.next())
 }
