@@ -1,8 +1,9 @@
 //! Reads which modules of a crate depend on which.
 //!
 //! A module depends on the targets of its `use` declarations and its `crate::` and `super::` paths. Names are followed
-//! through re-exports to the file that defines them. A re-export itself is not a dependency. Neither is a call from a
-//! module to its own child, as when `v1` registers the routes of `v1::configs`. Test code is ignored.
+//! through re-exports to the file that defines them. A re-export itself is not a dependency. A call from a module to
+//! its own child, as when `v1` registers the routes of `v1::configs`, counts only in [`Crate::graph_with_calls`]. Test
+//! code is ignored.
 
 use crate::sources::rust_files;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,6 +18,8 @@ pub type Graph = BTreeMap<Module, BTreeSet<Module>>;
 struct Source {
     /// Paths that it uses, such as `crate::a::B`.
     uses: Vec<Vec<String>>,
+    /// Other paths in its code, such as `configs::routes`. Most of them lead to other crates.
+    calls: Vec<Vec<String>>,
     /// Paths that it re-exports.
     exports: Vec<Vec<String>>,
     /// Modules that it declares for tests only.
@@ -115,7 +118,7 @@ fn read(text: &str) -> Source {
                 at = end;
             }
             // A path, not the visibility `pub(super)`.
-            "crate" | "super" if tokens.get(at + 1).is_some_and(|next| next == "::") => {
+            first if tokens.get(at + 1).is_some_and(|next| next == "::") => {
                 let path: Vec<String> = tokens[at..]
                     .iter()
                     .step_by(2)
@@ -124,7 +127,9 @@ fn read(text: &str) -> Source {
                     .collect();
                 let last = tokens.get(at + 2 * path.len()).cloned();
                 at += 2 * path.len() + 1;
-                source.uses.push(path.into_iter().chain(last).collect());
+                let paths =
+                    if matches!(first, "crate" | "super") { &mut source.uses } else { &mut source.calls };
+                paths.push(path.into_iter().chain(last).collect());
             }
             _ => at += 1,
         }
@@ -243,6 +248,17 @@ impl Crate {
             let paths = source.uses.iter().chain(&source.exports);
             paths.filter_map(move |path| Some((module, self.absolute(module, path)?)))
         })
+    }
+
+    /// As [`Self::graph`], but a module also depends on the children that it calls without a `use`.
+    pub fn graph_with_calls(&self) -> Graph {
+        let mut graph = self.graph();
+        for (module, dependencies) in &mut graph {
+            let paths = self.sources[module].calls.iter().filter_map(|path| self.absolute(module, path));
+            dependencies.extend(paths.filter_map(|path| self.definition(path)));
+            dependencies.remove(module);
+        }
+        graph
     }
 
     pub fn graph(&self) -> Graph {

@@ -92,10 +92,10 @@ mod tests {
 
     #[test]
     fn only_entries_of_trusted_proxies_count() {
-        let one = [("x-forwarded-for", "203.0.113.7"), ("x-forwarded-proto", "https")];
-        check(0, &one, "10.0.0.9", false);
-        check(1, &one, "203.0.113.7", true);
-        check(2, &one, "10.0.0.9", true);
+        let one_proxy = [("x-forwarded-for", "203.0.113.7"), ("x-forwarded-proto", "https")];
+        check(0, &one_proxy, "10.0.0.9", false);
+        check(1, &one_proxy, "203.0.113.7", true);
+        check(2, &one_proxy, "10.0.0.9", true);
         // Client-supplied entries are further left.
         check(1, &[("x-forwarded-for", "1.1.1.1, 203.0.113.7")], "203.0.113.7", false);
         check(2, &[("x-forwarded-for", "1.1.1.1, 203.0.113.7, 10.0.0.8")], "203.0.113.7", false);

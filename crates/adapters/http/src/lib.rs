@@ -8,6 +8,9 @@
 //! - Every operation is registered together with its documentation.
 //! - [`server`] accepts connections.
 //!
+//! The modules import each other in one direction, which `tests/tidy/circles.rs` enforces. From the top, the main ones
+//! are `router`, `v1`, `server`, `edge`, `openapi`, `extract`, `state`, `watchers`, `convert`, `limit` and `problem`.
+//!
 //! This crate does not depend on storage or consensus, and reads no certificates.
 
 mod client_address;
@@ -19,12 +22,17 @@ mod deprecated;
 mod dialects;
 mod docs;
 mod edge;
+mod entity_tag;
 mod export_stream;
 mod extract;
+mod header_value;
+mod layer;
 mod limit;
 mod media_type;
 mod openapi;
+mod operation;
 mod page;
+mod path_item;
 mod ports;
 mod prefix;
 mod probes;
@@ -37,6 +45,7 @@ pub mod server;
 mod shares;
 mod state;
 mod strict;
+mod subject;
 mod times;
 mod v1;
 mod watchers;

@@ -3,6 +3,7 @@
 use crate::compress::Compressible;
 use crate::convert::dry_run::{config_names, dry_run_answer};
 use crate::convert::warning::{header_warnings, impact_with_warnings};
+use crate::header_value::formatted;
 use crate::problem::Problem;
 use application::ports::{Consistency, Freshness};
 use application::{ChangeResult, ChangeWarning, CommitMode};
@@ -10,11 +11,10 @@ use axum::body::Body;
 use axum::response::Response;
 use domain::Revision;
 use guardian_api::{ImpactAnswer, NoBody, UnboundAnswer};
-use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, InvalidHeaderValue, LOCATION, VARY};
+use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, LOCATION, VARY};
 use http::{HeaderName, HeaderValue, StatusCode};
 use serde::Serialize;
-use std::fmt::{Arguments, Display};
-use std::io::Write as _;
+use std::fmt::Display;
 
 pub(crate) const REVISION: HeaderName = HeaderName::from_static("guardian-revision");
 const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
@@ -29,16 +29,6 @@ const HEADERS_EXPECTED: usize = 24;
 
 /// The size of a small config with its metadata.
 const BODY_BYTES_EXPECTED: usize = 1024;
-
-/// A header value with one allocation if it is short. By way of a `String`, it takes up to four.
-pub(crate) fn formatted(text: Arguments<'_>) -> Result<HeaderValue, InvalidHeaderValue> {
-    let mut buffer = [0; 64];
-    let mut rest = buffer.as_mut_slice();
-    match rest.write_fmt(text).map(|()| rest.len()) {
-        Ok(unused) => HeaderValue::from_bytes(&buffer[..buffer.len() - unused]),
-        Err(_too_long) => HeaderValue::try_from(text.to_string()),
-    }
-}
 
 /// A response under construction.
 pub(crate) struct Reply(Response);

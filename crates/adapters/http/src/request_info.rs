@@ -2,7 +2,7 @@
 
 use crate::client_address::ClientAddress;
 use crate::limit::{Class, LimitExcess, LimitState};
-use crate::openapi::{Handling, OperationInfo};
+use crate::operation::{Handling, OperationInfo};
 use crate::problem::Problem;
 use crate::shares::{RequestSlot, Tenant};
 use application::identity::{AnonymousCaller, CLIENT_TEXT_BYTES_MAX};
@@ -158,7 +158,7 @@ impl RequestInfo {
 /// The text without control characters, which not every database accepts.
 pub(crate) fn printable(text: &str) -> String {
     let mut text = text.to_owned();
-    text.retain(|one| !one.is_control());
+    text.retain(|character| !character.is_control());
     text
 }
 
@@ -186,7 +186,7 @@ fn is_id(text: &str, digits: usize) -> bool {
 fn own_trace(id: &RequestId) -> String {
     let mut digits = id.as_str().to_owned();
     if digits.len() > 32 {
-        digits.retain(|one| one != '-');
+        digits.retain(|character| character != '-');
     }
     if is_id(&digits, 32) {
         return digits;
@@ -200,8 +200,8 @@ mod tests {
 
     #[test]
     fn a_request_without_a_trace_gets_its_own() {
-        let [one, other] = ["r-1", "r-2"].map(|id| own_trace(&RequestId::parse(id).expect("an id")));
-        assert!(domain::TraceId::parse(&one).is_ok() && one != other, "{one} {other}");
+        let [trace, other] = ["r-1", "r-2"].map(|id| own_trace(&RequestId::parse(id).expect("an id")));
+        assert!(domain::TraceId::parse(&trace).is_ok() && trace != other, "{trace} {other}");
         let trace = |id: &str| own_trace(&RequestId::parse(id).expect("an id"));
         for uuid in ["0af7651916cd73dd8448eb211c80319c", "0af76519-16cd-73dd-8448-eb211c80319c"] {
             assert_eq!(trace(uuid), "0af7651916cd73dd8448eb211c80319c");

@@ -2,7 +2,7 @@
 
 use crate::compress::PrecompressedText;
 use crate::edge::{EdgeLayer, GuardLayer};
-use crate::openapi::Operations;
+use crate::operation::{Operations, remove_handling};
 use crate::ports::HttpPorts;
 use crate::problem::{Code, Problem};
 use crate::state::{Api, ApiDescription, ApiState};
@@ -59,7 +59,7 @@ pub fn router(app: Application, ports: HttpPorts) -> Router {
 pub fn openapi_yaml() -> String {
     let mut document = documented().into_openapi();
     openapi::complete(&mut document);
-    openapi::remove_handling(&mut document);
+    remove_handling(&mut document);
     openapi::compact(&mut document);
     openapi::to_yaml(&document)
 }
@@ -68,7 +68,7 @@ pub fn openapi_yaml() -> String {
 pub fn openapi_json() -> String {
     let mut document = documented().into_openapi();
     openapi::complete(&mut document);
-    openapi::remove_handling(&mut document);
+    remove_handling(&mut document);
     openapi::to_json(&document)
 }
 

@@ -2,7 +2,7 @@
 
 use crate::compress::PrecompressedText;
 use crate::limit::RateLimits;
-use crate::openapi::Operations;
+use crate::operation::Operations;
 use crate::ports::HttpPorts;
 use crate::shares::{DocumentThreads, RequestSlots, ResponseBudget, TransferSlots};
 use crate::watchers::Watchers;

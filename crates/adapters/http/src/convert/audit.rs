@@ -5,10 +5,10 @@ use application::identity::ChainVerification;
 use application::ports::identity::AuditRecord;
 use guardian_api::{AuditRecordBody, AuditVerificationBody};
 
-pub(crate) fn audit_record_body(one: &AuditRecord) -> AuditRecordBody {
-    let record = &one.record;
+pub(crate) fn audit_record_body(stored: &AuditRecord) -> AuditRecordBody {
+    let record = &stored.record;
     AuditRecordBody {
-        number: one.number,
+        number: stored.number,
         created_at: rfc3339(record.at),
         actor: record.actor.to_string(),
         actor_email: None,
@@ -22,7 +22,7 @@ pub(crate) fn audit_record_body(one: &AuditRecord) -> AuditRecordBody {
         trace_id: record.trace_id.clone(),
         revision: record.revision.map(|(revision, _)| revision.0),
         detail: serde_json::from_str(&record.detail).unwrap_or_default(),
-        head: one.head.to_string(),
+        head: stored.head.to_string(),
     }
 }
 

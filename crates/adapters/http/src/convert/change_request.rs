@@ -23,9 +23,9 @@ pub(crate) fn change_body(summary: &ChangeSummary) -> ChangeRequestBody {
     let request = &summary.request;
     let end = summary.request.end.as_ref();
     let targets = || request.targets.iter().filter(|target| !target.is_check());
-    let approval = |one: &domain::Approval| ApprovalBody {
-        created_by: format!("user:{}", one.user),
-        created_at: one.at.to_string(),
+    let approval = |approval: &domain::Approval| ApprovalBody {
+        created_by: format!("user:{}", approval.user),
+        created_at: approval.at.to_string(),
     };
     let key_name =
         summary.author_key.iter().map(|name| (request.author.to_string(), name.as_str().to_owned()));
@@ -76,7 +76,7 @@ fn reason(summary: &ChangeSummary) -> Option<String> {
     let end = summary.request.end.as_ref().filter(|end| !end.reason.is_empty())?;
     let mut members = summary.progress.iter().flat_map(|progress| &progress.findings.members);
     let words = members
-        .find_map(|one| one.reason.as_ref().filter(|_| one.standing.is_failure()))
+        .find_map(|member| member.reason.as_ref().filter(|_| member.standing.is_failure()))
         .filter(|_| end.by == domain::Actor::System);
     Some(
         words.map_or_else(
@@ -90,10 +90,10 @@ fn reason(summary: &ChangeSummary) -> Option<String> {
 pub(crate) fn change_detail_body(detail: ChangeDetail, instance: &str) -> Result<ChangeRequestBody, Problem> {
     let ChangeDetail { summary, effects, command, before, validation, stale_cause, offers, now } = detail;
     let settings = settings_effect(&command, before.as_deref())?;
-    let comment = |one: &domain::ChangeComment| CommentBody {
-        text: one.text.as_str().to_owned(),
-        created_by: one.by.to_string(),
-        created_at: one.at.to_string(),
+    let comment = |comment: &domain::ChangeComment| CommentBody {
+        text: comment.text.as_str().to_owned(),
+        created_by: comment.by.to_string(),
+        created_at: comment.at.to_string(),
     };
     let action = |offer: ChangeOffer| match offer {
         ChangeOffer::Approve => "approve",

@@ -1,17 +1,18 @@
 //! Bodies of configs. Documents are passed unchanged, byte for byte.
 
 use super::{document, invalid};
+use crate::layer::{layer_body, layer_mode_body};
 use crate::problem::Problem;
 use crate::times::rfc3339;
-use application::{KeyFilter, LayerRef, ResolvedConfig, WrittenConfig, compact};
+use application::{KeyFilter, ResolvedConfig, WrittenConfig, compact};
 use domain::limits::{DOCUMENT_BYTES_MAX, SECRETS_PER_CONFIG_MAX};
 use domain::{
     Binding, BindingChange, ChangeKind, Config, ConfigKey, Content, LayerMode, SchemaName, SchemaRef,
     SchemaVersion, SecretForm, SecretPlace,
 };
 use guardian_api::{
-    BindingField, BindingsBody, BoundConfigBody, ConfigBody, ConfigItem, ConfigMeta, Document, LayerBody,
-    LayerModeBody, SchemaRefBody,
+    BindingField, BindingsBody, BoundConfigBody, ConfigBody, ConfigItem, ConfigMeta, Document, LayerModeBody,
+    SchemaRefBody,
 };
 
 pub(crate) fn layer_mode(body: LayerModeBody) -> LayerMode {
@@ -20,19 +21,6 @@ pub(crate) fn layer_mode(body: LayerModeBody) -> LayerMode {
         LayerModeBody::Merge => LayerMode::Merge,
         LayerModeBody::Hide => LayerMode::Hide,
     }
-}
-
-pub(super) fn layer_mode_body(mode: LayerMode) -> LayerModeBody {
-    match mode {
-        LayerMode::Replace => LayerModeBody::Replace,
-        LayerMode::Merge => LayerModeBody::Merge,
-        LayerMode::Hide => LayerModeBody::Hide,
-    }
-}
-
-pub(super) fn layer_body(layer: &LayerRef) -> LayerBody {
-    let mode = layer_mode_body(layer.mode);
-    LayerBody { environment: layer.environment.as_str().to_owned(), version: layer.version.0, mode }
 }
 
 /// The document of a write. With the mode `hide`, it must be absent or `null`.

@@ -2,13 +2,14 @@
 
 use super::api_key::{api_key_body, environments, networks, permissions, prefixes, timestamp};
 use super::{invalid, label};
-use crate::extract::rule_name;
 use crate::problem::Problem;
 use crate::times::rfc3339;
 use application::CreateApiKey;
 use application::enrolment::{CreateEnrolmentRule, EnrolledDetail, EnrolmentRuleDetail, IssuedPass};
 use domain::limits::LABELS_MAX;
-use domain::{ApiKey, LabelName, LabelValue, Labels, Permission, ProjectName, Timestamp, TrustTerms};
+use domain::{
+    ApiKey, LabelName, LabelValue, Labels, NameError, Permission, ProjectName, Timestamp, TrustTerms,
+};
 use guardian_api::{
     EnrolledInstanceBody, EntryAccessBody, JoinTokenBody, NewJoinTokenBody, NewTrustRuleBody,
     ShortLivedTokenBody, TrustRuleBody, trust_warning,
@@ -135,4 +136,9 @@ pub(crate) fn short_lived_token_body(issued: IssuedPass) -> ShortLivedTokenBody 
         expires_in: lifetime_seconds,
         expires_at: rfc3339(expires_at),
     }
+}
+
+/// The name of a trust rule, which has the form of a project's name.
+pub(crate) fn rule_name(field: &'static str, text: &str) -> Result<String, NameError> {
+    ProjectName::parse(text).map(|name| name.to_string()).map_err(|error| NameError { field, ..error })
 }

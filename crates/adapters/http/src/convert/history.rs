@@ -1,7 +1,8 @@
 //! Bodies of the history.
 
-use super::config::{layer_mode_body, schema_ref_body};
+use super::config::schema_ref_body;
 use super::document;
+use crate::layer::layer_mode_body;
 use crate::times::rfc3339;
 use application::EffectiveChange;
 use domain::{ChangeKind, ConfigRevision, LayerMode};

@@ -2,8 +2,8 @@
 
 use super::api_key::{environments, prefixes};
 use super::invalid;
-use crate::extract::subject_text;
 use crate::problem::Problem;
+use crate::subject::subject_text;
 use crate::times::rfc3339;
 use application::identity::PutMember;
 use application::ports::identity::{RoleBinding, RoleMember, RoleScope, Subject};

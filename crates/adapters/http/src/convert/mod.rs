@@ -35,7 +35,6 @@ mod settings_effect;
 pub(crate) mod transaction;
 pub(crate) mod transfer;
 pub(crate) mod user;
-pub(crate) mod violation;
 pub(crate) mod warning;
 pub(crate) mod watch;
 pub(crate) mod webhook;

@@ -3,7 +3,6 @@
 use super::invalid;
 use crate::problem::Problem;
 use crate::times::rfc3339;
-use crate::watchers::Watchers;
 use application::{ChangeProject, ProjectDetail};
 use domain::limits::{QUOTA_MAX, RETENTION_AGE_MS_MAX, RETENTION_VERSIONS_MAX};
 use domain::{DisplayName, Project, ProjectName, Quotas, Retention};
@@ -81,7 +80,7 @@ pub(crate) fn change_project_request(
     })
 }
 
-pub(crate) fn project_detail_body(detail: &ProjectDetail, watchers: &Watchers) -> ProjectBody {
+pub(crate) fn project_detail_body(detail: &ProjectDetail, default_watchers: u64) -> ProjectBody {
     let usage = detail.usage;
     let api_keys = detail.api_keys;
     let usage = UsageBody {
@@ -94,17 +93,18 @@ pub(crate) fn project_detail_body(detail: &ProjectDetail, watchers: &Watchers) -
         schema_bytes: usage.schema_bytes,
         effective_documents: (usage.inherited > 0).then_some(usage.documents + usage.inherited),
     };
-    ProjectBody { usage: Some(usage), ..project_body(&detail.project, watchers) }
+    ProjectBody { usage: Some(usage), ..project_body(&detail.project, default_watchers) }
 }
 
-pub(crate) fn project_body(project: &Project, watchers: &Watchers) -> ProjectBody {
+/// `default_watchers` is the quota of watchers that this node gives a project that sets none.
+pub(crate) fn project_body(project: &Project, default_watchers: u64) -> ProjectBody {
     ProjectBody {
         name: project.name.to_string(),
         display_name: project.display_name.as_str().to_owned(),
         status: if project.suspension.is_some() { "suspended" } else { "active" }.to_owned(),
-        suspension: project.suspension.as_ref().map(|one| SuspensionBody {
-            reason: one.reason.as_str().to_owned(),
-            created_at: rfc3339(one.created_at),
+        suspension: project.suspension.as_ref().map(|suspension| SuspensionBody {
+            reason: suspension.reason.as_str().to_owned(),
+            created_at: rfc3339(suspension.created_at),
         }),
         created_at: rfc3339(project.created_at),
         updated_at: rfc3339(project.updated_at),
@@ -113,7 +113,7 @@ pub(crate) fn project_body(project: &Project, watchers: &Watchers) -> ProjectBod
             documents: project.quotas.documents(),
             bytes: project.quotas.bytes(),
             api_keys: project.quotas.api_keys(),
-            watchers: project.quotas.watchers.unwrap_or_else(|| watchers.default_quota()),
+            watchers: project.quotas.watchers.unwrap_or(default_watchers),
             history_bytes: project.quotas.history_bytes(),
             history_versions: project.quotas.history_versions(),
             schema_versions: project.quotas.schema_versions(),

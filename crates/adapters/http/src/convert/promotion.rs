@@ -1,19 +1,18 @@
 //! Bodies of comparisons of environments, and of promotions.
 
-use super::config::{layer_body, layer_mode_body};
 use super::invalid;
 use super::patch::diff_operation;
 use super::transaction::check_prefix;
+use crate::layer::{layer_body, layer_mode_body};
 use crate::problem::Problem;
 use application::{
-    ComparedConfig, ComparedDocument, KeyFilter, Portion, Promote, PromotionConflict, PromotionStrategy,
-    ResolvedConfig, difference_between,
+    ComparedConfig, ComparedDocument, KeyFilter, Portion, Promote, PromotionStrategy, ResolvedConfig,
+    difference_between,
 };
 use domain::limits::TRANSACTION_OPERATIONS_MAX;
 use domain::{ConfigKey, EnvironmentId, EnvironmentName, LayerMode, Message, ProjectName, Revision};
 use guardian_api::{
-    ComparedConfigBody, ConfigDifferenceBody, DifferenceState, PromotionBody, PromotionConflictBody,
-    PromotionStrategyBody,
+    ComparedConfigBody, ConfigDifferenceBody, DifferenceState, PromotionBody, PromotionStrategyBody,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -102,16 +101,4 @@ pub(crate) fn promotion(
         portion,
         message,
     })
-}
-
-pub(crate) fn conflict_bodies(conflicts: &[PromotionConflict]) -> Vec<PromotionConflictBody> {
-    let value = |text: &Option<String>| text.as_deref().and_then(|text| serde_json::from_str(text).ok());
-    let body = |conflict: &PromotionConflict| PromotionConflictBody {
-        key: conflict.key.as_str().to_owned(),
-        pointer: conflict.pointer.clone(),
-        from: value(&conflict.from),
-        to: value(&conflict.to),
-        killed_in: conflict.killed_in.iter().map(ToString::to_string).collect(),
-    };
-    conflicts.iter().map(body).collect()
 }

@@ -143,12 +143,12 @@ pub(super) fn rollout_body(summary: &ChangeSummary) -> Option<Box<RolloutBody>> 
         let started_at = rollout.stages.get(number as usize - 1).map(|begun| begun.at.to_string());
         StageProgressBody { state: standing.to_owned(), expected: *expected, started_at }
     };
-    let member = |one: &CohortMember| CohortInstanceBody {
-        id: one.name.to_string(),
-        environment: one.environment.to_string(),
-        state: one.standing.name().to_owned(),
-        reason: one.reason.clone(),
-        group: one.group.clone(),
+    let member = |member: &CohortMember| CohortInstanceBody {
+        id: member.name.to_string(),
+        environment: member.environment.to_string(),
+        state: member.standing.name().to_owned(),
+        reason: member.reason.clone(),
+        group: member.group.clone(),
     };
 
     let is_before_end =
@@ -227,10 +227,10 @@ fn signal_body(signal: &SignalResult) -> SignalBody {
 }
 
 fn history_body(history: &[TimedValue]) -> Vec<MeasurementBody> {
-    let body = |one: &TimedValue| MeasurementBody {
-        at: one.at.to_string(),
-        value: one.value.map(MetricValue::get),
-        failing: one.is_failing,
+    let body = |measurement: &TimedValue| MeasurementBody {
+        at: measurement.at.to_string(),
+        value: measurement.value.map(MetricValue::get),
+        failing: measurement.is_failing,
     };
     history.iter().map(body).collect()
 }

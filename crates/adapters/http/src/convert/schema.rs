@@ -1,7 +1,7 @@
 //! Bodies of schemas.
 
 use super::document;
-use super::violation::failure_bodies;
+use crate::problem::failure_bodies;
 use crate::times::rfc3339;
 use application::ports::SchemaWarning;
 use application::{FailuresPage, SchemaDetail, UpdatedSchema};

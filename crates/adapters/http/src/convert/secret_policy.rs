@@ -11,11 +11,11 @@ pub(crate) fn max_age_ms(body: &SecretPolicyChange) -> Result<Option<i64>, Probl
 }
 
 pub(crate) fn secret_policy_body(policy: SecretPolicy) -> SecretPolicyBody {
-    let overdue = policy.overdue.into_iter().map(|one| OverdueSecretBody {
-        environment: one.id.environment.to_string(),
-        key: one.id.key.to_string(),
-        pointer: one.pointer,
-        written_at: rfc3339(one.written_at),
+    let overdue = policy.overdue.into_iter().map(|secret| OverdueSecretBody {
+        environment: secret.id.environment.to_string(),
+        key: secret.id.key.to_string(),
+        pointer: secret.pointer,
+        written_at: rfc3339(secret.written_at),
     });
     SecretPolicyBody {
         max_age_days: policy.max_age_ms.map(|ms| (ms / DAY_MS).unsigned_abs()),

@@ -1,8 +1,8 @@
 //! Shows reviewers what a change request does besides changing documents, as the diff of a small document.
 
-use super::config::layer_mode_body;
 use super::policy::rules_body;
 use super::schema::mode_body;
+use crate::layer::layer_mode_body;
 use crate::problem::Problem;
 use application::{ComparedDocument, Effect, EffectAction, ResourceKind, difference_between};
 use domain::{
@@ -89,8 +89,9 @@ fn settings(command: &Command, state: Option<&State>) -> Option<SettingsChange> 
                          quotas: Option<Quotas>,
                          retention: Option<Retention>| {
                 let days = |retention: Retention| retention.age_ms().map(|ms| ms / DAY_MS);
-                let retention = retention
-                    .map(|one| object([("age_days", days(one).into()), ("versions", one.versions().into())]));
+                let retention = retention.map(|retention| {
+                    object([("age_days", days(retention).into()), ("versions", retention.versions().into())])
+                });
                 let all = [
                     (
                         "display_name",
@@ -128,9 +129,9 @@ fn settings(command: &Command, state: Option<&State>) -> Option<SettingsChange> 
         Command::PutConfig { write, .. } => return forms([write], state),
         Command::Transact { operations, .. } => {
             return forms(
-                operations
-                    .iter()
-                    .filter_map(|one| if let Operation::Put(write) = one { Some(write) } else { None }),
+                operations.iter().filter_map(|operation| {
+                    if let Operation::Put(write) = operation { Some(write) } else { None }
+                }),
                 state,
             );
         }
@@ -189,8 +190,8 @@ fn forms<'a>(
     state: Option<&State>,
 ) -> Option<SettingsChange> {
     let named = |binding: Option<&Binding>| {
-        Value::from(binding.map(|one| {
-            one.pinned.map_or_else(|| one.schema.to_string(), |at| format!("{}@{at}", one.schema))
+        Value::from(binding.map(|binding| {
+            binding.pinned.map_or_else(|| binding.schema.to_string(), |at| format!("{}@{at}", binding.schema))
         }))
     };
     let mut before = Map::new();

@@ -2,7 +2,7 @@
 
 use super::config::{binding_change, layer_content, layer_mode};
 use super::invalid;
-use crate::extract::entity_tag;
+use crate::entity_tag::entity_tag;
 use crate::problem::Problem;
 use application::{Step, StepKind, TransactionResult};
 use domain::{ChangeKind, ConfigId, ConfigKey, EnvironmentName, Precondition, ProjectName, Version};

@@ -1,9 +1,10 @@
 //! The lines of export files, and the report of an import. Documents are passed unchanged, byte for byte.
 
-use super::config::{layer_content, layer_mode, layer_mode_body};
+use super::config::{layer_content, layer_mode};
 use super::schema::{mode_body, schema_mode};
 use super::warning::warning_bodies;
 use super::{document, invalid};
+use crate::layer::layer_mode_body;
 use crate::problem::{Code, Problem};
 use crate::strict;
 use application::{

@@ -43,7 +43,9 @@ fn offsets(zone: &TimeZone) -> Vec<ZoneOffset> {
         seconds: offset.seconds(),
     };
     let start = jiff::Timestamp::from_second(STORED_SECONDS.start).expect("the constant is in range");
-    let changes = zone.following(start).take_while(|one| one.timestamp().as_second() < STORED_SECONDS.end);
-    let changes = changes.map(|one| entry(one.timestamp(), one.offset()));
+    let changes = zone
+        .following(start)
+        .take_while(|transition| transition.timestamp().as_second() < STORED_SECONDS.end);
+    let changes = changes.map(|transition| entry(transition.timestamp(), transition.offset()));
     std::iter::once(entry(start, zone.to_offset(start))).chain(changes).collect()
 }

@@ -1,7 +1,8 @@
 //! Adds the deprecated forms to the `OpenAPI` document, each as a marked copy of what replaces it.
 
-use super::{CONFLICT_NULLS, OPERATIONS, PARAMETERS, REQUEST_MEMBERS, RESPONSE_MEMBERS, Renaming, reduced};
-use crate::openapi::operations;
+use super::{OPERATIONS, PARAMETERS, REQUEST_MEMBERS, RESPONSE_MEMBERS, Renaming, reduced};
+use crate::path_item::operations;
+use crate::problem::CONFLICT_NULLS;
 use serde_json::json;
 use utoipa::openapi::path::{HttpMethod, Operation, ParameterBuilder};
 use utoipa::openapi::{Deprecated, OpenApi as Document, RefOr};

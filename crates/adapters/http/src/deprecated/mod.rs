@@ -4,7 +4,8 @@
 //! entry pays nothing. `reduced` has the responses to callers that may change what they may not read.
 //!
 //! Some forms need a line where their input is parsed or their output is written: the alias of `label` in
-//! `guardian-api`, versions with leading zeros in `extract`, and the last column of the audit as CSV in `convert`.
+//! `guardian-api`, versions with leading zeros in `extract`, the last column of the audit as CSV in `convert`, and the
+//! `null` members of a version conflict in `problem`.
 
 mod document;
 mod reduced;
@@ -56,10 +57,6 @@ const RESPONSE_MEMBERS: [(&str, &[Renaming]); 9] = [
     ("RoleMember", &[("given_by", "created_by"), ("given_at", "created_at")]),
     ("Session", &[("present", "current"), ("used_at", "last_used_at")]),
 ];
-
-/// Members of the `version_conflict` of a config that are `null` if they have no value. Other members of problems are
-/// left out instead.
-pub(crate) const CONFLICT_NULLS: [&str; 3] = ["expected_version", "updated_by", "updated_at"];
 
 /// The ids of the operations that respond whatever `Accept` says. New operations do not belong here.
 const IGNORING_ACCEPT: &str = "\

@@ -1,27 +1,19 @@
 //! API documentation: `/openapi.yaml`, and a page that displays it without external resources.
 
+mod page;
 mod problems;
 
 use crate::compress::{self, AcceptedEncoding, Coding, PrecompressedText};
 use crate::openapi::refusals;
 use crate::problem::Code;
-use crate::reply::Reply;
 use crate::state::Api;
 use axum::Router;
-use axum::body::Body;
 use axum::extract::State;
 use axum::response::Response;
 use axum::routing::get;
-use http::header::CONTENT_SECURITY_POLICY;
-use http::{HeaderValue, StatusCode};
+use page::page;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
-
-/// Permits only this page's own script, style and data.
-const POLICY: HeaderValue = HeaderValue::from_static(
-    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; base-uri 'none'; \
-     form-action 'none'; frame-ancestors 'none'",
-);
 
 refusals! {
     InternalRefusals: &[Code::RateLimited, Code::Internal];
@@ -57,13 +49,6 @@ async fn openapi_json(State(api): State<Api>, AcceptedEncoding(coding): Accepted
     responses((status = 200, description = "A page", body = String, content_type = "text/html"), InternalRefusals))]
 async fn docs() -> Response {
     page("text/html; charset=utf-8", include_str!("index.html"))
-}
-
-fn page(content_type: &'static str, body: impl Into<Body>) -> Response {
-    let kind = HeaderValue::from_static(content_type);
-    let mut response = Reply::body(StatusCode::OK, kind, body.into()).public().done();
-    response.headers_mut().insert(CONTENT_SECURITY_POLICY, POLICY);
-    response
 }
 
 fn precompressed(content_type: &'static str, text: &PrecompressedText, accepted: Option<Coding>) -> Response {

@@ -1,7 +1,7 @@
 //! Serves the explanation of a problem code as JSON, plain text or HTML. The `type` of every problem points here, to
 //! `/problems/<code>`.
 
-use super::page;
+use super::page::page;
 use crate::problem::{Code, Problem};
 use axum::extract::Path;
 use axum::response::Response;

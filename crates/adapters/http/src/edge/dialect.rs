@@ -1,7 +1,7 @@
 //! What the middleware does differently for a drop-in endpoint: its dialect finds the credential and words refusals.
 
 use crate::deprecated::OldForms;
-use crate::openapi::{Handling, OperationInfo};
+use crate::operation::{Handling, OperationInfo};
 use crate::problem::Problem;
 use crate::request_info::DropInRoute;
 use axum::extract::Request;

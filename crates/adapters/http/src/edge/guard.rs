@@ -1,17 +1,16 @@
 //! The innermost middleware: size limits, rate limits, timeout and panics. A refusal is returned as a
 //! response, so that the outer middleware, such as CORS headers, applies to it too.
 
-use super::{HEADER_BYTES_MAX, URI_BYTES_MAX, negotiate};
+use super::negotiate;
 use crate::console::RedirectedRefusal;
 use crate::cookie;
 use crate::extract::{asked_wait, check_parameters, has_credential};
 use crate::limit::Class;
-use crate::openapi::Handling;
+use crate::operation::Handling;
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::state::Api;
 use application::ports::identity::AUTHORIZATION_CODE_BYTES_MAX;
-
 use axum::extract::{MatchedPath, Request};
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
@@ -28,6 +27,11 @@ use tokio::time::error::Elapsed;
 use tokio::time::timeout;
 use tower::{Layer, Service};
 use tracing::{Instrument as _, Span, trace_span};
+
+/// Maximum length of path and query, in bytes.
+const URI_BYTES_MAX: usize = 8 * 1024;
+/// Maximum size of all headers, in bytes, with four bytes of punctuation per header.
+const HEADER_BYTES_MAX: usize = 16 * 1024;
 
 /// Request extension: the connection exceeds the connection limits; only probes are served.
 #[derive(Clone, Copy, Debug)]

@@ -37,11 +37,6 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use tower::{Layer, Service};
 
-/// Maximum length of path and query, in bytes.
-pub(crate) const URI_BYTES_MAX: usize = 8 * 1024;
-/// Maximum size of all headers, in bytes, with four bytes of punctuation per header.
-pub(crate) const HEADER_BYTES_MAX: usize = 16 * 1024;
-
 const CLUSTER_ID: HeaderName = HeaderName::from_static("guardian-cluster-id");
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 

@@ -1,6 +1,6 @@
 //! Metrics of one request.
 
-use crate::openapi::{OperationInfo, Operations};
+use crate::operation::{OperationInfo, Operations};
 use crate::ports::{FinishedRequest, HttpObserver};
 use crate::problem::Problem;
 use axum::extract::{MatchedPath, Request};

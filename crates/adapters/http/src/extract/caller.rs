@@ -6,7 +6,7 @@ use super::{asked_wait, check_parameters};
 use crate::client_address::TlsConnection;
 use crate::cookie;
 use crate::limit::Class;
-use crate::openapi::Handling;
+use crate::operation::Handling;
 use crate::problem::{Code, Problem};
 use crate::request_info::RequestInfo;
 use crate::shares::{SlotPool, Tenant};

@@ -2,6 +2,7 @@
 
 use super::path::{ApiKeyIdParam, ProjectNameParam, name_params, names, params, text};
 use super::query::flag;
+use crate::convert::enrolment::rule_name;
 use crate::problem::Problem;
 use axum::extract::FromRequestParts;
 use domain::{ApiKeyId, InstanceName, NameError, ProjectName};
@@ -58,9 +59,4 @@ pub(crate) struct DeregisterQuery {
     #[param(value_type = Option<bool>, example = false)]
     #[serde(deserialize_with = "flag")]
     pub(crate) deregister: bool,
-}
-
-/// The name of a trust rule, which has the form of a project's name.
-pub(crate) fn rule_name(field: &'static str, text: &str) -> Result<String, NameError> {
-    ProjectName::parse(text).map(|name| name.to_string()).map_err(|error| NameError { field, ..error })
 }

@@ -2,16 +2,12 @@
 
 use super::path::{ProjectNameParam, name_params, names, params, text};
 use crate::problem::{Code, Problem};
+use crate::subject::{GROUP, subject};
 use application::ports::identity::Subject;
 use axum::extract::FromRequestParts;
-use domain::{
-    Digest, GroupName, NameError, OrganisationName, ProjectName, ProviderName, RoleName, SessionId, UserId,
-};
+use domain::{Digest, GroupName, OrganisationName, ProjectName, ProviderName, RoleName, SessionId, UserId};
 use http::request::Parts;
 use utoipa::IntoParams;
-
-/// The prefix that distinguishes a group from a user.
-const GROUP: &str = "group:";
 
 /// The pattern of a user id or a prefixed group name. Ids and names allow the same characters.
 fn subject_pattern() -> String {
@@ -166,22 +162,6 @@ names! {
         /// The provider's name.
         #[param(value_type = ProviderNameParam, inline, example = "corporate")]
         provider: ProviderName = provider,
-    }
-}
-
-/// Parses the holder of a role: a user or a group.
-pub(crate) fn subject(text: &str) -> Result<Subject, NameError> {
-    match text.strip_prefix(GROUP) {
-        Some(name) => GroupName::parse(name).map(Subject::Group),
-        None => UserId::parse(text).map(Subject::User),
-    }
-}
-
-/// The holder of a role, in the form that paths use.
-pub(crate) fn subject_text(subject: &Subject) -> String {
-    match subject {
-        Subject::User(user) => user.to_string(),
-        Subject::Group(group) => format!("{GROUP}{group}"),
     }
 }
 

@@ -74,7 +74,7 @@ fn string(text: &str) -> Option<(String, &str)> {
 /// A token or a number, taken as its text.
 fn token(text: &str) -> Option<(String, &str)> {
     let (found, rest) = text.split_at(text.find(';').unwrap_or(text.len()));
-    let is_plain = |one: char| one.is_ascii_alphanumeric() || "._:/-".contains(one);
+    let is_plain = |character: char| character.is_ascii_alphanumeric() || "._:/-".contains(character);
     found.chars().all(is_plain).then(|| (found.to_owned(), rest))
 }
 

@@ -42,12 +42,12 @@ pub(crate) use caller::{Anonymous, Caller, by_cookie, enrolments, has_credential
 pub(crate) use change::ChangeContext;
 pub(crate) use compare::CompareQuery;
 pub(crate) use contracts::{ContractListQuery, ContractPath};
-pub(crate) use enrolment::{DeregisterQuery, EnrolledPath, JoinTokenPath, TrustRulePath, rule_name};
+pub(crate) use enrolment::{DeregisterQuery, EnrolledPath, JoinTokenPath, TrustRulePath};
 pub(crate) use history::{DiffQuery, HistoryQuery, MessageQuery, MomentQuery, StateQuery, StateSelector};
 pub(crate) use identity_path::{
     GroupPath, GroupUserPath, InvitationPath, OrganisationMemberPath, OrganisationPath,
     OrganisationProjectPath, PlatformMemberPath, ProjectMemberPath, ProviderPath, RolePath, SecurityKeyPath,
-    SessionPath, UserPath, UserSessionPath, subject, subject_text,
+    SessionPath, UserPath, UserSessionPath,
 };
 pub(crate) use instance_header::ReadingCaller;
 pub(crate) use instances::{InstanceListQuery, InstancePath, ReportBytes};
@@ -61,7 +61,7 @@ pub(crate) use path::{
 };
 pub(crate) use precondition::{
     CreateOnly, EnvironmentPrecondition, IfMatch, IfNoneMatch, PolicyPrecondition, PutPrecondition,
-    RollbackPrecondition, SchemaPrecondition, entity_tag,
+    RollbackPrecondition, SchemaPrecondition,
 };
 pub(crate) use query::{
     ConfigListQuery, DryRunQuery, ImportQuery, Include, InheritedQuery, KeyQuery, OverwriteQuery,

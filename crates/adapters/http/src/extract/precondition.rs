@@ -1,11 +1,12 @@
 //! Conditional requests (RFC 9110 section 13): preconditions of changes, and `If-None-Match` on reads.
 
 use super::query::{OverwriteQuery, Query, number};
-use crate::openapi::OperationInfo;
+use crate::entity_tag::{Match, matched, unquoted};
+use crate::operation::OperationInfo;
 use crate::problem::{Code, Problem};
 use application::ConfigTag;
 use axum::extract::FromRequestParts;
-use domain::{LayerTag, Precondition, Revision, SchemaVersion, Version};
+use domain::{Precondition, SchemaVersion, Version};
 use http::header::{IF_MATCH, IF_NONE_MATCH};
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue};
@@ -54,13 +55,6 @@ impl<S: Send + Sync> FromRequestParts<S> for CreateOnly {
 
 /// Extractor: the entity tags that a client has (`If-None-Match`).
 pub(crate) struct IfNoneMatch(Vec<HeaderValue>);
-
-enum Match {
-    Any,
-    Version(u64),
-    /// The tag of an effective document, such as `"7.1042"`.
-    Tag(LayerTag),
-}
 
 impl<S: Send + Sync> FromRequestParts<S> for PutPrecondition {
     type Rejection = Problem;
@@ -148,16 +142,6 @@ impl<S: Send + Sync> FromRequestParts<S> for EnvironmentPrecondition {
     }
 }
 
-impl From<Match> for Precondition {
-    fn from(expected: Match) -> Self {
-        match expected {
-            Match::Any => Self::Present,
-            Match::Version(version) => Self::Version(Version(version)),
-            Match::Tag(tag) => Self::Tag(tag),
-        }
-    }
-}
-
 impl<S: Send + Sync> FromRequestParts<S> for SchemaPrecondition {
     type Rejection = Problem;
 
@@ -234,30 +218,6 @@ fn if_match(headers: &HeaderMap) -> Result<Option<Match>, Problem> {
     matched(text).or_else(padded).map(Some).ok_or_else(invalid)
 }
 
-/// Parses an entity tag of a config, such as `"7"` or `"7.1042"`.
-pub(crate) fn entity_tag(text: &str) -> Option<Precondition> {
-    matched(text).map(Into::into)
-}
-
-fn matched(tag: &str) -> Option<Match> {
-    unquoted(tag)
-        .map(Match::Version)
-        .or_else(|| layer_tag(tag).or_else(|| candidate_tag(tag)).map(Match::Tag))
-}
-
-/// Parses the tag of a candidate, such as `"7-c1042"`, as one that no stable config has.
-fn candidate_tag(tag: &str) -> Option<LayerTag> {
-    let found = layer_tag(&tag.replacen("-c", ".", 1))?;
-    Some(LayerTag { revision: Revision(u64::MAX), ..found })
-}
-
-/// Parses the tag of an effective document, such as `"7.1042"`.
-fn layer_tag(tag: &str) -> Option<LayerTag> {
-    let (version, revision) = tag.strip_prefix('"')?.strip_suffix('"')?.split_once('.')?;
-    let number = |digits: &str| unquoted(&format!("\"{digits}\""));
-    Some(LayerTag { version: Version(number(version)?), revision: Revision(number(revision)?) })
-}
-
 /// Whether the request has `If-None-Match: *`.
 fn absent(headers: &HeaderMap) -> Result<bool, Problem> {
     match single(headers, &IF_NONE_MATCH, "If-None-Match")? {
@@ -278,13 +238,6 @@ fn single<'a>(
         return Err(invalid(display_name, "must appear only once"));
     }
     first.to_str().map(str::trim).map(Some).map_err(|_| invalid(display_name, "must be ASCII"))
-}
-
-/// Parses a tag such as `"7"`. Tags are compared as text, so `"07"` is not a version.
-fn unquoted(tag: &str) -> Option<u64> {
-    let digits = tag.strip_prefix('"')?.strip_suffix('"')?;
-    let canonical = digits == "0" || !digits.starts_with('0');
-    digits.parse().ok().filter(|_| canonical && digits.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
 /// Splits a list of tags; commas inside quotes do not separate.
@@ -324,20 +277,6 @@ mod tests {
         check(&["*"], 7, true);
         for other in ["\"07\"", "\"+7\"", "\" 7\"", "7", "\"7", "\"x,7\"", "w/\"7\"", "\"7.0\"", "\"00\""] {
             check(&[other], 7, false);
-        }
-    }
-
-    #[test]
-    fn a_tag_has_no_leading_zeros() {
-        let tag = LayerTag { version: Version(0), revision: Revision(42) };
-        assert_eq!((layer_tag("\"0.42\""), unquoted("\"0.42\"")), (Some(tag), None));
-        for other in ["\"0.042\"", "\"0.\"", "\".42\"", "\"1.2.3\"", "0.42"] {
-            assert_eq!(layer_tag(other), None, "{other}");
-        }
-        assert_eq!((unquoted("\"0\""), unquoted("\"10\"")), (Some(0), Some(10)));
-        for other in ["\"01\"", "\"+1\"", "\" 1\"", "\"1 \"", "\"\"", "\"1", "1", "\"18446744073709551616\""]
-        {
-            assert_eq!(unquoted(other), None, "{other}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Query parameters. An operation accepts only the parameters that it documents; all others are refused.
 
 use super::plain_parameters;
-use crate::openapi::{Handling, OperationInfo};
+use crate::operation::{Handling, OperationInfo};
 use crate::problem::{Code, Problem};
 use application::ports::{Consistency, Freshness};
 use application::{ImportMode, KeyFilter};

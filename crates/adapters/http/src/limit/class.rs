@@ -1,7 +1,7 @@
 //! The classes of requests, each with a separate rate limit.
 
 use super::{LimitRules, RateLimit};
-use crate::openapi::{Handling, OperationInfo};
+use crate::operation::{Handling, OperationInfo};
 use http::Method;
 
 /// The limit of reports on one node. It is enough for all instances that one credential may have.

@@ -1,7 +1,7 @@
 //! Rate limit headers of draft-ietf-httpapi-ratelimit-headers-11. Everything specific to the draft is here.
 
 use super::{Class, RateLimit};
-use crate::reply::formatted;
+use crate::header_value::formatted;
 use http::{HeaderMap, HeaderName};
 
 /// The header with the limit.

@@ -1,7 +1,9 @@
 //! Makes the document small without changing its meaning. Repeated headers, parameters, responses and security
 //! requirements become `components`. All refusals of an operation become its `default` response.
 
+use super::parts;
 use super::refusals::{BODY, CHANGE, COMMON, IDENTITY, LIST, READ};
+use crate::path_item;
 use crate::problem::Code;
 use std::collections::BTreeMap;
 use utoipa::openapi::content::ContentBuilder;
@@ -187,15 +189,15 @@ fn refusal() -> Response {
         .description("A refusal")
         .content(PROBLEM, ContentBuilder::new().schema(Some(schema)).build())
         .build();
-    let retry_after = super::header("Seconds to wait before a retry", Type::Integer);
+    let retry_after = parts::header("Seconds to wait before a retry", Type::Integer);
     refusal.headers.insert("Retry-After".to_owned(), retry_after);
-    let retry = super::header(super::RETRY_ADVICE, Type::String);
+    let retry = parts::header(parts::RETRY_ADVICE, Type::String);
     refusal.headers.insert("Guardian-Retry".to_owned(), retry);
     refusal
 }
 
 fn operations(document: &mut Document) -> impl Iterator<Item = &mut Operation> {
-    document.paths.paths.values_mut().flat_map(super::operations).map(|(_, operation)| operation)
+    document.paths.paths.values_mut().flat_map(path_item::operations).map(|(_, operation)| operation)
 }
 
 fn has_parameter(operation: &Operation, is_wanted: fn(&Parameter) -> bool) -> bool {
@@ -237,7 +239,7 @@ fn parameter_name(parameter: &Parameter) -> String {
         _ => "Query",
     };
     let required = parameter.parameter_in == ParameterIn::Header && parameter.required == Required::True;
-    let words = parameter.name.split(|c: char| !c.is_ascii_alphanumeric()).map(super::capitalised);
+    let words = parameter.name.split(|c: char| !c.is_ascii_alphanumeric()).map(parts::capitalised);
     let name = words.collect::<String>() + place;
     // A write takes only `*`, a read any entity tag.
     let has_pattern =
@@ -271,7 +273,7 @@ fn response_name(status: &str, response: &Response) -> String {
         );
     }
     let reason = status.parse::<http::StatusCode>().ok().and_then(|status| status.canonical_reason());
-    let words = reason.unwrap_or(status).split_whitespace().map(super::capitalised);
+    let words = reason.unwrap_or(status).split_whitespace().map(parts::capitalised);
     let name = words.collect::<String>().replace('-', "");
     if response.headers.contains_key("Guardian-Revision") { format!("{name}WithRevision") } else { name }
 }

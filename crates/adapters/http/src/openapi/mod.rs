@@ -1,7 +1,7 @@
 //! The `OpenAPI` 3.1 document: its top-level structure, and the parts common to all operations.
 
 mod compact;
-mod operation;
+mod parts;
 mod patterns;
 mod refusals;
 mod request_rules;
@@ -11,24 +11,26 @@ mod secret_members;
 mod yaml;
 
 pub(crate) use compact::compact;
-pub(crate) use operation::{Handling, OperationInfo, Operations, operations, remove_handling};
-pub(crate) use refusals::*;
-
-use guardian_api::{
-    DocumentFailureBody, DryRunBody, ImportReportBody, ProblemBody, RefusedLine, SchemaWarningBody,
-    SchemaWarningsBody, ViolationBody,
+pub(crate) use refusals::{
+    ANONYMOUS, BODY, CHANGE, COMMON, IDENTITY, IN_ENVIRONMENT, IN_PROJECT, LAYERS, LIST, PRECONDITION, READ,
+    REVEAL, SECRETS, problems, refusals,
 };
-use operation::handling;
 
 use crate::deprecated;
 use crate::extract::{DryRunQuery, MessageQuery};
 use crate::media_type::{JSON_PATCH, MERGE_PATCH};
+use crate::operation::{Handling, handling};
+use crate::path_item::operations;
 use crate::problem::Code;
 use domain::limits::IDEMPOTENCY_KEY_BYTES_MAX;
+use guardian_api::{
+    DocumentFailureBody, DryRunBody, ImportReportBody, ProblemBody, RefusedLine, SchemaWarningBody,
+    SchemaWarningsBody, ViolationBody,
+};
 use http::Method;
+use parts::{RETRY_ADVICE, header};
 use std::collections::BTreeMap;
 use utoipa::openapi::content::ContentBuilder;
-use utoipa::openapi::header::HeaderBuilder;
 use utoipa::openapi::path::{Operation, Parameter, ParameterBuilder, ParameterIn};
 use utoipa::openapi::response::ResponseBuilder;
 use utoipa::openapi::schema::{AllOfBuilder, ObjectBuilder, Schema, SchemaType, Type};
@@ -280,27 +282,14 @@ fn never_null(parameter: &mut RefOr<Parameter>) {
         && let Some(RefOr::T(Schema::Object(schema))) = &mut parameter.schema
         && let SchemaType::Array(types) = &mut schema.schema_type
     {
-        types.retain(|one| *one != Type::Null);
+        types.retain(|kind| *kind != Type::Null);
         if let [only] = types.as_slice() {
             schema.schema_type = SchemaType::Type(only.clone());
         }
     }
 }
 
-const RETRY_ADVICE: &str = "Where or when a retry can succeed: `next-node`, `later` or `never`";
-
 /// Whether a response with this status may have `Retry-After`.
 fn retried(status: &str) -> bool {
     Code::ALL.iter().any(|code| code.retry_after().is_some() && code.status().to_string() == status)
-}
-
-/// The word with its first letter in upper case.
-fn capitalised(word: &str) -> String {
-    let mut letters = word.chars();
-    letters.next().map(|first| first.to_ascii_uppercase().to_string() + letters.as_str()).unwrap_or_default()
-}
-
-fn header(description: &str, kind: Type) -> RefOr<utoipa::openapi::header::Header> {
-    let schema = ObjectBuilder::new().schema_type(kind).build();
-    HeaderBuilder::new().schema(Some(schema)).description(Some(description)).build().into()
 }

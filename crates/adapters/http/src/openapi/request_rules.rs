@@ -38,7 +38,8 @@ pub(super) fn add(document: &mut Value) {
 fn require_usable_permissions(schema: &mut Value) {
     let has = |member: &str| json!({ "required": [member], "properties": { member: { "type": "array" } } });
     let usable_in = |scope: Scope<'_>| {
-        let is_usable = |name: &&str| Permission::parse(name).is_some_and(|one| scope.can_use(one));
+        let is_usable =
+            |name: &&str| Permission::parse(name).is_some_and(|permission| scope.can_use(permission));
         let names: Vec<&str> = PERMISSIONS.iter().copied().filter(is_usable).collect();
         json!({ "properties": { "permissions": { "items": { "enum": names } } } })
     };

@@ -1,5 +1,6 @@
 //! What the operations that a policy can concern have in common: their parameters, the response 202, and refusals.
 
+use super::parts;
 use super::refusals::problems;
 use crate::extract::RouteQuery;
 use crate::problem::Code;
@@ -56,7 +57,7 @@ fn add_responses(operation: &mut Operation) {
     let mut accepted = accepted.build();
     accepted
         .headers
-        .insert("Location".to_owned(), super::header("The URL of the change request", Type::String));
+        .insert("Location".to_owned(), parts::header("The URL of the change request", Type::String));
     let responses = &mut operation.responses.responses;
     responses.insert("202".to_owned(), RefOr::T(accepted));
     for (status, added) in REFUSALS.iter().flat_map(|code| problems(&[&[*code]])) {

@@ -12,6 +12,7 @@
 //! - `List_ConfigItem` becomes `ConfigItemList`. The suffix `Body`, which distinguishes wire types from domain types,
 //!   is removed.
 
+use super::parts;
 use crate::media_type::OCTET_STREAM;
 use std::collections::BTreeSet;
 use yaml_serde::{Mapping, Value};
@@ -72,7 +73,7 @@ fn visit(value: &mut Value, change: &mut impl FnMut(&mut Mapping)) {
     match value {
         Value::Mapping(members) => {
             let parts = members.iter_mut().filter(|(name, _)| *name != "example");
-            parts.for_each(|(_, one)| visit(one, change));
+            parts.for_each(|(_, member)| visit(member, change));
             change(members);
         }
         Value::Sequence(items) => items.iter_mut().for_each(|item| visit(item, change)),
@@ -100,7 +101,7 @@ fn references(value: Option<&Value>) -> Vec<String> {
     match value {
         Some(Value::Mapping(members)) => {
             let own = members.get("$ref").and_then(target).map(str::to_owned);
-            own.into_iter().chain(members.values().flat_map(|one| references(Some(one)))).collect()
+            own.into_iter().chain(members.values().flat_map(|member| references(Some(member)))).collect()
         }
         Some(Value::Sequence(items)) => items.iter().flat_map(|item| references(Some(item))).collect(),
         _ => Vec::new(),
@@ -209,7 +210,7 @@ fn split_unions(schemas: &mut Mapping) {
             let mut mapping = Mapping::new();
             let mut references = Vec::new();
             for (tag, variant) in tagged {
-                let component = format!("{name}{}", super::capitalised(&tag));
+                let component = format!("{name}{}", parts::capitalised(&tag));
                 references.push(reference(&component));
                 mapping.insert(tag.into(), format!("{SCHEMAS}{component}").into());
                 variants.push((Value::from(component), variant));
@@ -260,7 +261,7 @@ fn by_tag(variants: &[Value]) -> Option<(String, Vec<(String, Value)>)> {
 
 /// Removes a type that is a union of several types other than `null`.
 fn allow_any_value(schema: &mut Mapping) {
-    if texts(schema.get("type")).iter().filter(|one| *one != "null").count() > 1 {
+    if texts(schema.get("type")).iter().filter(|kind| *kind != "null").count() > 1 {
         schema.remove("type");
     }
 }
@@ -270,14 +271,14 @@ fn never_null(schema: &mut Mapping) {
     let required = texts(schema.get("required"));
     let Some(properties) = schema.get_mut("properties").and_then(Value::as_mapping_mut) else { return };
     for (name, property) in properties.iter_mut() {
-        if name.as_str().is_some_and(|name| required.iter().any(|one| one == name)) {
+        if name.as_str().is_some_and(|name| required.iter().any(|member| member == name)) {
             continue;
         }
         let types = texts(property.get("type"));
-        if let [one, null] = types.as_slice()
+        if let [kind, null] = types.as_slice()
             && null == "null"
         {
-            property["type"] = one.as_str().into();
+            property["type"] = kind.as_str().into();
         } else if let Some([schema, null]) =
             property.get("oneOf").and_then(Value::as_sequence).map(Vec::as_slice)
             && null.get("type").is_some_and(|kind| kind == "null")
@@ -293,7 +294,7 @@ fn omit_unset_members(schema: &mut Mapping) {
     let required = texts(schema.get("required"));
     let Some(properties) = schema.get_mut("properties").and_then(Value::as_mapping_mut) else { return };
     for (name, property) in properties.iter_mut() {
-        let is_optional = name.as_str().is_some_and(|name| !required.iter().any(|one| one == name));
+        let is_optional = name.as_str().is_some_and(|name| !required.iter().any(|member| member == name));
         if is_optional && is_nullable(property) {
             property["x-omitempty"] = true.into();
         }
@@ -303,14 +304,14 @@ fn omit_unset_members(schema: &mut Mapping) {
 fn is_nullable(schema: &Value) -> bool {
     let mut alternatives = schema.get("oneOf").and_then(Value::as_sequence).into_iter().flatten();
     texts(schema.get("type")).iter().any(|kind| kind == "null")
-        || alternatives.any(|one| one.get("type").is_some_and(|kind| kind == "null"))
+        || alternatives.any(|alternative| alternative.get("type").is_some_and(|kind| kind == "null"))
 }
 
 /// Removes the descriptions from a union of references. With them, the TypeScript client of openapi-generator does not
 /// compile. The referenced schemas have descriptions of their own.
 fn remove_descriptions_of_alternatives(schema: &mut Mapping) {
     let Some(alternatives) = schema.get_mut("oneOf").and_then(Value::as_sequence_mut) else { return };
-    if alternatives.iter().all(|one| one.get("$ref").is_some()) {
+    if alternatives.iter().all(|alternative| alternative.get("$ref").is_some()) {
         for alternative in alternatives.iter_mut().filter_map(Value::as_mapping_mut) {
             alternative.shift_remove("description");
         }
@@ -353,6 +354,6 @@ fn rename(document: &mut Value) {
 /// Sorts members by name.
 fn sort(members: &mut Mapping) {
     let mut sorted: Vec<(Value, Value)> = std::mem::take(members).into_iter().collect();
-    sorted.sort_by(|(one, _), (other, _)| one.as_str().cmp(&other.as_str()));
+    sorted.sort_by(|(name, _), (other, _)| name.as_str().cmp(&other.as_str()));
     members.extend(sorted);
 }

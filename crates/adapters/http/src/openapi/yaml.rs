@@ -91,7 +91,8 @@ fn flow(value: &Value, room: usize) -> Option<String> {
         _ => {
             line = scalar(value).ok().filter(|text| !text.contains('\n'))?;
             // Brackets, commas and colons end an unquoted string. In some parsers, other characters do too.
-            let is_safe = |one: char| one.is_ascii_alphanumeric() || " $+-./_".contains(one);
+            let is_safe =
+                |character: char| character.is_ascii_alphanumeric() || " $+-./_".contains(character);
             if !line.starts_with(['\'', '"']) && !line.chars().all(is_safe) {
                 line = format!("'{}'", line.replace('\'', "''"));
             }

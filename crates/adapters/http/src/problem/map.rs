@@ -1,9 +1,7 @@
 //! Mapping of use case errors to problems.
 
+use super::violation::{conflict_bodies, failure_bodies, step_violation_bodies, violation_bodies};
 use super::{Code, Problem};
-use crate::convert::promotion::conflict_bodies;
-use crate::convert::violation::{failure_bodies, step_violation_bodies, violation_bodies};
-use crate::deprecated::CONFLICT_NULLS;
 use crate::times::rfc3339;
 use application::identity::AuditStop;
 use application::ports::{MemberFault, MemberRefusal};
@@ -12,6 +10,10 @@ use domain::limits::{DOCUMENT_BYTES_MAX, MEMBERS_MAX, NESTING_MAX};
 use domain::{ConfigId, EnvironmentName, NameError, Rejection, SchemaName, TextError};
 use guardian_api::ViolationBody;
 use serde_json::{Value, json};
+
+/// Members of the `version_conflict` of a config that are `null` if they have no value. Other members of problems are
+/// left out instead. This is a deprecated form, which is never removed.
+pub(crate) const CONFLICT_NULLS: [&str; 3] = ["expected_version", "updated_by", "updated_at"];
 
 fn segment_code(refusal: &SegmentRefusal) -> Code {
     match refusal {

@@ -7,8 +7,11 @@ mod enrolment;
 mod map;
 mod review;
 mod secret;
+mod violation;
 
 pub(crate) use guardian_api::Code;
+pub(crate) use map::CONFLICT_NULLS;
+pub(crate) use violation::failure_bodies;
 
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};

@@ -1,5 +1,6 @@
 //! The problems of policies, change requests, rollouts, contracts, alerts and webhooks.
 
+use super::violation::violation_bodies;
 use super::{Code, Problem};
 use domain::ReviewRefusal;
 
@@ -89,7 +90,7 @@ pub(super) fn withheld(refusal: &ReviewRefusal) -> Problem {
 }
 
 pub(super) fn violated(found: &application::ContractViolation) -> Problem {
-    let violations = serde_json::to_value(crate::convert::violation::violation_bodies(&found.violations));
+    let violations = serde_json::to_value(violation_bodies(&found.violations));
     Problem::new(Code::ContractViolated, found.to_string())
         .with("consumer", found.consumer.as_str())
         .with("change_request", found.candidate)

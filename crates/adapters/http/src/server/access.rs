@@ -1,7 +1,7 @@
 //! The access log. A request's line is written when its response is sent or aborted. The log can be limited to a sample
 //! of the requests.
 
-use crate::AccessRecord;
+use crate::edge::AccessRecord;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 

@@ -6,8 +6,10 @@ use super::grouped_socket::GroupedSocket;
 use super::response_flow::{ChunkedBody, ResponseFlow, StreamExecutor};
 use super::timed_socket::TimedSocket;
 use super::tls::{TlsSource, accept};
-use super::{Backlogged, ConnectionRules, EarlyClose, HEADER_READ_TIMEOUT, RequestSpans};
-use crate::{ProbesOnly, ResponseReservation, TlsConnection};
+use super::{Backlogged, ConnectionRules, EarlyClose, RequestSpans};
+use crate::client_address::TlsConnection;
+use crate::edge::ProbesOnly;
+use crate::shares::ResponseReservation;
 use axum::Router;
 use axum::extract::ConnectInfo;
 use hyper::body::Incoming;
@@ -26,6 +28,8 @@ use tokio_util::sync::CancellationToken;
 use tower::Service as _;
 use tracing::Instrument as _;
 
+/// Timeout for reading the head of the first request.
+const HEADER_READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum time for a graceful close of an idle connection.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Minimum and maximum interval between two checks of a connection that is new or near a limit.

@@ -245,12 +245,12 @@ impl TableState {
 
     fn remove(&mut self, state: &Arc<ConnectionState>) {
         if state.probes_only {
-            self.probes.retain(|one| !Arc::ptr_eq(one, state));
+            self.probes.retain(|connection| !Arc::ptr_eq(connection, state));
             return;
         }
         let key = client_key(state.client.ip());
         let Some(links) = self.clients.get_mut(&key) else { return };
-        let Some(at) = links.iter().position(|one| Arc::ptr_eq(one, state)) else { return };
+        let Some(at) = links.iter().position(|connection| Arc::ptr_eq(connection, state)) else { return };
         links.remove(at);
         self.total -= 1;
         if links.is_empty() {

@@ -10,6 +10,7 @@ mod early_close;
 mod grouped_socket;
 mod redirect;
 mod response_flow;
+mod rules;
 #[cfg(test)]
 mod tests;
 mod timed_socket;
@@ -23,6 +24,7 @@ pub use arrivals::Backlogged;
 pub use descriptors::descriptor_limit;
 pub use early_close::EarlyClose;
 pub use redirect::redirects;
+pub use rules::ConnectionRules;
 pub use tls::TlsSource;
 pub use traced::RequestSpans;
 
@@ -42,10 +44,9 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// Timeout for reading the head of the first request.
-const HEADER_READ_TIMEOUT: Duration = Duration::from_secs(10);
-/// Timeout for the head of each later request on HTTP/1.1, including the idle time before it. It is longer than the pause
-/// between two reports of an instance, which would otherwise need a new connection and a TLS handshake each.
+/// Timeout for the head of each request after the first on HTTP/1.1, including the idle time before it. It is longer
+/// than the pause between two reports of an instance, which would otherwise need a new connection and a TLS handshake
+/// each.
 const NEXT_HEADER_TIMEOUT: Duration = Duration::from_secs(20);
 /// Maximum size of a request head, in bytes. Larger than the API's limits (16 KiB of headers, 8 KiB of URL),
 /// so that the API's limits apply first and the refusal is a problem document.
@@ -83,25 +84,6 @@ pub fn bind(addr: SocketAddr) -> io::Result<TcpSocket> {
     socket.set_reuseaddr(true)?;
     socket.bind(addr)?;
     Ok(socket)
-}
-
-/// Settings of connections.
-#[derive(Clone, Copy, Debug)]
-pub struct ConnectionRules {
-    /// Maximum number of watchers, each of which may need a connection; 0 for the default.
-    pub watchers_max: usize,
-    /// Maximum number of connections per address; `None` for no separate limit.
-    pub per_address_max: Option<usize>,
-    /// Idle time after which a connection is closed.
-    pub idle_timeout: Duration,
-    /// Age after which a connection accepts no new requests.
-    pub age_max: Duration,
-    /// Time after which a response is aborted because the client has stopped reading it.
-    pub write_timeout: Duration,
-    /// The limit of open files of this process; `None` for no limit.
-    pub descriptors: Option<u64>,
-    /// `None` without traces.
-    pub spans: Option<RequestSpans>,
 }
 
 /// A running server.

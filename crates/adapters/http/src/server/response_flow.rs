@@ -3,7 +3,8 @@
 
 use super::access::AccessLog;
 use super::connection_table::ConnectionState;
-use crate::{AccessRecord, ResponseReservation};
+use crate::edge::AccessRecord;
+use crate::shares::ResponseReservation;
 use axum::body::Bytes;
 use hyper::body::{Body, Frame, SizeHint};
 use hyper::rt::Executor;

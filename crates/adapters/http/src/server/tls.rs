@@ -1,6 +1,6 @@
 //! TLS for clients. Open connections keep the certificate that they started with.
 
-use crate::TlsConnection;
+use crate::client_address::TlsConnection;
 use application::enrolment::Pass;
 use domain::KeyRef;
 use std::io;

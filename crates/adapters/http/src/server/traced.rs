@@ -1,6 +1,6 @@
 //! The span of each request, as part of the client's trace.
 
-use crate::AccessRecord;
+use crate::edge::AccessRecord;
 use http::{HeaderName, HeaderValue, Request, Response};
 use tracing::Span;
 

@@ -59,10 +59,10 @@ fn grant_body(grant: AccessGrant) -> AccessGrantBody {
         AccessSource::TrustRule(_) => ("trust_rule", None),
     };
     let scope = grant.source.scope();
-    let through_bases = grant.through_bases.iter().map(|one| BaseAccessBody {
-        permission: one.permission.as_str().to_owned(),
-        environment: one.environment.to_string(),
-        base: one.base.to_string(),
+    let through_bases = grant.through_bases.iter().map(|access| BaseAccessBody {
+        permission: access.permission.as_str().to_owned(),
+        environment: access.environment.to_string(),
+        base: access.base.to_string(),
     });
     AccessGrantBody {
         principal: grant.source.actor().to_string(),
@@ -77,7 +77,7 @@ fn grant_body(grant: AccessGrant) -> AccessGrantBody {
         project: scope.project.map(ToString::to_string),
         environments: scope.environments.map(|all| all.iter().map(ToString::to_string).collect()),
         key_prefixes: scope.key_prefixes.map(|all| all.iter().cloned().collect()),
-        permissions: grant.permissions.iter().map(|one| one.as_str().to_owned()).collect(),
+        permissions: grant.permissions.iter().map(|permission| permission.as_str().to_owned()).collect(),
         through_bases: through_bases.collect(),
     }
 }

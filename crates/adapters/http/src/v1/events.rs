@@ -1,6 +1,6 @@
 //! The changes of a project as Server-Sent Events, without documents.
 
-use super::watch::{BUFFERING, EVENT_STREAM, enter};
+use super::watching::{BUFFERING, EVENT_STREAM, enter};
 use crate::convert::overview::event_body;
 use crate::extract::{Caller, EventsQuery, LastEventId, ProjectPath, Query};
 use crate::openapi::{COMMON, IN_PROJECT, READ, refusals};

@@ -34,15 +34,15 @@ refusals! {
     responses((status = 200, description = "The principals", body = LimitedListBody), LimitedRefusals))]
 async fn list_limited_principals(State(api): State<Api>, Caller(ctx): Caller) -> Result<Response, Problem> {
     let (report, view) = api.app.cluster.limited(&ctx).await?;
-    let items = report.principals.into_iter().map(|one| LimitedPrincipalBody {
-        principal: one.actor.to_string(),
-        project: match &one.actor {
+    let items = report.principals.into_iter().map(|limited| LimitedPrincipalBody {
+        principal: limited.actor.to_string(),
+        project: match &limited.actor {
             Actor::ApiKey(key) => key.project.as_ref().map(ToString::to_string),
             Actor::System | Actor::User(_) => None,
         },
-        limit: one.limit,
-        refused: one.refused,
-        last_refused_at: rfc3339(one.last_refused_at),
+        limit: limited.limit,
+        refused: limited.refused,
+        last_refused_at: rfc3339(limited.last_refused_at),
     });
     let body =
         LimitedListBody { items: items.collect(), unreported_members: report.unreported_members as u64 };

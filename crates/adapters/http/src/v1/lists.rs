@@ -1,7 +1,7 @@
 //! Lists of configs, now or at an earlier moment, and waiting for a list to change.
 
 use super::wait::first_read;
-use super::watch::enter;
+use super::watching::enter;
 use crate::convert::config::config_item;
 use crate::extract::{
     ConfigListQuery, EnvironmentPath, IfNoneMatch, Include, KeyQuery, MomentQuery, PageQuery, Query,

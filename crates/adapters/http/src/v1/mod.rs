@@ -44,9 +44,8 @@ mod secret_policy;
 mod transactions;
 mod wait;
 mod watch;
+mod watching;
 mod webhooks;
-
-pub(crate) use watch::{EncodedPuts, FirstStates};
 
 use crate::state::Api;
 use utoipa_axum::router::OpenApiRouter;

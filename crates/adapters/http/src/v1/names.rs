@@ -27,17 +27,17 @@ pub(super) trait HasNames {
 
 impl HasNames for ChangeRequestBody {
     fn mentions(&self) -> (Vec<&String>, Vec<&String>) {
-        let approvers = self.approvals.iter().map(|one| &one.created_by);
-        let commenters = self.comments.iter().flatten().map(|one| &one.created_by);
+        let approvers = self.approvals.iter().map(|approval| &approval.created_by);
+        let commenters = self.comments.iter().flatten().map(|comment| &comment.created_by);
         let actors = [&self.created_by]
             .into_iter()
             .chain(&self.closed_by)
-            .chain(self.rollout.iter().map(|one| &one.started_by))
+            .chain(self.rollout.iter().map(|rollout| &rollout.started_by))
             .chain(approvers)
             .chain(commenters);
         (
             actors.collect(),
-            self.impact.policies.iter().flat_map(|one| one.approvers.iter().flatten()).collect(),
+            self.impact.policies.iter().flat_map(|policy| policy.approvers.iter().flatten()).collect(),
         )
     }
 

@@ -63,7 +63,7 @@ async fn list_policies(
 ) -> Result<Response, Problem> {
     let freshness = read.freshness();
     let found = api.app.policies.list(&ctx, &path.project, freshness).await?;
-    let mut items: Vec<_> = found.item.iter().map(|one| policy_body(one, &api.app.policies)).collect();
+    let mut items: Vec<_> = found.item.iter().map(|policy| policy_body(policy, &api.app.policies)).collect();
     add_names(&api, &ctx, Some(&path.project), freshness, &mut items).await;
     Ok(Reply::json(StatusCode::OK, &List::whole(items))?
         .seen(found.revision, freshness, found.stale_for_ms)

@@ -63,7 +63,8 @@ async fn list_projects(
     let list = Listing::new(uri.path(), "");
     let (request, freshness) = list.request(&page, read.freshness(), |text| ProjectName::parse(text).ok())?;
     let page = api.app.projects.list(&ctx, request, freshness).await?;
-    let items: Vec<ProjectBody> = page.items.iter().map(|one| project_body(one, &api.watchers)).collect();
+    let items: Vec<ProjectBody> =
+        page.items.iter().map(|project| project_body(project, api.watchers.default_quota())).collect();
     list.answer(
         items,
         page.next.as_ref().map(ProjectName::as_str),
@@ -88,9 +89,13 @@ async fn create_project(
     let name = ProjectName::parse(&body.name)?;
     let display_name = DisplayName::parse(body.display_name.as_deref().unwrap_or_default())?;
     let changed = api.app.projects.create(&change.with(&bytes), name, display_name).await?;
-    Ok(Reply::changed(StatusCode::CREATED, &project_body(&changed.item, &api.watchers), &changed)?
-        .location(format!("/api/v1/projects/{}", changed.item.name))
-        .done())
+    Ok(Reply::changed(
+        StatusCode::CREATED,
+        &project_body(&changed.item, api.watchers.default_quota()),
+        &changed,
+    )?
+    .location(format!("/api/v1/projects/{}", changed.item.name))
+    .done())
 }
 
 /// Read a project
@@ -104,7 +109,8 @@ async fn get_project(
 ) -> Result<Response, Problem> {
     let freshness = read.freshness();
     let project = api.app.projects.get(&ctx, &path.project, freshness).await?;
-    let reply = Reply::json(StatusCode::OK, &project_detail_body(&project.item, &api.watchers))?;
+    let reply =
+        Reply::json(StatusCode::OK, &project_detail_body(&project.item, api.watchers.default_quota()))?;
     Ok(reply.seen(project.revision, freshness, project.stale_for_ms).done())
 }
 
@@ -129,7 +135,7 @@ async fn update_project(
     let body: ProjectChange = bytes.parse().await?;
     let request = change_project_request(body.clone(), path.project)?;
     respond(api.app.projects.change(&ctx, request).await?, |changed| {
-        let project = project_body(&changed.item.project, &api.watchers);
+        let project = project_body(&changed.item.project, api.watchers.default_quota());
         if !changed.item.is_readable {
             return Ok(Reply::changed(StatusCode::OK, &reduced_project(project, &body), changed)?.done());
         }
@@ -166,7 +172,8 @@ async fn suspend_project(
     let body: SuspensionPut = bytes.parse().await?;
     let request = SuspensionChange { project: path.project, reason: Some(Reason::parse(&body.reason)?) };
     let changed = api.app.projects.set_suspension(&change.with(&bytes), request).await?;
-    Ok(Reply::changed(StatusCode::OK, &project_body(&changed.item, &api.watchers), &changed)?.done())
+    Ok(Reply::changed(StatusCode::OK, &project_body(&changed.item, api.watchers.default_quota()), &changed)?
+        .done())
 }
 
 /// Resume a project
@@ -182,5 +189,6 @@ async fn resume_project(
 ) -> Result<Response, Problem> {
     let request = SuspensionChange { project: path.project, reason: None };
     let changed = api.app.projects.set_suspension(&change.alone(), request).await?;
-    Ok(Reply::changed(StatusCode::OK, &project_body(&changed.item, &api.watchers), &changed)?.done())
+    Ok(Reply::changed(StatusCode::OK, &project_body(&changed.item, api.watchers.default_quota()), &changed)?
+        .done())
 }

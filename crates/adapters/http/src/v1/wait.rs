@@ -1,6 +1,6 @@
 //! Waiting reads of a config.
 
-use super::watch::enter;
+use super::watching::enter;
 use crate::extract::{IfNoneMatch, ReadQuery, WaitQuery};
 use crate::problem::Problem;
 use crate::shares::{RequestSlot, SlotPool, Tenant};

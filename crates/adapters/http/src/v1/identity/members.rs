@@ -3,13 +3,14 @@
 use crate::convert::member::{granted_body, put_member_request, role_member_body};
 use crate::extract::{
     Caller, JsonBody, OrganisationMemberPath, OrganisationPath, PageQuery, PlatformMemberPath,
-    ProjectMemberPath, ProjectPath, Query, subject, subject_text,
+    ProjectMemberPath, ProjectPath, Query,
 };
 use crate::openapi::{BODY, COMMON, IDENTITY, IN_PROJECT, LIST, refusals};
 use crate::page::Listing;
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;
 use crate::state::Api;
+use crate::subject::{subject, subject_text};
 use application::RequestContext;
 use application::ports::identity::RoleScope;
 use axum::extract::OriginalUri;

@@ -82,9 +82,9 @@ pub(super) fn instance_report(
         let name = LabelName::parse(name).map_err(|error| invalid("labels", error))?;
         labels.insert(name, LabelValue::parse(value).map_err(|error| invalid("labels", error))?);
     }
-    let rejected = body.rejected.into_iter().map(|one| {
-        let key = ConfigKey::parse(&one.key).map_err(|error| invalid("rejected", error))?;
-        Ok((key, reason("rejected", one.reason)?))
+    let rejected = body.rejected.into_iter().map(|rejection| {
+        let key = ConfigKey::parse(&rejection.key).map_err(|error| invalid("rejected", error))?;
+        Ok((key, reason("rejected", rejection.reason)?))
     });
     let consumers: Result<_, _> = body.consumers.iter().map(|name| ConsumerName::parse(name)).collect();
     Ok(InstanceReport {
@@ -133,7 +133,7 @@ fn vitals(body: &InstanceReportBody) -> Result<InstanceVitals, Problem> {
         health: body.health.as_ref().map(health).transpose()?,
         is_stopping: body.stopping,
         pending: body.pending.iter().copied().collect(),
-        proven_ms: body.changes.iter().filter_map(|one| Some((one.id, one.proven_ms?))).collect(),
+        proven_ms: body.changes.iter().filter_map(|change| Some((change.id, change.proven_ms?))).collect(),
         signals,
         sdk: body.sdk.clone(),
         reloads_by_restart: body.reloads_by_restart,
@@ -179,7 +179,7 @@ fn reason(field: &str, mut text: String) -> Result<String, Problem> {
         return Err(invalid(field, rule).with("limit_bytes", REASON_BYTES_MAX));
     }
     text.truncate(text.floor_char_boundary(REASON_BYTES_MAX));
-    Ok(text.replace(|one: char| one.is_control() && one != '\n', " "))
+    Ok(text.replace(|character: char| character.is_control() && character != '\n', " "))
 }
 
 pub(super) fn instance_body(listed: &ListedInstance) -> InstanceBody {

@@ -1,7 +1,7 @@
 //! The operations with which hosts and jobs get credentials. They carry their proof in the body.
 
-use crate::convert::enrolment::{enrolled_instance_body, short_lived_token_body};
-use crate::extract::{Anonymous, BoundedBody, enrolments, rule_name};
+use crate::convert::enrolment::{enrolled_instance_body, rule_name, short_lived_token_body};
+use crate::extract::{Anonymous, BoundedBody, enrolments};
 use crate::openapi::{BODY, refusals};
 use crate::problem::{Code, Problem};
 use crate::reply::Reply;

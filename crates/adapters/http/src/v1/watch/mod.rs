@@ -1,12 +1,9 @@
 //! Watches of an environment as Server-Sent Events. Events are written as fast as the client reads.
 
-mod first_states;
 mod state;
 mod state_text;
 
-pub(crate) use first_states::FirstStates;
-pub(crate) use state_text::EncodedPuts;
-
+use super::watching::{BUFFERING, ENVIRONMENT_REVISION, EVENT_STREAM, enter};
 use crate::convert::watch::changed;
 use crate::extract::{
     EnvironmentPath, KeyQuery, LastEventId, LastStateMark, Query, ReadingCaller, RevealQuery, SnapshotForm,
@@ -24,19 +21,14 @@ use axum::body::Body;
 use axum::extract::{Extension, State};
 use axum::response::Response;
 use bytes::Bytes;
-use domain::{Actor, ConfigRevision, ProjectName, Revision};
+use domain::{ConfigRevision, Revision};
 use guardian_api::{WatchBookmark, WatchEvent};
-use http::{HeaderName, HeaderValue, StatusCode};
+use http::{HeaderValue, StatusCode};
 use std::convert::Infallible;
 use std::pin::Pin;
 use tokio::time::{Instant, Sleep, sleep};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
-
-pub(super) const EVENT_STREAM: HeaderValue = HeaderValue::from_static("text/event-stream; charset=utf-8");
-const ENVIRONMENT_REVISION: HeaderName = HeaderName::from_static("guardian-environment-revision");
-/// Disables response buffering in proxies that support it.
-pub(super) const BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
 
 pub(super) fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::new().routes(routes!(watch_configs))
@@ -130,11 +122,6 @@ async fn watch_configs(
     response.headers_mut().insert(BUFFERING, HeaderValue::from_static("no"));
     response.headers_mut().insert(ENVIRONMENT_REVISION, HeaderValue::from(created_at.0));
     Ok(response)
-}
-
-/// Takes a watcher slot of a project.
-pub(super) async fn enter(api: &Api, actor: &Actor, project: &ProjectName) -> Result<WatchSlot, Problem> {
-    api.watchers.enter(actor, project, api.app.watches.watchers_max(project).await?)
 }
 
 /// The event stream of one watch.

@@ -1,12 +1,11 @@
 //! The state stream as Server-Sent Events: states when they differ, and heartbeats between them.
 
-use super::first_states::FirstStateQueue;
-use super::state_text::{EncodedPuts, EventPieces};
-use super::{BUFFERING, ENVIRONMENT_REVISION, EVENT_STREAM, enter};
+use super::state_text::EventPieces;
 use crate::problem::Problem;
 use crate::reply::Reply;
 use crate::state::Api;
-use crate::watchers::WatchSlot;
+use crate::v1::watching::{BUFFERING, ENVIRONMENT_REVISION, EVENT_STREAM, enter};
+use crate::watchers::{EncodedPuts, FirstStateQueue, WatchSlot};
 use application::ports::{Consistency, Freshness};
 use application::{OpenWatch, RequestContext, StateMark, StateWatch};
 use axum::body::Body;

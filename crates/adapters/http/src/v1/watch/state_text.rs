@@ -1,51 +1,19 @@
 //! Encodes the event `state`. Each config is encoded once for all its readers, and a large one is not copied for them.
 
-use crate::convert::watch::{deletion, unreadable, watch_put};
+use crate::convert::watch::{deletion, unreadable};
 use crate::problem::Problem;
-use application::{ProjectCache, StateEntries, StateEntry, StatePart};
+use crate::watchers::EncodedPuts;
+use application::{StateEntries, StateEntry, StatePart};
 use bytes::Bytes;
-use domain::{ConfigKey, ConfigRevision, Content, EnvironmentName, Revision};
 use serde::Serialize;
 use std::collections::VecDeque;
 use std::fmt;
 use std::io::Write as _;
-use std::sync::Arc;
 
-const PROJECT_BYTES_MAX: usize = 8 * 1024 * 1024;
-const NODE_BYTES_MAX: usize = 32 * 1024 * 1024;
-/// Size of an entry without its texts, in bytes.
-const ENTRY_BYTES: usize = 640;
 /// A text of this size is sent from the cache. Smaller ones are copied, so that one write sends many of them.
 const SHARED_BYTES_MIN: usize = 8 * 1024;
 /// Room for the text of an event apart from its configs, in bytes.
 const FRAME_BYTES: usize = 256;
-
-type PutKey = (Revision, EnvironmentName, ConfigKey);
-
-/// The items of `put` that this node has sent recently, each with the config that it encodes.
-#[derive(Default)]
-pub(crate) struct EncodedPuts(
-    ProjectCache<PutKey, (Arc<ConfigRevision>, Bytes), PROJECT_BYTES_MAX, NODE_BYTES_MAX>,
-);
-
-impl EncodedPuts {
-    fn text(&self, config: &Arc<ConfigRevision>, content: &Content) -> Result<Bytes, Problem> {
-        let encode = || serde_json::to_vec(&watch_put(config, content)).map_err(Problem::internal);
-        // A text with plaintext is for one reader only.
-        if content.is_revealed() {
-            return Ok(encode()?.into());
-        }
-        let id = &config.id;
-        let key = (config.revision, id.environment.clone(), id.key.clone());
-        // The key only finds the entry. A candidate or an effective document can differ at the same revision.
-        if let Some((_, text)) = self.0.get(&id.project, &key).filter(|(encoded, _)| encoded == config) {
-            return Ok(text);
-        }
-        let text = Bytes::from(encode()?.into_boxed_slice());
-        self.0.keep(&id.project, key, (config.clone(), text.clone()), ENTRY_BYTES + 2 * text.len());
-        Ok(text)
-    }
-}
 
 /// The text of events, in the pieces in which it is sent.
 #[derive(Default)]
@@ -141,10 +109,11 @@ impl EventPieces {
 mod tests {
     use super::*;
     use domain::{
-        Actor, ChangeKind, ConfigId, Digest, LayerMode, Message, ProjectName, SecretForm, SecretPlace,
-        Timestamp, Version,
+        Actor, ChangeKind, ConfigId, ConfigKey, ConfigRevision, Content, Digest, EnvironmentName, LayerMode,
+        Message, ProjectName, Revision, SecretForm, SecretPlace, Timestamp, Version,
     };
     use guardian_api::StateBody;
+    use std::sync::Arc;
 
     fn content(text: &str) -> Content {
         Content::from_compact(&format!(r#"{{"a":"{text}"}}"#)).expect("small")
@@ -216,19 +185,20 @@ mod tests {
             (true, false, 2000, 300)
         );
         assert_eq!((body.put.len(), body.delete.len(), body.errors.len()), (3, 2, 1));
-        let candidates: Vec<_> = body.candidates.iter().map(|one| (one.id, one.put.len())).collect();
+        let candidates: Vec<_> =
+            body.candidates.iter().map(|candidate| (candidate.id, candidate.put.len())).collect();
         assert_eq!(candidates, [(3, 3), (4, 0)]);
     }
 
     #[test]
     fn readers_share_a_large_text_only_if_it_is_the_same_and_has_no_plaintext() {
         let puts = EncodedPuts::default();
-        let [one, other] = ["x", "y"].map(|letter| content(&letter.repeat(SHARED_BYTES_MIN)));
-        let [first, second] = [&one, &one].map(|content| large_piece(content, &puts));
+        let [large, other] = ["x", "y"].map(|letter| content(&letter.repeat(SHARED_BYTES_MIN)));
+        let [first, second] = [&large, &large].map(|content| large_piece(content, &puts));
         assert_eq!(first.as_ptr(), second.as_ptr());
         assert_ne!(large_piece(&other, &puts), first);
 
-        let open = one.with_secrets(vec![SecretPlace { pointer: "/a".into(), form: SecretForm::Open }]);
+        let open = large.with_secrets(vec![SecretPlace { pointer: "/a".into(), form: SecretForm::Open }]);
         let [first, second] = [&open, &open].map(|content| large_piece(content, &puts));
         assert_ne!(first.as_ptr(), second.as_ptr());
     }

@@ -1,12 +1,18 @@
-//! State shared by watchers: slots, stop signal, and the encoded newest events.
+//! State shared by watchers: slots, stop signal, encoded events and configs, and the queues of new state streams.
+
+mod encoded_puts;
+mod first_states;
+
+pub(crate) use encoded_puts::EncodedPuts;
+pub(crate) use first_states::FirstStateQueue;
 
 use crate::convert::watch::changed;
 use crate::ports::{HttpObserver, HttpPorts, WatcherLimits};
 use crate::problem::{Code, Problem};
-use crate::v1::{EncodedPuts, FirstStates};
 use application::ports::{ChangePosition, ConfigChange};
 use bytes::Bytes;
 use domain::{Actor, ConfigId, ProjectName};
+use first_states::FirstStates;
 use share::{Share, SharePortion, ShareRules};
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};

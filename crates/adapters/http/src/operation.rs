@@ -2,11 +2,12 @@
 //! `OpenAPI` document.
 
 use crate::deprecated::OldForms;
+use crate::path_item::operations;
 use http::Method;
 use serde::Deserialize;
 use std::collections::HashMap;
 use std::time::Duration;
-use utoipa::openapi::path::{Operation, Parameter, ParameterIn, PathItem};
+use utoipa::openapi::path::{Operation, Parameter, ParameterIn};
 use utoipa::openapi::schema::Schema;
 use utoipa::openapi::{OpenApi as Document, RefOr};
 
@@ -108,7 +109,9 @@ impl OperationInfo {
             identifies: operation.security.is_some(),
             produces: produces(operation),
             parameters: query_parameters(operation),
-            headers: parameters_in(operation, ParameterIn::Header).map(|one| one.name.clone()).collect(),
+            headers: parameters_in(operation, ParameterIn::Header)
+                .map(|header| header.name.clone())
+                .collect(),
             handling: handling(operation),
             old_forms: OldForms::of(operation),
         }
@@ -116,7 +119,7 @@ impl OperationInfo {
 }
 
 /// How the edge handles the operation.
-pub(super) fn handling(operation: &Operation) -> Handling {
+pub(crate) fn handling(operation: &Operation) -> Handling {
     let Some(value) = operation.extensions.as_ref().and_then(|all| all.get(HANDLING)) else {
         return Handling::Standard;
     };
@@ -159,16 +162,4 @@ fn produces(operation: &Operation) -> Vec<String> {
         RefOr::Ref(_) => None,
     });
     kinds.flatten().collect()
-}
-
-/// The operations of a path with their methods.
-pub(crate) fn operations(item: &mut PathItem) -> impl Iterator<Item = (Method, &mut Operation)> {
-    let all = [
-        (Method::GET, &mut item.get),
-        (Method::PUT, &mut item.put),
-        (Method::POST, &mut item.post),
-        (Method::DELETE, &mut item.delete),
-        (Method::PATCH, &mut item.patch),
-    ];
-    all.into_iter().filter_map(|(method, operation)| Some((method, operation.as_mut()?)))
 }

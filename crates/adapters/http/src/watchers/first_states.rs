@@ -23,14 +23,14 @@ const WAIT_MAX: Duration = Duration::from_secs(3);
 pub(crate) struct FirstStates(Mutex<BTreeMap<ProjectName, Weak<FirstStateQueue>>>);
 
 /// The new streams of one project. Each has a watcher slot, which bounds their number.
-pub(super) struct FirstStateQueue {
+pub(crate) struct FirstStateQueue {
     turns: Arc<Semaphore>,
     paused_until: Mutex<Instant>,
 }
 
 impl FirstStates {
     /// The queue for a new stream, which keeps it until its first state is made.
-    pub(super) fn join(&self, project: &ProjectName, is_backlogged: bool) -> Arc<FirstStateQueue> {
+    pub(crate) fn join(&self, project: &ProjectName, is_backlogged: bool) -> Arc<FirstStateQueue> {
         let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let queue = queues.get(project).and_then(Weak::upgrade).unwrap_or_else(|| {
             let queue = Arc::new(FirstStateQueue {
@@ -51,7 +51,7 @@ impl FirstStates {
 impl FirstStateQueue {
     /// Waits for a turn; `None` if the stream must go on without one. `promised` is the time within which the client
     /// expects an event.
-    pub(super) async fn turn(&self, promised: Duration) -> Option<OwnedSemaphorePermit> {
+    pub(crate) async fn turn(&self, promised: Duration) -> Option<OwnedSemaphorePermit> {
         let waiting = async {
             let turn = self.turns.clone().acquire_owned().await.ok();
             while let Some(end) = self.end_of_pause() {
